@@ -46,6 +46,9 @@
     X(OLD_ROUND_REPLAYED, "redo records from before the checkpoint are replayed")              \
     X(ROUND_NOT_COUNTED, "a checkpoint does not advance the redo log's round")                 \
     X(ROUND_NOT_ANNOUNCED, "the redo log's header is not updated at checkpoints")              \
+    X(DEFERRED_NOT_SAVED, "a checkpoint does not store the deferred writes")                   \
+    X(DEFERRED_NOT_SETTLED, "a deferred write hides a later one")                              \
+    X(DEFERRED_ABORT_KEPT, "a failed turn's deferred writes are kept")                         \
     X(OLD_ROW_KEPT, "a record's old row is not deleted")                                       \
     X(LOWER_HEAD_TAKEN, "an older head is accepted")                                           \
     X(FORK_NOT_SEEN, "conflicting heads are not detected")                                     \

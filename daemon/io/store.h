@@ -84,6 +84,7 @@ struct store_txn {
     struct store *store;
     void *handle; /* NULL if not begun, or ended */
     bool writing;
+    struct deferred *deferred; /* store/deferred.h */
 };
 /* Begin a read that sees all committed turns. It must end before the next write begins. A read
  * that begins during a write may see that write's changes. In any thread but the one that
@@ -118,6 +119,14 @@ bool store_checkpoint_is_due(const struct store *store); /* some turns are only 
 /* Make a checkpoint and remove the log, so that versions without a redo log can open the
  * store. */
 enum status store_end_log(struct store *store) MUST_CHECK;
+/* During a burst of updates, the store defers some of its writes (store/deferred.h). They are
+ * durable and visible like any others. Merge up to `max` of them into their tables, in a
+ * transaction of its own. Return AGAIN if a write is open or a checkpoint is due. IO is
+ * fatal. */
+enum status store_merge_deferred(struct store *store, size_t max) MUST_CHECK;
+size_t store_deferred_count(const struct store *store);
+/* Check whether a merge has begun, or should begin without waiting for the burst to end. */
+bool store_merge_is_due(const struct store *store);
 /* Free the page buffers that LMDB has kept since its largest transaction. No other thread may
  * use the store. Return AGAIN if this is not possible now. IO is fatal. */
 enum status store_give_memory_back(struct store *store) MUST_CHECK;
@@ -212,6 +221,7 @@ struct store_cursor {
     unsigned tiers;
     uint64_t after;
     bool started;
+    const struct deferred *deferred;
 };
 enum status store_cursor_open(struct store_txn *txn, uint32_t generation, unsigned tiers,
                               uint64_t after, struct store_cursor *out) MUST_CHECK;

@@ -174,6 +174,22 @@ static enum status give_memory_back(const struct node *node)
     return owed ? OK : status;
 }
 
+/* Leave a store without deferred writes. A failure loses nothing. */
+static void merge_deferred(const struct node *node)
+{
+    struct store *store = node->turn->store;
+    enum status status = OK;
+
+    while (status == OK && store_deferred_count(store) > 0)
+        status = store_merge_deferred(store, node->self->config.rows_per_slice);
+    if (status != OK)
+        log_event(LOG_WARNING,
+                  "event=merge_left status=%s remedy=\"check the disk. No change is lost, and "
+                  "the next "
+                  "start will finish the work.\"",
+                  status_name(status));
+}
+
 static int turn_until_stopped(struct run *run, struct node *node)
 {
     while (stop_signal == 0) {
@@ -205,6 +221,7 @@ static int turn_until_stopped(struct run *run, struct node *node)
                   node->self->dir);
         return COMMAND_FAILED;
     }
+    merge_deferred(node);
     /* Renew the marker, so that a copy of the store taken while this daemon ran is recognized
      * as a copy if it is ever put back. */
     if (store_marker_renew(node->turn->store, node->self->dir) != OK)

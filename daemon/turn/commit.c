@@ -14,6 +14,9 @@
 
 #define CHECKPOINT_AFTER_MS 1000
 #define CHECKPOINT_AGAIN_MS (10 * FULL_PAUSE_MS) /* each failure pauses other work */
+/* A burst of updates is over when it defers fewer than BURST_WRITES writes in BURST_MS. */
+#define BURST_WRITES 256
+#define BURST_MS 2000
 
 /* Check whether a queued message makes a claim about this node's state to another node. Such a
  * message needs a flush first. A forwarded event does not. */
@@ -70,6 +73,35 @@ enum status commit_checkpoint(struct node *node)
     return store_checkpoint(node->turn->store);
 }
 
+static int64_t merge_at_ms(const struct turn *turn)
+{
+    if (store_deferred_count(turn->store) == 0 || store_checkpoint_is_due(turn->store))
+        return INT64_MAX;
+    if (store_merge_is_due(turn->store) || turn->merge_retry_ms > turn->burst_until_ms)
+        return turn->merge_retry_ms;
+    return turn->burst_until_ms;
+}
+
+/* Merge a slice of the store's deferred writes. That is possible only after a checkpoint, so a
+ * busy node merges one slice for each. */
+static enum status merge_if_due(struct node *node)
+{
+    struct turn *turn = node->turn;
+    const size_t count = store_deferred_count(turn->store);
+    const int64_t now = turn_now(node);
+    enum status status;
+
+    if (count < turn->deferred_count || count >= turn->deferred_count + BURST_WRITES) {
+        turn->deferred_count = count;
+        turn->burst_until_ms = now + BURST_MS;
+    }
+    if (now < merge_at_ms(turn))
+        return OK;
+    if ((status = store_merge_deferred(turn->store, node->self->config.rows_per_slice)) != OK)
+        turn->merge_retry_ms = now + CHECKPOINT_AGAIN_MS;
+    return status;
+}
+
 enum status commit_checkpoint_if_due(struct node *node)
 {
     struct turn *turn = node->turn;
@@ -86,6 +118,8 @@ enum status commit_checkpoint_if_due(struct node *node)
     else if (turn->checkpoint_at_ms == 0)
         turn->checkpoint_at_ms =
             now + (status == OK ? CHECKPOINT_AFTER_MS : CHECKPOINT_AGAIN_MS);
+    if (status == OK)
+        status = merge_if_due(node);
     if (status == NO_SPACE || status == STORE_DAMAGED)
         full_note(node, status);
     return status == IO ? IO : OK;
@@ -93,9 +127,12 @@ enum status commit_checkpoint_if_due(struct node *node)
 
 int64_t commit_wait_ms(const struct node *node, int64_t timeout_ms)
 {
-    const int64_t left_ms = node->turn->checkpoint_at_ms - turn_now(node);
+    const struct turn *turn = node->turn;
+    const int64_t at_ms =
+        turn->checkpoint_at_ms != 0 ? turn->checkpoint_at_ms : merge_at_ms(turn);
+    const int64_t left_ms = at_ms - turn_now(node);
 
-    if (node->turn->checkpoint_at_ms == 0 || (timeout_ms >= 0 && timeout_ms < left_ms))
+    if (at_ms == INT64_MAX || (timeout_ms >= 0 && timeout_ms < left_ms))
         return timeout_ms;
     return left_ms > 0 ? left_ms : 0;
 }

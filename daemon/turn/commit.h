@@ -23,11 +23,11 @@ enum status commit_send(struct node *node) MUST_CHECK;
 /* Run store_checkpoint() for a caller that needs an up-to-date snapshot. This ends the turn's
  * read transaction and invalidates the slices that were read in it. */
 enum status commit_checkpoint(struct node *node) MUST_CHECK;
-/* Run a checkpoint if one is due. Call this between turns. Any status other than OK is
- * fatal. */
+/* Run a checkpoint or merge deferred writes, if that is due. Call this between turns. Any
+ * status other than OK is fatal. */
 enum status commit_checkpoint_if_due(struct node *node) MUST_CHECK;
-/* Return timeout_ms (-1 for no timeout) or the time until the next checkpoint, whichever is
- * shorter. */
+/* Return timeout_ms (-1 for no timeout) or the time until the next checkpoint or merge,
+ * whichever is shorter. */
 int64_t commit_wait_ms(const struct node *node, int64_t timeout_ms);
 
 #endif

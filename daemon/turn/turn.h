@@ -59,6 +59,10 @@ struct turn {
     size_t writes_of_events;      /* how many of store_writes() came from other nodes' events */
     bool has_signed;              /* the data file holds a head signed by this node */
     int64_t checkpoint_at_ms;     /* 0: the redo log is empty */
+    /* for scheduling merges of the store's deferred writes (commit.c) */
+    size_t deferred_count;
+    int64_t burst_until_ms;
+    int64_t merge_retry_ms;
     struct counters counters;
 };
 

@@ -98,6 +98,9 @@ static inline enum status history_turn_or_copy(struct store *store, uint64_t *se
     uint64_t at = 0;
     enum status status;
 
+    /* With a log, these turns defer writes.  Merge some, so that crashes also hit merges. */
+    if ((status = store_merge_deferred(store, OPS_A_TURN_MAX)) != OK && status != AGAIN)
+        return status;
     if ((status = store_begin_write(store, &txn)) != OK)
         return status;
     if ((status = store_get_meta_uint(&txn, "seq", &at)) != OK) {

@@ -23,6 +23,8 @@ static struct model durable;
 static uint8_t value_bytes[TIERS_PUBLISHED][RECORD_SIZE_MAX];
 static uint64_t random_state;
 static uint64_t only_seed;
+static uint32_t log_size; /* with a redo log, the store also defers writes */
+static unsigned merge_slices;
 
 static uint32_t draw(uint32_t below)
 {
@@ -105,14 +107,40 @@ static void step_drop(struct place *place)
             memset(&model.leaves[number][id][tier], 0, sizeof(struct leaf));
 }
 
+static void compare_with(struct store_txn *txn, const struct model *expected);
+
+/* Commit a turn, and sometimes merge a slice or crash.  A snapshot stays open meanwhile. */
+static void step_commit(struct place *place)
+{
+    static struct model at_snapshot;
+    struct store_txn snapshot = { 0 };
+
+    assert_ok(store_log_turn(&place->txn, log_size));
+    if (draw(2) == 0) {
+        assert_ok(store_checkpoint(place->store));
+        assert_ok(store_begin_snapshot(place->store, &snapshot));
+        at_snapshot = model;
+        merge_slices += store_deferred_count(place->store) > 0;
+        assert_ok(store_merge_deferred(place->store, 1 + draw(200)));
+        assert_ok(store_begin_write(place->store, &place->txn));
+        step_put(place);
+        assert_ok(store_log_turn(&place->txn, log_size));
+        compare_with(&snapshot, &at_snapshot);
+        store_abort(&snapshot);
+    }
+    durable = model;
+    if (draw(10) == 0)
+        reopen(place);
+    else
+        assert_ok(store_begin_write(place->store, &place->txn));
+}
+
 static void step(struct place *place)
 {
     const uint32_t what = draw(1000);
 
-    if (what < 10) {
-        assert_ok(store_commit_turn(&place->txn));
-        durable = model;
-        assert_ok(store_begin_write(place->store, &place->txn));
+    if (what < 10 || (log_size != 0 && what >= 980)) {
+        step_commit(place);
     } else if (what < 13) {
         reopen(place);
         durable = model;
@@ -239,16 +267,24 @@ static void compare(struct store_txn *txn)
     }
 }
 
+static void compare_with(struct store_txn *txn, const struct model *expected)
+{
+    const struct model now = model;
+
+    model = *expected;
+    compare(txn);
+    model = now;
+}
+
 /* What is durable is also what a reader sees, by another path through the code. */
 static void compare_durable(struct place *place)
 {
-    const struct model now = model;
     struct store_txn reader = { 0 };
 
+    if (store_checkpoint_is_due(place->store))
+        return; /* the reader would share the open write */
     assert_ok(store_begin_read(place->store, &reader));
-    model = durable;
-    compare(&reader);
-    model = now;
+    compare_with(&reader, &durable);
     store_abort(&reader);
 }
 
@@ -282,10 +318,19 @@ static void the_store_is_its_model(void **state)
     }
 }
 
+static void deferred_writes_make_no_difference(void **state)
+{
+    log_size = 128 * 1024;
+    the_store_is_its_model(state);
+    assert_true(merge_slices > 10);
+}
+
 int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(the_store_is_its_model, place_make, place_free),
+        cmocka_unit_test_setup_teardown(deferred_writes_make_no_difference, place_make,
+                                        place_free),
     };
 
     if (argc > 1)

@@ -30,7 +30,8 @@ static enum status copy_table(struct store_txn *from, enum table table, struct f
 
     while (status == OK && (status = table_scan_next(&scan, &key, &value)) == OK) {
         notify_alive();
-        status = filler_put(filler, table, key, value);
+        if (table != TABLE_META || redo_strip(key, &value))
+            status = filler_put(filler, table, key, value);
     }
     return status == NOT_FOUND ? OK : status;
 }

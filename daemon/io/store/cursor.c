@@ -14,14 +14,16 @@ enum status store_cursor_open(struct store_txn *txn, uint32_t generation, unsign
     enum status status = table_scan_open(txn, TABLE_RECORDS, SLICE_NONE, &scan);
 
     if (status == OK)
-        *out = (struct store_cursor){ scan.cursor, generation, tiers, after, false };
+        *out = (struct store_cursor){ scan.cursor, generation, tiers,
+                                      after,       false,      scan.deferred };
     return status;
 }
 
 static enum status next_row(struct store_cursor *cursor, struct change *out_change)
 {
     uint8_t buffer[ROW_KEY_SIZE];
-    struct table_scan scan = { cursor->handle, SLICE_NONE, cursor->started };
+    struct table_scan scan = { cursor->handle, SLICE_NONE, cursor->started, TABLE_RECORDS,
+                               cursor->deferred };
     struct slice key;
     struct slice value;
     uint32_t generation;
@@ -59,7 +61,7 @@ enum status store_cursor_next(struct store_cursor *cursor, struct change *out_ch
 
 void store_cursor_close(struct store_cursor *cursor)
 {
-    struct table_scan scan = { cursor->handle, SLICE_NONE, false };
+    struct table_scan scan = { .cursor = cursor->handle };
 
     table_scan_close(&scan);
     cursor->handle = NULL;

@@ -17,7 +17,6 @@
 
 #include <string.h>
 
-#define INDEX_KEY_SIZE (4 + ID_SIZE)
 #define INDEX_SIZE_MAX (1 + 8 * TIERS_PUBLISHED)
 #define FORM_SPLIT (4u | TIERS_BOTH)
 
@@ -60,11 +59,12 @@ enum status index_get(struct store_txn *txn, uint32_t generation, const uint8_t 
 }
 
 enum status index_put(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
-                      const struct row_index *index)
+                      const struct row_index *index, bool exists)
 {
     uint8_t key[INDEX_KEY_SIZE];
     uint8_t value[INDEX_SIZE_MAX];
     struct packer packer = { value };
+    struct slice packed;
 
     if (index->tiers == 0)
         return table_delete(txn, TABLE_BY_ID, index_key(key, generation, id));
@@ -76,8 +76,9 @@ enum status index_put(struct store_txn *txn, uint32_t generation, const uint8_t 
         pack_u8(&packer, index->tiers);
         pack_u64(&packer, index->seq[index->tiers & TIERS_FEDERATION ? 0 : 1]);
     }
-    return table_put(txn, TABLE_BY_ID, index_key(key, generation, id),
-                     slice_of(value, (size_t)(packer.at - value)));
+    packed = slice_of(value, (size_t)(packer.at - value));
+    return exists ? table_supersede(txn, TABLE_BY_ID, index_key(key, generation, id), packed)
+                  : table_put(txn, TABLE_BY_ID, index_key(key, generation, id), packed);
 }
 
 enum status store_next_id(struct store_txn *txn, uint32_t generation,

@@ -12,10 +12,11 @@
 #define META_FORMAT META_OWN "format"
 /* the last generation allocated ("number" in the stored key) */
 #define META_GENERATION META_OWN "number"
-#define META_MARKER META_OWN "marker"   /* identifies the last run: marker.c */
-#define META_DISK META_OWN "disk"       /* identifies its file system: marker.c */
-#define META_HISTORY META_OWN "history" /* the number of the last history entry */
-#define META_REDO META_OWN "redo"       /* identifies the redo log: redo.c */
+#define META_MARKER META_OWN "marker"      /* identifies the last run: marker.c */
+#define META_DISK META_OWN "disk"          /* identifies its file system: marker.c */
+#define META_HISTORY META_OWN "history"    /* the number of the last history entry */
+#define META_REDO META_OWN "redo"          /* identifies the redo log: redo.c */
+#define META_DEFERRED META_OWN "deferred." /* a prefix: deferred.c */
 /* the log was lost; set until the marker is renewed */
 #define META_REDO_LOST META_OWN "redo_lost"
 /* Like store_get_meta_uint() and store_put_meta_uint(), for the reserved keys. */

@@ -37,7 +37,7 @@ static enum status read_format(MDB_txn *txn, uint64_t *out_format)
     if (code != 0)
         return status_of_lmdb(code);
     unpacker = unpacker_of((struct slice){ value.mv_data, value.mv_size });
-    format = unpack_u64(&unpacker) & ~FORMAT_WITH_REDO;
+    format = unpack_u64(&unpacker) & ~(FORMAT_WITH_REDO | FORMAT_WITH_DEFERRED);
     if (!unpacked_all(&unpacker) || format == 0)
         return STORE_DAMAGED;
     *out_format = format;
@@ -53,7 +53,7 @@ static store_migration *const migrations[STORE_FORMAT] = {
 static enum status migrate(struct store *store, MDB_txn *txn, uint64_t format)
 {
     const uint64_t newest = STORE_FORMAT;
-    struct store_txn own = { store, txn, true };
+    struct store_txn own = { store, txn, true, NULL };
     enum status status;
 
     for (uint64_t at = format; at < newest; at++) {
@@ -210,6 +210,7 @@ void store_close(struct store **store)
     ASSERT(!(*store)->writer.open);
     if ((*store)->writer.handle != NULL) /* the redo log has all its writes */
         mdb_txn_abort((*store)->writer.handle);
+    deferred_done(&(*store)->deferred);
     redo_file_close(&(*store)->redo.file);
     env_close(&(*store)->env);
     file_close(&(*store)->watch_fd);

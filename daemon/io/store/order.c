@@ -36,6 +36,7 @@ static enum status check_table(struct store_txn *txn, enum table table)
     if ((status = table_count(txn, table, &left)) != OK ||
         (status = table_scan_open(txn, table, SLICE_NONE, &scan)) != OK)
         return status;
+    scan.deferred = NULL; /* visit every entry that LMDB has counted */
     for (; (status = table_scan_next(&scan, &key, &value)) == OK; left--) {
         if (left == 0 || !is_before(previous, key) || !fits(table, key))
             return STORE_DAMAGED;

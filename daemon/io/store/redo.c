@@ -33,8 +33,10 @@ static int put(struct store *store, MDB_txn *txn, unsigned table, struct slice k
                const struct slice *value)
 {
     MDB_val k = { key.size, (void *)(uintptr_t)key.data };
-    int code;
+    int code = deferred_settle(store, txn, table, key);
 
+    if (code != 0)
+        return code;
     if (value != NULL)
         return mdb_put(txn, store->tables[table], &k,
                        &(MDB_val){ value->size, (void *)(uintptr_t)value->data }, 0);
@@ -172,7 +174,8 @@ bool redo_strip(struct slice key, struct slice *value)
 
     if (slice_equal(key, slice_of_text(META_FORMAT)))
         *value = slice_of(format, sizeof format);
-    return !slice_equal(key, slice_of_text(META_REDO));
+    return !slice_equal(key, slice_of_text(META_REDO)) &&
+           !slice_begins(key, slice_of_text(META_DEFERRED));
 }
 
 /* --- checkpoints -------------------------------------------------------------------------- */
@@ -181,7 +184,7 @@ bool redo_strip(struct slice key, struct slice *value)
 static enum status commit(struct store *store, MDB_txn *txn, int code)
 {
     if (code == 0)
-        code = mdb_txn_commit(txn);
+        code = deferred_commit(store, txn);
     else
         mdb_txn_abort(txn);
     return status_of_write(store, code);

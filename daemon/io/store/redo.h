@@ -45,8 +45,8 @@ enum status redo_replay(struct store *store, MDB_txn *txn) MUST_CHECK;
 /* Commit txn, or abort it on failure. If there is no log, also start one of new_size bytes,
  * unless new_size is 0 or disk space is short. */
 enum status redo_checkpoint(struct store *store, MDB_txn *txn, uint32_t new_size) MUST_CHECK;
-/* Convert a meta entry to what it would be in a store without a log. Return false if the entry
- * must be left out. */
+/* Convert a meta entry to what it would be in a store without a log or deferred writes.
+ * Return false if the entry must be left out. */
 bool redo_strip(struct slice key, struct slice *value);
 
 #endif

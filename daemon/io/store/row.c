@@ -215,9 +215,10 @@ enum status store_get_row(struct store_txn *txn, uint32_t generation, const uint
 
 /* --- writing ----------------------------------------------------------------------------- */
 
-/* Remove tiers from a row. Any remaining tier stays at the same sequence number. */
+/* Remove tiers from a row. Any remaining tier stays at the same sequence number.
+ * `superseded` says that a newer row has taken the tiers over. */
 static enum status row_reduce(struct store_txn *txn, uint32_t generation, uint64_t seq,
-                              unsigned tiers, const uint8_t id[ID_SIZE])
+                              unsigned tiers, const uint8_t id[ID_SIZE], bool superseded)
 {
     uint8_t buffer[ROW_KEY_SIZE];
     const struct slice key = row_key(buffer, generation, seq);
@@ -229,7 +230,9 @@ static enum status row_reduce(struct store_txn *txn, uint32_t generation, uint64
         return status;
     nil = tiers_nil(&row);
     row.tiers &= ~tiers;
-    if (row.tiers == 0)
+    if (row.tiers == 0 && superseded)
+        status = table_supersede(txn, TABLE_RECORDS, key, SLICE_NONE);
+    else if (row.tiers == 0)
         status = table_delete(txn, TABLE_RECORDS, key);
     else
         status = table_put(txn, TABLE_RECORDS, key, row_encode(&row, txn->store->writer.row));
@@ -248,10 +251,10 @@ enum status row_drop(struct store_txn *txn, uint32_t generation, uint64_t seq, u
         return status;
     if (tiers & ~index_tiers_at(&index, seq))
         return STORE_DAMAGED;
-    if ((status = row_reduce(txn, generation, seq, tiers, id)) != OK)
+    if ((status = row_reduce(txn, generation, seq, tiers, id, false)) != OK)
         return status;
     index.tiers &= ~tiers;
-    return index_put(txn, generation, id, &index);
+    return index_put(txn, generation, id, &index, true);
 }
 
 enum status store_drop_row(struct store_txn *txn, uint32_t generation, unsigned tiers,
@@ -308,7 +311,7 @@ static enum status leave_old(struct store_txn *txn, uint32_t generation,
 
         if (!(here & (1u << tier)))
             continue;
-        status = row_reduce(txn, generation, index->seq[tier], here, change->id);
+        status = row_reduce(txn, generation, index->seq[tier], here, change->id, true);
         if (status != OK)
             return status;
         left &= ~here;
@@ -341,6 +344,7 @@ enum status store_put_row(struct store_txn *txn, uint32_t generation,
     struct slice value;
     unsigned here;
     unsigned nil;
+    bool indexed;
     enum status status;
 
     ASSERT(generation != 0);
@@ -364,6 +368,7 @@ enum status store_put_row(struct store_txn *txn, uint32_t generation,
         return status;
     FOR_TIERS (tier, change->tiers)
         index.seq[tier] = change->seq;
+    indexed = index.tiers != 0;
     index.tiers |= change->tiers;
-    return index_put(txn, generation, row.id, &index);
+    return index_put(txn, generation, row.id, &index, indexed);
 }

@@ -6,9 +6,8 @@
 #ifndef CHAPTERD_STORE_ROW_H
 #define CHAPTERD_STORE_ROW_H
 
-#include "daemon/io/store.h"
+#include "daemon/io/store/state.h"
 
-#define ROW_KEY_SIZE 12 /* generation, sequence number */
 struct slice row_key(uint8_t buffer[ROW_KEY_SIZE], uint32_t generation, uint64_t seq);
 /* Decode a stored key and value. The values in out_row point into `value`. */
 enum status row_decode(struct slice key, struct slice value, uint32_t *out_generation,

@@ -68,6 +68,7 @@
 #define CHAPTERD_STORE_STATE_H
 
 #include "daemon/io/store.h"
+#include "daemon/io/store/deferred.h"
 #include "daemon/io/store/redo.h"
 
 #include <lmdb.h>
@@ -100,6 +101,8 @@
 enum table { STORE_TABLES(STORE_TABLE_ENUM) TABLE_COUNT };
 #undef STORE_TABLE_ENUM
 
+#define ROW_KEY_SIZE 12              /* generation, sequence number */
+#define INDEX_KEY_SIZE (4 + ID_SIZE) /* generation, id */
 /* tiers, type, id, salt, length of the federation value, both values */
 #define STORED_ROW_SIZE_MAX (2 + ID_SIZE + SALT_SIZE + 4 + TIERS_PUBLISHED * RECORD_SIZE_MAX)
 
@@ -129,6 +132,7 @@ struct store {
         size_t rows;   /* rows stored in this turn */
         size_t writes; /* puts and deletes in this turn, in all tables */
     } writer;
+    struct deferred_state deferred;
     struct redo redo;
 };
 

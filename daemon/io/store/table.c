@@ -71,9 +71,10 @@ enum status table_get(struct store_txn *txn, enum table table, struct slice key,
     } else {
         code = mdb_get(txn->handle, txn->store->tables[table], &k, &v);
     }
-    if (code == 0)
-        *out_value = slice_of_val(&v);
-    return result(txn, code);
+    if (code != 0)
+        return result(txn, code);
+    *out_value = slice_of_val(&v);
+    return deferred_read(txn->deferred, table, key, out_value) ? OK : NOT_FOUND;
 }
 
 enum status table_seek(struct store_txn *txn, enum table table, struct slice key,
@@ -118,6 +119,8 @@ static enum status put(struct store_txn *txn, enum table table, struct slice key
     MDB_val v = val_of(value);
     int code = keep_cursor(txn, table, cursor);
 
+    if (code == 0)
+        code = deferred_settle(txn->store, txn->handle, table, key);
     if (code == 0)
         code = put_noted(txn, table, *cursor, key, parts, &v, flags);
     return result(txn, code);
@@ -164,12 +167,27 @@ enum status table_delete(struct store_txn *txn, enum table table, struct slice k
     int code = keep_cursor(txn, table, cursor);
 
     if (code == 0)
+        code = deferred_settle(txn->store, txn->handle, table, key);
+    if (code == 0)
         code = mdb_cursor_get(*cursor, &k, &v, MDB_SET_KEY);
     if (code == 0) {
         note(txn, table, key, NULL);
         code = mdb_cursor_del(*cursor, 0);
     }
     return code == MDB_NOTFOUND ? OK : result(txn, code);
+}
+
+enum status table_supersede(struct store_txn *txn, enum table table, struct slice key,
+                            struct slice value)
+{
+    const struct slice parts[2] = { value, SLICE_NONE };
+
+    ASSERT(txn->handle != NULL && txn->writing);
+    if (!deferred_add(txn->store, table, key, value))
+        return value.size > 0 ? table_put(txn, table, key, value)
+                              : table_delete(txn, table, key);
+    note(txn, table, key, value.size > 0 ? parts : NULL);
+    return OK;
 }
 
 enum status table_count(struct store_txn *txn, enum table table, uint64_t *out_count)
@@ -191,7 +209,7 @@ enum status table_scan_open(struct store_txn *txn, enum table table, struct slic
     ASSERT(txn->handle != NULL);
     code = mdb_cursor_open(txn->handle, txn->store->tables[table], &cursor);
     if (code == 0)
-        *out_scan = (struct table_scan){ cursor, from, false };
+        *out_scan = (struct table_scan){ cursor, from, false, table, txn->deferred };
     return result(txn, code);
 }
 
@@ -200,12 +218,16 @@ static enum status scan_to(struct table_scan *scan, MDB_cursor_op op, struct sli
 {
     MDB_val k = val_of(scan->from);
     MDB_val v;
-    const int code = mdb_cursor_get(scan->cursor, &k, &v, op);
 
-    if (code != 0)
-        return status_of_lmdb(code);
-    *out_key = slice_of_val(&k);
-    *out_value = slice_of_val(&v);
+    do {
+        const int code = mdb_cursor_get(scan->cursor, &k, &v, op);
+
+        if (code != 0)
+            return status_of_lmdb(code);
+        *out_key = slice_of_val(&k);
+        *out_value = slice_of_val(&v);
+        op = op == MDB_LAST || op == MDB_PREV ? MDB_PREV : MDB_NEXT;
+    } while (!deferred_read(scan->deferred, scan->table, *out_key, out_value));
     return OK;
 }
 

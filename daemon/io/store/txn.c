@@ -39,28 +39,35 @@ static enum status acquire(struct store *store)
     if (store->writer.handle != NULL)
         return OK;
     status = status_of_lmdb(mdb_txn_begin(store->env, NULL, 0, &store->writer.handle));
-    if (status == OK && (status = noted(store, redo_replay(store, store->writer.handle))) != OK)
+    if (status != OK)
+        return status;
+    if ((status = status_of_lmdb(deferred_refresh(store, store->writer.handle, true))) != OK ||
+        (status = noted(store, redo_replay(store, store->writer.handle))) != OK)
         mdb_txn_abort(release(store));
     return status;
 }
 
 /* --- beginning ---------------------------------------------------------------------------- */
 
-enum status store_begin_snapshot(struct store *store, struct store_txn *out_txn)
-{
-    MDB_txn *handle = NULL;
-    const int code = mdb_txn_begin(store->env, NULL, MDB_RDONLY, &handle);
-
-    if (code != 0)
-        return status_of_lmdb(code);
-    store->snapshots++;
-    *out_txn = (struct store_txn){ store, handle, false };
-    return OK;
-}
-
 static bool is_own_thread(const struct store *store)
 {
     return pthread_equal(pthread_self(), store->thread) != 0;
+}
+
+enum status store_begin_snapshot(struct store *store, struct store_txn *out_txn)
+{
+    const bool may_share = is_own_thread(store) && store->writer.handle == NULL;
+    struct deferred *deferred = NULL;
+    MDB_txn *handle = NULL;
+    int code = mdb_txn_begin(store->env, NULL, MDB_RDONLY, &handle);
+
+    if (code == 0 && (code = deferred_for_snapshot(store, handle, may_share, &deferred)) != 0)
+        mdb_txn_abort(handle);
+    if (code != 0)
+        return status_of_lmdb(code);
+    store->snapshots++;
+    *out_txn = (struct store_txn){ store, handle, false, deferred };
+    return OK;
 }
 
 enum status store_begin_read(struct store *store, struct store_txn *out_txn)
@@ -72,7 +79,7 @@ enum status store_begin_read(struct store *store, struct store_txn *out_txn)
     if ((status = acquire(store)) != OK)
         return status;
     store->writer.readers++;
-    *out_txn = (struct store_txn){ store, store->writer.handle, false };
+    *out_txn = (struct store_txn){ store, store->writer.handle, false, store->deferred.list };
     return OK;
 }
 
@@ -88,7 +95,7 @@ enum status store_begin_write(struct store *store, struct store_txn *out_txn)
         return status;
     store->writer.open = true;
     store->redo.body_size = 0;
-    *out_txn = (struct store_txn){ store, store->writer.handle, true };
+    *out_txn = (struct store_txn){ store, store->writer.handle, true, store->deferred.list };
     return OK;
 }
 
@@ -194,6 +201,7 @@ void store_abort(struct store_txn *txn)
         store->writer.readers--;
     } else {
         mdb_txn_abort(txn->handle);
+        deferred_release(&txn->deferred);
         store->snapshots--;
     }
     txn->handle = NULL;

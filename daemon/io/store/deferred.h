@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* deferred.h - Put off the scattered writes of a burst of updates, and merge them in key order.
+ *
+ * An update appends a row, but it also deletes the old row and changes an index entry. Those
+ * two writes cost a whole page each. During a burst they go into a list instead, which each
+ * checkpoint appends to a journal in the data file. A later *merge* sorts the list and applies
+ * it, so that many writes share a page.
+ *
+ * table.c looks up every key in the list, so no other code can tell whether a write was
+ * deferred. Only writes to existing keys are, so a scan never has to add entries. The redo log
+ * records them like any other write.
+ *
+ * Functions that return int return 0 or one of LMDB's error codes. */
+#ifndef CHAPTERD_STORE_DEFERRED_H
+#define CHAPTERD_STORE_DEFERRED_H
+
+#include "daemon/io/store.h"
+
+#include <lmdb.h>
+
+/* This bit is set in the stored format number while there is a journal. An older version then
+ * refuses the store, instead of showing outdated rows. A clean stop merges everything. */
+#define FORMAT_WITH_DEFERRED (1ull << 33)
+
+/* The deferred writes that one transaction sees. Transactions may share a list. */
+struct deferred;
+
+/* Set store->deferred.list to the journal's contents at the start of `txn`. For a write, make
+ * sure that no snapshot shares it. */
+int deferred_refresh(struct store *store, MDB_txn *txn, bool writing) MUST_CHECK;
+/* Get the list for a snapshot, which must release it. */
+int deferred_for_snapshot(struct store *store, MDB_txn *txn, bool may_share,
+                          struct deferred **out_list) MUST_CHECK;
+void deferred_release(struct deferred **list);
+
+/* Correct a value that was read from LMDB. Return false if the entry counts as deleted. `list`
+ * may be NULL. */
+bool deferred_read(const struct deferred *list, unsigned table, struct slice key,
+                   struct slice *value);
+/* Defer a write to an existing key. An empty value deletes it. Return false if the caller must
+ * write to LMDB instead. */
+bool deferred_add(struct store *store, unsigned table, struct slice key, struct slice value);
+/* Apply the key's deferred write now, if it has one. Call this before writing to LMDB. */
+int deferred_settle(struct store *store, MDB_txn *txn, unsigned table,
+                    struct slice key) MUST_CHECK;
+/* Append the new writes to the journal, and commit. The transaction ends in every case. */
+int deferred_commit(struct store *store, MDB_txn *txn) MUST_CHECK;
+
+/* The store's own list, and the progress of its merge. */
+struct deferred_state {
+    struct deferred *list;
+    bool is_long;    /* a merge is worthwhile even while updates go on */
+    uint32_t *order; /* the list's first `count` indexes in key order; NULL if not merging */
+    size_t count;
+    size_t merged;
+};
+void deferred_done(struct deferred_state *state);
+
+#endif
