@@ -2,6 +2,7 @@
 /* digest.c - Compute LtHash over a feed's records (Lewi, Kim, Maykov, Weis 2019). */
 #include "proto/digest.h"
 
+#include <endian.h>
 #include <sodium.h>
 #include <string.h>
 
@@ -18,6 +19,16 @@ void digest_sum_clear(struct digest_sum *sum)
     memset(sum, 0, sizeof *sum);
 }
 
+static void add_keystream(struct digest_sum *sum, const uint8_t *key, int sign)
+{
+    static const uint8_t nonce[crypto_stream_chacha20_NONCEBYTES] = { 0 };
+    uint16_t stream[DIGEST_LANES];
+
+    crypto_stream_chacha20((uint8_t *)stream, sizeof stream, nonce, key);
+    for (size_t i = 0; i < DIGEST_LANES; i++)
+        sum->lanes[i] = (uint16_t)(sum->lanes[i] + sign * le16toh(stream[i]));
+}
+
 void digest_add_lanes(struct digest_sum *sum, const char *origin, enum tier tier,
                       const struct change *change, int sign)
 {
@@ -25,7 +36,7 @@ void digest_add_lanes(struct digest_sum *sum, const char *origin, enum tier tier
     const struct slice value = change->value[tier];
     uint8_t lead[16 + 1 + CODE_SIZE + 1 + ID_SIZE + 8 + SALT_SIZE + 4] = { 0 };
     uint8_t *at = lead;
-    uint8_t key[LANES_KEY_SIZE];
+    uint8_t key[crypto_stream_chacha20_KEYBYTES];
     crypto_generichash_state state;
 
     ASSERT(change->tiers & 1u << tier);
@@ -47,12 +58,7 @@ void digest_add_lanes(struct digest_sum *sum, const char *origin, enum tier tier
     crypto_generichash_update(&state, lead, sizeof lead);
     crypto_generichash_update(&state, value.data, value.size);
     crypto_generichash_final(&state, key, sizeof key);
-    lanes_add(sum->lanes, key, sign);
-}
-
-static uint16_t lane_of(const uint8_t *bytes, size_t i)
-{
-    return (uint16_t)(bytes[2 * i] | bytes[2 * i + 1] << 8);
+    add_keystream(sum, key, sign);
 }
 
 uint64_t digest_leaf_bytes(enum tier tier, const struct change *change)
@@ -101,10 +107,11 @@ void digest_of(const struct digest_sum *sum, enum tier tier, uint8_t out_digest[
 
 void digest_sum_store(const struct digest_sum *sum, uint8_t out[DIGEST_SUM_STORED_SIZE])
 {
-    for (size_t i = 0; i < DIGEST_LANES; i++) {
-        out[2 * i] = (uint8_t)(sum->lanes[i] & 0xff);
-        out[2 * i + 1] = (uint8_t)(sum->lanes[i] >> 8);
-    }
+    uint16_t lanes[DIGEST_LANES];
+
+    for (size_t i = 0; i < DIGEST_LANES; i++)
+        lanes[i] = htole16(sum->lanes[i]);
+    memcpy(out, lanes, sizeof lanes);
     put_big_endian(out + EXPANDED_SIZE, sum->count, 8);
     put_big_endian(out + EXPANDED_SIZE + 8, sum->bytes, 8);
 }
@@ -120,8 +127,9 @@ static uint64_t get_big_endian(const uint8_t *in)
 
 void digest_sum_load(const uint8_t in[DIGEST_SUM_STORED_SIZE], struct digest_sum *out_sum)
 {
+    memcpy(out_sum->lanes, in, sizeof out_sum->lanes);
     for (size_t i = 0; i < DIGEST_LANES; i++)
-        out_sum->lanes[i] = lane_of(in, i);
+        out_sum->lanes[i] = le16toh(out_sum->lanes[i]);
     out_sum->count = get_big_endian(in + EXPANDED_SIZE);
     out_sum->bytes = get_big_endian(in + EXPANDED_SIZE + 8);
 }

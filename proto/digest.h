@@ -27,8 +27,9 @@
 #ifndef CHAPTERD_PROTO_DIGEST_H
 #define CHAPTERD_PROTO_DIGEST_H
 
-#include "proto/lanes.h"
 #include "proto/record.h"
+
+#define DIGEST_LANES 1024
 
 struct digest_sum {
     uint16_t lanes[DIGEST_LANES];

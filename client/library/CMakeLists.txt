@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 # Build libchapterd-client (chapterd/client.h), which chapterctl and third-party programs link.
 file(GLOB sources CONFIGURE_DEPENDS *.c)
-foreach(name digest envelope head lanes mp mp_map mp_write record status text wire_read)
+foreach(name digest envelope head mp mp_map mp_write record status text wire_read)
     list(APPEND sources ${PROJECT_SOURCE_DIR}/proto/${name}.c)
 endforeach()
 add_library(chapterd-client-parts OBJECT ${sources})

@@ -225,21 +225,6 @@ static void test_stored_form(void **state)
     assert_true(sums_equal(&sum, &loaded));
 }
 
-static void test_vector_form_agrees_with_scalar(void **state)
-{
-    uint16_t scalar[DIGEST_LANES] = { 0 };
-    uint16_t widest[1 + DIGEST_LANES] = { 0 }; /* lanes need not be aligned */
-    uint8_t key[LANES_KEY_SIZE] = { 0 };
-
-    (void)state;
-    for (int i = 0; i < 2000; i++) {
-        lanes_add_scalar(scalar, key, i % 3 == 0 ? -1 : 1);
-        lanes_add(widest + 1, key, i % 3 == 0 ? -1 : 1);
-        assert_memory_equal(widest + 1, scalar, sizeof scalar);
-        memcpy(key, scalar, sizeof key);
-    }
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -249,7 +234,6 @@ int main(void)
         cmocka_unit_test(test_every_part_counts),
         cmocka_unit_test(test_tiers_are_apart),
         cmocka_unit_test(test_bytes),
-        cmocka_unit_test(test_vector_form_agrees_with_scalar),
         cmocka_unit_test(test_stored_form),
     };
 
