@@ -305,26 +305,45 @@ enum status store_put_private(struct store_txn *txn, const uint8_t id[ID_SIZE],
  * format that the caller defines. */
 enum status store_append_history(struct store_txn *txn, uint64_t time_s,
                                  struct slice value) MUST_CHECK;
+/* A member whom an import has added, and of whom there was no earlier version. */
+#define STORE_WHO_SIZE 32
+#define STORE_ADDITION_HASH_SIZE 8
+struct store_addition {
+    uint64_t time_s;
+    const char *who; /* shorter than STORE_WHO_SIZE */
+    uint64_t import;
+    uint64_t seq;
+    uint8_t id[ID_SIZE];
+    uint8_t hash[STORE_ADDITION_HASH_SIZE];
+};
+/* Append two entries: the addition, and the import's mark. They are stored as part of a range
+ * (store/range.h), and are read like any others. */
+enum status store_append_addition(struct store_txn *txn,
+                                  const struct store_addition *addition) MUST_CHECK;
 /* Get the number of the last entry that was appended, even if it is deleted. 0 means none. */
 enum status store_last_history(struct store_txn *txn, uint64_t *out_number) MUST_CHECK;
+#define STORE_EXPANDED_SIZE (STORE_WHO_SIZE + 64)
 struct store_history_entry {
     uint64_t number;
     uint64_t time_s;
-    struct slice value;
+    struct slice value; /* points to `expanded` if the entry is from a range */
+    uint8_t expanded[STORE_EXPANDED_SIZE];
 };
 /* Get the first entry with a number above `after`. Return NOT_FOUND at the end. */
 enum status store_next_history(struct store_txn *txn, uint64_t after,
                                struct store_history_entry *out) MUST_CHECK;
-/* Delete up to `max` of the oldest entries, but none with a number above `last`. */
+/* Delete up to `max` of the oldest entries, but none with a number above `last`. A range is
+ * deleted whole or not at all, even if that exceeds `max`. */
 enum status store_prune_history(struct store_txn *txn, uint64_t last, size_t max) MUST_CHECK;
 /* Examine up to `max` entries, starting at number `from`, and delete those that `pick` selects.
- * *out_next is where to continue, or 0 at the end. */
+ * A range is examined whole, and each of its marks goes with its addition. *out_next is where
+ * to continue, or 0 at the end. */
 typedef bool store_history_pick(void *context, struct slice value);
 enum status store_purge_history(struct store_txn *txn, uint64_t from, size_t max,
                                 store_history_pick *pick, void *context,
                                 uint64_t *out_next) MUST_CHECK;
 /* Visit the entries with numbers below `before`, newest first. Pass UINT64_MAX to visit all.
- * The visitor returns AGAIN to stop. */
+ * The visitor returns AGAIN to stop. An entry from a range is valid only during its visit. */
 typedef enum status store_history_visit(void *context, uint64_t number, uint64_t time_s,
                                         struct slice value);
 enum status store_scan_history(struct store_txn *txn, uint64_t before,

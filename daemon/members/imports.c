@@ -9,7 +9,8 @@
  * entry in the same format, called a mark.  The mark holds the import's number in place of the
  * sequence number, and the map of the fields that were set in place of the previous value.
  * Because marks are history entries, purging an erased member's history also removes them.  The
- * mark of a new member holds only a hash, under the empty name, which no field can have.
+ * mark of a new member holds only a hash, under the empty name, which no field can have.  The
+ * store keeps both entries of most new members in a compact form (io/store/range.h).
  *
  * A bulk change's marks hold its number plus BULK_MARK_BASE.  The mark of an offer has an empty
  * map of fields, followed by the id of the transfer. */
@@ -27,6 +28,8 @@
 
 #define BULK_MARK_BASE (UINT64_C(1) << 48)
 #define VALUE_SIZE_MAX (IMPORT_FILE_SIZE + IMPORT_WHO_SIZE + 128)
+
+_Static_assert(IMPORT_WHO_SIZE <= STORE_WHO_SIZE, "a range must fit the author of an import");
 
 /* The keys under which imports or bulk changes are stored. */
 struct series {
@@ -341,15 +344,22 @@ static void write_mark_head(struct mp_writer *writer, const struct import *impor
     mp_write_uint(writer, import->number + (import->action == BULK_NONE ? 0 : BULK_MARK_BASE));
 }
 
-static enum status store_mark(struct node *node, struct import *import, struct slice mark)
+/* Note that the newest history entry is a mark of this import. */
+static enum status note_mark(struct node *node, struct import *import)
 {
-    enum status status = store_append_history(&node->turn->txn, expiry_stamp_s(node), mark);
+    const enum status status = store_last_history(&node->turn->txn, &import->last);
 
-    if (status == OK)
-        status = store_last_history(&node->turn->txn, &import->last);
     if (import->first == 0)
         import->first = import->last;
     return status;
+}
+
+static enum status store_mark(struct node *node, struct import *import, struct slice mark)
+{
+    const enum status status =
+        store_append_history(&node->turn->txn, expiry_stamp_s(node), mark);
+
+    return status == OK ? note_mark(node, import) : status;
 }
 
 static enum status append_mark(struct node *node, struct import *import,
@@ -418,7 +428,7 @@ bool import_mark_read(const struct history_entry *entry, struct import_mark *out
     if (out->kind != MARK_ADDED)
         return true;
     mp_reader_init(&reader, hash);
-    mp_read_bin_exact(&reader, out->hash, sizeof out->hash);
+    out->hash = mp_read_bin(&reader, VERSION_HASH_SIZE);
     return mp_reader_finish(&reader) == OK;
 }
 
@@ -427,6 +437,7 @@ bool import_mark_read(const struct history_entry *entry, struct import_mark *out
 enum status imports_apply(struct node *node, struct import *import, const struct write_op *op,
                           const char *who, struct write_result *out_result)
 {
+    struct write_op imported = *op;
     uint64_t before = 0;
     uint64_t after = 0;
     enum status status;
@@ -437,8 +448,16 @@ enum status imports_apply(struct node *node, struct import *import, const struct
         return node->turn->error;
     if ((status = store_last_history(&node->turn->txn, &before)) != OK)
         return turn_check(node, status);
-    if ((status = write_apply(node, op, who, out_result)) != OK || out_result->status != OK)
+    /* A range has one author for the changes and their marks. */
+    if (import->action == BULK_NONE && strcmp(who, import->who) == 0)
+        imported.import = import->number;
+    status = write_apply(node, &imported, who, out_result);
+    if (status != OK || out_result->status != OK)
         return status;
+    if (out_result->marked) {
+        import->added++;
+        return turn_check(node, note_mark(node, import));
+    }
     /* A write that changes nothing has no history entry and needs no mark. */
     if ((status = store_last_history(&node->turn->txn, &after)) == OK && after != before)
         status = append_mark(node, import, op, out_result->id);

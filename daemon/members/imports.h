@@ -97,9 +97,9 @@ struct import_mark {
     bool bulk; /* `import` is the number of a bulk change */
     uint8_t id[ID_SIZE];
     enum import_mark_kind kind;
-    uint8_t hash[VERSION_HASH_SIZE]; /* for an added record */
-    struct slice fields;             /* for a changed record: name -> new value or nil */
-    uint8_t transfer[ID_SIZE];       /* for an offer */
+    struct slice hash;         /* for an added record */
+    struct slice fields;       /* for a changed record: name -> new value or nil */
+    uint8_t transfer[ID_SIZE]; /* for an offer */
 };
 /* Decode a mark.  Returns false if the history entry is not a mark. */
 bool import_mark_read(const struct history_entry *entry, struct import_mark *out);

@@ -137,8 +137,13 @@ enum status reviews_add(struct node *node, const struct review *review)
 
 enum status reviews_settle(struct node *node, struct slice fields)
 {
+    char name[META_NAME_SIZE];
     uint8_t id[ID_SIZE];
+    struct slice value;
 
+    /* Usually no row waits, and finding that out is cheaper than hashing the fields. */
+    if (store_next_meta(&node->turn->txn, META_REVIEW, "", name, &value) == NOT_FOUND)
+        return OK;
     id_of(fields, id);
     return forget(&node->turn->txn, id);
 }

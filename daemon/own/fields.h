@@ -18,6 +18,7 @@ struct write_result {
     const char *error;              /* static message for the user if `status` is not OK */
     char field[FIELD_NAME_MAX + 1]; /* the field that the error is about, or "" */
     struct refusal refusal;         /* the error's cause and limit, if it has a cause code */
+    bool marked;                    /* the history already has the mark of write_op.import */
     /* Set if `field` does not have the expected value.  `found` is its text, which stays valid
      * until the next write. */
     bool conflict;

@@ -200,21 +200,49 @@ void history_hash(const struct slice values[TIERS_ALL], uint8_t out[VERSION_HASH
     hash_fields(version.fields, version.count, out);
 }
 
+_Static_assert(VERSION_SHORT_HASH_SIZE == crypto_shorthash_siphash24_BYTES &&
+                   VERSION_SHORT_HASH_SIZE == STORE_ADDITION_HASH_SIZE,
+               "VERSION_SHORT_HASH_SIZE");
+
+/* A sum needs no sorting.  The key can be public, because a person who can edit a member could
+ * as well remove that member. */
+void history_short_hash(const struct slice values[TIERS_ALL],
+                        uint8_t out[VERSION_SHORT_HASH_SIZE])
+{
+    static const uint8_t key[crypto_shorthash_siphash24_KEYBYTES];
+    uint8_t one[VERSION_SHORT_HASH_SIZE];
+    struct version version;
+
+    gather(values, &version);
+    memset(out, 0, VERSION_SHORT_HASH_SIZE);
+    for (size_t i = 0; i < version.count; i++) {
+        const struct version_field *field = &version.fields[i];
+
+        /* In a map, the value follows its name directly. */
+        crypto_shorthash_siphash24(one, field->name.data, field->name.size + field->raw.size,
+                                   key);
+        sodium_add(out, one, sizeof one);
+    }
+}
+
 /* Marks written by older builds hold the sum of one hash per field, so accept that too. */
-bool history_has_hash(const struct slice values[TIERS_ALL],
-                      const uint8_t hash[VERSION_HASH_SIZE])
+bool history_has_hash(const struct slice values[TIERS_ALL], struct slice hash)
 {
     uint8_t sum[VERSION_HASH_SIZE] = { 0 };
     uint8_t one[VERSION_HASH_SIZE];
     struct version version;
 
+    if (hash.size == VERSION_SHORT_HASH_SIZE) {
+        history_short_hash(values, one);
+        return slice_equal(hash, slice_of(one, VERSION_SHORT_HASH_SIZE));
+    }
     history_hash(values, one);
-    if (memcmp(one, hash, sizeof one) == 0)
+    if (slice_equal(hash, slice_of(one, sizeof one)))
         return true;
     gather(values, &version);
     for (size_t i = 0; i < version.count; i++) {
         hash_fields(&version.fields[i], 1, one);
         sodium_add(sum, one, sizeof sum);
     }
-    return memcmp(sum, hash, sizeof sum) == 0;
+    return slice_equal(hash, slice_of(sum, sizeof sum));
 }

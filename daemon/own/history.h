@@ -55,7 +55,11 @@ enum status history_fields(const struct slice values[TIERS_ALL],
  * compared. */
 #define VERSION_HASH_SIZE 16
 void history_hash(const struct slice values[TIERS_ALL], uint8_t out[VERSION_HASH_SIZE]);
-bool history_has_hash(const struct slice values[TIERS_ALL],
-                      const uint8_t hash[VERSION_HASH_SIZE]);
+/* Compute a shorter and faster hash of the same fields, for the mark of an imported member. */
+#define VERSION_SHORT_HASH_SIZE 8
+void history_short_hash(const struct slice values[TIERS_ALL],
+                        uint8_t out[VERSION_SHORT_HASH_SIZE]);
+/* Check a version against a hash of either size. */
+bool history_has_hash(const struct slice values[TIERS_ALL], struct slice hash);
 
 #endif

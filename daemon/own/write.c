@@ -9,6 +9,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/expected.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/history.h"
 #include "daemon/own/membership.h"
 #include "daemon/own/provisional.h"
 #include "daemon/own/tiers.h"
@@ -288,6 +289,27 @@ static enum status append_history(struct node *node, const uint8_t id[ID_SIZE], 
                                 mp_writer_bytes(&writer));
 }
 
+/* Record the put that is in the scratch area.  An imported member without an earlier version
+ * takes much less room as part of a range. */
+static enum status record_put(struct node *node, const struct write_op *op, const char *who,
+                              uint64_t seq, struct write_result *result)
+{
+    const struct write_scratch *scratch = &node->batch->scratch;
+    struct store_addition addition = { .who = who, .import = op->import, .seq = seq };
+    struct slice values[TIERS_ALL];
+
+    if (op->import == 0 || scratch->exists || scratch->old[TIER_CHAPTER].size != 0)
+        return append_history(node, result->id,
+                              scratch->exists && !scratch->removed ? "edit" : "add", who, seq);
+    for (int tier = 0; tier < TIERS_ALL; tier++)
+        values[tier] = fields_value(scratch, (enum tier)tier);
+    history_short_hash(values, addition.hash);
+    memcpy(addition.id, result->id, ID_SIZE);
+    addition.time_s = expiry_stamp_s(node);
+    result->marked = true;
+    return store_append_addition(&node->turn->txn, &addition);
+}
+
 static enum status result_error(struct write_result *result, struct refusal refusal,
                                 enum status status, const char *error)
 {
@@ -426,8 +448,8 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
             "chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE");
     if (op->trial)
         return OK;
-    status = append_history(node, id, scratch->exists && !scratch->removed ? "edit" : "add",
-                            who, published ? node->batch->seq + 1 : scratch->old_seq);
+    status = record_put(node, op, who, published ? node->batch->seq + 1 : scratch->old_seq,
+                        out_result);
     if (status != OK)
         return status;
     /* Skip an unchanged value, because LMDB would rewrite its page anyway. */

@@ -32,6 +32,7 @@ struct write_op {
     bool has_id;
     uint8_t id[ID_SIZE];
     uint64_t updated_s; /* the value for the field `updated`; 0: now */
+    uint64_t import;    /* if not 0: the import whose mark a new member may get right away */
     enum record_type type;
     struct slice fields; /* for a put: MessagePack map of name -> text | uint | nil */
     struct slice expect; /* if not empty: such a map of the values that the member must have */

@@ -309,9 +309,11 @@ static void test_marks_of_both_forms_are_known(void **state)
                                        slice_of_text("\x81\xa4kind\xa1x") };
 
     (void)state;
-    assert_true(history_has_hash(values, whole) && history_has_hash(values, summed));
+    assert_true(history_has_hash(values, slice_of(whole, sizeof whole)) &&
+                history_has_hash(values, slice_of(summed, sizeof summed)));
     values[TIER_HQ] = slice_of_text("\x81\xa4kind\xa1y");
-    assert_false(history_has_hash(values, whole) || history_has_hash(values, summed));
+    assert_false(history_has_hash(values, slice_of(whole, sizeof whole)) ||
+                 history_has_hash(values, slice_of(summed, sizeof summed)));
 }
 
 int main(void)

@@ -37,7 +37,8 @@ static enum status read_format(MDB_txn *txn, uint64_t *out_format)
     if (code != 0)
         return status_of_lmdb(code);
     unpacker = unpacker_of((struct slice){ value.mv_data, value.mv_size });
-    format = unpack_u64(&unpacker) & ~(FORMAT_WITH_REDO | FORMAT_WITH_DEFERRED);
+    format =
+        unpack_u64(&unpacker) & ~(FORMAT_WITH_REDO | FORMAT_WITH_DEFERRED | FORMAT_WITH_RANGES);
     if (!unpacked_all(&unpacker) || format == 0)
         return STORE_DAMAGED;
     *out_format = format;

@@ -154,11 +154,31 @@ static int put_number(struct store *store, MDB_txn *txn, const char *name, uint6
                &(struct slice){ bytes, sizeof bytes });
 }
 
+static uint64_t ranges_bit(struct slice format)
+{
+    struct unpacker unpacker = unpacker_of(format);
+
+    return unpack_u64(&unpacker) & FORMAT_WITH_RANGES;
+}
+
+/* Store the format number with these bits.  FORMAT_WITH_RANGES stays as it is. */
+static int put_format(struct store *store, MDB_txn *txn, uint64_t bits)
+{
+    MDB_val key = { strlen(META_FORMAT), (void *)(uintptr_t)META_FORMAT };
+    MDB_val old;
+    const int code = mdb_get(txn, store->tables[TABLE_META], &key, &old);
+
+    if (code != 0)
+        return code == MDB_NOTFOUND ? MDB_CORRUPTED : code;
+    return put_number(store, txn, META_FORMAT,
+                      STORE_FORMAT | bits | ranges_bit(slice_of(old.mv_data, old.mv_size)));
+}
+
 static int put_name(struct store *store, MDB_txn *txn, uint64_t round)
 {
     uint8_t name[NAME_SIZE];
     struct packer packer = { name };
-    const int code = put_number(store, txn, META_FORMAT, STORE_FORMAT | FORMAT_WITH_REDO);
+    const int code = put_format(store, txn, FORMAT_WITH_REDO);
 
     pack_bytes(&packer, store->redo.file.id, REDO_ID_SIZE);
     pack_u64(&packer, round);
@@ -171,9 +191,10 @@ static int put_name(struct store *store, MDB_txn *txn, uint64_t round)
 bool redo_strip(struct slice key, struct slice *value)
 {
     static const uint8_t format[8] = { [7] = STORE_FORMAT };
+    static const uint8_t ranges[8] = { [3] = FORMAT_WITH_RANGES >> 32, [7] = STORE_FORMAT };
 
     if (slice_equal(key, slice_of_text(META_FORMAT)))
-        *value = slice_of(format, sizeof format);
+        *value = slice_of(ranges_bit(*value) != 0 ? ranges : format, sizeof format);
     return !slice_equal(key, slice_of_text(META_REDO)) &&
            !slice_begins(key, slice_of_text(META_DEFERRED));
 }
@@ -219,7 +240,7 @@ static enum status end_log(struct store *store, MDB_txn *txn)
     enum status status;
 
     if (code == 0)
-        code = put_number(store, txn, META_FORMAT, STORE_FORMAT);
+        code = put_format(store, txn, 0);
     if (code == 0 && redo->lost)
         code = put_number(store, txn, META_REDO_LOST, 1);
     if ((status = commit(store, txn, code)) != OK)

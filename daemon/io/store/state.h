@@ -53,7 +53,7 @@
  *   heads      origin 16, epoch 8, seq 8  head                                     head.c
  *   evidence   origin 16, index 1         size 2, head, size 2, head               head.c
  *   private    id 16                      a MessagePack map                        origin.c
- *   history    number 8                   time 8, then the caller's value          origin.c
+ *   history    number 8                   time 8, the caller's value or a range    history.c
  *   invites    hash 32                    set by the caller                        origin.c
  *   builds     origin 16, tiers 1         gen 4, peer 32, then the progress        staging.c
  *   discards   gen 4                      tiers 1, origin 16, last seq done 8      discard.c
@@ -69,6 +69,7 @@
 
 #include "daemon/io/store.h"
 #include "daemon/io/store/deferred.h"
+#include "daemon/io/store/range.h"
 #include "daemon/io/store/redo.h"
 
 #include <lmdb.h>
@@ -128,6 +129,7 @@ struct store {
         enum status status; /* the first failure, after which LMDB's transaction is unusable */
         MDB_cursor *cursors[TABLE_COUNT];
         MDB_cursor *tail;
+        struct range range; /* the newest history entries, which are not in the table yet */
         uint8_t row[STORED_ROW_SIZE_MAX];
         size_t rows;   /* rows stored in this turn */
         size_t writes; /* puts and deletes in this turn, in all tables */

@@ -3,6 +3,7 @@
 #include "daemon/io/store.h"
 
 #include "daemon/io/fault.h"
+#include "daemon/io/store/history.h"
 #include "daemon/io/store/room.h"
 #include "daemon/io/store/state.h"
 #include "daemon/io/store/status.h"
@@ -109,6 +110,7 @@ size_t store_writes(const struct store_txn *txn)
 static void end_turn(struct store_txn *txn)
 {
     txn->store->writer.open = false;
+    txn->store->writer.range.count = 0;
     txn->store->writer.rows = 0;
     txn->store->writer.writes = 0;
     txn->store->writer.status = OK;
@@ -142,6 +144,8 @@ static enum status log_turn(struct store_txn *txn, uint32_t log_size, bool is_co
 
     ASSERT(txn->handle != NULL && txn->writing);
     status = store->writer.status;
+    if (status == OK)
+        status = history_end_range(txn);
     if (status == OK && fault_at("store.commit.before"))
         status = IO;
     if (status == OK && fault_at("store.commit.full"))
