@@ -129,7 +129,8 @@ struct store {
         enum status status; /* the first failure, after which LMDB's transaction is unusable */
         MDB_cursor *cursors[TABLE_COUNT];
         MDB_cursor *tail;
-        struct range range; /* the newest history entries, which are not in the table yet */
+        bool tail_is_inside; /* `tail` has written a row that was not the last */
+        struct range range;  /* the newest history entries, which are not in the table yet */
         uint8_t row[STORED_ROW_SIZE_MAX];
         size_t rows;   /* rows stored in this turn */
         size_t writes; /* puts and deletes in this turn, in all tables */

@@ -95,6 +95,21 @@ static void note(struct store_txn *txn, enum table table, struct slice key,
     redo_note(&txn->store->redo, table, key, value);
 }
 
+/* A new row usually has the highest key.  If LMDB is told so, it leaves the last page full when
+ * it begins another.  Otherwise it moves one row over, which wastes a twentieth of the table. */
+static int cursor_put(struct store *store, MDB_cursor *cursor, MDB_val *k, MDB_val *v,
+                      unsigned flags)
+{
+    if (cursor == store->writer.tail && !store->writer.tail_is_inside) {
+        const int code = mdb_cursor_put(cursor, k, v, MDB_APPEND);
+
+        if (code != MDB_KEYEXIST)
+            return code;
+        store->writer.tail_is_inside = true;
+    }
+    return mdb_cursor_put(cursor, k, v, flags);
+}
+
 /* If LMDB rejects the key, the transaction stays usable, so remove the write from the log
  * record. */
 static int put_noted(struct store_txn *txn, enum table table, MDB_cursor *cursor,
@@ -105,7 +120,7 @@ static int put_noted(struct store_txn *txn, enum table table, MDB_cursor *cursor
     int code;
 
     note(txn, table, key, value);
-    if ((code = mdb_cursor_put(cursor, &k, v, flags)) != 0)
+    if ((code = cursor_put(txn->store, cursor, &k, v, flags)) != 0)
         txn->store->redo.body_size = before;
     return code;
 }

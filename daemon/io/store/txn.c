@@ -29,6 +29,7 @@ static MDB_txn *release(struct store *store)
     store->writer.handle = NULL;
     memset(store->writer.cursors, 0, sizeof store->writer.cursors);
     store->writer.tail = NULL;
+    store->writer.tail_is_inside = false;
     return handle;
 }
 
