@@ -121,7 +121,8 @@ static void fill_head(struct node *node, const struct own_batch *batch, struct h
     out_head->roster_seq = roster->seq;
 }
 
-/* Write an event with the rows after `since`, in the given tiers. */
+/* Write an event with the rows after `since`, in the given tiers.  Leave the writer empty if the
+ * event is too large to push, so that peers get a hint. */
 static enum status write_event(struct node *node, struct mp_writer *writer, unsigned tiers,
                                uint64_t since, size_t count, struct slice envelope)
 {
@@ -134,8 +135,13 @@ static enum status write_event(struct node *node, struct mp_writer *writer, unsi
     if (status != OK)
         return status;
     wire_write_event_begin(writer, tiers, since, envelope, count);
-    while ((status = store_cursor_next(&cursor, &change)) == OK)
+    while ((status = store_cursor_next(&cursor, &change)) == OK) {
         change_write(writer, &change, tiers);
+        if (writer->size > PUSH_SIZE_MAX) {
+            mp_writer_reset(writer);
+            return OK;
+        }
+    }
     return status == NOT_FOUND ? writer->status : status;
 }
 

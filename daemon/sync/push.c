@@ -10,8 +10,7 @@
 
 #include <string.h>
 
-#define PUSH_SIZE_MAX 4096 /* an event of this size takes 2 s at 16 kbit/s */
-#define BACKLOG_MAX 8192   /* unconfirmed bytes on a link, above which it gets no events */
+#define BACKLOG_MAX 8192 /* unconfirmed bytes on a link, above which it gets no events */
 #define HINT_SIZE_MAX (SIGNED_HEAD_SIZE_MAX + 32)
 #define HINT_ROUND_TRIPS 4 /* between hints on a backed-up link, to leave time for the fetch */
 #define HINT_SPACING_MS_MIN 50
@@ -93,7 +92,9 @@ void push_send(struct node *node, struct link *link, uint32_t index, struct slic
         link->push.owed[index] = true;
     else
         send_counted(node, link,
-                     event.size > PUSH_SIZE_MAX ? write_hint(node, index, link, hint) : event);
+                     event.size == 0 || event.size > PUSH_SIZE_MAX
+                         ? write_hint(node, index, link, hint)
+                         : event);
 }
 
 /* Events resume only after a pause without any. While a burst lasts, they would leave gaps at

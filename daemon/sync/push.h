@@ -12,6 +12,8 @@
 #include "daemon/core/replica.h"
 #include "proto/mp.h"
 
+#define PUSH_SIZE_MAX 4096 /* an event of this size takes 2 s at 16 kbit/s */
+
 struct link;
 struct node;
 
@@ -21,7 +23,8 @@ struct push {
     int64_t hints_at_ms; /* the earliest hints_at_ms of all links; 0: none */
 };
 
-/* Send subscribers the event that has just brought the feed with that index to its head. */
+/* Send subscribers the event that has just brought the feed with that index to its head.  They
+ * get a hint instead if the event is empty or larger than PUSH_SIZE_MAX. */
 void push_publish(struct node *node, uint32_t index, const char *topic, struct slice event);
 /* Send such an event over one link. */
 void push_send(struct node *node, struct link *link, uint32_t index, struct slice event);
