@@ -5,7 +5,7 @@ import json
 import os
 import shutil
 
-from federation import Federation, check, main, wait_until
+from federation import MENDED, Federation, check, main, wait_until
 
 OK, FAILED, USAGE, UNREACHABLE, DIFFERENCES = range(5)
 
@@ -192,8 +192,58 @@ def test_a_removed_member_comes_back():
         check(f.hq.json("members", "show", member)["status"] == "active", "at HQ")
 
 
+def test_many_new_members():
+    """Their history is stored in ranges, which must behave like one entry for each change."""
+    def changes(name):
+        shown = fr.json("members", "history", ids[name])
+        return [(change["op"], change["import"]) for change in shown["changes"]]
+
+    count = 3000
+    with Federation() as f:
+        fr = f.join("fr")
+        data = os.path.join(fr.dir, "db", "data.mdb")
+        number = take(fr, write(f, "many.csv", "name,email,phone\n" + "".join(
+            "M%d,m%d@x.example,01 %08d\n" % (n, n, n) for n in range(count))))
+        fr.kill()
+        fr.start()
+        wait_until(lambda: fr.status()["node"]["state"] == "ok", MENDED, "fr may write")
+        ids = {name: member["id"] for name, member in people(fr).items()}
+        fr.ctl("members", "edit", ids["M10"], "phone=02")  # takes no sequence number
+        fr.ctl("members", "edit", ids["M11"], "name=Edited")
+        fr.ctl("members", "edit", ids["M12"], "name=Edited back")
+        fr.ctl("members", "edit", ids["M12"], "name=M12")
+        fr.apply([{"op": "remove", "id": ids["M13"]}])
+
+        def holds(name):
+            with open(data, "rb") as file:
+                return bytes.fromhex(ids[name].replace("-", "")) in file.read()
+
+        fr.ask("members.erase", id=ids["M0"])  # the first id of a range is stored in full
+        fr.ask("members.erase", id=ids["M14"])
+        wait_until(lambda: not holds("M0") and not holds("M14"), 2 * MENDED, "purged", 0.1)
+        check(os.path.getsize(data) < 330 * count, os.path.getsize(data))
+        check(changes("M15") == changes("M1") == [("add", number)], changes("M15"))
+        check(changes("M10") == [("edit", None), ("add", number)], changes("M10"))
+        check(changes("M13") == [("remove", None), ("add", number)], changes("M13"))
+
+        fr.ctl("tiers", "set", "phone=hq")
+        f.agree()
+        backup = os.path.join(f.dir, "backup")
+        fr.ctl("backup", backup)
+        fr.ctl("members", "edit", ids["M16"], "name=Edited after the backup")
+        f.hq_has_all()
+        fr.stop()
+        shutil.rmtree(fr.dir)
+        f.daemon("restore", backup, "--dir", fr.dir)
+        fr.start()
+        wait_until(lambda: fr.status()["node"]["state"] == "ok", MENDED, "fr has recovered")
+        result = undo(fr, number, DIFFERENCES)
+        check(result["done"] == count - 6 and len(result["left"]) == 3, result)
+        check(set(people(fr)) == {"M10", "Edited", "Edited after the backup"}, people(fr))
+
+
 if __name__ == "__main__":
     main(test_there_and_back, test_the_same_file_twice_is_no_import,
          test_what_was_changed_since_stays, test_killed_between_and_in_the_midst,
          test_erased_people_do_not_come_back, test_a_restored_copy_has_it,
-         test_a_removed_member_comes_back)
+         test_a_removed_member_comes_back, test_many_new_members)

@@ -59,7 +59,10 @@ def test_same_answers_and_undo():
         fr, removed = f.nodes["fr"], f.recorded["removed"]
         check(removed in [m["id"] for m in fr.json("members", "list", "--removed")], "--removed")
         fr.ctl("members", "restore", removed)
+        before = len(fr.json("members", "list", "--chapter", "fr"))
         fr.ctl("import", "undo", str(f.recorded["import"]))
+        gone = before - len(fr.json("members", "list", "--chapter", "fr"))
+        check(gone == 5, "the undo removed %d of the import's 5 new members" % gone)
         member = fr.json("members", "show", f.recorded["changed_by_import"])
         check(member["city"] == "Ville", "the import's change of the city stays: %s" % member)
         f.agree()

@@ -199,12 +199,26 @@ static void census_and_persons(void **state)
 
 static void the_origins_own(void **state)
 {
+    struct store_addition addition = { .time_s = 1767225600,
+                                       .who = "ann",
+                                       .import = 7,
+                                       .seq = 9,
+                                       .hash = { 0, 1, 2, 3, 4, 5, 6, 7 } };
     struct place *place = *state;
 
     assert_ok(store_put_private(&place->txn, id, slice_of_text("\x81\xa1\x61\xa1\x78")));
     assert_entry(place, TABLE_PRIVATE, ID, "81a161a178");
     assert_ok(store_append_history(&place->txn, 1767225600, slice_of_text(NIL)));
     assert_entry(place, TABLE_HISTORY, "0000000000000001", "000000006955b900 c0");
+    memcpy(addition.id, id, ID_SIZE);
+    assert_ok(store_append_addition(&place->txn, &addition));
+    addition.id[ID_SIZE - 1]++;
+    addition.seq++;
+    assert_ok(store_append_addition(&place->txn, &addition));
+    reopen(place);
+    assert_entry(place, TABLE_HISTORY, "0000000000000005",
+                 "000000006955b900 c1 0000000000000007 0000000000000009 03 616e6e"
+                 "00" ID "0001020304050607 0f c2 0001020304050607");
 }
 
 static void builds_and_discards(void **state)

@@ -316,10 +316,25 @@ static void test_marks_of_both_forms_are_known(void **state)
                  history_has_hash(values, slice_of(summed, sizeof summed)));
 }
 
+/* The answer is the sum of two hashes by OpenSSL. */
+static void test_the_short_hash_ignores_tiers_and_time(void **state)
+{
+    static const uint8_t hash[] = { 0x23, 0x5e, 0x9c, 0x6d, 0x97, 0x71, 0xcd, 0x13 };
+    struct slice values[TIERS_ALL] = { slice_of_text("\x82\xa4kind\xa1x\xa4name\xa3Zoe") };
+
+    (void)state;
+    assert_true(history_has_hash(values, slice_of(hash, sizeof hash)));
+    values[TIER_FEDERATION] = slice_of_text("\x82\xa4name\xa3Zoe\xa7updated\x01");
+    assert_false(history_has_hash(values, slice_of(hash, sizeof hash)));
+    values[TIER_CHAPTER] = slice_of_text("\x81\xa4kind\xa1x");
+    assert_true(history_has_hash(values, slice_of(hash, sizeof hash)));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_marks_of_both_forms_are_known),
+        cmocka_unit_test(test_the_short_hash_ignores_tiers_and_time),
         cmocka_unit_test_setup_teardown(test_a_full_store_ends_it, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_the_way_back_ends_after_30_days, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_a_removed_member_comes_back_for_30_days, hq_new,
