@@ -267,7 +267,10 @@ static const struct country countries[] = {
 
 static int compare_code(const void *key, const void *element)
 {
-    return memcmp(key, ((const struct country *)element)->code, 2);
+    const unsigned char *a = key;
+    const char *b = ((const struct country *)element)->code;
+
+    return (a[0] << 8 | a[1]) - (b[0] << 8 | b[1]);
 }
 
 const char *country_name(const char code[2])

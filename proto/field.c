@@ -50,12 +50,14 @@ const struct field_rule *field_rule_of(struct slice name)
     return NULL;
 }
 
-static bool has_control(struct slice text, bool lines_allowed)
+/* Only the notes may have several lines. */
+static bool has_control(const struct field_rule *rule, struct slice text)
 {
     for (size_t i = 0; i < text.size; i++) {
         const uint8_t byte = text.data[i];
 
-        if (byte < 0x20 && !(lines_allowed && (byte == '\n' || byte == '\t')))
+        if (byte < 0x20 &&
+            !((byte == '\n' || byte == '\t') && strcmp(rule->name, "notes") == 0))
             return true;
     }
     return false;
@@ -131,12 +133,10 @@ enum status field_check(const struct field_rule *rule, struct slice text,
                         const char **out_reason)
 {
     const char *objection;
-    bool notes;
 
     if (rule == NULL)
         rule = &unknown_rule;
-    notes = strcmp(rule->name, "notes") == 0;
-    if (has_control(text, notes))
+    if (has_control(rule, text))
         objection = "contains a control character";
     else
         objection = form_objection(rule, text);
@@ -150,7 +150,7 @@ enum status field_check(const struct field_rule *rule, struct slice text,
 
 struct refusal field_refusal(const struct field_rule *rule, struct slice text)
 {
-    if (has_control(text, strcmp(rule->name, "notes") == 0))
+    if (has_control(rule, text))
         return REFUSAL("control-character");
     if (form_objection(rule, text) == NULL)
         return REFUSAL("too-long", .limit = rule->size_max);

@@ -329,7 +329,26 @@ static inline bool text_valid(struct slice text)
     return eight_plain(ends) || characters_valid(text);
 }
 
-struct slice mp_read_str(struct mp_reader *reader, size_t size_max)
+/* Consume the next value if it is a valid string with a one-byte header.  Nearly all names and
+ * values of fields are, so the readers try this before their general case. */
+__attribute__((always_inline)) static inline bool take_short_str(struct mp_reader *reader,
+                                                                 size_t size_max,
+                                                                 struct slice *out_text)
+{
+    struct slice text;
+
+    if (reader->status != OK || reader->at == reader->end || (*reader->at & 0xe0) != 0xa0)
+        return false;
+    text = slice_of(reader->at + 1, *reader->at & 0x1fu);
+    if (text.size > size_max || text.size > (size_t)(reader->end - text.data) ||
+        (!reader->validated && !text_valid(text)))
+        return false;
+    reader->at = text.data + text.size;
+    *out_text = text;
+    return true;
+}
+
+static struct slice take_any_str(struct mp_reader *reader, size_t size_max)
 {
     const struct slice text = take_bytes(reader, MP_STR, size_max);
 
@@ -338,6 +357,13 @@ struct slice mp_read_str(struct mp_reader *reader, size_t size_max)
         return SLICE_NONE;
     }
     return text;
+}
+
+struct slice mp_read_str(struct mp_reader *reader, size_t size_max)
+{
+    struct slice text;
+
+    return take_short_str(reader, size_max, &text) ? text : take_any_str(reader, size_max);
 }
 
 struct slice mp_read_bin(struct mp_reader *reader, size_t size_max)
@@ -399,10 +425,13 @@ size_t mp_read_map(struct mp_reader *reader, size_t count_max)
     return take_count(reader, MP_MAP, count_max, 2);
 }
 
-struct slice mp_read_key(struct mp_reader *reader, struct slice *last)
+__attribute__((always_inline)) static inline struct slice take_key(struct mp_reader *reader,
+                                                                   struct slice *last)
 {
-    const struct slice key = mp_read_str(reader, SIZE_MAX);
+    struct slice key;
 
+    if (!take_short_str(reader, SIZE_MAX, &key))
+        key = take_any_str(reader, SIZE_MAX);
     if (reader->status != OK)
         return SLICE_NONE;
     if (!reader->validated && last->data != NULL && slice_compare(*last, key) >= 0) {
@@ -413,7 +442,20 @@ struct slice mp_read_key(struct mp_reader *reader, struct slice *last)
     return key;
 }
 
-static void skip(struct mp_reader *reader, unsigned depth);
+struct slice mp_read_key(struct mp_reader *reader, struct slice *last)
+{
+    return take_key(reader, last);
+}
+
+static void skip_any(struct mp_reader *reader, unsigned depth);
+
+__attribute__((always_inline)) static inline void skip(struct mp_reader *reader, unsigned depth)
+{
+    struct slice text;
+
+    if (!take_short_str(reader, SIZE_MAX, &text))
+        skip_any(reader, depth);
+}
 
 static void skip_bytes(struct mp_reader *reader, const struct lead *lead)
 {
@@ -442,12 +484,12 @@ static void skip_elements(struct mp_reader *reader, const struct lead *lead, uns
     }
     for (uint64_t i = 0; i < lead->number && reader->status == OK; i++) {
         if (map)
-            (void)mp_read_key(reader, &last);
+            (void)take_key(reader, &last);
         skip(reader, depth + 1);
     }
 }
 
-static void skip(struct mp_reader *reader, unsigned depth)
+static void skip_any(struct mp_reader *reader, unsigned depth)
 {
     struct lead lead;
 
@@ -500,7 +542,7 @@ struct slice mp_read_raw_map(struct mp_reader *reader, size_t size_max, size_t c
     struct slice last = SLICE_NONE;
 
     for (size_t i = 0; i < count && reader->status == OK; i++) {
-        if (mp_read_key(reader, &last).size > key_size_max)
+        if (take_key(reader, &last).size > key_size_max)
             mp_fail(reader, TOO_LARGE);
         skip(reader, 1);
     }

@@ -5,7 +5,7 @@
 
 #include "proto/mp.h"
 
-static bool grow(struct mp_writer *writer, size_t needed)
+__attribute__((noinline)) static bool grow(struct mp_writer *writer, size_t needed)
 {
     size_t capacity = writer->capacity == 0 ? 512 : writer->capacity;
     uint8_t *grown;
@@ -27,14 +27,16 @@ static bool grow(struct mp_writer *writer, size_t needed)
     return true;
 }
 
-static int append(void *context, const char *data, size_t size)
+static inline int append(void *context, const char *data, size_t size)
 {
     struct mp_writer *writer = context;
 
     if (writer->status != OK ||
         (size > writer->capacity - writer->size && !grow(writer, writer->size + size)))
         return -1;
-    if (size > 0)
+    if (size == 1) /* most headers, for which calling memcpy() is slower */
+        writer->data[writer->size] = (uint8_t)*data;
+    else if (size > 0)
         memcpy(writer->data + writer->size, data, size);
     writer->size += size;
     return 0;
@@ -91,9 +93,10 @@ void mp_write_int(struct mp_writer *writer, int64_t value)
     (void)msgpack_pack_int64(&writer->packer, value);
 }
 
-void mp_write_str(struct mp_writer *writer, struct slice text)
+__attribute__((flatten)) void mp_write_str(struct mp_writer *writer, struct slice text)
 {
-    (void)msgpack_pack_str(&writer->packer, text.size);
+    /* Strings are most of what is written.  A local packer lets the compiler inline append(). */
+    (void)msgpack_pack_str(&(msgpack_packer){ writer, append }, text.size);
     (void)append(writer, (const char *)text.data, text.size);
 }
 
