@@ -57,7 +57,8 @@ struct refusal fields_refusal(const struct write_result *result)
 static struct write_field *find_field(struct write_scratch *scratch, struct slice name)
 {
     for (size_t i = 0; i < scratch->field_count; i++)
-        if (slice_equal(scratch->fields[i].name, name))
+        if (scratch->fields[i].name.size == name.size &&
+            slice_compare(scratch->fields[i].name, name) == 0)
             return &scratch->fields[i];
     return NULL;
 }
@@ -93,13 +94,14 @@ static void take_old(struct write_scratch *scratch, enum tier tier)
     }
 }
 
-static struct write_field *new_field(struct write_scratch *scratch, struct slice name)
+static struct write_field *new_field(struct write_scratch *scratch, struct slice name,
+                                     const struct field_rule *rule)
 {
     struct write_field *field = &scratch->fields[scratch->field_count++];
 
     memset(field, 0, sizeof *field);
     field->name = name;
-    field->rule = field_rule_of(name);
+    field->rule = rule;
     field->tier = TIER_CHAPTER;
     return field;
 }
@@ -166,7 +168,7 @@ static bool take_new(struct write_scratch *scratch, struct slice name, struct sl
         if (scratch->field_count >= RECORD_FIELDS_MAX - 3)
             return fields_refuse(result, REFUSAL("too-many-fields"), TOO_LARGE, name,
                                  "cannot be added because the member has too many fields");
-        field = new_field(scratch, name);
+        field = new_field(scratch, name, rule);
     }
     field->name = name;
     field->raw = raw;
@@ -220,7 +222,7 @@ static void add_default(struct write_scratch *scratch, const char *name, struct 
     if (field != NULL && !field->dropped)
         return;
     if (field == NULL)
-        field = new_field(scratch, slice_of_text(name));
+        field = new_field(scratch, slice_of_text(name), field_rule_of(slice_of_text(name)));
     field->raw = raw;
     field->tier = TIER_FEDERATION;
     field->dropped = false;
@@ -287,12 +289,8 @@ static int compare_fields(const void *a, const void *b)
 {
     const struct write_field *left = a;
     const struct write_field *right = b;
-    const size_t size = left->name.size < right->name.size ? left->name.size : right->name.size;
-    const int order = memcmp(left->name.data, right->name.data, size);
 
-    if (order != 0)
-        return order;
-    return left->name.size < right->name.size ? -1 : left->name.size > right->name.size;
+    return slice_compare(left->name, right->name);
 }
 
 /* A request's fields are sorted, but adding the old fields and the defaults may break the
@@ -357,7 +355,6 @@ bool fields_pack(struct write_scratch *scratch, uint64_t now_s, bool *out_publis
     bool published;
     bool private_part;
 
-    sort_fields(scratch);
     published = !present || scratch->sets_updated || differs(scratch, TIER_FEDERATION) ||
                 differs(scratch, TIER_HQ);
     private_part = differs(scratch, TIER_CHAPTER);
@@ -369,8 +366,8 @@ bool fields_pack(struct write_scratch *scratch, uint64_t now_s, bool *out_publis
         add_default(scratch, "updated", mp_writer_bytes(&writer));
         field = find_field(scratch, slice_of_text("updated"));
         field->raw = mp_writer_bytes(&writer);
-        sort_fields(scratch);
     }
+    sort_fields(scratch);
     for (int tier = 0; tier < TIERS_ALL; tier++) {
         const size_t size =
             pack_tier(scratch, (enum tier)tier, scratch->values[tier], RECORD_SIZE_MAX);

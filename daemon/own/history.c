@@ -101,7 +101,8 @@ struct version {
 static bool has(const struct version *version, size_t count, struct slice name)
 {
     for (size_t i = 0; i < count; i++)
-        if (slice_equal(version->fields[i].name, name))
+        if (version->fields[i].name.size == name.size &&
+            slice_compare(version->fields[i].name, name) == 0)
             return true;
     return false;
 }

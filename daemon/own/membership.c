@@ -97,8 +97,12 @@ void membership_apply(struct node *node, struct write_scratch *scratch,
     const struct field_edit status = fields_edit(scratch, "status");
     const struct field_edit expires = fields_edit(scratch, "expires");
     const struct field_edit joined = fields_edit(scratch, "joined");
-    const struct membership_dates dates = membership_dates(node);
     const int32_t expiry = date_of(expires.text);
+    /* Judging the clock takes time, and only an expiry date needs it. */
+    const struct membership_dates dates =
+        expiry != MEMBERSHIP_NO_DATE
+            ? membership_dates(node)
+            : (struct membership_dates){ .by_clock = today_by_clock() };
     const bool repeats = source.whole_row && slice_equal(status.text, status.old);
     const struct membership_change change = {
         .was = member_status_of(status.old),

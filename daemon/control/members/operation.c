@@ -167,7 +167,7 @@ enum status operation_apply(struct request *request, struct adoption *adoption,
         return status;
     out->has_id = result->status == OK || op.has_id;
     memcpy(out->id, result->status == OK ? result->id : op.id, ID_SIZE);
-    if (result->status == OK && unsubscribes(&op) && standing_of(node) != STANDING_ENROLLED)
+    if (result->status == OK && standing_of(node) != STANDING_ENROLLED && unsubscribes(&op))
         out->result.warnings |= 1u << WARNING_CUT_OFF;
     return OK;
 }

@@ -254,6 +254,9 @@ static uint64_t count_removals(struct mp_reader ops, size_t count)
 {
     uint64_t removals = 0;
 
+    /* Most requests lack the word, and searching for it is much faster than parsing them. */
+    if (memmem(ops.at, (size_t)(ops.end - ops.at), "remove", strlen("remove")) == NULL)
+        return 0;
     for (size_t i = 0; i < count; i++) {
         const struct slice raw = mp_read_raw(&ops, CONTROL_SIZE_MAX);
         struct slice text;
