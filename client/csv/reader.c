@@ -178,7 +178,8 @@ static void unmark_cells(struct csv_reader *reader)
     if (memchr(reader->cells, '\'', reader->cells_size) == NULL)
         return;
     for (size_t i = 0; i < row->count; i++)
-        if (row->cells[i].size > 0)
+        if (row->cells[i].size > 0 &&
+            memchr(row->cells[i].data, '\'', row->cells[i].size) != NULL)
             row->cells[i].size = csv_unmark(
                 reader->cells + (row->cells[i].data - reader->cells), row->cells[i].size);
 }

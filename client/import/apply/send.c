@@ -133,7 +133,8 @@ static void write_args(struct application *application, size_t count)
     struct mp_writer *args = &application->args;
 
     mp_writer_reset(args);
-    const size_t map = mp_map_begin(args);
+    /* Count the keys here, because mp_map_end() would parse every operation. */
+    mp_write_map(args, application->import->apply ? 3 : application->after.size > 0 ? 2 : 1);
     if (application->import->apply) {
         mp_write_key_bool(args, "brief", true);
         mp_write_key_uint(args, "import", application->import->number);
@@ -144,7 +145,6 @@ static void write_args(struct application *application, size_t count)
     mp_write_text(args, "ops");
     mp_write_array(args, count);
     mp_write_part(args, &application->ops);
-    mp_map_end(args, map);
 }
 
 static enum exit_code send_batch(struct application *application)

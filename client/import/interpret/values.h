@@ -50,6 +50,8 @@ const struct csv_row *values_header(const struct values *values);
 /* Convert a row.  The result is valid until the next call.  A row's notices are added only the
  * first time. */
 const struct csv_row *values_row(struct values *values, const struct csv_row *row);
+/* Note that values_row() has seen every row, which makes later passes faster. */
+void values_end_pass(struct values *values);
 /* Do not end the mail in the converted row because of a custom field that the member already
  * has, as in an export.  stored holds the member's value for each canonical column. */
 void values_keep_consent(struct values *values, const struct csv_row *row,

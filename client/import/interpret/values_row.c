@@ -246,7 +246,7 @@ static struct slice read_cell(struct values *values, const struct csv_row *row, 
     const struct layout_column *known = &values->layout.column[column];
     struct slice rest;
     const struct slice cell = layout_cell(&values->survey, known, row, &rest);
-    struct kept *kept = kept_of(values, column, cell);
+    struct kept *kept;
     const uint64_t notice_count = values->notices->count;
     struct slice value;
 
@@ -254,10 +254,14 @@ static struct slice read_cell(struct values *values, const struct csv_row *row, 
         notices_add(values->notices, row->line, known->name, "values-left-out",
                     "%s has several values. Only the first is imported, and %.*s is left out",
                     known->name, READING_TEXT(rest));
+    if (values->all_seen && !values->telling && !values->converted[column])
+        return cell;
+    kept = kept_of(values, column, cell);
     if (kept != NULL && kept->column == column &&
         slice_equal(cell, slice_of(kept->cell, kept->cell_size)))
         return store(values, slice_of(kept->value, kept->value_size));
     value = convert(values, column, cell);
+    values->converted[column] |= value.data != cell.data || value.size != cell.size;
     if (kept != NULL && value.size > 0 && value.size <= KEPT_SIZE && values->telling &&
         values->notices->count == notice_count) {
         kept->column = (uint16_t)column;
@@ -439,6 +443,11 @@ const struct csv_row *values_row(struct values *values, const struct csv_row *ro
     if (values->telling)
         values->told = row->line;
     return out;
+}
+
+void values_end_pass(struct values *values)
+{
+    values->all_seen = true;
 }
 
 void values_keep_consent(struct values *values, const struct csv_row *row,

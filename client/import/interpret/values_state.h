@@ -41,6 +41,9 @@ struct values {
     bool telling;      /* add notices for the current row */
     enum stray stray;  /* the type of the current row */
     bool said[26][26]; /* country codes that already have a notice */
+    /* A column in which no cell needed converting is passed through in later passes. */
+    bool converted[CSV_COLUMNS_MAX];
+    bool all_seen; /* `converted` covers every row */
     struct kept kept[1 << KEPT_BITS];
     struct distinct distinct[CSV_COLUMNS_MAX];
     struct csv_row canonical_header;

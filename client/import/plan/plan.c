@@ -45,15 +45,14 @@ static uint8_t with_letters(uint8_t byte, enum letters letters)
     return byte;
 }
 
-/* Trim a text, convert CRLF to LF, and put codes in their standard case.  The text never grows,
- * so the texts of a row always fit. */
+/* Convert CRLF to LF, and put codes in their standard case.  The text never grows, so the
+ * texts of a row always fit. */
 static struct slice tidy(struct plan *plan, const struct field_rule *rule, struct slice text)
 {
     const enum letters letters = letters_of(rule);
     uint8_t *const begin = plan->texts + plan->texts_size;
     size_t size = 0;
 
-    text = text_trim(text);
     if (letters == LETTERS_AS_THEY_ARE && memchr(text.data, '\r', text.size) == NULL)
         return text;
     ASSERT(text.size <= sizeof plan->texts - plan->texts_size);
@@ -75,7 +74,7 @@ const char *plan_objection(const struct import_column *column, struct slice text
     if (memchr(text.data, CSV_LOST[0], text.size) != NULL &&
         memmem(text.data, text.size, CSV_LOST, sizeof CSV_LOST - 1) != NULL)
         return N_("contains an unreadable character (U+FFFD)");
-    if (column->rule != NULL && plain_lost_letters(text) &&
+    if (column->rule != NULL && column->rule->form == FIELD_TEXT && plain_lost_letters(text) &&
         (strcmp(column->name, "name") == 0 ||
          (strcmp(column->name, "city") == 0 && text.size > 1)))
         return N_("has question marks instead of letters, which were lost when the file was "
@@ -159,13 +158,13 @@ static bool plan_cell(const struct import_columns *columns, enum plan_mode mode,
 {
     const struct import_column *column = &columns->column[at];
     const struct slice raw = csv_restore(cell);
+    struct slice text = text_trim(raw);
     const char *objection;
-    struct slice text;
 
     /* A cell that equals the stored value needs no change, even if tidy() would alter it. */
-    if (text_trim(raw).size == 0 || (old.size > 0 && slice_equal(raw, old)))
+    if (text.size == 0 || (old.size > 0 && slice_equal(raw, old)))
         return true;
-    text = tidy(plan, column->rule, raw);
+    text = tidy(plan, column->rule, text);
     if (old.size > 0 && (slice_equal(text, old) || number_was_cut(old, text)))
         return true;
     if ((objection = plan_objection(column, text)) != NULL) {

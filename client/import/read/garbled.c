@@ -207,10 +207,10 @@ static struct slice repair(struct garbled *garbled, struct slice cell, uint8_t *
  * has a capital Ã after a lowercase letter. */
 static bool seems_garbled(struct slice text)
 {
-    static const char letter[] = "\xc3\x83";
-    const uint8_t *found = memmem(text.data, text.size, letter, 2);
-
-    return found != NULL && found > text.data && found[-1] >= 'a' && found[-1] <= 'z';
+    for (size_t at = 0; at + 1 < text.size; at++)
+        if (text.data[at + 1] == 0x83 && text.data[at] == 0xc3)
+            return at > 0 && text.data[at - 1] >= 'a' && text.data[at - 1] <= 'z';
+    return false;
 }
 
 static void tell(const struct csv_row *row, struct slice was, struct slice is,
@@ -240,8 +240,11 @@ const struct csv_row *garbled_repair(struct garbled *garbled, const struct csv_r
             continue;
         text = repair(garbled, cell, garbled->texts + size);
         if (text.data == cell.data) {
+            const bool suspect = seems_garbled(cell);
+
             garbled->whole++;
-            if (telling && seems_garbled(cell))
+            garbled->any |= suspect;
+            if (telling && suspect)
                 notices_add(notices, row->line, NULL, "text-garbled",
                             "%.*s seems to have been garbled by another program. Type it again",
                             cell.size > 80 ? 80 : (int)cell.size, (const char *)cell.data);
@@ -249,7 +252,7 @@ const struct csv_row *garbled_repair(struct garbled *garbled, const struct csv_r
         }
         if (!any)
             *out = *row;
-        any = true;
+        any = garbled->any = true;
         out->cells[i] = text;
         size += text.size;
         if (telling)

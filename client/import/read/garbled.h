@@ -12,6 +12,7 @@
 /* A zeroed struct is ready to use. */
 struct garbled {
     uint64_t whole; /* number of intact non-ASCII cells */
+    bool any;       /* a cell was repaired, or seems garbled */
     bool off;       /* do not repair anything */
     uint64_t told;  /* notices were added up to this line */
     struct csv_row row;

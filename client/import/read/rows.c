@@ -85,6 +85,8 @@ static enum exit_code visit_rows(struct import *import, rows_visit *visit, void 
         return input_report_unreadable(import, errno);
     if (status == NO_MEMORY)
         return state_no_memory(import);
+    if (import->decided)
+        values_end_pass(import->row_values);
     if (!csv_input_changed(&import->input))
         return EXIT_OK;
     report_error(import->options, "run the same command again",
@@ -162,6 +164,7 @@ enum exit_code rows_decide(struct import *import)
     /* If an export was garbled in transit, all of it is garbled.  So if any non-ASCII cell is
      * intact, the texts are exactly those of the members and must not be repaired. */
     import->garbled.off = values_exported(import->row_values) && import->garbled.whole > 0;
+    import->garbled.off |= !import->garbled.any; /* later passes would find nothing either */
     status = columns_read(values_header(import->row_values), &import->columns, reason);
     if (status == OK)
         status = columns_find(&import->columns, reason);
