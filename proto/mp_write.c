@@ -95,7 +95,7 @@ void mp_write_int(struct mp_writer *writer, int64_t value)
 
 __attribute__((flatten)) void mp_write_str(struct mp_writer *writer, struct slice text)
 {
-    /* Strings are most of what is written.  A local packer lets the compiler inline append(). */
+    /* Most values are strings.  A local packer lets the compiler inline append(). */
     (void)msgpack_pack_str(&(msgpack_packer){ writer, append }, text.size);
     (void)append(writer, (const char *)text.data, text.size);
 }

@@ -121,8 +121,8 @@ static void fill_head(struct node *node, const struct own_batch *batch, struct h
     out_head->roster_seq = roster->seq;
 }
 
-/* Write an event with the rows after `since`, in the given tiers.  Leave the writer empty if the
- * event is too large to push, so that peers get a hint. */
+/* Write an event with the rows after `since`, in the given tiers.  Leave the writer empty if
+ * the event is too large to push, so that peers get a hint. */
 static enum status write_event(struct node *node, struct mp_writer *writer, unsigned tiers,
                                uint64_t since, size_t count, struct slice envelope)
 {

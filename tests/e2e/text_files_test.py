@@ -58,6 +58,8 @@ def encodings(desk):
     garbled = "name\nОльга Волкова\n".encode().decode("cp1251")
     desk.give("f.csv", garbled.encode(), OK, "--apply")
     desk.give("g.csv", "name\nJAN PÄŤ\nРі Сі\nMarko Ć\n".encode(), OK, "--apply")
+    said = desk.give("h.csv", "name\nMarÃa Soto\n".encode(), OK)
+    check("seems to have been garbled" in " ".join(said.split()), said)
     desk.has("越颖", "吉田 誠", "Иван Орлов", "Ольга Волкова", "JAN PÄŤ", "Рі Сі", "Marko Ć")
 
 

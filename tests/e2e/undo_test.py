@@ -221,7 +221,8 @@ def test_many_new_members():
         fr.ask("members.erase", id=ids["M0"])  # the first id of a range is stored in full
         fr.ask("members.erase", id=ids["M14"])
         wait_until(lambda: not holds("M0") and not holds("M14"), 2 * MENDED, "purged", 0.1)
-        check(os.path.getsize(data) < 330 * count, os.path.getsize(data))
+        with open(data, "rb") as file:
+            check(file.read().count(b"uid ") < count / 2, "the author is stored for each member")
         check(changes("M15") == changes("M1") == [("add", number)], changes("M15"))
         check(changes("M10") == [("edit", None), ("add", number)], changes("M10"))
         check(changes("M13") == [("remove", None), ("add", number)], changes("M13"))

@@ -96,7 +96,7 @@ static void note(struct store_txn *txn, enum table table, struct slice key,
 }
 
 /* A new row usually has the highest key.  If LMDB is told so, it leaves the last page full when
- * it begins another.  Otherwise it moves one row over, which wastes a twentieth of the table. */
+ * it begins another.  Otherwise it moves one row over, which wastes 5% of the table. */
 static int cursor_put(struct store *store, MDB_cursor *cursor, MDB_val *k, MDB_val *v,
                       unsigned flags)
 {
