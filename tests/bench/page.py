@@ -85,7 +85,7 @@ def measure_finding(f: Federation, page: PageServer) -> None:
     tell("a search, at each key of \"%s\"" % TYPED,
          [milliseconds(lambda: page.ask("members.find", search=TYPED[:at + 1]))
           for at in range(len(TYPED))])
-    tell("without the index: members list --search",
+    tell("in the terminal: members list --search",
          [milliseconds(lambda: f.hq.ctl("members", "list", "--search", "nobody"))])
 
 

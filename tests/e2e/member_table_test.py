@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """Test "members.find" and "members.facets", from which the web UI draws the member table.
 
-The model filters and sorts the result of "members.list", which does not use the search index.
+The model filters and sorts an unfiltered "members.list", which does not use the search index.
 CHAPTERD_SEED chooses other members and requests."""
 
 import collections

@@ -4,6 +4,7 @@
 #include "tests/store/node_fixture.h"
 
 #include "daemon/control/members/search_index.h"
+#include "daemon/control/request.h"
 #include "daemon/turn/feeds.h"
 
 static size_t entries_held(const struct hq *hq)
@@ -127,6 +128,22 @@ static void test_list_finds_an_id(void **state)
     assert_int_equal(listed(hq, id), 0);
 }
 
+static void test_list_uses_the_index(void **state)
+{
+    struct hq *hq = *state;
+    struct slice page;
+
+    for (int i = 0; i < CONTROL_VISITS_MAX / 1000 + 1; i++)
+        put_many(hq, 1000, NULL);
+    assert_int_equal(listed(hq, ""), 1000);
+    assert_int_equal(entries_held(hq), 0);
+    assert_int_equal(listed(hq, "000500"), 20); /* as far as one page reads */
+    turns(hq, 10);
+    page = ask_ok(hq, "members.list", "search", "000500", NULL, NULL);
+    assert_int_equal(length_of(page, "members"), 21);
+    assert_int_equal(mp_map_get(page, "cursor").size, 0);
+}
+
 /* U+FDFA takes 3 bytes, and 30 when it is folded. */
 static void test_a_search_that_does_not_fit_is_refused(void **state)
 {
@@ -229,6 +246,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_made_in_the_background, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_list_and_find_match_alike, hq_new, hq_free),
+        cmocka_unit_test_setup_teardown(test_list_uses_the_index, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_list_finds_an_id, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_a_search_that_does_not_fit_is_refused, hq_new,
                                         hq_free),

@@ -2,8 +2,8 @@
 /* import_candidates.h - Select the members that the rows of a small import file might describe.
  *
  * The importer sends the e-mail addresses, ids and names of its rows in the "like" argument of
- * "members.list", so that it need not fetch every member.  members.c applies this filter.  The
- * filter may select too many members but never too few, and the importer makes the final
+ * "members.list", so that it need not fetch every member.  member_list.c applies this filter.
+ * The filter may select too many members but never too few, and the importer makes the final
  * match. */
 #ifndef CHAPTERD_CONTROL_MEMBERS_IMPORT_CANDIDATES_H
 #define CHAPTERD_CONTROL_MEMBERS_IMPORT_CANDIDATES_H

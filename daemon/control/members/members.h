@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* members.h - Look up a member by id, and read member arguments of a request.
  *
- * members.c lists and shows members.  It shares these helpers with the handlers for searching,
+ * members.c shows a member.  It shares these helpers with the handlers for listing, searching,
  * import reviews and field visibility. */
 #ifndef CHAPTERD_CONTROL_MEMBERS_MEMBERS_H
 #define CHAPTERD_CONTROL_MEMBERS_MEMBERS_H

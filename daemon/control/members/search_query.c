@@ -44,6 +44,10 @@ enum status search_query_read(struct request *request, struct search_query *out_
 {
     out_query->typed = ARGUMENT(request, search)->text;
     out_query->word_count = 0;
+    if (out_query->typed.size < ID_PART_SIZE_MIN ||
+        !slice_copy_text(out_query->typed, out_query->id_part, sizeof out_query->id_part) ||
+        strspn(out_query->id_part, "0123456789abcdefABCDEF-") != out_query->typed.size)
+        out_query->id_part[0] = '\0';
     if (out_query->typed.size > SEARCH_QUERY_SIZE_MAX || !split_words(out_query))
         return request_error(request, USAGE, "search for fewer or shorter words",
                              "the search text is too long");
@@ -122,15 +126,14 @@ bool search_query_matches_text(const struct search_query *query, const char *tex
     return true;
 }
 
-static bool is_part_of_id(struct slice typed, const uint8_t id[ID_SIZE])
+bool search_query_matches_id(const struct search_query *query, const uint8_t id[ID_SIZE])
 {
-    char part[UUID_TEXT_SIZE];
     char text[UUID_TEXT_SIZE];
 
-    if (typed.size < ID_PART_SIZE_MIN || !slice_copy_text(typed, part, sizeof part))
+    if (query->id_part[0] == '\0')
         return false;
     uuid_format(id, text);
-    return strcasestr(text, part) != NULL;
+    return strcasestr(text, query->id_part) != NULL;
 }
 
 static bool occurs_as_typed(struct slice typed, struct record_view *member)
@@ -153,7 +156,7 @@ bool search_query_matches_member(const struct search_query *query, struct record
 {
     char text[SEARCH_TEXT_SIZE];
 
-    if (query->typed.size == 0 || is_part_of_id(query->typed, member->change->id))
+    if (query->typed.size == 0 || search_query_matches_id(query, member->change->id))
         return true;
     if (query->word_count == 0)
         return occurs_as_typed(query->typed, member);

@@ -19,7 +19,8 @@ struct record_view;
 struct request;
 
 struct search_query {
-    struct slice typed; /* the request's argument */
+    struct slice typed;           /* the request's argument */
+    char id_part[UUID_TEXT_SIZE]; /* the same, or "" if it cannot be part of an id */
     size_t word_count;
     char words[4 * SEARCH_QUERY_SIZE_MAX]; /* folded, each ending in NUL */
 };
@@ -33,6 +34,8 @@ enum status search_query_read(struct request *request,
 size_t search_text_of(struct record_view *member, char out_text[SEARCH_TEXT_SIZE]);
 /* Match against the result of search_text_of().  A query without words matches everybody. */
 bool search_query_matches_text(const struct search_query *query, const char *text);
+/* Check whether the query is eight or more characters of the id. */
+bool search_query_matches_id(const struct search_query *query, const uint8_t id[ID_SIZE]);
 /* Match against a member's record, which allows two more kinds of query.  Eight or more
  * characters of the member's id match too.  A query of punctuation alone, such as "@", must
  * occur in a field as it was typed. */
