@@ -133,6 +133,38 @@ enum status spool_change(struct spool *spool, uint64_t offset, const void *data,
     return OK;
 }
 
+enum status spool_add_item(struct spool *spool, struct slice item)
+{
+    const uint32_t size = (uint32_t)item.size;
+    const enum status status =
+        item.size > SPOOL_PIECE_MAX ? TOO_LARGE : spool_add(spool, &size, sizeof size);
+
+    return status == OK ? spool_add(spool, item.data, item.size) : status;
+}
+
+enum status spool_next_item(struct spool *spool, uint64_t *offset, struct slice *out_item)
+{
+    const uint8_t *bytes = NULL;
+    uint32_t size;
+    enum status status;
+
+    if (*offset == spool->size)
+        return NOT_FOUND;
+    if ((status = spool_pick(spool, *offset, sizeof size, &bytes)) != OK)
+        return status;
+    memcpy(&size, bytes, sizeof size);
+    if ((status = spool_pick(spool, *offset + sizeof size, size, &bytes)) != OK)
+        return status;
+    *offset += sizeof size + size;
+    *out_item = slice_of(bytes, size);
+    return OK;
+}
+
+enum status spool_finish(struct spool *spool)
+{
+    return spool->has_file ? put_away(spool) : OK;
+}
+
 void spool_done(struct spool *spool)
 {
     free(spool->window);

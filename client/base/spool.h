@@ -12,6 +12,7 @@
 #include <stdint.h>
 
 #include "chapterd/status.h"
+#include "proto/mp.h"
 
 #define SPOOL_WINDOW_SIZE (256 * 1024) /* allocated on first use */
 #define SPOOL_PIECE_MAX SPOOL_WINDOW_SIZE
@@ -39,6 +40,13 @@ enum status spool_pick(struct spool *spool, uint64_t offset, size_t size,
                        const uint8_t **out_bytes) MUST_CHECK;
 enum status spool_change(struct spool *spool, uint64_t offset, const void *data,
                          size_t size) MUST_CHECK;
+/* Append an item, which remembers its size.  Fails with TOO_LARGE above SPOOL_PIECE_MAX. */
+enum status spool_add_item(struct spool *spool, struct slice item) MUST_CHECK;
+/* Read the item at *offset, and advance *offset to the next.  Return NOT_FOUND at the end. */
+enum status spool_next_item(struct spool *spool, uint64_t *offset,
+                            struct slice *out_item) MUST_CHECK;
+/* Write out what is pending, so that reading cannot fail for lack of disk space. */
+enum status spool_finish(struct spool *spool) MUST_CHECK;
 void spool_done(struct spool *spool);
 
 #endif

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* diff_print.c - Print each difference as it arrives in JSON or CSV, or the first ones as a
- * table. */
+/* diff_print.c - Print all differences as JSON or CSV, or the first ones as a table. */
 #include "client/commands/diff_print.h"
 
 #include <inttypes.h>
@@ -58,27 +57,6 @@ static json_t *object_of(const struct difference *difference)
         field ? text_of(difference->here) : NULL, "reason", difference->reason);
 }
 
-static void print_csv(const json_t *object)
-{
-    for (size_t i = 0; i < COLUMN_COUNT; i++) {
-        const json_t *value = json_object_get(object, columns[i].key);
-
-        if (i > 0)
-            (void)putchar(',');
-        if (json_is_integer(value))
-            (void)printf("%" JSON_INTEGER_FORMAT, json_integer_value(value));
-        else if (json_is_string(value))
-            table_print_csv_field(stdout, json_string_value(value));
-    }
-    (void)putchar('\n');
-}
-
-static void print_heading(void)
-{
-    for (size_t i = 0; i < COLUMN_COUNT; i++)
-        (void)printf("%s%s", columns[i].key, i + 1 == COLUMN_COUNT ? "\n" : ",");
-}
-
 static void print_difference(void *context, struct import *import,
                              const struct difference *difference)
 {
@@ -88,23 +66,20 @@ static void print_difference(void *context, struct import *import,
 
     progress_hide(&import->progress);
     if (object == NULL) {
-        (void)state_no_memory(import);
+        print->code = state_no_memory(import);
         return;
     }
-    if (print->total++ == 0 && form == OUTPUT_CSV)
-        print_heading();
+    print->total++;
     if (form == OUTPUT_JSON) {
         (void)putchar(print->total == 1 ? '[' : ',');
         print_json(stdout, object);
-    } else if (form == OUTPUT_CSV) {
-        print_csv(object);
-    } else if (print->total <= SHOWN_MAX) {
+    } else if (form == OUTPUT_CSV || print->total <= SHOWN_MAX) {
         table_row_of(print->table, object);
     }
     json_decref(object);
 }
 
-static void print_sums(const struct diff_print *print, const struct import *import)
+static void print_sums(struct diff_print *print, const struct import *import)
 {
     const struct import_counts *counts = &import->counts;
 
@@ -114,7 +89,7 @@ static void print_sums(const struct diff_print *print, const struct import *impo
                    import->path, counts->rows);
         return;
     }
-    if (table_print(print->table) != EXIT_OK)
+    if ((print->code = table_print(print->table)) != EXIT_OK)
         return;
     if (print->total > SHOWN_MAX)
         report_notice(import->options,
@@ -137,12 +112,14 @@ static void print_result(void *context, struct import *import)
     struct diff_print *print = context;
     const enum output_form form = print->notices.options->form;
 
+    if (print->code != EXIT_OK)
+        return;
     if (form == OUTPUT_TEXT)
         print_sums(print, import);
     else if (form == OUTPUT_JSON)
         (void)fputs(print->total == 0 ? "[]\n" : "]\n", stdout);
-    else if (print->total == 0)
-        print_heading();
+    else
+        print->code = table_print(print->table);
 }
 
 static void print_notices(void *context, struct import *import)
@@ -156,7 +133,7 @@ struct import_view diff_print_view(struct diff_print *print, const struct option
 {
     *print =
         (struct diff_print){ .notices = { .options = options, .verbose = options->verbose } };
-    if (options->form == OUTPUT_TEXT)
+    if (options->form != OUTPUT_JSON)
         print->table = table_new(options, columns, COLUMN_COUNT);
     return (struct import_view){ .context = print,
                                  .noticed = print_notices,

@@ -11,8 +11,9 @@
 
 struct diff_print {
     struct import_print notices;
-    struct table *table; /* NULL with --json or --csv */
+    struct table *table; /* NULL with --json */
     uint64_t total;
+    enum exit_code code; /* not EXIT_OK if the differences could not be printed */
 };
 
 /* Create the view.  print must outlive the comparison.  Free it with diff_print_done(). */

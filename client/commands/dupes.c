@@ -2,15 +2,15 @@
 /* dupes.c - Implement `members dupes`, which finds e-mail addresses used in several chapters.
  *
  * Members who share an address within one chapter are treated as a household and not listed. */
+#include <string.h>
 #include <strings.h>
 
-#include "client/commands/answer.h"
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
-#include "client/output/table.h"
+#include "client/session/list.h"
 #include "proto/words.h"
 
 #define COUNTING_SECONDS_EXTRA 60 /* after a large import HQ counts persons first */
@@ -21,55 +21,90 @@ static const struct table_column columns[] = {
     { "JOINED", "joined", NULL, 0, 6 },   { "KEPT", "kept", NULL, 0, 5 }
 };
 
-/* Collect one person's memberships, starting at *at, as {email, kept, members}.  Return NULL if
- * they are all in one chapter. */
-static json_t *next_person(const json_t *sorted, size_t *at)
+/* Collect one person's memberships, starting with *member, as {email, kept, members}.  Leave
+ * the next person's first membership in *member.  Return NULL at the end or after a failure. */
+static json_t *next_person(struct list *sorted, json_t **member)
 {
-    const json_t *first = json_array_get(sorted, *at);
+    json_auto_t *first = json_incref(*member);
     json_auto_t *members = json_array();
-    json_t *member;
-    bool apart = false;
+    json_t *person;
+    bool complete = true;
     bool kept = true;
 
-    while ((member = json_array_get(sorted, *at)) != NULL &&
-           strcmp(json_text(member, "person"), json_text(first, "person")) == 0) {
-        apart |= strcmp(json_text(member, "chapter"), json_text(first, "chapter")) != 0;
-        kept &= json_is_true(json_object_get(member, "kept"));
-        (void)json_array_append(members, member);
-        ++*at;
+    if (first == NULL)
+        return NULL;
+    for (; *member != NULL &&
+           strcmp(json_text(*member, "person"), json_text(first, "person")) == 0;
+         *member = list_next(sorted)) {
+        kept &= json_is_true(json_object_get(*member, "kept"));
+        (void)json_object_del(*member, "first_email");
+        complete &= json_array_append(members, *member) == 0;
     }
-    return apart ? json_pack("{s:s, s:b, s:O}", "email", json_text(first, "email"), "kept",
-                             kept, "members", members)
-                 : NULL;
+    if (sorted->code != EXIT_OK)
+        return NULL;
+    person = complete ? json_pack("{s:s, s:b, s:O}", "email", json_text(first, "email"), "kept",
+                                  kept, "members", members)
+                      : NULL;
+    if (person == NULL)
+        sorted->code = report_temporary(session_options(sorted->session), NO_MEMORY);
+    return person;
 }
 
-static json_t *persons_of(const json_t *members, bool all)
+/* Copy the memberships of the people who are in several chapters.  Each gets the address of the
+ * person's first membership, by which to sort. */
+static enum exit_code choose(struct list *by_person, bool all, struct list *chosen,
+                             size_t *persons)
 {
-    json_auto_t *sorted = json_sorted(members, "person", "chapter");
-    json_auto_t *persons = json_array();
+    json_t *next = list_next(by_person);
 
-    for (size_t at = 0; at < json_array_size(sorted);) {
-        json_auto_t *person = next_person(sorted, &at);
+    for (json_t *person; (person = next_person(by_person, &next)) != NULL;
+         json_decref(person)) {
+        const json_t *members = json_object_get(person, "members");
+        const size_t count = json_array_size(members);
 
-        if (person != NULL && (all || json_is_false(json_object_get(person, "kept"))))
-            (void)json_array_append(persons, person);
+        if ((!all && json_is_true(json_object_get(person, "kept"))) ||
+            strcmp(json_text(json_array_get(members, 0), "chapter"),
+                   json_text(json_array_get(members, count - 1), "chapter")) == 0)
+            continue;
+        ++*persons;
+        for (size_t i = 0; i < count; i++) {
+            (void)json_object_set(json_array_get(members, i), "first_email",
+                                  json_object_get(person, "email"));
+            list_add(chosen, json_array_get(members, i));
+        }
     }
-    return json_sorted(persons, "email", "email");
+    return by_person->code != EXIT_OK ? by_person->code : chosen->code;
 }
 
-static enum exit_code print_persons(const struct options *options, const json_t *persons)
+static enum exit_code print_persons_json(const struct options *options, struct list *chosen)
 {
-    json_auto_t *rows = json_array();
+    json_t *next = list_next(chosen);
+    char before = '[';
+
+    for (json_t *person; (person = next_person(chosen, &next)) != NULL; before = ',') {
+        fputc(before, stdout);
+        const bool printed = print_json_part(stdout, person);
+
+        json_decref(person);
+        if (!printed)
+            return report_temporary(options, NO_MEMORY);
+    }
+    if (chosen->code == EXIT_OK)
+        puts(chosen->count == 0 ? "[]" : "]");
+    return chosen->code;
+}
+
+static enum exit_code print_persons(const struct options *options, struct list *chosen,
+                                    size_t count)
+{
     enum exit_code code;
 
-    if (options->form == OUTPUT_JSON) {
-        print_json(stdout, persons);
-        return EXIT_OK;
-    }
-    for (size_t i = 0; i < json_array_size(persons); i++)
-        (void)json_array_extend(rows, json_object_get(json_array_get(persons, i), "members"));
-    code = table_print_objects(options, columns, sizeof columns / sizeof columns[0], rows);
-    if (json_array_size(persons) == 0)
+    if (options->form == OUTPUT_JSON)
+        return print_persons_json(options, chosen);
+    if ((code = list_print(chosen, options, columns, sizeof columns / sizeof columns[0])) !=
+        EXIT_OK)
+        return code;
+    if (count == 0)
         report_notice(options, "No one belongs to several chapters, apart from any people "
                                "marked with keep. Use --all to list those.");
     else
@@ -77,8 +112,7 @@ static enum exit_code print_persons(const struct options *options, const json_t 
             options,
             "%zu %s to several chapters. Ask a chapter to remove its member, or accept this "
             "with chapterctl members dupes keep ID.",
-            json_array_size(persons),
-            words_plural(json_array_size(persons), "person belongs", "people belong"));
+            count, words_plural(count, "person belongs", "people belong"));
     return code;
 }
 
@@ -106,15 +140,18 @@ static enum exit_code keep_all(struct session *session, const char *id, const js
     return EXIT_OK;
 }
 
-static enum exit_code keep(struct session *session, const json_t *persons, const char *id)
+static enum exit_code keep(struct session *session, struct list *chosen, const char *id)
 {
-    for (size_t i = 0; i < json_array_size(persons); i++) {
-        const json_t *members = json_object_get(json_array_get(persons, i), "members");
+    for (json_t *next = list_next(chosen); next != NULL;) {
+        json_auto_t *person = next_person(chosen, &next);
+        const json_t *members = json_object_get(person, "members");
 
         for (size_t k = 0; k < json_array_size(members); k++)
             if (strcasecmp(json_text(json_array_get(members, k), "id"), id) == 0)
                 return keep_all(session, id, members);
     }
+    if (chosen->code != EXIT_OK)
+        return chosen->code;
     report_error(session_options(session), "chapterctl members dupes",
                  "no member who belongs to several chapters has that id");
     return EXIT_FAILED;
@@ -126,8 +163,11 @@ enum exit_code command_members_dupes(struct session *session, int argc, char **a
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *args = json_object();
-    json_auto_t *members = NULL;
-    json_auto_t *persons = NULL;
+    CLEANUP(list_done)
+    struct list members = { .session = session, .sort = { "person", "chapter" } };
+    CLEANUP(list_done)
+    struct list chosen = { .session = session, .sort = { "first_email", "person" } };
+    size_t persons = 0;
     enum exit_code code;
     bool keeps;
 
@@ -142,8 +182,10 @@ enum exit_code command_members_dupes(struct session *session, int argc, char **a
     if (keeps && !arguments_id(options, arguments.words[1]))
         return EXIT_USAGE;
     session_extend_timeout(session, COUNTING_SECONDS_EXTRA);
-    if ((code = answer_gather(session, "members.dupes", args, "members", &members)) != EXIT_OK)
+    if ((code = list_fetch(&members, "members.dupes", args, "members", NULL)) != EXIT_OK ||
+        (code = choose(&members, keeps || json_object_get(arguments.args, "all") != NULL,
+                       &chosen, &persons)) != EXIT_OK)
         return code;
-    persons = persons_of(members, keeps || json_object_get(arguments.args, "all") != NULL);
-    return keeps ? keep(session, persons, arguments.words[1]) : print_persons(options, persons);
+    return keeps ? keep(session, &chosen, arguments.words[1])
+                 : print_persons(options, &chosen, persons);
 }

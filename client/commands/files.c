@@ -122,7 +122,7 @@ static enum exit_code compare(struct session *session, const json_t *args)
     settings.view = diff_print_view(&print, options);
     exit_code = import_ask_run(session, &settings, NULL);
     diff_print_done(&print);
-    return exit_code;
+    return print.code != EXIT_OK ? print.code : exit_code;
 }
 
 /* Find the export format.  If it is unknown or conflicts with --json, report that and return

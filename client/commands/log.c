@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* log.c - Implement `log`, which prints past changes and, with -f, follows new ones.
  *
- * Each page is printed before the next is requested. */
+ * A cut-off CSV or JSON log would look complete.  Without -f, these forms are therefore printed
+ * only after the last page has arrived. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +13,7 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/table.h"
+#include "client/session/list.h"
 
 #define FOLLOW_WAIT_MS 10000
 #define FOLLOW_NEWEST 10
@@ -70,48 +72,66 @@ static void print_change_csv(const json_t *change)
     fputc('\n', stdout);
 }
 
-static void print_changes(const struct options *options, const json_t *changes)
+static void print_header(const struct options *options)
 {
-    for (size_t i = 0; i < json_array_size(changes); i++) {
-        const json_t *change = json_array_get(changes, i);
-
-        if (options->form == OUTPUT_JSON)
-            print_json(stdout, change);
-        else if (options->form == OUTPUT_CSV)
-            print_change_csv(change);
-        else
-            print_change(change);
-    }
-    (void)fflush(stdout);
+    if (options->form == OUTPUT_CSV)
+        puts("chapter,epoch,seq,op,type,id,time,fields");
 }
 
-/* Print page after page.  Stop when nothing is left, unless -f was given. */
-static enum exit_code stream(struct session *session, json_t *args, bool follow)
+static void print_one(const struct options *options, const json_t *change)
 {
-    const struct options *options = session_options(session);
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, change);
+    else if (options->form == OUTPUT_CSV)
+        print_change_csv(change);
+    else
+        print_change(change);
+}
 
+/* Add page after page to `held`, or print them if it is NULL.  Stop when nothing is left,
+ * unless -f was given. */
+static enum exit_code stream(struct session *session, json_t *args, bool follow,
+                             struct list *held)
+{
     for (;;) {
-        json_t *result = NULL;
-        json_t *after;
-        bool moved;
-        const enum exit_code code = session_request(session, "log", args, &result);
+        json_auto_t *page = NULL;
+        const enum exit_code code = session_request(session, "log", args, &page);
+        const json_t *changes = json_object_get(page, "changes");
 
         if (code != EXIT_OK)
             return code;
-        print_changes(options, json_object_get(result, "changes"));
-        after = json_object_get(result, "after");
-        /* An empty page may still advance, past changes that the filter excluded. */
-        moved = after != NULL && !json_equal(after, json_object_get(args, "after"));
-        if (after != NULL)
-            (void)json_object_set(args, "after", after);
-        json_decref(result);
-        if (ferror(stdout) != 0 || (!follow && !moved))
+        for (size_t i = 0; i < json_array_size(changes); i++)
+            if (held != NULL)
+                list_add(held, json_array_get(changes, i));
+            else
+                print_one(session_options(session), json_array_get(changes, i));
+        if (held != NULL && held->code != EXIT_OK)
+            return held->code;
+        (void)fflush(stdout);
+        if (ferror(stdout) != 0 || (!follow && !json_is_true(json_object_get(page, "more"))))
             return EXIT_OK;
+        (void)json_object_set(args, "after", json_object_get(page, "after"));
         (void)json_object_del(args, "newest");
         (void)json_object_set_new(args, "limit", json_integer(CONTROL_PAGE_ROWS_MAX));
         if (follow)
             (void)json_object_set_new(args, "wait_ms", json_integer(FOLLOW_WAIT_MS));
     }
+}
+
+static enum exit_code print_when_complete(struct session *session, json_t *args)
+{
+    CLEANUP(list_done) struct list changes = { .session = session };
+    const enum exit_code code = stream(session, args, false, &changes);
+    const json_t *change;
+
+    if (code != EXIT_OK)
+        return code;
+    change = list_next(&changes);
+    if (changes.code == EXIT_OK)
+        print_header(session_options(session));
+    for (; change != NULL; change = list_next(&changes))
+        print_one(session_options(session), change);
+    return changes.code;
 }
 
 enum exit_code command_log(struct session *session, int argc, char **argv)
@@ -142,9 +162,10 @@ enum exit_code command_log(struct session *session, int argc, char **argv)
         (void)json_object_set_new(args, "limit", json_integer(FOLLOW_NEWEST));
     if (json_object_get(args, "limit") != NULL)
         (void)json_object_set_new(args, "newest", json_true());
-    if (options->form == OUTPUT_CSV)
-        puts("chapter,epoch,seq,op,type,id,time,fields");
+    if (!follow && options->form != OUTPUT_TEXT)
+        return print_when_complete(session, args);
+    print_header(options);
     if (follow)
         session_extend_timeout(session, FOLLOW_WAIT_MS / 1000.0);
-    return stream(session, args, follow);
+    return stream(session, args, follow, NULL);
 }

@@ -6,9 +6,8 @@
 #include <string.h>
 
 #include "client/output/json.h"
-#include "client/output/print.h"
 #include "client/output/report.h"
-#include "client/output/table.h"
+#include "client/session/list.h"
 
 static const struct table_column columns[] = { { "ID", "id", NULL, 0, 0 },
                                                { "NAME", "name", NULL, COLUMN_SHRINKS, 0 },
@@ -34,26 +33,28 @@ static bool has_only_known_options(const struct options *options, json_t *args)
     return true;
 }
 
-/* Fetch pages until `members` has more than `limit` entries, or none are left. */
-static enum exit_code fetch(struct session *session, json_t *args, json_int_t limit,
-                            json_t *members)
+/* Fetch up to `limit` members, and find out whether there are more. */
+static enum exit_code fetch(struct list *members, json_t *args, json_int_t limit, bool *more)
 {
     (void)json_object_del(args, "limit");
-    while ((json_int_t)json_array_size(members) <= limit) {
+    while (!*more && members->code == EXIT_OK) {
         json_auto_t *page = NULL;
-        const enum exit_code code = session_request(session, "members.removed", args, &page);
+        const enum exit_code code =
+            session_request(members->session, "members.removed", args, &page);
+        const json_t *rows = json_object_get(page, "members");
 
         if (code != EXIT_OK)
             return code;
-        if (json_array_extend(members, json_object_get(page, "members")) != 0) {
-            report_error(session_options(session), "try again", "out of memory");
-            return EXIT_FAILED;
-        }
+        for (size_t i = 0; i < json_array_size(rows); i++)
+            if (members->count < (uint64_t)limit)
+                list_add(members, json_array_get(rows, i));
+            else
+                *more = true;
         if (json_object_get(page, "cursor") == NULL)
             break;
         (void)json_object_set(args, "cursor", json_object_get(page, "cursor"));
     }
-    return EXIT_OK;
+    return members->code;
 }
 
 enum exit_code removed_list(struct session *session, json_t *args, json_int_t rows_default)
@@ -63,29 +64,22 @@ enum exit_code removed_list(struct session *session, json_t *args, json_int_t ro
     const json_int_t limit = limited                        ? json_count(args, "limit")
                              : options->form == OUTPUT_JSON ? LLONG_MAX
                                                             : rows_default;
-    json_auto_t *members = json_array();
+    CLEANUP(list_done) struct list members = { .session = session };
     enum exit_code code;
-    bool more;
+    bool more = false;
 
     (void)json_object_del(args, "removed");
     if (!has_only_known_options(options, args))
         return EXIT_USAGE;
-    if ((code = fetch(session, args, limit, members)) != EXIT_OK)
+    if ((code = fetch(&members, args, limit, &more)) != EXIT_OK)
         return code;
-    more = (json_int_t)json_array_size(members) > limit;
-    while ((json_int_t)json_array_size(members) > limit)
-        (void)json_array_remove(members, json_array_size(members) - 1);
-    if (options->form == OUTPUT_JSON)
-        print_json(stdout, members);
-    else
-        code =
-            table_print_objects(options, columns, sizeof columns / sizeof columns[0], members);
+    code = list_print(&members, options, columns, sizeof columns / sizeof columns[0]);
     if (more && !limited)
         report_notice(options,
                       "Only the last %" JSON_INTEGER_FORMAT " removed members are shown. Use "
                       "--limit N to see more, or --json for all.",
                       limit);
-    if (!more && json_array_size(members) == 0)
+    if (!more && members.count == 0)
         report_notice(options, "No removed member was found. This node lists only its own, and "
                                "only while their history is kept.");
     return code;

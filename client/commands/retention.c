@@ -13,7 +13,7 @@
 #include "client/output/print.h"
 #include "client/output/progress.h"
 #include "client/output/report.h"
-#include "client/output/table.h"
+#include "client/session/list.h"
 
 #define POLL_MS 50
 #define YEARS_DIGITS_MAX 9
@@ -28,23 +28,36 @@ static const struct table_column columns[] = {
 };
 
 /* Request the rule and its preview, with the members of all pages. */
-static enum exit_code get_preview(struct session *session, json_t *args, json_t **out_preview)
+static enum exit_code get_preview(struct list *members, json_t *args, json_t **out_preview)
 {
-    enum exit_code code = session_request(session, "retention.show", args, out_preview);
-    json_t *cursor = json_object_get(*out_preview, "cursor");
-
-    while (code == EXIT_OK && cursor != NULL) {
-        json_auto_t *page = NULL;
-
-        (void)json_object_set(args, "cursor", cursor);
-        code = session_request(session, "retention.show", args, &page);
-        (void)json_array_extend(json_object_get(*out_preview, "members"),
-                                json_object_get(page, "members"));
-        if ((cursor = json_object_get(page, "cursor")) != NULL)
-            (void)json_object_set(*out_preview, "cursor", cursor);
+    if (session_options(members->session)->form != OUTPUT_JSON) {
+        members->sort[0] = "due";
+        members->sort[1] = "name";
     }
-    (void)json_object_del(*out_preview, "cursor");
-    return code;
+    return list_fetch(members, "retention.show", args, "members", out_preview);
+}
+
+/* Print the first reply, but with the members of all pages. */
+static enum exit_code print_preview_json(json_t *preview, struct list *members)
+{
+    char before = '{';
+    const char *key;
+    json_t *value;
+
+    (void)json_object_del(preview, "cursor");
+    json_object_foreach(preview, key, value)
+    {
+        printf("%c\"%s\":", before, key);
+        before = ',';
+        if (strcmp(key, "members") == 0) {
+            if (list_print_array(members) != EXIT_OK)
+                return members->code;
+        } else if (!print_json_part(stdout, value)) {
+            return report_temporary(session_options(members->session), NO_MEMORY);
+        }
+    }
+    puts("}");
+    return EXIT_OK;
 }
 
 static void print_rule(const json_t *rule)
@@ -95,19 +108,14 @@ static void print_totals(const json_t *totals)
     print_line("To see from which date the years count: chapterctl help retention set");
 }
 
-static enum exit_code print_preview(const struct options *options, const json_t *preview)
+static enum exit_code print_preview(const struct options *options, const json_t *preview,
+                                    struct list *members)
 {
-    const json_t *members = json_object_get(preview, "members");
     const json_t *totals = json_object_get(preview, "totals");
-    enum exit_code code = EXIT_OK;
+    const enum exit_code code =
+        list_print(members, options, columns, sizeof columns / sizeof columns[0]);
 
-    if (options->form == OUTPUT_CSV || json_array_size(members) != 0) {
-        json_auto_t *sorted = json_sorted(members, "due", "name");
-
-        code =
-            table_print_objects(options, columns, sizeof columns / sizeof columns[0], sorted);
-    }
-    if (options->form != OUTPUT_CSV && totals != NULL)
+    if (code == EXIT_OK && options->form != OUTPUT_CSV && totals != NULL)
         print_totals(totals);
     return code;
 }
@@ -118,19 +126,19 @@ enum exit_code command_retention_show(struct session *session, int argc, char **
                                                   { "--all", "all", ARGUMENT_FLAG } };
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    CLEANUP(list_done) struct list members = { .session = session };
     json_auto_t *preview = NULL;
     enum exit_code code;
 
     if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 0,
                          &arguments))
         return EXIT_USAGE;
-    if ((code = get_preview(session, arguments.args, &preview)) != EXIT_OK)
+    if ((code = get_preview(&members, arguments.args, &preview)) != EXIT_OK)
         return code;
-    if (options->form == OUTPUT_JSON) {
-        print_json(stdout, preview);
-        return EXIT_OK;
-    }
-    code = print_preview(options, preview);
+    if (options->form == OUTPUT_JSON)
+        return print_preview_json(preview, &members);
+    if ((code = print_preview(options, preview, &members)) != EXIT_OK)
+        return code;
     if (options->form != OUTPUT_CSV)
         print_rule(preview);
     if (json_object_get(preview, "totals") == NULL)
@@ -183,6 +191,7 @@ enum exit_code command_retention_set(struct session *session, int argc, char **a
 {
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    CLEANUP(list_done) struct list members = { .session = session };
     json_auto_t *preview = NULL;
     json_auto_t *args = NULL;
     const json_t *totals;
@@ -200,8 +209,9 @@ enum exit_code command_retention_set(struct session *session, int argc, char **a
     }
     years = strtol(arguments.words[0], NULL, 10);
     (void)json_object_set_new(arguments.args, "years", json_integer(years));
-    if ((code = get_preview(session, arguments.args, &preview)) != EXIT_OK ||
-        (options->form != OUTPUT_JSON && (code = print_preview(options, preview)) != EXIT_OK))
+    if ((code = get_preview(&members, arguments.args, &preview)) != EXIT_OK ||
+        (options->form != OUTPUT_JSON &&
+         (code = print_preview(options, preview, &members)) != EXIT_OK))
         return code;
     if (!confirm_ask(
             options,

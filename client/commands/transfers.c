@@ -7,7 +7,7 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
-#include "client/output/table.h"
+#include "client/session/list.h"
 #include "proto/words.h"
 
 static const struct table_column columns[] = {
@@ -26,28 +26,29 @@ static const struct table_column columns[] = {
 static enum exit_code list(struct session *session, json_t *args)
 {
     const struct options *options = session_options(session);
-    json_auto_t *found = NULL;
-    enum exit_code code = answer_gather(session, "transfers.list", args, "transfers", &found);
-    json_auto_t *transfers = json_sorted(found, "since", "name");
+    CLEANUP(list_done)
+    struct list transfers = { .session = session, .sort = { "since", "name" } };
+    CLEANUP(table_free) struct table *table = NULL;
+    enum exit_code code = list_fetch(&transfers, "transfers.list", args, "transfers", NULL);
+    json_t *transfer;
     size_t waiting = 0;
 
     if (code != EXIT_OK)
         return code;
-    if (options->form == OUTPUT_JSON) {
-        print_json(stdout, transfers);
-        return EXIT_OK;
-    }
-    for (size_t i = 0; i < json_array_size(transfers); i++) {
-        json_t *transfer = json_array_get(transfers, i);
-
+    if (options->form == OUTPUT_JSON)
+        return list_print(&transfers, options, NULL, 0);
+    table = table_new(options, columns, sizeof columns / sizeof columns[0]);
+    while ((transfer = list_next(&transfers)) != NULL) {
         waiting += json_is_true(json_object_get(transfer, "waits"));
         if (json_is_string(json_object_get(transfer, "for")))
             (void)json_object_set_new(
                 transfer, "from", json_sprintf("%s (dissolved)", json_text(transfer, "for")));
         (void)json_object_update_missing(transfer, json_object_get(transfer, "fields"));
+        table_row_of(table, transfer);
     }
-    code = table_print_objects(options, columns, sizeof columns / sizeof columns[0], transfers);
-    if (json_array_size(transfers) == 0)
+    if ((code = transfers.code) != EXIT_OK || (code = table_print(table)) != EXIT_OK)
+        return code;
+    if (transfers.count == 0)
         report_notice(options, "there are no transfers from or to this chapter");
     if (waiting != 0)
         report_notice(options,

@@ -22,13 +22,12 @@
 
 /* --- export ------------------------------------------------------------------------------- */
 
-static void print_addresses(const json_t *members)
+static enum exit_code print_addresses(struct list *members)
 {
     char address[RECORD_SIZE_MAX];
+    const json_t *member;
 
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        const json_t *member = json_array_get(members, i);
-
+    while ((member = list_next(members)) != NULL) {
         if (json_object_get(member, "left_out") != NULL)
             continue;
         (void)slice_copy_text(text_trim(slice_of_text(json_text(member, "email"))), address,
@@ -36,6 +35,7 @@ static void print_addresses(const json_t *members)
         print_escaped(stdout, address);
         fputc('\n', stdout);
     }
+    return members->code;
 }
 
 static void warn_of(const struct options *options, const struct ballots *ballots,
@@ -83,7 +83,7 @@ static void report_ballots(const struct options *options, const struct electorat
 }
 
 static enum exit_code print_roll(const struct options *options,
-                                 const struct electorate *electorate, const struct roll *roll,
+                                 const struct electorate *electorate, struct roll *roll,
                                  bool belenios)
 {
     static const struct table_column columns[] = { { "NUMBER", "number", NULL, 0, 0 },
@@ -91,19 +91,16 @@ static enum exit_code print_roll(const struct options *options,
                                                    { "KIND", "kind", NULL, 0, 0 },
                                                    { "NAME", "name", NULL, 0, 0 },
                                                    { "EMAIL", "email", NULL, 0, 0 } };
-    enum exit_code code = EXIT_OK;
+    const bool addresses = belenios && options->form != OUTPUT_JSON;
+    const enum exit_code code =
+        addresses ? print_addresses(&roll->members)
+                  : list_print(&roll->members, options, columns, COUNT_OF(columns));
 
-    if (options->form == OUTPUT_JSON) {
-        print_json(stdout, roll->members);
-    } else if (belenios) {
-        print_addresses(roll->members);
-        code = roll->ballots.count[BALLOT] < roll->voters ? EXIT_DIFFERENCES : EXIT_OK;
-    } else {
-        code = table_print_objects(options, columns, COUNT_OF(columns), roll->members);
-    }
+    if (code != EXIT_OK)
+        return code;
     report_ballots(options, electorate, roll, belenios);
     day_note_expired(options, roll->figures);
-    return code;
+    return addresses && roll->ballots.count[BALLOT] < roll->voters ? EXIT_DIFFERENCES : EXIT_OK;
 }
 
 enum exit_code command_roll_export(struct session *session, int argc, char **argv)
@@ -113,7 +110,7 @@ enum exit_code command_roll_export(struct session *session, int argc, char **arg
     struct options options = *session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *args = json_object();
-    CLEANUP(roll_done) struct roll roll = { .members = NULL };
+    CLEANUP(roll_done) struct roll roll = { .figures = NULL };
     struct electorate electorate;
     const char *form;
     bool belenios;

@@ -4,10 +4,10 @@
 
 #include "client/base/mailbox.h"
 #include "client/base/money.h"
+#include "client/base/sorter.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -67,15 +67,11 @@ static const json_t *find_chapter(const json_t *day, const char *code)
 
 /* --- the roll ----------------------------------------------------------------------------- */
 
-/* Decide whether a member gets a ballot.  `seen` holds the mailboxes that have one.  Returns
- * REASON_COUNT if memory runs out. */
-static enum reason reason_of(const struct electorate *electorate, const json_t *member,
-                             json_t *seen)
+/* Decide whether a member gets a ballot, unless an earlier voter has the same mailbox. */
+static enum reason reason_of(const struct electorate *electorate, const json_t *member)
 {
     const enum member_kind kind = member_kind_of(slice_of_text(json_text(member, "kind")));
     const char *email = json_text(member, "email");
-    char name[24];
-    uint64_t key;
 
     if (kind == KIND_NONE)
         return REMOVED;
@@ -84,12 +80,30 @@ static enum reason reason_of(const struct electorate *electorate, const json_t *
     /* Belenios reads anything after a comma as a login and a weight. */
     if (email[0] == '\0' || strchr(email, ',') != NULL)
         return NO_ADDRESS;
-    if (!mailbox_key(slice_of_text(email), &key))
-        return REASON_COUNT;
-    (void)snprintf(name, sizeof name, "%" PRIx64, key);
-    if (json_object_get(seen, name) != NULL)
-        return SHARED_MAILBOX;
-    return json_object_set_new(seen, name, json_true()) == 0 ? BALLOT : REASON_COUNT;
+    return BALLOT;
+}
+
+/* Collect the numbers of the voters whose mailbox an earlier voter has. */
+static enum status find_sharing(const struct electorate *electorate, struct list *members,
+                                struct sorter *sharing)
+{
+    CLEANUP(sorter_free) struct sorter *by_mailbox = NULL;
+    enum status status = sorter_new(SORTER_MEMORY, &by_mailbox);
+    struct sort_record last = { 0 }; /* numbers start at 1 */
+    struct sort_record voter = { 0 };
+    const json_t *member;
+
+    while (status == OK && (member = list_next(members)) != NULL) {
+        voter.value = (uint64_t)json_count(member, "number");
+        if (reason_of(electorate, member) == BALLOT)
+            status = mailbox_key(slice_of_text(json_text(member, "email")), &voter.high)
+                         ? sorter_add(by_mailbox, voter)
+                         : NO_MEMORY;
+    }
+    for (; status == OK && (status = sorter_next(by_mailbox, &voter)) == OK; last = voter)
+        if (last.value != 0 && last.high == voter.high)
+            status = sorter_add(sharing, (struct sort_record){ .value = voter.value });
+    return status == NOT_FOUND ? OK : status;
 }
 
 static void add_number(struct ballots *ballots, enum reason reason, json_int_t number)
@@ -105,32 +119,40 @@ static void add_number(struct ballots *ballots, enum reason reason, json_int_t n
 }
 
 /* Count the ballots, and append the members to be printed to `listed`.  For Belenios, set
- * "left_out" in each member who gets no ballot.  Returns false if memory runs out. */
-static bool sort_members(const struct electorate *electorate, const json_t *members,
-                         bool belenios, json_t *listed, struct ballots *out)
+ * "left_out" in each member who gets no ballot. */
+static enum status sort_members(const struct electorate *electorate, struct list *members,
+                                bool belenios, struct list *listed, struct ballots *ballots)
 {
     static const char *const names[REASON_COUNT] = { [REMOVED] = "removed",
                                                      [OTHER_KIND] = "kind",
                                                      [NO_ADDRESS] = "no-address",
                                                      [SHARED_MAILBOX] = "shared-mailbox" };
-    json_auto_t *seen = json_object();
+    CLEANUP(sorter_free) struct sorter *sharing = NULL;
+    struct sort_record shares = { 0 };
+    json_t *member;
+    enum status status;
 
-    memset(out, 0, sizeof *out);
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        json_t *member = json_array_get(members, i);
-        const enum reason reason = reason_of(electorate, member, seen);
+    if ((status = sorter_new(SORTER_MEMORY, &sharing)) != OK ||
+        (status = find_sharing(electorate, members, sharing)) != OK)
+        return status;
+    status = sorter_next(sharing, &shares);
+    while ((status == OK || status == NOT_FOUND) && (member = list_next(members)) != NULL) {
+        const json_int_t number = json_count(member, "number");
+        enum reason reason = reason_of(electorate, member);
 
-        if (reason == REASON_COUNT)
-            return false;
-        add_number(out, reason, json_count(member, "number"));
+        if (status == OK && shares.value == (uint64_t)number) {
+            reason = SHARED_MAILBOX;
+            status = sorter_next(sharing, &shares);
+        }
+        add_number(ballots, reason, number);
         if (reason == OTHER_KIND && electorate->chosen)
             continue;
-        if ((belenios && reason != BALLOT &&
-             json_object_set_new(member, "left_out", json_string(names[reason])) != 0) ||
-            json_array_append(listed, member) != 0)
-            return false;
+        if (belenios && reason != BALLOT &&
+            json_object_set_new(member, "left_out", json_string(names[reason])) != 0)
+            return NO_MEMORY;
+        list_add(listed, member);
     }
-    return true;
+    return status == NOT_FOUND ? OK : status;
 }
 
 /* Get a list with this chapter's figures for the count date. */
@@ -152,41 +174,24 @@ static enum exit_code get_own_figures(struct session *session, const char *date,
     return EXIT_OK;
 }
 
-static enum exit_code get_places(struct session *session, const char *date, json_t *out_list)
-{
-    json_auto_t *args = json_pack("{ss}", "date", date);
-
-    for (;;) {
-        json_auto_t *page = NULL;
-        const enum exit_code code = session_request(session, "roll.list", args, &page);
-
-        if (code != EXIT_OK)
-            return code;
-        if (json_array_extend(out_list, json_object_get(page, "members")) != 0)
-            return EXIT_FAILED;
-        if (json_text(page, "cursor")[0] == '\0')
-            return EXIT_OK;
-        if (json_object_set(args, "cursor", json_object_get(page, "cursor")) != 0)
-            return EXIT_FAILED;
-    }
-}
-
 enum exit_code roll_read(struct session *session, const char *date,
                          const struct electorate *electorate, bool belenios, struct roll *out)
 {
-    json_auto_t *all = json_array();
+    json_auto_t *args = json_pack("{ss}", "date", date);
+    CLEANUP(list_done) struct list all = { .session = session };
     const size_t *count = out->ballots.count;
     size_t present;
     enum exit_code code;
 
-    *out = (struct roll){ .members = json_array(), .figures = json_array() };
-    if ((code = get_places(session, date, all)) != EXIT_OK ||
+    *out = (struct roll){ .members.session = session, .figures = json_array() };
+    if ((code = list_fetch(&all, "roll.list", args, "members", NULL)) != EXIT_OK ||
         (code = get_own_figures(session, date, out->figures)) != EXIT_OK)
         return code;
-    if (!sort_members(electorate, all, belenios, out->members, &out->ballots)) {
-        report_error(session_options(session), "run the command again", "out of memory");
+    code =
+        report_temporary(session_options(session), sort_members(electorate, &all, belenios,
+                                                                &out->members, &out->ballots));
+    if (code != EXIT_OK || all.code != EXIT_OK || out->members.code != EXIT_OK)
         return EXIT_FAILED;
-    }
     /* The roll does not show the kind of a removed member, so only the tally tells how many
      * were voters. */
     out->voters = voters_in(electorate, json_array_get(out->figures, 0));
@@ -197,7 +202,7 @@ enum exit_code roll_read(struct session *session, const char *date,
 
 void roll_done(struct roll *roll)
 {
-    json_decref(roll->members);
+    list_done(&roll->members);
     json_decref(roll->figures);
 }
 

@@ -6,7 +6,7 @@
 #ifndef CHAPTERCTL_ELECTION_H
 #define CHAPTERCTL_ELECTION_H
 
-#include "client/session/session.h"
+#include "client/session/list.h"
 #include "proto/record.h"
 
 #define NUMBERS_SHOWN 20
@@ -29,8 +29,8 @@ struct ballots {
 };
 
 struct roll {
-    json_t *members; /* as in "roll.list", without the kinds that the user did not choose */
-    json_t *figures; /* a list with this chapter's figures, as in "days.show" */
+    struct list members; /* as in "roll.list", but only the kinds that the user chose */
+    json_t *figures;     /* a list with this chapter's figures, as in "days.show" */
     struct ballots ballots;
     uint64_t voters; /* as the quorum counts them */
     uint64_t gone;   /* voters who have been removed, erased or transferred since the count */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* export.c - Write the chapter's members in a format for the import or for another program.
  *
- * The members are read twice, because the set of columns is known only after the last
- * member. */
+ * The rows are written from a temporary copy of the members, because the set of columns is
+ * known only after the last member. */
 #include "client/export/export.h"
 
 #include <errno.h>
@@ -33,6 +33,7 @@ struct export
     const struct form *form;
     const char *code; /* NULL: this node's chapter */
     struct own_chapter chapter;
+    struct stable_scan scan;
     struct selection *selection; /* NULL: all members of the chapter */
     const json_t *wanted;        /* the fields to export; NULL: all */
     const char *path;            /* NULL: write to the given stream */
@@ -307,10 +308,7 @@ static enum exit_code write_member(void *context, struct slice member)
     if (export->options->form == OUTPUT_JSON) {
         exit_code = write_json(export, member);
     } else if (!take_values(export, member)) {
-        report_error(export->options, "run the same command again",
-                     "the export stopped because a new field was added to a member while it "
-                     "was running");
-        return EXIT_FAILED;
+        return own_malformed(export->session);
     } else {
         exit_code = write_line(export);
     }
@@ -348,15 +346,9 @@ static enum status finish_workbook(struct export *export)
 
 static enum exit_code begin_rows(struct export *export)
 {
-    enum exit_code exit_code;
+    const enum exit_code exit_code = list_columns(export);
     enum status status = OK;
 
-    exit_code = export->selection != NULL
-                    ? selection_visit(export->selection, note_columns, export)
-                    : own_members(export->session, &export->chapter, "reading columns",
-                                  note_columns, export);
-    if (exit_code == EXIT_OK)
-        exit_code = list_columns(export);
     if (exit_code != EXIT_OK)
         return exit_code;
     if (export->form->workbook && (status = open_workbook(export)) != OK)
@@ -376,18 +368,22 @@ static enum exit_code write_rows(struct export *export)
                    : mailboxes_scan_selection(export->selection, subscribed, write_member,
                                               export, &export->summary.mailboxes);
     if (export->form->rows == FORM_MEMBERS)
-        return stable_scan_members(export->session, &export->chapter, "exporting", write_member,
-                                   export);
-    return mailboxes_scan(export->session, &export->chapter, subscribed, write_member, export,
+        return stable_scan_visit(&export->scan, write_member, export);
+    return mailboxes_scan(&export->scan, subscribed, write_member, export,
                           &export->summary.mailboxes);
 }
 
 static enum exit_code write_all(struct export *export)
 {
     const bool json = export->options->form == OUTPUT_JSON;
-    enum exit_code exit_code = json ? EXIT_OK : begin_rows(export);
+    enum exit_code exit_code = export->selection != NULL
+                                   ? selection_visit(export->selection, note_columns, export)
+                                   : stable_scan_read(&export->scan, export->session,
+                                                      &export->chapter, note_columns, export);
     enum status status;
 
+    if (exit_code == EXIT_OK && !json)
+        exit_code = begin_rows(export);
     if (exit_code == EXIT_OK)
         exit_code = write_rows(export);
     if (exit_code == EXIT_OK && json)
@@ -476,6 +472,7 @@ static enum exit_code run_and_free(struct export *export)
 
     export->extra = json_object();
     exit_code = export->extra == NULL ? no_memory(export) : run(export);
+    stable_scan_done(&export->scan);
     workbook_free(&export->workbook);
     if (export->working >= 0)
         (void)close(export->working);

@@ -6,7 +6,6 @@
 
 #include "client/base/interrupt.h"
 #include "client/base/sorter.h"
-#include "client/export/stable_scan.h"
 #include "proto/record.h"
 #include "proto/text_key.h"
 
@@ -16,8 +15,8 @@ enum rank { RANK_VETO, RANK_NO_MAIL, RANK_ACTIVE, RANK_INACTIVE, RANK_LEFT, RANK
 
 struct scan {
     struct session *session;
-    const struct own_chapter *own; /* the members to visit: a chapter's, or else ... */
-    struct selection *selection;   /* ... these */
+    struct stable_scan *chapter; /* the members to visit: a chapter's, or else ... */
+    struct selection *selection; /* ... these */
     struct mailbox_counts counts;
     struct spool members;
     struct sorter *by_address; /* the address's key, the rank, and the place in members */
@@ -46,8 +45,8 @@ static enum exit_code take_member(void *context, struct slice member)
 {
     struct scan *scan = context;
     const struct slice address = own_field(member, "email");
-    const bool revoked =
-        scan->own != NULL ? scan->own->revoked : selection_is_revoked(scan->selection, member);
+    const bool revoked = scan->chapter != NULL ? scan->chapter->own->revoked
+                                               : selection_is_revoked(scan->selection, member);
     struct sort_record record = { .low = rank_of(member) + (revoked ? RANK_REVOKED : 0u) };
     enum status status;
 
@@ -57,7 +56,8 @@ static enum exit_code take_member(void *context, struct slice member)
     }
     if (!text_key_normalised(address, &record.high))
         return stable_scan_report(scan->session, NO_MEMORY);
-    if ((status = stable_scan_keep(&scan->members, member, &record.value)) == OK)
+    record.value = scan->members.size;
+    if ((status = spool_add_item(&scan->members, member)) == OK)
         status = sorter_add(scan->by_address, record);
     return status == OK ? EXIT_OK : stable_scan_report(scan->session, status);
 }
@@ -126,7 +126,7 @@ static enum exit_code visit_chosen(struct scan *scan, bool subscribed, own_visit
     struct sort_record record;
 
     while (status == OK && (status = sorter_next(scan->chosen, &record)) == OK &&
-           (status = stable_scan_kept(&scan->members, record.value, &member)) == OK) {
+           (status = spool_next_item(&scan->members, &record.value, &member)) == OK) {
         const enum exit_code exit_code = interrupted() ? EXIT_FAILED : visit(context, member);
 
         if (exit_code != EXIT_OK)
@@ -139,8 +139,8 @@ static enum exit_code take_all(struct scan *scan)
 {
     enum exit_code exit_code;
 
-    if (scan->own != NULL)
-        return stable_scan_members(scan->session, scan->own, "exporting", take_member, scan);
+    if (scan->chapter != NULL)
+        return stable_scan_visit(scan->chapter, take_member, scan);
     exit_code = selection_visit(scan->selection, take_member, scan);
     return exit_code == EXIT_OK ? selection_visit_sharing(scan->selection, take_veto, scan)
                                 : exit_code;
@@ -163,11 +163,10 @@ static enum exit_code run(struct scan *scan, bool subscribed, own_visit *visit, 
     return exit_code;
 }
 
-enum exit_code mailboxes_scan(struct session *session, const struct own_chapter *own,
-                              bool subscribed, own_visit *visit, void *context,
-                              struct mailbox_counts *out_counts)
+enum exit_code mailboxes_scan(struct stable_scan *chapter, bool subscribed, own_visit *visit,
+                              void *context, struct mailbox_counts *out_counts)
 {
-    struct scan scan = { .session = session, .own = own };
+    struct scan scan = { .session = chapter->session, .chapter = chapter };
 
     return run(&scan, subscribed, visit, context, out_counts);
 }

@@ -7,6 +7,7 @@
 #define CHAPTERCTL_MAILBOXES_H
 
 #include "client/export/selection.h"
+#include "client/export/stable_scan.h"
 
 struct mailbox_counts {
     uint64_t without_address; /* members */
@@ -19,9 +20,8 @@ struct mailbox_counts {
 bool mailboxes_wants_no_mail(struct slice member);
 /* Visit the addresses that may get mail, or else the others, in the order of the members.  An
  * active member is preferred for a shared address.  Memory use is fixed. */
-enum exit_code mailboxes_scan(struct session *session, const struct own_chapter *own,
-                              bool subscribed, own_visit *visit, void *context,
-                              struct mailbox_counts *out_counts) MUST_CHECK;
+enum exit_code mailboxes_scan(struct stable_scan *chapter, bool subscribed, own_visit *visit,
+                              void *context, struct mailbox_counts *out_counts) MUST_CHECK;
 /* Do the same for a selection.  An address also gets no mail if a member outside the selection,
  * in any chapter, uses it and has mail=no. */
 enum exit_code mailboxes_scan_selection(struct selection *selection, bool subscribed,

@@ -59,7 +59,6 @@ static enum status keep(struct reading *reading, struct slice member)
 {
     struct selection *selection = reading->selection;
     const struct slice chapter = own_field(member, "chapter");
-    uint64_t place;
 
     reading->next++;
     if (chapter.size == 0) {
@@ -68,7 +67,7 @@ static enum status keep(struct reading *reading, struct slice member)
     }
     selection->count++;
     selection->foreign += !slice_is_text(chapter, reading->own.code);
-    return stable_scan_keep(&selection->members, member, &place);
+    return spool_add_item(&selection->members, member);
 }
 
 static enum exit_code read_page(struct reading *reading)
@@ -124,14 +123,13 @@ enum exit_code selection_visit(struct selection *selection, own_visit *visit, vo
 {
     enum exit_code exit_code = EXIT_OK;
     struct slice member = SLICE_NONE;
-    uint64_t place = STABLE_SCAN_FIRST_PLACE;
+    uint64_t place = 0;
 
     for (uint64_t i = 0; i < selection->count && exit_code == EXIT_OK; i++) {
-        const enum status status = stable_scan_kept(&selection->members, place, &member);
+        const enum status status = spool_next_item(&selection->members, &place, &member);
 
         if (status != OK)
             return stable_scan_report(selection->session, status);
-        place = stable_scan_next_place(place, member);
         exit_code = visit(context, member);
     }
     return exit_code;

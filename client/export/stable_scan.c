@@ -1,145 +1,112 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* stable_scan.c - Defer members that change during the listing until the listing ends.
- *
- * Only then is their latest version known. */
+/* stable_scan.c - Spool the members, drop outdated copies, and sort the rest. */
 #include "client/export/stable_scan.h"
 
-#include <errno.h>
 #include <string.h>
 
+#include "client/base/interrupt.h"
 #include "client/base/sorter.h"
-#include "client/base/spool.h"
-#include "client/base/temporary.h"
+#include "client/output/progress.h"
 #include "client/output/report.h"
 #include "proto/record.h"
 
-struct walk {
-    struct session *session;
-    own_visit *visit;
-    void *context;
-    uint64_t seq;       /* the chapter's sequence number when the listing began */
-    struct sorter *ids; /* all members received; the value is 0, or 1 + the offset in later */
-    struct spool later; /* members that changed since then and may have been visited already */
-};
-
 enum exit_code stable_scan_report(struct session *session, enum status status)
 {
-    const struct options *options = session_options(session);
-
-    if (status == NO_MEMORY)
-        report_error(options, NULL, "out of memory");
-    else
-        report_error(
-            options, "choose a directory with free disk space: TMPDIR=DIR chapterctl export",
-            "cannot write temporary files in %s: %s", temporary_directory(), strerror(errno));
-    return EXIT_FAILED;
+    return report_temporary(session_options(session), status);
 }
 
-enum status stable_scan_keep(struct spool *spool, struct slice member, uint64_t *out_place)
-{
-    const uint64_t size = member.size;
-    enum status status;
-
-    if (size > SPOOL_PIECE_MAX)
-        return TOO_LARGE;
-    *out_place = spool->size + 1;
-    if ((status = spool_add(spool, &size, sizeof size)) != OK)
-        return status;
-    return spool_add(spool, member.data, member.size);
-}
-
-enum status stable_scan_kept(struct spool *spool, uint64_t place, struct slice *out_member)
-{
-    const uint8_t *bytes = NULL;
-    uint64_t size = 0;
-    enum status status = spool_get(spool, place - 1, sizeof size, &bytes);
-
-    if (status != OK)
-        return status;
-    memcpy(&size, bytes, sizeof size);
-    status = spool_get(spool, place - 1 + sizeof size, (size_t)size, &bytes);
-    *out_member = slice_of(bytes, (size_t)size);
-    return status;
-}
-
-uint64_t stable_scan_next_place(uint64_t place, struct slice member)
-{
-    return place + sizeof(uint64_t) + member.size;
-}
-
-/* Members arrive in order of their sequence numbers.  A member whose number is at most the
- * chapter's number at the start is arriving for the first time. */
 static enum exit_code take_member(void *context, struct slice member)
 {
-    struct walk *walk = context;
-    struct sort_record key = { 0 };
-    enum status status = OK;
+    struct stable_scan *scan = context;
+    struct sort_record key = { .value = scan->members.size };
+    enum status status;
     uint8_t id[ID_SIZE];
     struct slice text;
-    uint64_t seq;
 
-    if (!mp_map_get_text(member, "id", &text) || !uuid_parse(text, id) ||
-        !mp_map_get_uint(member, "seq", &seq))
-        return own_malformed(walk->session);
-    memcpy(&key.high, id, sizeof key.high);
-    memcpy(&key.low, id + sizeof key.high, sizeof key.low);
-    if (seq > walk->seq)
-        status = stable_scan_keep(&walk->later, member, &key.value);
-    if (status == OK)
-        status = sorter_add(walk->ids, key);
-    if (status != OK)
-        return stable_scan_report(walk->session, status);
-    return seq > walk->seq ? EXIT_OK : walk->visit(walk->context, member);
-}
-
-static enum exit_code visit_later(struct walk *walk, uint64_t place)
-{
-    struct slice member = SLICE_NONE;
-    const enum status status = stable_scan_kept(&walk->later, place, &member);
-
-    return status == OK ? walk->visit(walk->context, member)
-                        : stable_scan_report(walk->session, status);
-}
-
-/* Visits the members of `later` that have not been visited before, each in its newest
- * version. */
-static enum exit_code visit_rest(struct walk *walk)
-{
-    struct sort_record last = { 0 };
-    struct sort_record key;
-    bool visited = true;
-    enum exit_code exit_code = EXIT_OK;
-    enum status status;
-
-    if (walk->later.size == 0)
-        return EXIT_OK;
-    while ((status = sorter_next(walk->ids, &key)) == OK && exit_code == EXIT_OK) {
-        const bool same = key.high == last.high && key.low == last.low;
-
-        if (!same && !visited)
-            exit_code = visit_later(walk, last.value);
-        visited = same ? visited : key.value == 0;
-        last = key;
+    if (!mp_map_get_text(member, "id", &text) || !uuid_parse(text, id))
+        return own_malformed(scan->session);
+    for (size_t i = 0; i < sizeof key.high; i++) {
+        key.high = key.high << 8 | id[i];
+        key.low = key.low << 8 | id[sizeof key.high + i];
     }
-    if (status != OK && status != NOT_FOUND)
-        return stable_scan_report(walk->session, status);
-    return exit_code == EXIT_OK && !visited ? visit_later(walk, last.value) : exit_code;
+    if ((status = spool_add_item(&scan->members, member)) != OK ||
+        (status = sorter_add(scan->by_id, key)) != OK)
+        return stable_scan_report(scan->session, status);
+    return scan->note(scan->context, member);
 }
 
-enum exit_code stable_scan_members(struct session *session, const struct own_chapter *own,
-                                   const char *label, own_visit *visit, void *context)
+static enum status keep(struct stable_scan *scan, uint64_t offset)
 {
-    struct walk walk = {
-        .session = session, .visit = visit, .context = context, .seq = own->seq
-    };
+    struct sort_record key = { .value = offset };
+    struct slice member = SLICE_NONE;
+    const enum status status = spool_next_item(&scan->members, &offset, &member);
+
+    if (status != OK)
+        return status;
+    (void)mp_map_get_uint(member, "seq", &key.high);
+    return sorter_add(scan->by_seq, key);
+}
+
+/* An older daemon lists a member again after each edit. */
+static enum status keep_last_copies(struct stable_scan *scan)
+{
+    struct sort_record next;
+    enum status reading = sorter_next(scan->by_id, &next);
+    enum status status = OK;
+
+    while (reading == OK && status == OK) {
+        const struct sort_record copy = next;
+
+        reading = sorter_next(scan->by_id, &next);
+        if (reading == NOT_FOUND || next.high != copy.high || next.low != copy.low)
+            status = keep(scan, copy.value);
+    }
+    return reading == OK || reading == NOT_FOUND ? status : reading;
+}
+
+enum exit_code stable_scan_read(struct stable_scan *scan, struct session *session,
+                                const struct own_chapter *own, own_visit *note, void *context)
+{
     enum exit_code exit_code;
 
-    if (sorter_new(SORTER_MEMORY, &walk.ids) != OK)
+    *scan = (struct stable_scan){
+        .session = session, .own = own, .note = note, .context = context
+    };
+    if (sorter_new(SORTER_MEMORY, &scan->by_id) != OK ||
+        sorter_new(SORTER_MEMORY, &scan->by_seq) != OK)
         return stable_scan_report(session, NO_MEMORY);
-    exit_code = own_members(session, own, label, take_member, &walk);
+    exit_code = own_members(session, own, "reading members", take_member, scan);
     if (exit_code == EXIT_OK)
-        exit_code = visit_rest(&walk);
-    sorter_free(&walk.ids);
-    spool_done(&walk.later);
+        exit_code = stable_scan_report(session, keep_last_copies(scan));
+    sorter_free(&scan->by_id);
     return exit_code;
+}
+
+enum exit_code stable_scan_visit(struct stable_scan *scan, own_visit *visit, void *context)
+{
+    CLEANUP(progress_end) struct progress progress = { 0 };
+    struct slice member = SLICE_NONE;
+    struct sort_record key;
+    enum status status;
+    uint64_t done = 0;
+
+    progress_begin(&progress, session_options(scan->session), "exporting",
+                   sorter_count(scan->by_seq));
+    while ((status = sorter_next(scan->by_seq, &key)) == OK &&
+           (status = spool_next_item(&scan->members, &key.value, &member)) == OK) {
+        const enum exit_code exit_code = interrupted() ? EXIT_FAILED : visit(context, member);
+
+        if (exit_code != EXIT_OK)
+            return exit_code;
+        if (++done % CONTROL_PAGE_ROWS_MAX == 0)
+            progress_update(&progress, done);
+    }
+    return status == NOT_FOUND ? EXIT_OK : stable_scan_report(scan->session, status);
+}
+
+void stable_scan_done(struct stable_scan *scan)
+{
+    sorter_free(&scan->by_id);
+    sorter_free(&scan->by_seq);
+    spool_done(&scan->members);
 }

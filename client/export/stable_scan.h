@@ -1,30 +1,35 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* stable_scan.h - Visit every member exactly once, even while members are being edited.
+/* stable_scan.h - Copy a chapter's members to a temporary file, each exactly once.
  *
- * A plain listing repeats a member that changes while the listing runs.  export.c uses this
- * module so that an export has no duplicate rows. */
+ * An export works from this copy, so later edits cannot add a column, and nothing is written
+ * until the daemon has sent every member.  Memory use does not depend on the number of
+ * members. */
 #ifndef CHAPTERCTL_STABLE_SCAN_H
 #define CHAPTERCTL_STABLE_SCAN_H
 
 #include "client/base/spool.h"
 #include "client/import/match/own.h"
 
-/* Like own_members(), but visit each member only once.  A member that changes before its visit
- * is visited in its latest version.  Memory use does not depend on the number of members.
- * `own` must have been read before the call. */
-enum exit_code stable_scan_members(struct session *session, const struct own_chapter *own,
-                                   const char *label, own_visit *visit,
-                                   void *context) MUST_CHECK;
+struct stable_scan {
+    struct session *session;
+    const struct own_chapter *own;
+    struct spool members;
+    struct sorter *by_id;  /* the id, and the offset in members */
+    struct sorter *by_seq; /* the sequence number and the offset of each member's last copy */
+    own_visit *note;
+    void *context;
+};
 
-/* Set a member aside in a spool, and read it back.  A place is never 0. */
-enum status stable_scan_keep(struct spool *spool, struct slice member,
-                             uint64_t *out_place) MUST_CHECK;
-enum status stable_scan_kept(struct spool *spool, uint64_t place,
-                             struct slice *out_member) MUST_CHECK;
-/* The members of a spool can also be read one after the other. */
-#define STABLE_SCAN_FIRST_PLACE 1
-uint64_t stable_scan_next_place(uint64_t place, struct slice member);
-/* Report the failure of a spool or sorter. */
+/* Read all members, and show each version to `note` as it arrives.  Call stable_scan_done()
+ * even after a failure. */
+enum exit_code stable_scan_read(struct stable_scan *scan, struct session *session,
+                                const struct own_chapter *own, own_visit *note,
+                                void *context) MUST_CHECK;
+/* Visit the members in the order of their latest changes.  This works only once. */
+enum exit_code stable_scan_visit(struct stable_scan *scan, own_visit *visit,
+                                 void *context) MUST_CHECK;
+void stable_scan_done(struct stable_scan *scan);
+/* Report the failure of a spool or sorter.  Return EXIT_OK if status is OK. */
 enum exit_code stable_scan_report(struct session *session, enum status status);
 
 #endif

@@ -13,17 +13,24 @@
 #include "client/output/terminal.h"
 #include "proto/words.h"
 
+/* Measure the printable ASCII at the start of a text, which needs no escape. */
+static size_t plain_size(const char *text)
+{
+    size_t size = 0;
+
+    while (text[size] >= ' ' && text[size] < 0x7f)
+        size++;
+    return size;
+}
+
 void print_escaped(FILE *stream, const char *text)
 {
     struct slice rest = slice_of_text(text);
 
     while (rest.size > 0) {
+        const size_t size = plain_size((const char *)rest.data);
         char shown[WORDS_SHOWN_SIZE];
-        size_t size = 0;
 
-        /* Printable ASCII needs no escape, and is written in one piece. */
-        while (size < rest.size && rest.data[size] >= ' ' && rest.data[size] < 0x7f)
-            size++;
         (void)fwrite(rest.data, 1, size, stream);
         rest = slice_of(rest.data + size, rest.size - size);
         if (rest.size > 0)
@@ -35,9 +42,11 @@ char *print_escaped_copy(const char *text)
 {
     char *escaped = NULL;
     size_t size = 0;
-    FILE *stream = open_memstream(&escaped, &size);
+    FILE *stream;
 
-    if (stream == NULL)
+    if (text[plain_size(text)] == '\0')
+        return strdup(text);
+    if ((stream = open_memstream(&escaped, &size)) == NULL)
         return NULL;
     print_escaped(stream, text);
     if (fclose(stream) != 0) {
@@ -47,17 +56,23 @@ char *print_escaped_copy(const char *text)
     return escaped;
 }
 
-void print_json(FILE *stream, const json_t *value)
+bool print_json_part(FILE *stream, const json_t *value)
 {
     char *text = json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY);
 
-    if (text == NULL) {
-        fputs("chapterctl: out of memory\n", stderr);
-        return;
-    }
+    if (text == NULL)
+        return false;
     print_escaped(stream, text);
-    fputc('\n', stream);
     free(text);
+    return true;
+}
+
+void print_json(FILE *stream, const json_t *value)
+{
+    if (print_json_part(stream, value))
+        fputc('\n', stream);
+    else
+        fputs("chapterctl: out of memory\n", stderr);
 }
 
 /* Print text wrapped at width, or on one line if width is 0. */

@@ -8,6 +8,7 @@
 #define CHAPTERCTL_PRINT_H
 
 #include <jansson.h>
+#include <stdbool.h>
 #include <stdio.h>
 
 void print_escaped(FILE *stream, const char *text);
@@ -16,6 +17,8 @@ char *print_escaped_copy(const char *text);
 
 /* Print one JSON value on a line of its own. */
 void print_json(FILE *stream, const json_t *value);
+/* Print a value without ending the line.  Return false if out of memory. */
+bool print_json_part(FILE *stream, const json_t *value);
 
 /* Translate, format and escape a line, and print it to stdout, wrapped at the terminal's
  * width. */

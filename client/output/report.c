@@ -2,12 +2,14 @@
 /* report.c - Print errors, warnings and notices on standard error, as text or as JSON. */
 #include "client/output/report.h"
 
+#include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "client/base/language.h"
+#include "client/base/temporary.h"
 #include "client/output/print.h"
 
 /* Replace the dots in "sudo chapterctl -s SOCKET ..." with the command that the user typed. */
@@ -132,4 +134,17 @@ void report_notice(const struct options *options, const char *format, ...)
         print_wrapped_error("", text);
     }
     free(text);
+}
+
+enum exit_code report_temporary(const struct options *options, enum status status)
+{
+    if (status == OK)
+        return EXIT_OK;
+    if (status == NO_MEMORY || status == TOO_LARGE)
+        report_error(options, NULL, "out of memory");
+    else
+        report_error(
+            options, "choose a directory with free disk space: TMPDIR=DIR chapterctl ...",
+            "cannot write temporary files in %s: %s", temporary_directory(), strerror(errno));
+    return EXIT_FAILED;
 }

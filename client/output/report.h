@@ -7,6 +7,7 @@
 #ifndef CHAPTERCTL_REPORT_H
 #define CHAPTERCTL_REPORT_H
 
+#include "chapterd/status.h"
 #include "client/base/options.h"
 
 /* Return a copy of a remedy that the user can run as it is.  If it starts with "chapterctl ",
@@ -21,5 +22,7 @@ void report_warning(const struct options *options, const char *format, ...)
 /* Print an informational message, unless -q or --json was given. */
 void report_notice(const struct options *options, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+/* Report the failure of a spool or sorter, using errno.  Return EXIT_OK if status is OK. */
+enum exit_code report_temporary(const struct options *options, enum status status);
 
 #endif

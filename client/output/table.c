@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* table.c - Lay out tables with libsmartcols, which knows the display width of characters.
+/* table.c - Measure rows as they arrive, keep them in a spool, and print them at the end.
  *
  * The first failure is remembered, and table_print() reports it. */
 #include "client/output/table.h"
 
-#include <libsmartcols/libsmartcols.h>
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "client/base/language.h"
+#include "client/base/spool.h"
 #include "client/csv/write.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -21,45 +22,26 @@
 #define SHRINK_WIDTH 20    /* shorten names to this before hiding a column */
 #define SHRINK_WIDTH_MIN 4 /* and to this if no column can be hidden */
 
-struct table {
-    const struct options *options;
-    const struct table_column *columns;
-    size_t column_count;
-    bool unused[COLUMNS_MAX];
-    struct libscols_table *scols;
-    struct libscols_line *line;
-    struct libscols_iter *walk; /* looking up a line by its number would take linear time */
-    bool failed;
-    char left_out[256]; /* titles of columns that the terminal is too narrow for */
+/* The layout of the columns that are shown. */
+struct fit {
+    const struct table_column *columns[COLUMNS_MAX];
+    size_t count;
+    size_t widths[COLUMNS_MAX];
+    bool empty[COLUMNS_MAX];
+    bool hidden[COLUMNS_MAX];
 };
 
-static bool is_shown(const struct table *table, const struct table_column *column)
-{
-    if ((column->flags & COLUMN_IF_USED) != 0 && table->unused[column - table->columns])
-        return false;
-    return (column->flags & COLUMN_VERBOSE) == 0 || table->options->verbose ||
-           table->options->form == OUTPUT_CSV;
-}
-
-static void add_columns(struct table *table)
-{
-    const bool csv = table->options->form == OUTPUT_CSV;
-
-    for (size_t i = 0; i < table->column_count; i++) {
-        const struct table_column *column = &table->columns[i];
-        struct libscols_column *added;
-
-        if (!is_shown(table, column))
-            continue;
-        added = scols_table_new_column(table->scols,
-                                       csv ? column->key : language_text(column->title), 0,
-                                       column->flags & COLUMN_RIGHT ? SCOLS_FL_RIGHT : 0);
-        if (added == NULL)
-            table->failed = true;
-        else if (table->options->color)
-            (void)scols_cell_set_color(scols_column_get_header(added), "\033[1m");
-    }
-}
+struct table {
+    const struct options *options;
+    struct fit fit;
+    bool has_titles;
+    uint64_t row_count;
+    char *texts[COLUMNS_MAX]; /* the last row, until it is complete */
+    uint8_t colors[COLUMNS_MAX];
+    struct spool rows; /* each row is an item with its colors, and an item for each text */
+    enum status status;
+    int error; /* errno at the failure */
+};
 
 static bool is_used(const json_t *array, const char *key)
 {
@@ -72,29 +54,28 @@ static bool is_used(const json_t *array, const char *key)
     return false;
 }
 
+static bool is_shown(const struct options *options, const struct table_column *column,
+                     const json_t *array)
+{
+    if ((column->flags & COLUMN_IF_USED) != 0 && !is_used(array, column->key))
+        return false;
+    return (column->flags & COLUMN_VERBOSE) == 0 || options->verbose ||
+           options->form == OUTPUT_CSV;
+}
+
 struct table *table_new_for(const struct options *options, const struct table_column *columns,
                             size_t count, const json_t *array)
 {
     struct table *table = calloc(1, sizeof *table);
 
+    ASSERT(count <= COLUMNS_MAX);
     if (table == NULL)
         return NULL;
     table->options = options;
-    table->columns = columns;
-    table->column_count = count;
-    for (size_t i = 0; i < count && i < COLUMNS_MAX; i++)
-        table->unused[i] =
-            (columns[i].flags & COLUMN_IF_USED) != 0 && !is_used(array, columns[i].key);
-    table->scols = scols_new_table();
-    table->walk = scols_new_iter(SCOLS_ITER_FORWARD);
-    if (table->scols == NULL || table->walk == NULL) {
-        table_free(&table);
-        return NULL;
-    }
-    (void)scols_table_enable_colors(table->scols, options->color);
-    /* This file fits the table to the terminal, because it knows each column's rank. */
-    (void)scols_table_set_termforce(table->scols, SCOLS_TERMFORCE_NEVER);
-    add_columns(table);
+    table->has_titles = true;
+    for (size_t i = 0; i < count; i++)
+        if (is_shown(options, &columns[i], array))
+            table->fit.columns[table->fit.count++] = &columns[i];
     return table;
 }
 
@@ -108,133 +89,100 @@ void table_free(struct table **table)
 {
     if (*table == NULL)
         return;
-    scols_unref_table((*table)->scols);
-    scols_free_iter((*table)->walk);
+    for (size_t i = 0; i < (*table)->fit.count; i++)
+        free((*table)->texts[i]);
+    spool_done(&(*table)->rows);
     free(*table);
     *table = NULL;
 }
 
+static void put_item(struct table *table, const void *data, size_t size)
+{
+    if (table->status == OK &&
+        (table->status = spool_add_item(&table->rows, slice_of(data, size))) != OK)
+        table->error = errno;
+}
+
+static void widen(struct fit *fit, size_t position, const char *text)
+{
+    const size_t width = terminal_text_width(text);
+
+    if (width > fit->widths[position])
+        fit->widths[position] = width;
+}
+
+static void end_row(struct table *table)
+{
+    if (table->row_count == 0)
+        return;
+    put_item(table, table->colors, table->fit.count);
+    for (size_t i = 0; i < table->fit.count; i++) {
+        const char *text = table->texts[i] == NULL ? "" : table->texts[i];
+
+        if (table->options->form != OUTPUT_CSV)
+            widen(&table->fit, i, text);
+        put_item(table, text, strlen(text) + 1);
+        free(table->texts[i]);
+        table->texts[i] = NULL;
+        table->colors[i] = CELL_PLAIN;
+    }
+}
+
 void table_row(struct table *table)
 {
-    if (table == NULL || table->failed)
+    if (table == NULL)
         return;
-    table->line = scols_table_new_line(table->scols, NULL);
-    table->failed = table->line == NULL;
+    end_row(table);
+    table->row_count++;
 }
 
 /* Return the position of a column among those shown, or -1 if it is not shown. */
 static int position_of(const struct table *table, const char *key)
 {
-    int position = 0;
-
-    for (size_t i = 0; i < table->column_count; i++) {
-        if (!is_shown(table, &table->columns[i]))
-            continue;
-        if (strcmp(table->columns[i].key, key) == 0)
-            return position;
-        position++;
-    }
+    for (size_t i = 0; table != NULL && i < table->fit.count; i++)
+        if (strcmp(table->fit.columns[i]->key, key) == 0)
+            return (int)i;
     return -1;
 }
 
 void table_cell(struct table *table, const char *key, const char *text)
 {
+    const int position = position_of(table, key);
     char *shown;
-    int position;
 
-    if (table == NULL || table->failed || (position = position_of(table, key)) < 0)
+    if (position < 0 || table->status != OK)
         return;
     if (text != NULL && table->options->form == OUTPUT_CSV)
-        shown = strdup(text); /* table_print_csv_field escapes where it must */
+        shown = strdup(text); /* escaped while printing, where it must be */
     else
         shown = text == NULL ? NULL : print_escaped_copy(text);
-    if (shown == NULL || scols_line_refer_data(table->line, (size_t)position, shown) != 0) {
-        free(shown);
-        table->failed = true;
-    }
+    if (shown == NULL)
+        table->status = NO_MEMORY;
+    free(table->texts[position]);
+    table->texts[position] = shown;
 }
 
 void table_color(struct table *table, const char *key, enum cell_color color)
 {
-    static const char *const sequences[] = { NULL, "\033[32m", "\033[33m", "\033[31m" };
-    int position;
+    const int position = position_of(table, key);
 
-    if (table == NULL || table->failed || !table->options->color || color == CELL_PLAIN ||
-        (position = position_of(table, key)) < 0)
-        return;
-    (void)scols_cell_set_color(scols_line_get_cell(table->line, (size_t)position),
-                               sequences[color]);
+    if (position >= 0 && color != CELL_PLAIN)
+        table->colors[position] = (uint8_t)color;
 }
 
 void table_row_of(struct table *table, const json_t *object)
 {
-    if (table == NULL)
-        return;
     table_row(table);
-    for (size_t i = 0; i < table->column_count; i++) {
-        char *text = json_format(json_object_get(object, table->columns[i].key));
+    for (size_t i = 0; table != NULL && i < table->fit.count; i++) {
+        const char *key = table->fit.columns[i]->key;
+        char *text = json_format(json_object_get(object, key));
 
-        table_cell(table, table->columns[i].key, text);
+        table_cell(table, key, text);
         free(text);
     }
 }
 
 /* --- fitting a terminal ------------------------------------------------------------------ */
-
-/* The layout of the columns that are shown. */
-struct fit {
-    const struct table_column *columns[COLUMNS_MAX];
-    size_t count;
-    size_t widths[COLUMNS_MAX];
-    bool empty[COLUMNS_MAX];
-    bool hidden[COLUMNS_MAX];
-};
-
-static struct libscols_line *next_line(const struct table *table)
-{
-    struct libscols_line *line = NULL;
-
-    return scols_table_next_line(table->scols, table->walk, &line) == 0 ? line : NULL;
-}
-
-static struct libscols_line *first_line(const struct table *table)
-{
-    scols_reset_iter(table->walk, SCOLS_ITER_FORWARD);
-    return next_line(table);
-}
-
-static const char *text_at(struct libscols_line *line, size_t column)
-{
-    const char *text = scols_cell_get_data(scols_line_get_cell(line, column));
-
-    return text == NULL ? "" : text;
-}
-
-static void measure(const struct table *table, struct fit *fit)
-{
-    memset(fit, 0, sizeof *fit);
-    for (size_t i = 0; i < table->column_count && fit->count < COLUMNS_MAX; i++) {
-        const struct table_column *column = &table->columns[i];
-        const size_t position = fit->count;
-        size_t widest = 0;
-
-        if (!is_shown(table, column))
-            continue;
-        for (struct libscols_line *line = first_line(table); line != NULL;
-             line = next_line(table)) {
-            const size_t width = terminal_text_width(text_at(line, position));
-
-            if (width > widest)
-                widest = width;
-        }
-        fit->empty[position] = widest == 0;
-        fit->widths[position] = widest > terminal_text_width(language_text(column->title))
-                                    ? widest
-                                    : terminal_text_width(language_text(column->title));
-        fit->columns[position] = column;
-        fit->count++;
-    }
-}
 
 static size_t total_width(const struct fit *fit)
 {
@@ -302,52 +250,33 @@ static void choose(struct fit *fit, size_t width)
     }
 }
 
-static void cut_cells(struct table *table, const struct fit *fit, size_t column)
-{
-    for (struct libscols_line *line = first_line(table); line != NULL;
-         line = next_line(table)) {
-        const char *text = text_at(line, column);
-        char *cut;
-
-        if (terminal_text_width(text) <= fit->widths[column])
-            continue;
-        cut = terminal_cut_text(text, fit->widths[column]);
-        if (cut == NULL || scols_line_refer_data(line, column, cut) != 0) {
-            free(cut);
-            table->failed = true;
-            return;
-        }
-    }
-}
-
-static void note_left_out(struct table *table, const char *title)
-{
-    const size_t used = strlen(table->left_out);
-
-    (void)snprintf(table->left_out + used, sizeof table->left_out - used, "%s%s",
-                   used == 0 ? "" : ", ", title);
-}
-
-static void fit_terminal(struct table *table)
+static void lay_out(struct table *table)
 {
     const size_t width = terminal_width();
-    struct fit fit;
+    struct fit *fit = &table->fit;
 
-    if (width == 0 || table->options->form == OUTPUT_CSV)
-        return;
-    measure(table, &fit);
-    choose(&fit, width);
-    for (size_t i = 0; i < fit.count; i++) {
-        struct libscols_column *column = scols_table_get_column(table->scols, i);
-
-        if (fit.hidden[i])
-            (void)scols_column_set_flags(column,
-                                         scols_column_get_flags(column) | SCOLS_FL_HIDDEN);
-        else if ((fit.columns[i]->flags & COLUMN_SHRINKS) != 0)
-            cut_cells(table, &fit, i);
-        if (fit.hidden[i] && !fit.empty[i])
-            note_left_out(table, language_text(fit.columns[i]->title));
+    for (size_t i = 0; i < fit->count; i++) {
+        fit->empty[i] = fit->widths[i] == 0;
+        if (table->has_titles)
+            widen(fit, i, language_text(fit->columns[i]->title));
     }
+    if (width != 0)
+        choose(fit, width);
+}
+
+static void report_hidden(const struct table *table)
+{
+    char titles[256] = "";
+
+    for (size_t i = 0; i < table->fit.count; i++) {
+        const size_t used = strlen(titles);
+
+        if (table->fit.hidden[i] && !table->fit.empty[i])
+            (void)snprintf(titles + used, sizeof titles - used, "%s%s", used == 0 ? "" : ", ",
+                           language_text(table->fit.columns[i]->title));
+    }
+    if (titles[0] != '\0')
+        report_notice(table->options, "(the terminal is too narrow to show %s)", titles);
 }
 
 /* --- printing ---------------------------------------------------------------------------- */
@@ -388,98 +317,135 @@ static bool is_negative_number(const char *text)
                           (rest[0] == '.' && rest[1 + strspn(rest + 1, "0123456789")] == '\0'));
 }
 
-static void print_csv(const struct table *table)
+struct printer {
+    struct table *table;
+    bool terminal;
+    size_t spaces; /* printed only if text follows on the line */
+};
+
+static void print_csv_cell(const struct printer *printer, size_t position, const char *text)
 {
-    const size_t columns = scols_table_get_ncols(table->scols);
+    if (position > 0)
+        fputc(',', stdout);
+    if ((printer->table->fit.columns[position]->flags & COLUMN_RIGHT) != 0 &&
+        is_negative_number(text))
+        fputs(text, stdout);
+    else if (printer->terminal)
+        table_print_csv_field(stdout, text);
+    else
+        print_csv_text(stdout, text);
+}
 
-    for (size_t i = 0; i < columns; i++) {
-        struct libscols_column *column = scols_table_get_column(table->scols, i);
+static void print_aligned(struct printer *printer, size_t position, const char *text,
+                          const char *color)
+{
+    const struct table *table = printer->table;
+    const size_t padding = table->fit.widths[position] - terminal_text_width(text);
+    const size_t before =
+        (table->fit.columns[position]->flags & COLUMN_RIGHT) != 0 ? padding : 0;
+    const bool colored = table->options->color && color != NULL;
+    size_t size = strlen(text);
 
-        if (i > 0)
-            fputc(',', stdout);
-        table_print_csv_field(stdout, scols_cell_get_data(scols_column_get_header(column)));
+    while (size > 0 && text[size - 1] == ' ')
+        size--;
+    printer->spaces += before;
+    if (size > 0) {
+        printf("%*s%s%.*s%s", (int)printer->spaces, "", colored ? color : "", (int)size, text,
+               colored ? "\033[0m" : "");
+        printer->spaces = 0;
     }
-    fputc('\n', stdout);
-    for (struct libscols_line *line = first_line(table); line != NULL;
-         line = next_line(table)) {
-        for (size_t j = 0; j < columns; j++) {
-            const char *text = scols_cell_get_data(scols_line_get_cell(line, j));
+    printer->spaces += strlen(text + size) + padding - before + 1;
+}
 
-            if (j > 0)
-                fputc(',', stdout);
-            if (text != NULL && is_negative_number(text) &&
-                scols_column_is_right(scols_table_get_column(table->scols, j)))
-                fputs(text, stdout);
-            else
-                table_print_csv_field(stdout, text == NULL ? "" : text);
-        }
+static enum status print_cell(struct printer *printer, size_t position, const char *text,
+                              const char *color)
+{
+    const struct fit *fit = &printer->table->fit;
+
+    if (printer->table->options->form == OUTPUT_CSV) {
+        print_csv_cell(printer, position, text);
+    } else if (!fit->hidden[position]) {
+        char *cut = terminal_cut_text(text, fit->widths[position]);
+
+        if (cut == NULL)
+            return NO_MEMORY;
+        print_aligned(printer, position, cut, color);
+        free(cut);
+    }
+    if (position + 1 == fit->count) {
         fputc('\n', stdout);
+        printer->spaces = 0;
     }
+    return OK;
 }
 
-static enum exit_code report_no_memory(void)
+static enum status print_row(struct printer *printer, uint64_t *offset)
 {
-    fputs("chapterctl: out of memory\n", stderr);
-    return EXIT_FAILED;
+    static const char *const sequences[] = { NULL, "\033[32m", "\033[33m", "\033[31m" };
+    struct table *table = printer->table;
+    struct slice item = SLICE_NONE;
+    enum status status = spool_next_item(&table->rows, offset, &item);
+
+    if (status == OK)
+        memcpy(table->colors, item.data, item.size);
+    for (size_t i = 0; status == OK && i < table->fit.count; i++)
+        if ((status = spool_next_item(&table->rows, offset, &item)) == OK)
+            status =
+                print_cell(printer, i, (const char *)item.data, sequences[table->colors[i]]);
+    return status;
 }
 
-/* Print the text without trailing spaces on its lines. */
-static void print_trimmed(const char *text)
+static enum status print_lines(struct table *table)
 {
-    while (*text != '\0') {
-        const size_t size = strcspn(text, "\n");
-        size_t kept = size;
+    struct printer printer = { .table = table, .terminal = isatty(STDOUT_FILENO) == 1 };
+    enum status status = spool_finish(&table->rows);
 
-        while (kept > 0 && text[kept - 1] == ' ')
-            kept--;
-        printf("%.*s\n", (int)kept, text);
-        text += size + (text[size] == '\n');
+    for (size_t i = 0; status == OK && table->has_titles && i < table->fit.count; i++) {
+        const struct table_column *column = table->fit.columns[i];
+
+        status = print_cell(&printer, i,
+                            table->options->form == OUTPUT_CSV ? column->key
+                                                               : language_text(column->title),
+                            "\033[1m");
     }
+    for (uint64_t offset = 0; status == OK && offset < table->rows.size;)
+        status = print_row(&printer, &offset);
+    return status;
 }
 
 bool table_is_empty(const struct table *table)
 {
-    return table == NULL || scols_table_is_empty(table->scols);
+    return table == NULL || table->row_count == 0;
 }
 
 enum exit_code table_print(struct table *table)
 {
-    char *text = NULL;
-
-    if (table == NULL || table->failed)
-        return report_no_memory();
-    if (table->options->form == OUTPUT_CSV) {
-        print_csv(table);
-        return EXIT_OK;
+    if (table == NULL) {
+        fputs("chapterctl: out of memory\n", stderr);
+        return EXIT_FAILED;
     }
-    if (scols_table_get_nlines(table->scols) == 0)
-        return EXIT_OK;
-    fit_terminal(table);
-    if (table->failed)
-        return report_no_memory();
-    if (scols_print_table_to_string(table->scols, &text) != 0)
-        return report_no_memory();
-    print_trimmed(text);
-    free(text);
-    if (table->left_out[0] != '\0')
-        report_notice(table->options, "(the terminal is too narrow to show %s)",
-                      table->left_out);
-    return EXIT_OK;
+    end_row(table);
+    if (table->status != OK) {
+        errno = table->error;
+        return report_temporary(table->options, table->status);
+    }
+    if (table->options->form != OUTPUT_CSV) {
+        if (table_is_empty(table))
+            return EXIT_OK;
+        lay_out(table);
+    }
+    if ((table->status = print_lines(table)) == OK)
+        report_hidden(table);
+    return report_temporary(table->options, table->status);
 }
 
 void table_explain(const struct table *table)
 {
-    size_t position = 0;
-
-    if (table == NULL)
-        return;
-    for (size_t i = 0; i < table->column_count; i++) {
-        const struct table_column *column = &table->columns[i];
+    for (size_t i = 0; table != NULL && i < table->fit.count; i++) {
+        const struct table_column *column = table->fit.columns[i];
         char first[32];
 
-        if (!is_shown(table, column) ||
-            scols_column_is_hidden(scols_table_get_column(table->scols, position++)) != 0 ||
-            column->meaning == NULL)
+        if (table->fit.hidden[i] || column->meaning == NULL)
             continue;
         (void)snprintf(first, sizeof first, "  %-12s ", language_text(column->title));
         print_wrapped(first, column->meaning);
@@ -546,7 +512,7 @@ enum exit_code table_print_object(const struct options *options, const char *con
     json_object_foreach((json_t *)object, key, value) if (!is_among(first, key))
         print_member(table, "", key, value);
     if (table != NULL && options->form == OUTPUT_TEXT)
-        (void)scols_table_enable_noheadings(table->scols, 1);
+        table->has_titles = false;
     code = table_print(table);
     table_free(&table);
     return code;

@@ -3,7 +3,10 @@
  *
  * Most commands print their results with this module.  On a terminal, it shortens names and
  * hides columns to make the table fit.  Control characters in cells are escaped, except in CSV
- * that goes to a file or pipe. */
+ * that goes to a file or pipe.
+ *
+ * A long table waits in a temporary file, so memory use is fixed.  Nothing is printed before
+ * table_print(), so a command that fails halfway leaves no table that looks complete. */
 #ifndef CHAPTERCTL_TABLE_H
 #define CHAPTERCTL_TABLE_H
 
@@ -45,7 +48,8 @@ void table_color(struct table *table, const char *key, enum cell_color color);
 /* Add a row with the values of object whose keys match the columns. */
 void table_row_of(struct table *table, const json_t *object);
 bool table_is_empty(const struct table *table);
-/* Print the table to stdout.  Name on stderr any columns that did not fit the terminal. */
+/* Print the table to stdout, once.  Name on stderr any columns that did not fit the
+ * terminal. */
 enum exit_code table_print(struct table *table);
 /* Print the meaning of each visible column to stdout. */
 void table_explain(const struct table *table);

@@ -67,9 +67,9 @@ size_t terminal_text_width(const char *text)
     size_t width = 0;
 
     while (*text != '\0') {
-        size_t columns;
+        size_t columns = 1;
 
-        text += next_character(text, &columns);
+        text += (unsigned char)*text < 0x80 ? 1 : next_character(text, &columns);
         width += columns;
     }
     return width;

@@ -55,7 +55,7 @@ static enum exit_code read_roll(struct reply *reply, const json_t *args, struct 
 void endpoint_roll_summary(const struct visitor *visitor, struct reply *reply, json_t *args,
                            struct http_answer *out)
 {
-    CLEANUP(roll_done) struct roll roll = { .members = NULL };
+    CLEANUP(roll_done) struct roll roll = { .figures = NULL };
     const enum exit_code code = read_roll(reply, args, &roll);
     json_auto_t *result = json_pack(
         "{sIsIsIsI}", "voters", (json_int_t)roll.voters, "gone", (json_int_t)roll.gone,
@@ -71,7 +71,7 @@ void endpoint_roll_summary(const struct visitor *visitor, struct reply *reply, j
 void endpoint_roll_export(const struct visitor *visitor, struct reply *reply, json_t *args,
                           struct http_answer *out)
 {
-    CLEANUP(roll_done) struct roll roll = { .members = NULL };
+    CLEANUP(roll_done) struct roll roll = { .figures = NULL };
     const enum exit_code code = read_roll(reply, args, &roll);
     const json_t *types = json_object_get(args, "types");
     json_auto_t *sheet = json_pack("{s[O?]}", "rows", json_object_get(args, "titles"));
@@ -80,8 +80,7 @@ void endpoint_roll_export(const struct visitor *visitor, struct reply *reply, js
         reply_failed(reply, code, NULL, out);
         return;
     }
-    for (size_t i = 0; i < json_array_size(roll.members); i++) {
-        const json_t *member = json_array_get(roll.members, i);
+    for (const json_t *member; (member = list_next(&roll.members)) != NULL;) {
         json_t *row = json_pack(
             "[IO?O?O?O?]", json_count(member, "number"), json_object_get(member, "id"),
             json_object_get(types, json_text(member, "kind")), json_object_get(member, "name"),
@@ -92,7 +91,10 @@ void endpoint_roll_export(const struct visitor *visitor, struct reply *reply, js
             return;
         }
     }
-    endpoint_spreadsheet(visitor, reply, sheet, out);
+    if (roll.members.code != EXIT_OK)
+        reply_failed(reply, roll.members.code, NULL, out);
+    else
+        endpoint_spreadsheet(visitor, reply, sheet, out);
 }
 
 /* {date, id} -> {number, kind, proof}, all null if the member is not on the roll.  Anyone who

@@ -394,7 +394,7 @@ def test_an_export_comes_back():
 
 
 def test_an_export_while_members_change():
-    """Changed members come again at the end of the list: each is in the file once all the same."""
+    """Each member is in the file once.  outputs_test.py has edits that outrun the export."""
     with Federation() as f:
         count = 10000 if SLOW == 1 else 4000
         sums(f.hq, write_people(f, "m.csv", count), "--apply")
@@ -402,7 +402,7 @@ def test_an_export_while_members_change():
         done = threading.Event()
 
         def change(stdin):
-            """Those who stand first, and more slowly than an export reads: else it never ends."""
+            """Edit the members in the order of the list."""
             for n, i in enumerate(itertools.cycle(ids)):
                 stdin.write(json.dumps({"op": "put", "id": i, "fields": {
                     "joined": "2001-02-%02d" % (1 + n // count % 28)}}) + "\n")
