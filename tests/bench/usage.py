@@ -58,7 +58,7 @@ def busy_seconds():
 
 
 class OtherWork(Usage):
-    """with OtherWork() as other: ...; other.cores is the average load from outside the benchmark."""
+    """with OtherWork() as other: ...; other.cores is the mean load from other programs."""
 
     def __enter__(self):
         self.busy = busy_seconds()

@@ -50,7 +50,7 @@ struct write {
 _Static_assert(sizeof(struct write) == 32, "this is the stored format");
 
 struct deferred {
-    _Atomic unsigned users;
+    unsigned users; /* only the store's own thread shares a list */
     uint64_t first; /* the position of writes[0] */
     struct write *writes;
     size_t count;
@@ -295,12 +295,15 @@ static int load(const struct store *store, MDB_txn *txn, struct deferred **out_l
 int deferred_refresh(struct store *store, MDB_txn *txn, bool writing)
 {
     struct deferred **list = &store->deferred.list;
+    int code;
 
     /* Unsaved writes are from a transaction that was aborted. */
     if (*list != NULL && (((*list)->count != (*list)->saved && !BUG(DEFERRED_ABORT_KEPT)) ||
                           (writing && (*list)->users > 1)))
         deferred_release(list);
-    return *list != NULL ? 0 : load(store, txn, list);
+    code = *list != NULL ? 0 : load(store, txn, list);
+    ASSERT(code != 0 || *list != NULL);
+    return code;
 }
 
 int deferred_for_snapshot(struct store *store, MDB_txn *txn, bool may_share,
@@ -443,26 +446,22 @@ static int end_merge(struct store *store)
     return code != 0 ? code : finish(txn, deferred_refresh(store, txn, false));
 }
 
-enum status store_merge_deferred(struct store *store, size_t max)
+enum status deferred_merge(struct store *store, size_t max)
 {
     MDB_txn *txn = NULL;
     uint64_t room = 0;
-    enum status status = store->failed ? IO : room_left(store, &room);
+    const enum status status = room_left(store, &room);
     int code;
 
-    if (status != OK || store_deferred_count(store) == 0)
+    if (status != OK)
         return status;
-    if (store->writer.handle != NULL || store_checkpoint_is_due(store))
-        return AGAIN;
     if (max > room / PAGES_PER_WRITE)
         max = (size_t)(room / PAGES_PER_WRITE) + 1;
     if ((code = mdb_txn_begin(store->env, NULL, 0, &txn)) == 0 &&
         (code = merge_slice(store, txn, max)) == 0 &&
         store->deferred.merged == store->deferred.count)
         code = end_merge(store);
-    status = status_of_write(store, code);
-    store->failed = status == IO;
-    return status;
+    return status_of_write(store, code);
 }
 
 size_t store_deferred_count(const struct store *store)

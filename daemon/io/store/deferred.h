@@ -45,6 +45,8 @@ int deferred_settle(struct store *store, MDB_txn *txn, unsigned table,
                     struct slice key) MUST_CHECK;
 /* Append the new writes to the journal, and commit. The transaction ends in every case. */
 int deferred_commit(struct store *store, MDB_txn *txn) MUST_CHECK;
+/* Do the work of store_merge_deferred(). The data file must have all turns. */
+enum status deferred_merge(struct store *store, size_t max) MUST_CHECK;
 
 /* The store's own list, and the progress of its merge. */
 struct deferred_state {

@@ -235,6 +235,15 @@ enum status store_checkpoint(struct store *store)
     return AGAIN;
 }
 
+enum status store_merge_deferred(struct store *store, size_t max)
+{
+    if (store->failed || store_deferred_count(store) == 0)
+        return store->failed ? IO : OK;
+    if (store->writer.handle != NULL || store_checkpoint_is_due(store))
+        return AGAIN;
+    return noted(store, deferred_merge(store, max));
+}
+
 enum status store_end_log(struct store *store)
 {
     enum status status = store->failed ? IO : OK;
