@@ -349,6 +349,7 @@ void node_close(struct node **node_pointer)
     server_drop_all(node);
     search_index_drop_all(node);
     dissolution_done(node);
+    persons_done(node->persons);
     jobs_drop_all(node);
     serve_drop_all(node);
     transfers_done(node->transfers);
@@ -546,6 +547,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, server_next_ms(node));
     due = earliest(due, jobs_next_ms(node));
     due = earliest(due, daily_next_ms(node));
+    due = earliest(due, persons_next_ms(node));
     due = earliest(due, lapse_next_ms(node));
     due = earliest(due, days_next_ms(node));
     due = earliest(due, sweep_next_ms(node));

@@ -263,7 +263,24 @@ enum person_form { PERSON_NONE, PERSON_ANONYMOUS, PERSON_HASHED };
 enum status store_set_person(struct store_txn *txn, const char *origin,
                              const uint8_t id[ID_SIZE], enum person_form form,
                              const uint8_t hash[PERSON_HASH_SIZE]) MUST_CHECK;
+/* Return AGAIN if a rebuild has not finished. */
 enum status store_person_count(struct store_txn *txn, uint64_t *out_count) MUST_CHECK;
+/* A rebuild counts all persons again, which is cheaper than very many single updates. It first
+ * clears the counters, and then fills them. Both steps write about `max` entries per call, and
+ * return AGAIN until they are done. Between the steps, setting a membership is cheapest.
+ *
+ * Use store_rebuild_set() in place of store_set_person() until the end. After a rollback or a
+ * restart, a new rebuild must replace an unfinished one. */
+struct store_rebuild;
+struct store_rebuild *store_rebuild_new(void); /* NULL if memory runs out */
+void store_rebuild_free(struct store_rebuild **rebuild);
+enum status store_rebuild_clear(struct store_txn *txn, size_t max) MUST_CHECK;
+enum status store_rebuild_fill(struct store_txn *txn, struct store_rebuild *rebuild,
+                               size_t max) MUST_CHECK;
+enum status store_rebuild_set(struct store_txn *txn, struct store_rebuild *rebuild,
+                              const char *origin, const uint8_t id[ID_SIZE],
+                              enum person_form form,
+                              const uint8_t hash[PERSON_HASH_SIZE]) MUST_CHECK;
 struct store_membership {
     char origin[CODE_SIZE];
     uint8_t id[ID_SIZE];

@@ -70,6 +70,16 @@ static bool is_lapsed(struct slice value)
     return facts.kind != KIND_NONE && facts.status == MEMBER_LAPSED;
 }
 
+/* Return the previous values if they were one row of a member, and otherwise NULL. */
+static const struct slice *old_member(const struct write_scratch *scratch)
+{
+    const bool whole = scratch->exists && scratch->type == RECORD_MEMBER &&
+                       scratch->old_tiers == TIERS_BOTH &&
+                       scratch->old_seq == scratch->old_hq_seq;
+
+    return whole ? scratch->old : NULL;
+}
+
 enum status write_put(struct node *node, struct change *change)
 {
     struct own_batch *batch = node->batch;
@@ -98,7 +108,8 @@ enum status write_put(struct node *node, struct change *change)
         if ((status = census_add(node, generation, &deltas[i])) != OK ||
             (status = census_add(node, 0, &deltas[i])) != OK)
             return status;
-    if (node->self->is_hq && (status = persons_state(node, node->feeds->own, change)) != OK)
+    if (persons_affected(node, node->feeds->own, old_member(&batch->scratch), change) &&
+        (status = persons_state(node, node->feeds->own, change)) != OK)
         return status;
     if (change->type == RECORD_MEMBER && batch->scratch.exists)
         removals_note(node, node->feeds->own,

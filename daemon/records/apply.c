@@ -304,6 +304,11 @@ static enum status put_change(struct node *node, uint32_t index, unsigned news,
     enum status status;
 
     put.tiers = news;
+    /* Compare first, because the write invalidates the old values. */
+    const bool whole =
+        old->type == RECORD_MEMBER && old->tiers == TIERS_BOTH && old->seq[0] == old->seq[1];
+    const bool new_person = persons_affected(node, index, whole ? old->value : NULL, &put);
+
     if (news & TIERS_FEDERATION)
         count = census_deltas(counted(old->type, old->tiers & TIERS_FEDERATION, old->value[0]),
                               counted(change->type, true, change->value[0]), deltas);
@@ -320,7 +325,7 @@ static enum status put_change(struct node *node, uint32_t index, unsigned news,
     calendar_note(node, index, change->type);
     if ((status = follow_removal(node, feed, news, change)) != OK)
         return status;
-    return node->self->is_hq && !BUG(PERSON_LOST) ? persons_state(node, index, &put) : OK;
+    return new_person && !BUG(PERSON_LOST) ? persons_state(node, index, &put) : OK;
 }
 
 /* R13.20: While this node fetches its feed back, the horizon may pass the tombstone of a member

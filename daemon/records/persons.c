@@ -2,10 +2,14 @@
 /* persons.c - Maintain HQ's table of distinct persons.
  *
  * A membership is normally matched to its person in the turn that stores it. After a generation
- * switch, or when a turn stores very many rows, that work is deferred. The table is ordered by
- * hash, so a few thousand updates would rewrite all its pages. Progress is stored, so a crash
- * loses no work. */
+ * switch, or when a turn stores very many rows, that work is deferred. Progress is stored, so
+ * the work continues after a crash.
+ *
+ * The store orders memberships by id and persons by hash, so each single update writes a page
+ * of its own. A large backlog therefore starts a rebuild (store.h). The memberships are then
+ * written in long sorted runs, and the persons are counted once at the end. */
 #include "daemon/records/persons.h"
+#include "daemon/records/census.h"
 #include "daemon/trust/counted.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -18,6 +22,14 @@
 #include <string.h>
 #include <unicase.h>
 #include <uninorm.h>
+
+#define REBUILD_SHARE 16 /* rebuild if more than one membership in this many is deferred */
+/* A run with random ids rewrites all pages of its feed, so runs must grow with the feed. */
+#define RUNS_PER_FEED 8
+#define RUN_SLICES_MIN 16
+#define IMPORT_GAP_MS 10000 /* large turns within this time belong to one import */
+#define IMPORT_WAIT_MS_MIN 200
+#define IMPORT_WAIT_MS_MAX (PERSONS_WAIT_MS * 3 / 4) /* `counts` can still get its answer */
 
 /* A fast path for NFC and lower case when the text is ASCII, as nearly all addresses are. */
 static bool lower_ascii(struct slice text, uint8_t *out, size_t capacity)
@@ -91,29 +103,36 @@ static enum status value_of_tier(struct node *node, const struct node_feed *feed
 /* How one membership is counted. */
 struct statement {
     uint8_t id[ID_SIZE];
-    enum person_form form;
+    uint8_t form; /* enum person_form */
     uint8_t hash[PERSON_HASH_SIZE];
 };
+_Static_assert(ID_SIZE == SORTER_KEY_SIZE, "statements are sorted by id");
+
+static bool is_active_individual(struct slice value)
+{
+    struct member_facts facts;
+
+    if (value.size == 0)
+        return false;
+    member_facts_of(value, &facts);
+    return facts.kind == KIND_INDIVIDUAL && facts.status == MEMBER_ACTIVE;
+}
 
 static enum status state(struct node *node, uint32_t index, const struct change *change,
                          struct statement *out)
 {
     const struct node_feed *feed = node->feeds->list[index];
-    struct member_facts facts;
     struct slice value;
     struct slice email;
     enum status status;
 
     memset(out, 0, sizeof *out);
-    memset(&facts, 0, sizeof facts);
     memcpy(out->id, change->id, ID_SIZE);
     if (node->persons->left_out[index])
         return OK;
     if ((status = value_of_tier(node, feed, TIER_FEDERATION, change, &value)) != OK)
         return status;
-    if (value.size != 0)
-        member_facts_of(value, &facts);
-    if (facts.kind == KIND_INDIVIDUAL && facts.status == MEMBER_ACTIVE) {
+    if (is_active_individual(value)) {
         /* The chapter may share the address with everyone, only with HQ, or not at all. */
         const bool open =
             mp_map_get_text(value, "email", &email) && persons_email_hash(email, out->hash);
@@ -133,8 +152,13 @@ static enum status state(struct node *node, uint32_t index, const struct change 
 static enum status put_statement(struct node *node, const struct node_feed *feed,
                                  const struct statement *statement)
 {
-    return store_set_person(&node->turn->txn, feed->replica.feed.origin, statement->id,
-                            statement->form, statement->hash);
+    const char *origin = feed->replica.feed.origin;
+    const enum person_form form = (enum person_form)statement->form;
+
+    if (node->persons->rebuild == NULL)
+        return store_set_person(&node->turn->txn, origin, statement->id, form, statement->hash);
+    return store_rebuild_set(&node->turn->txn, node->persons->rebuild, origin, statement->id,
+                             form, statement->hash);
 }
 
 static bool is_removal(const struct change *change)
@@ -157,17 +181,66 @@ static size_t slice_max(const struct node *node)
 {
     const size_t rows = node->self->config.rows_per_slice;
 
-    return rows < PERSONS_SLICE ? rows : PERSONS_SLICE;
+    return rows < PERSONS_SLICE || node->persons->rebuild != NULL ? rows : PERSONS_SLICE;
+}
+
+bool persons_affected(const struct node *node, uint32_t index, const struct slice *old,
+                      const struct change *change)
+{
+    if (!node->self->is_hq)
+        return false;
+    if (old == NULL || change->tiers != TIERS_BOTH || change->type != RECORD_MEMBER ||
+        is_removal(change) || node->feeds->list[index]->persons_due)
+        return true;
+    FOR_TIERS (tier, TIERS_BOTH)
+        if (value_is_removal(old[tier]) ||
+            !slice_equal(mp_map_get(old[tier], "email"),
+                         mp_map_get(change->value[tier], "email")))
+            return true;
+    return is_active_individual(old[TIER_FEDERATION]) !=
+           is_active_individual(change->value[TIER_FEDERATION]);
+}
+
+static bool has_run(const struct node *node, uint32_t index)
+{
+    return node->persons->run.phase != RUN_NONE && node->persons->run.feed == index;
+}
+
+static void end_run(struct persons_run *run)
+{
+    sorter_done(&run->statements);
+    run->phase = RUN_NONE;
 }
 
 /* Removals are never deferred. Deferred rows are found later by their sequence numbers. */
-static bool is_for_later(const struct node *node, const struct node_feed *feed,
-                         const struct change *change)
+static bool is_for_later(const struct node *node, uint32_t index, const struct change *change)
 {
+    const struct node_feed *feed = node->feeds->list[index];
+
     if (change->seq == 0 || is_removal(change))
         return false;
+    if (has_run(node, index))
+        return change->seq > node->persons->run.reached;
     return feed->persons_due ? change->seq > feed->persons_reached
                              : store_rows_put(&node->turn->txn) > turn_max(node);
+}
+
+/* Check whether the member's row is deferred, and no hash is stored that may have to go. */
+static bool awaits_first_match(struct node *node, const struct node_feed *feed,
+                               const uint8_t id[ID_SIZE])
+{
+    const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
+    struct store_membership membership;
+    struct store_row row;
+    bool hashed = false;
+
+    memcpy(membership.origin, feed->replica.feed.origin, CODE_SIZE);
+    memcpy(membership.id, id, ID_SIZE);
+    return feed->persons_due && generation != 0 &&
+           store_get_membership(&node->turn->txn, &membership, &hashed) == OK && !hashed &&
+           store_get_row(&node->turn->txn, generation, id, &row) == OK &&
+           (row.tiers & TIERS_FEDERATION) && !value_is_removal(row.value[TIER_FEDERATION]) &&
+           row.seq[TIER_FEDERATION] > feed->persons_reached;
 }
 
 enum status persons_state(struct node *node, uint32_t index, const struct change *change)
@@ -176,7 +249,11 @@ enum status persons_state(struct node *node, uint32_t index, const struct change
     struct statement statement;
     enum status status;
 
-    if (is_for_later(node, feed, change))
+    /* After a long fetch, garbage collection reports each of the fetched members. */
+    if (change->tiers == 0 && awaits_first_match(node, feed, change->id))
+        return OK;
+    node->persons->run.outdated |= has_run(node, index);
+    if (is_for_later(node, index, change))
         return feed->persons_due ? OK : persons_mark(node, index, change->seq);
     if ((status = state(node, index, change, &statement)) != OK)
         return status;
@@ -198,6 +275,8 @@ enum status persons_mark(struct node *node, uint32_t index, uint64_t reached_plu
     struct node_feed *feed = node->feeds->list[index];
     char name[CODE_SIZE + 16];
 
+    if (has_run(node, index))
+        end_run(&node->persons->run);
     meta_name(META_REACHED, feed, name);
     feed->persons_due = reached_plus_one != 0;
     feed->persons_reached = reached_plus_one == 0 ? 0 : reached_plus_one - 1;
@@ -205,9 +284,27 @@ enum status persons_mark(struct node *node, uint32_t index, uint64_t reached_plu
     return store_put_meta_uint(&node->turn->txn, name, reached_plus_one);
 }
 
+static enum status begin_rebuild(struct persons *persons)
+{
+    persons->phase = REBUILD_CLEARING;
+    persons->rebuild = store_rebuild_new();
+    return persons->rebuild == NULL ? NO_MEMORY : OK;
+}
+
+void persons_done(struct persons *persons)
+{
+    end_run(&persons->run);
+    store_rebuild_free(&persons->rebuild);
+}
+
 enum status persons_load(struct node *node, struct store_txn *txn)
 {
-    node->persons->due = false;
+    uint64_t count;
+
+    persons_done(node->persons);
+    node->persons->due = store_person_count(txn, &count) == AGAIN;
+    if (node->persons->due && begin_rebuild(node->persons) != OK)
+        return NO_MEMORY;
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
         struct node_feed *feed = node->feeds->list[i];
         char name[CODE_SIZE + 16];
@@ -229,67 +326,161 @@ enum status persons_load(struct node *node, struct store_txn *txn)
     return OK;
 }
 
-/* Work out the persons for the next rows of a tier. The caller writes them afterward, because
- * nothing may be written while the cursor is open. */
-static enum status gather(struct node *node, uint32_t index, int tier,
-                          struct statement out[PERSONS_SLICE], size_t *out_count,
-                          uint64_t *out_reached)
+/* --- deferred rows ------------------------------------------------------------------------ */
+
+/* Add a tier's next rows to the run. Return NOT_FOUND if the tier has no more. */
+static enum status read_tier(struct node *node, struct persons_run *run, int tier,
+                             uint64_t *reached)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    const struct node_feed *feed = node->feeds->list[index];
+    const uint32_t generation = node->feeds->list[run->feed]->stored.tier[tier].generation;
+    const bool shared =
+        generation == node->feeds->list[run->feed]->stored.tier[1 - tier].generation;
+    struct statement statement;
     struct change change;
     enum status status;
 
-    *out_count = 0;
-    *out_reached = feed->persons_reached;
-    if (feed->stored.tier[tier].generation == 0)
-        return OK;
-    status = store_cursor_open(&node->turn->txn, feed->stored.tier[tier].generation, 1u << tier,
-                               feed->persons_reached, &cursor);
-    while (status == OK && *out_count < slice_max(node) &&
-           (status = store_cursor_next(&cursor, &change)) == OK) {
-        *out_reached = change.seq;
-        status = state(node, index, &change, &out[(*out_count)++]);
+    if (generation == 0 || (tier == TIER_HQ && shared))
+        return NOT_FOUND;
+    status = store_cursor_open(&node->turn->txn, generation, shared ? TIERS_BOTH : 1u << tier,
+                               *reached, &cursor);
+    for (size_t i = 0; i < slice_max(node) && status == OK &&
+                       (status = store_cursor_next(&cursor, &change)) == OK;
+         i++) {
+        *reached = change.seq;
+        if ((status = state(node, run->feed, &change, &statement)) == OK)
+            status = sorter_add(&run->statements, &statement);
     }
-    return status == NOT_FOUND ? OK : status;
-}
-
-static int compare_statements(const void *a, const void *b)
-{
-    return memcmp(((const struct statement *)a)->hash, ((const struct statement *)b)->hash,
-                  PERSON_HASH_SIZE);
+    return status;
 }
 
 /* Scan the rows of both tiers. A person depends on both, and either may have been switched. */
-static enum status refresh_slice(struct node *node, uint32_t index)
+static enum status read_run(struct node *node, struct persons_run *run)
 {
-    struct node_feed *feed = node->feeds->list[index];
-    struct statement statements[PERSONS_SLICE];
-    uint64_t reached = 0;
-    uint64_t furthest = UINT64_MAX;
-    bool done = true;
+    uint64_t unfinished = UINT64_MAX;
+    uint64_t furthest = 0;
+
+    FOR_TIERS (tier, TIERS_BOTH) {
+        uint64_t reached = run->reached;
+        const enum status status = read_tier(node, run, tier, &reached);
+
+        if (status != OK && status != NOT_FOUND)
+            return status;
+        if (status == OK && reached < unfinished)
+            unfinished = reached;
+        if (reached > furthest)
+            furthest = reached;
+    }
+    run->at_end = unfinished == UINT64_MAX;
+    run->reached = run->at_end ? furthest : unfinished;
+    if (run->at_end || run->statements.count >= run->size)
+        run->phase = RUN_WRITING;
+    return OK;
+}
+
+/* A run of one slice is written in the turn that reads it, so edits cannot keep a feed due. */
+static enum status write_run(struct node *node, struct persons_run *run)
+{
+    for (size_t i = 0; i < TIERS_PUBLISHED * slice_max(node) && run->statements.count != 0;
+         i++) {
+        struct statement statement;
+        enum status status = sorter_peek(&run->statements, &statement);
+
+        if (status == OK && run->outdated) {
+            struct change stored = { .tiers = 0 };
+
+            memcpy(stored.id, statement.id, ID_SIZE);
+            status = state(node, run->feed, &stored, &statement);
+        }
+        if (status != OK ||
+            (status = put_statement(node, node->feeds->list[run->feed], &statement)) != OK)
+            return status;
+        sorter_pop(&run->statements);
+    }
+    if (run->statements.count != 0)
+        return OK;
+    return persons_mark(node, run->feed, run->at_end && !run->outdated ? 0 : run->reached + 1);
+}
+
+static uint32_t first_due_feed(const struct node *node)
+{
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
+        if (node->feeds->list[i]->persons_due)
+            return i;
+    return NO_PEER;
+}
+
+static void begin_run(struct node *node, uint32_t index)
+{
+    const struct node_feed *feed = node->feeds->list[index];
+    struct persons_run *run = &node->persons->run;
+
+    *run = (struct persons_run){ .phase = RUN_READING,
+                                 .feed = index,
+                                 .reached = feed->persons_reached,
+                                 .statements.item_size = sizeof(struct statement) };
+    if (node->persons->rebuild != NULL)
+        run->size = RUN_SLICES_MIN * slice_max(node) +
+                    census_members(node, feed, MEMBER_NONE) / RUNS_PER_FEED;
+}
+
+/* Match some deferred rows. Return NOT_FOUND if there are none. */
+static enum status match_slice(struct node *node)
+{
+    struct persons_run *run = &node->persons->run;
+    enum status status = OK;
+
+    if (first_due_feed(node) == NO_PEER)
+        return NOT_FOUND;
+    if (run->phase == RUN_NONE)
+        begin_run(node, first_due_feed(node));
+    if (run->phase == RUN_READING)
+        status = read_run(node, run);
+    return status == OK && run->phase == RUN_WRITING ? write_run(node, run) : status;
+}
+
+static bool needs_rebuild(struct node *node)
+{
+    uint64_t backlog = 0;
+    uint64_t members = 0;
+
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        const struct node_feed *feed = node->feeds->list[i];
+        const uint64_t seq = feeds_mark(node, i, TIER_FEDERATION)->seq;
+        const uint64_t count = census_members(node, feed, MEMBER_NONE);
+
+        members += count;
+        if (feed->persons_due && seq > feed->persons_reached)
+            backlog +=
+                seq - feed->persons_reached < count ? seq - feed->persons_reached : count;
+    }
+    return backlog > 2 * slice_max(node) && backlog > members / REBUILD_SHARE;
+}
+
+static enum status work_slice(struct node *node)
+{
+    struct persons *persons = node->persons;
     enum status status;
 
-    for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
-        size_t count = 0;
-
-        if (tier == TIER_HQ &&
-            feed->stored.tier[0].generation == feed->stored.tier[1].generation)
-            continue; /* one row holds both */
-        if ((status = gather(node, index, tier, statements, &count, &reached)) != OK)
-            return status;
-        qsort(statements, count, sizeof statements[0], compare_statements);
-        for (size_t i = 0; i < count; i++)
-            if ((status = put_statement(node, feed, &statements[i])) != OK)
-                return status;
-        if (count == slice_max(node)) {
-            done = false;
-            if (reached < furthest)
-                furthest = reached;
-        }
+    if (persons->rebuild == NULL && needs_rebuild(node) && begin_rebuild(persons) != OK)
+        return NO_MEMORY;
+    if (persons->rebuild == NULL) {
+        status = match_slice(node);
+    } else if (persons->phase == REBUILD_CLEARING) {
+        if ((status = store_rebuild_clear(&node->turn->txn, 2 * slice_max(node))) == OK)
+            persons->phase = REBUILD_MATCHING;
+    } else if (persons->phase == REBUILD_MATCHING) {
+        if ((status = match_slice(node)) == NOT_FOUND)
+            persons->phase = REBUILD_FILLING;
+    } else {
+        status = store_rebuild_fill(&node->turn->txn, persons->rebuild, 4 * slice_max(node));
+        if (status == OK)
+            store_rebuild_free(&persons->rebuild);
     }
-    return persons_mark(node, index, done ? 0 : furthest + 1);
+    return status == AGAIN || status == NOT_FOUND ? OK : status;
 }
+
+/* --- the turn ----------------------------------------------------------------------------- */
 
 static bool differs_from_roster(const struct node *node, uint32_t index)
 {
@@ -316,23 +507,43 @@ static enum status follow_roster(struct node *node, uint32_t index)
     return persons_mark(node, index, 1);
 }
 
+/* Leave the processor to an import, until its next turn is later than any so far. A single
+ * large turn causes no wait. */
+static void wait_for_import(struct persons *persons, int64_t now)
+{
+    const int64_t gap_ms = now - persons->large_turn_ms;
+    const int64_t needed_ms = IMPORT_WAIT_MS_MIN + gap_ms;
+
+    if (gap_ms >= IMPORT_GAP_MS)
+        persons->wait_ms = 0;
+    else if (needed_ms > persons->wait_ms)
+        persons->wait_ms = needed_ms < IMPORT_WAIT_MS_MAX ? needed_ms : IMPORT_WAIT_MS_MAX;
+    persons->large_turn_ms = now;
+}
+
 bool persons_slice(struct node *node)
 {
-    if (!node->persons->due)
-        return false;
-    if (store_rows_put(&node->turn->txn) > turn_max(node)) /* this turn is already busy */
-        return true;
-    node->persons->due = false;
-    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
-        const bool differs = differs_from_roster(node, i);
+    struct persons *persons = node->persons;
 
-        if (!differs && !node->feeds->list[i]->persons_due)
-            continue;
-        if (turn_write(node) == NULL ||
-            (differs && turn_check(node, follow_roster(node, i)) != OK) ||
-            turn_check(node, refresh_slice(node, i)) != OK)
-            return false;
-        node->persons->due |= node->feeds->list[i]->persons_due;
+    if (!persons->due)
+        return false;
+    if (store_rows_put(&node->turn->txn) > turn_max(node)) { /* this turn is already busy */
+        wait_for_import(persons, turn_now(node));
+        return false;
     }
-    return node->persons->due;
+    if (turn_now(node) < persons_next_ms(node) || turn_write(node) == NULL)
+        return false;
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
+        if (differs_from_roster(node, i) && turn_check(node, follow_roster(node, i)) != OK)
+            return false;
+    if (turn_check(node, work_slice(node)) != OK)
+        return false;
+    persons->due = persons->rebuild != NULL || first_due_feed(node) != NO_PEER;
+    return true; /* also after the last slice, because requests may wait for the count */
+}
+
+int64_t persons_next_ms(const struct node *node)
+{
+    return node->persons->due ? node->persons->large_turn_ms + node->persons->wait_ms
+                              : INT64_MAX;
 }

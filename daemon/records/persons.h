@@ -8,15 +8,36 @@
 #ifndef CHAPTERD_RECORDS_PERSONS_H
 #define CHAPTERD_RECORDS_PERSONS_H
 
+#include "daemon/io/sorter.h"
 #include "daemon/io/store.h"
 
 struct node;
 
-struct persons {
-    bool due;                   /* some feed has deferred work */
-    bool left_out[ORIGINS_MAX]; /* by feed, as stored; persons_slice() follows the roster */
+/* Deferred rows of one feed that are read, sorted by id, and then written. */
+struct persons_run {
+    enum { RUN_NONE, RUN_READING, RUN_WRITING } phase;
+    uint32_t feed;
+    uint64_t reached; /* the sequence number up to which the rows are read */
+    uint64_t size;    /* the number of rows to read */
+    bool at_end;      /* the feed had no more rows */
+    bool outdated;    /* the feed has changed since the run began */
+    struct sorter statements;
 };
 
+struct persons {
+    bool due;                   /* there is deferred work, so the count is unknown */
+    bool left_out[ORIGINS_MAX]; /* by feed, as stored; persons_slice() follows the roster */
+    struct persons_run run;
+    struct store_rebuild *rebuild; /* NULL unless all persons are being counted again */
+    enum { REBUILD_CLEARING, REBUILD_MATCHING, REBUILD_FILLING } phase;
+    int64_t large_turn_ms; /* when a turn last stored very many rows */
+    int64_t wait_ms;       /* deferred work waits this long after that */
+};
+
+/* Check whether this node must call persons_state() for the change. `old` has the values of the
+ * member's previous row, or is NULL unless that one row held both tiers. */
+bool persons_affected(const struct node *node, uint32_t index, const struct slice *old,
+                      const struct change *change);
 /* HQ: Record which person a membership belongs to, or defer that if the turn writes many rows.
  * `change` has the id and the newest values of its tiers. The other tiers are read from the
  * store. */
@@ -32,6 +53,8 @@ bool persons_email_hash(struct slice email, uint8_t out_hash[PERSON_HASH_SIZE]);
 enum status persons_load(struct node *node, struct store_txn *txn) MUST_CHECK;
 /* HQ: Set `due` if the roster has changed which feeds are left out. */
 void persons_check_roster(struct node *node);
-bool persons_slice(struct node *node); /* returns true if work remains */
+bool persons_slice(struct node *node); /* returns true if work is ready */
+int64_t persons_next_ms(const struct node *node);
+void persons_done(struct persons *persons);
 
 #endif

@@ -384,6 +384,7 @@ static void test_a_turn_puts_so_many_rows(void **state)
     assert_ok(node_turn(hq->node, 0));
     assert_int_equal(fake.out_count, REQUESTS);
     fake_clear();
+    monotonic_ms += PERSONS_WAIT_MS; /* HQ counts persons once the rows have stopped coming */
     assert_int_equal(uint_of(ask_ok(hq, "counts", NULL, NULL, NULL, NULL), "memberships"),
                      REQUESTS * COUNT);
 }
