@@ -21,6 +21,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/horizon.h"
 #include "daemon/own/keys.h"
+#include "daemon/own/lapse_survey.h"
 #include "daemon/own/last_backup.h"
 #include "daemon/own/retier.h"
 #include "daemon/own/tiers.h"
@@ -282,7 +283,7 @@ static void set_limits(struct node_config *config)
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(offers) X(transfers)     \
     X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(headway)          \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) \
-    X(dissolution) X(list_source) X(list_reports)
+    X(dissolution) X(list_source) X(list_reports) X(lapse_survey)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;
@@ -349,6 +350,7 @@ void node_close(struct node **node_pointer)
     server_drop_all(node);
     search_index_drop_all(node);
     dissolution_done(node);
+    lapse_survey_stop(node->lapse_survey);
     persons_done(node->persons);
     jobs_drop_all(node);
     serve_drop_all(node);

@@ -2,11 +2,12 @@
 /* lapse.c - Mark this chapter's active members as lapsed once their `expires` date has passed.
  *
  * A job reads the members twice.  The first pass gives them to the rule (lapse_rule.h), and the
- * second lapses those that the rule or the operator allows.  A survey is the first pass alone,
- * and keeps the figures for `status` up to date. */
+ * second lapses those that the rule or the operator allows.  Between jobs, the figures for
+ * `status` come from a survey (own/lapse_survey.h). */
 #include "daemon/members/lapse.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/lapse_survey.h"
 #include "daemon/own/membership.h"
 #include "daemon/own/provisional.h"
 #include "daemon/own/write.h"
@@ -29,7 +30,7 @@
 #define LAPSES_PER_SLICE 1024
 #define SURVEY_AFTER_START_MS 5000 /* let the node catch up first */
 #define SURVEY_PAUSE_MS 1000
-#define SURVEY_MEMBERS_PER_MS 10 /* the pause grows with the work */
+#define SURVEY_MEMBERS_PER_MS 10 /* the pause after a scan grows with the work */
 
 enum lapse_cause { CAUSE_DAILY, CAUSE_EDIT, CAUSE_COUNT };
 enum lapse_phase { LAPSE_QUEUED, LAPSE_COUNTING, LAPSE_WRITING };
@@ -42,10 +43,9 @@ struct lapse_job {
     const char *who;
     enum lapse_phase phase;
     struct lapse_rule rule;
-    struct lapse_rule ahead; /* in a survey, for a near count date; otherwise its date is 0 */
-    uint64_t reached;        /* progress through this node's feed, up to `last` */
-    uint64_t last;           /* end of the feed at the start; lapses are written after it */
-    uint64_t kept_reached;   /* progress before the slice, in case its turn is dropped */
+    uint64_t reached;      /* progress through this node's feed, up to `last` */
+    uint64_t last;         /* end of the feed at the start; lapses are written after it */
+    uint64_t kept_reached; /* progress before the slice, in case its turn is dropped */
     uint64_t kept_lapsed;
     struct lapse_result result;
     lapse_done *done;
@@ -66,48 +66,6 @@ int32_t lapse_grace_days(const struct node *node)
 
 /* --- reading the members ------------------------------------------------------------------ */
 
-/* The chapter may keep the field in any tier. */
-static bool expires_of(struct store_txn *txn, const struct change *change,
-                       struct slice *out_expires)
-{
-    struct slice private_map;
-
-    return mp_map_get_text(change->value[TIER_FEDERATION], "expires", out_expires) ||
-           ((change->tiers & TIERS_HQ) &&
-            mp_map_get_text(change->value[TIER_HQ], "expires", out_expires)) ||
-           (store_get_private(txn, change->id, &private_map) == OK &&
-            mp_map_get_text(private_map, "expires", out_expires));
-}
-
-/* Read the dates of an active member.  Returns false for any other record. */
-static bool read_active(struct store_txn *txn, const struct change *change,
-                        struct lapse_member *out)
-{
-    const struct slice value = change->value[TIER_FEDERATION];
-    struct member_facts facts;
-    struct slice expires;
-    uint64_t updated_s = 0;
-
-    if (change->type != RECORD_MEMBER || value_is_removal(value))
-        return false;
-    member_facts_of(value, &facts);
-    if (facts.kind == KIND_NONE || facts.status != MEMBER_ACTIVE)
-        return false;
-    if (!expires_of(txn, change, &expires) || !date_parse(expires, &out->expires))
-        out->expires = LAPSE_NEVER;
-    (void)mp_map_get_uint(value, "updated", &updated_s);
-    out->changed =
-        updated_s / DATE_SECONDS < DATE_MAX ? (int32_t)(updated_s / DATE_SECONDS) : DATE_MAX;
-    return true;
-}
-
-static enum status count_member(struct lapse_job *job, struct lapse_member member)
-{
-    const enum status status = lapse_rule_add(&job->rule, member);
-
-    return status != OK || job->ahead.date == 0 ? status : lapse_rule_add(&job->ahead, member);
-}
-
 static bool may_lapse(const struct lapse_job *job, struct lapse_member member)
 {
     const enum lapse_verdict verdict = lapse_rule_judge(&job->rule, member);
@@ -116,7 +74,7 @@ static bool may_lapse(const struct lapse_job *job, struct lapse_member member)
 }
 
 /* Scan up to ROWS_PER_SLICE of this node's rows.  If `due` is NULL, add the active members to
- * the rules.  Otherwise add those who may lapse to `due`.  Sets `*out_more` if rows remain. */
+ * the rule.  Otherwise add those who may lapse to `due`.  Sets `*out_more` if rows remain. */
 static enum status scan(struct node *node, struct lapse_job *job, struct due_members *due,
                         bool *out_more)
 {
@@ -142,17 +100,17 @@ static enum status scan(struct node *node, struct lapse_job *job, struct due_mem
         if ((status = store_cursor_next(&cursor, &change)) != OK || change.seq > job->last)
             break;
         job->reached = change.seq;
-        if (!read_active(txn, &change, &member))
+        if (!lapse_survey_dates(txn, &change, &member))
             continue;
         if (due == NULL)
-            status = count_member(job, member);
+            status = lapse_rule_add(&job->rule, member, 1);
         else if (may_lapse(job, member))
             memcpy(due->ids[due->count++], change.id, ID_SIZE);
     }
     return status == NOT_FOUND ? OK : status;
 }
 
-/* Do one slice of the first pass, and close the rules after the last. */
+/* Do one slice of the first pass, and close the rule after the last. */
 static enum status count_members(struct node *node, struct lapse_job *job, bool *out_more)
 {
     enum status status;
@@ -161,21 +119,20 @@ static enum status count_members(struct node *node, struct lapse_job *job, bool 
         job->phase = LAPSE_COUNTING;
         job->last = feeds_own_mark(node)->seq;
     }
-    if ((status = scan(node, job, NULL, out_more)) != OK || *out_more ||
-        (status = lapse_rule_close(&job->rule)) != OK)
+    if ((status = scan(node, job, NULL, out_more)) != OK || *out_more)
         return status;
-    return lapse_rule_close(&job->ahead);
+    return lapse_rule_close(&job->rule);
 }
 
-static void note_figures(struct node *node, const struct lapse_job *job, uint64_t waiting)
+static void note_figures(struct node *node, const struct lapse_rule *rule, uint64_t waiting)
 {
     if (waiting != 0 && node->lapse->asked != waiting)
         log_event(LOG_WARNING,
                   "event=lapse_asks due=%llu active=%llu remedy=\"if that many memberships "
                   "have really expired, run chapterctl members lapse --confirm\"",
-                  (unsigned long long)waiting, (unsigned long long)job->rule.active);
+                  (unsigned long long)waiting, (unsigned long long)rule->active);
     node->lapse->asked = waiting;
-    node->lapse->in_grace = job->rule.in_grace;
+    node->lapse->in_grace = rule->in_grace;
 }
 
 /* --- lapsing ------------------------------------------------------------------------------ */
@@ -347,7 +304,7 @@ static void lapse_end(struct node *node, struct job *base)
     job->result.due = job->rule.overdue;
     job->result.in_grace = job->rule.in_grace;
     if (job->result.status == OK && job->cause != CAUSE_COUNT) {
-        note_figures(node, job, job->confirmed ? 0 : job->rule.waiting);
+        note_figures(node, &job->rule, job->confirmed ? 0 : job->rule.waiting);
         node->lapse->applied = job->rule.date;
     }
     if (job->result.lapsed != 0)
@@ -362,7 +319,6 @@ static void lapse_release(struct job *base)
     struct lapse_job *job = (struct lapse_job *)base;
 
     lapse_rule_done(&job->rule);
-    lapse_rule_done(&job->ahead);
     free(job);
 }
 
@@ -370,8 +326,7 @@ const struct job_kind job_lapse = {
     .slice = lapse_slice, .undo = lapse_undo, .end = lapse_end, .release = lapse_release
 };
 
-static enum status add_job(struct node *node, const struct lapse_job *model, int32_t date,
-                           int32_t ahead)
+static enum status add_job(struct node *node, const struct lapse_job *model, int32_t date)
 {
     struct lapse_job *job = malloc(sizeof *job);
     enum status status;
@@ -380,7 +335,6 @@ static enum status add_job(struct node *node, const struct lapse_job *model, int
         return NO_MEMORY;
     *job = *model;
     lapse_rule_init(&job->rule, date, lapse_grace_days(node));
-    lapse_rule_init(&job->ahead, ahead, lapse_grace_days(node));
     if ((status = jobs_add(node, &job->job)) != OK)
         free(job);
     return status;
@@ -402,7 +356,7 @@ enum status lapse_begin(struct node *node, bool confirmed, lapse_done *done, voi
                                    .context = context };
     const int32_t date = lapse_date(node);
 
-    return date == 0 ? REFUSED : add_job(node, &job, date, 0);
+    return date == 0 ? REFUSED : add_job(node, &job, date);
 }
 
 enum status lapse_begin_day(struct node *node, int32_t date, bool provisional, const char *who,
@@ -414,7 +368,7 @@ enum status lapse_begin_day(struct node *node, int32_t date, bool provisional, c
                                    .who = who,
                                    .done = done };
 
-    return add_job(node, &job, date, 0);
+    return add_job(node, &job, date);
 }
 
 /* Check whether the rule has been applied for the date.  No member was entered before the day
@@ -439,42 +393,10 @@ bool lapse_holds(struct node *node)
     /* On a full disk, the edit may be the removal that makes room. */
     if (node->turn->full_since_ms != 0 || is_applied(node, date))
         return false;
-    return jobs_have(node, &job_lapse) || add_job(node, &job, date, 0) == OK;
+    return jobs_have(node, &job_lapse) || add_job(node, &job, date) == OK;
 }
 
 /* --- the survey --------------------------------------------------------------------------- */
-
-/* An unreadable row just ends the survey, because a warning is not worth failing the turn. */
-static bool survey_slice(struct node *node, struct job *base)
-{
-    struct lapse_job *job = (struct lapse_job *)base;
-    bool more = false;
-
-    job->result.status = count_members(node, job, &more);
-    return job->result.status != OK || !more;
-}
-
-static void survey_end(struct node *node, struct job *base)
-{
-    const struct lapse_job *job = (struct lapse_job *)base;
-    struct lapse *lapse = node->lapse;
-
-    if (job->result.status == OK) {
-        note_figures(node, job, job->rule.waiting);
-        lapse->foreseen =
-            job->ahead.waiting > job->rule.waiting ? job->ahead.waiting - job->rule.waiting : 0;
-    }
-    lapse->foreseen_date = job->ahead.date;
-    lapse->surveyed.date = job->rule.date;
-    lapse->surveyed.grace_days = job->rule.grace_days;
-    lapse->surveyed.seq = job->last;
-    lapse->survey_at_ms =
-        turn_now(node) + SURVEY_PAUSE_MS + (int64_t)(job->rule.active / SURVEY_MEMBERS_PER_MS);
-}
-
-static const struct job_kind job_survey = { .slice = survey_slice,
-                                            .end = survey_end,
-                                            .release = lapse_release };
 
 /* Return the next count date if it is within a week, or else 0. */
 static int32_t near_day(struct node *node, int32_t today)
@@ -485,31 +407,63 @@ static int32_t near_day(struct node *node, int32_t today)
 }
 
 /* Edits are followed only while there is something to report, or a count date is near. */
-static bool survey_is_stale(struct node *node, int32_t today, int32_t ahead)
+static bool follows_edits(const struct node *node, int32_t ahead)
 {
-    const struct lapse *lapse = node->lapse;
+    return ahead != 0 || node->lapse->asked != 0 || node->lapse->in_grace != 0;
+}
 
-    return today != lapse->surveyed.date || ahead != lapse->foreseen_date ||
-           lapse_grace_days(node) != lapse->surveyed.grace_days ||
-           (feeds_own_mark(node)->seq != lapse->surveyed.seq &&
-            (ahead != 0 || lapse->asked != 0 || lapse->in_grace != 0));
+static bool needs_scan(const struct node *node, int32_t today, int32_t ahead)
+{
+    const struct lapse_survey *survey = node->lapse_survey;
+
+    return today != survey->today.date || ahead != survey->ahead.date ||
+           lapse_grace_days(node) != survey->today.grace_days ||
+           node->turn->counters.commits_failed != survey->commits_failed ||
+           (lapse_survey_is_outdated(node) &&
+            (survey->phase != SURVEY_OFF || follows_edits(node, ahead)));
+}
+
+/* An unreadable row just ends the survey, because a warning is not worth failing the turn. */
+static void survey_slice(struct node *node)
+{
+    struct lapse_survey *survey = node->lapse_survey;
+    struct lapse *lapse = node->lapse;
+    const bool scans = survey->phase == SURVEY_READING;
+    const enum status status = lapse_survey_update(node);
+    const uint64_t waiting = survey->today.waiting;
+
+    if (status == AGAIN)
+        return;
+    if (status == OK) {
+        note_figures(node, &survey->today, waiting);
+        lapse->foreseen = survey->ahead.waiting > waiting ? survey->ahead.waiting - waiting : 0;
+    }
+    lapse->foreseen_date = survey->ahead.date;
+    lapse->survey_due = false;
+    lapse->survey_at_ms = turn_now(node) + SURVEY_PAUSE_MS +
+                          (scans ? (int64_t)(survey->today.active / SURVEY_MEMBERS_PER_MS) : 0);
+    if (status != OK || !follows_edits(node, survey->ahead.date))
+        lapse_survey_stop(survey);
 }
 
 void lapse_turn(struct node *node)
 {
+    const struct lapse_survey *survey = node->lapse_survey;
     struct lapse *lapse = node->lapse;
     const int32_t today = lapse_date(node);
     const int32_t ahead = near_day(node, today);
+    const bool scan_due = needs_scan(node, today, ahead);
 
     if (ahead != lapse->foreseen_date)
         lapse->foreseen = 0;
-    lapse->survey_due = today != 0 && !jobs_have(node, &job_survey) &&
-                        !jobs_have(node, &job_lapse) && survey_is_stale(node, today, ahead);
-    if (turn_now(node) < lapse_next_ms(node))
+    lapse->survey_due = today != 0 && !jobs_have(node, &job_lapse) &&
+                        (scan_due || survey->phase == SURVEY_READING ||
+                         (survey->phase == SURVEY_COMPLETE && survey->changed));
+    if (node->turn->failed || turn_now(node) < lapse_next_ms(node))
         return;
-    lapse->survey_at_ms = turn_now(node) + SURVEY_PAUSE_MS;
-    lapse->survey_due =
-        add_job(node, &(struct lapse_job){ .job.kind = &job_survey }, today, ahead) != OK;
+    if (scan_due)
+        lapse_survey_begin(node, today, ahead, lapse_grace_days(node));
+    survey_slice(node);
 }
 
 int64_t lapse_next_ms(const struct node *node)

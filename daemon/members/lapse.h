@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "daemon/members/lapse_rule.h"
+#include "daemon/own/lapse_rule.h"
 #include "daemon/turn/jobs.h"
 
 struct node;
@@ -26,13 +26,8 @@ struct lapse {
      * week. */
     uint64_t foreseen;
     int32_t foreseen_date; /* that count date; 0 if there is none */
-    struct {
-        int32_t date;
-        int32_t grace_days;
-        uint64_t seq;     /* this node's newest change */
-    } surveyed;           /* what the last survey of these figures was based on */
-    bool survey_due;      /* the figures must be recomputed */
-    int64_t survey_at_ms; /* earliest time to recompute them; 0 before the first time */
+    bool survey_due;       /* the figures must be recomputed */
+    int64_t survey_at_ms;  /* earliest time to recompute them; 0 before the first time */
 };
 
 struct lapse_result {

@@ -120,7 +120,7 @@ void membership_apply(struct node *node, struct write_scratch *scratch,
     result->status_followed = result->status_after != member_status_of(status.text);
     if (result->status_followed)
         fields_set_status(scratch, result->status_after);
-    /* members/lapse_rule.h needs the day on which a past date was entered, in any tier. */
+    /* own/lapse_rule.h needs the day on which a past date was entered, in any tier. */
     scratch->sets_updated = change.date_changed && result->status_after == MEMBER_ACTIVE &&
                             has_ended(expiry, &dates);
     result->warnings =

@@ -10,6 +10,7 @@
 #include "daemon/own/expected.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/history.h"
+#include "daemon/own/lapse_survey.h"
 #include "daemon/own/membership.h"
 #include "daemon/own/provisional.h"
 #include "daemon/own/tiers.h"
@@ -115,6 +116,7 @@ enum status write_put(struct node *node, struct change *change)
         removals_note(node, node->feeds->own,
                       value_is_removal(change->value[TIER_FEDERATION]) -
                           batch->scratch.removed);
+    lapse_survey_note(node, change);
     calendar_note(node, node->feeds->own, change->type);
     batch->changes++;
     batch->bytes += change->value[0].size + change->value[1].size + 64;
@@ -470,8 +472,10 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
                  : store_put_private(&node->turn->txn, id, fields_value(scratch, TIER_CHAPTER));
     if (status != OK)
         return status;
-    if (!published)
+    if (!published) {
+        lapse_survey_note(node, NULL);
         return OK;
+    }
     memcpy(change.id, id, ID_SIZE);
     change.value[TIER_FEDERATION] = fields_value(scratch, TIER_FEDERATION);
     change.value[TIER_HQ] = fields_value(scratch, TIER_HQ);
@@ -554,6 +558,7 @@ enum status write_again(struct node *node, const struct change *change, uint64_t
 
     if ((status = batch_open(node)) != OK || (status = write_load(node, change->id)) != OK)
         return status;
+    lapse_survey_stop(node->lapse_survey); /* the caller may have replaced the local fields */
     status = append_history(node, change->id,
                             value_is_removal(change->value[TIER_FEDERATION]) ? "remove again"
                                                                              : "put again",

@@ -31,6 +31,7 @@ struct hq_keys;
 struct jobs;
 struct retained;
 struct lapse;
+struct lapse_survey;
 struct links;
 struct day_start;
 struct today;
@@ -103,6 +104,7 @@ struct node {
     struct horizon *horizon;
     struct rotation *rotation;
     struct last_backup *last_backup;
+    struct lapse_survey *lapse_survey;
     struct lapse *lapse;
 
     struct days *days;

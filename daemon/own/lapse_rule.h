@@ -3,9 +3,10 @@
  *
  * The answer depends only on the active members, the grace period and the date. Applying the
  * rule every day gives the same members as applying it once on the last day. lapse.c adds every
- * active member to a rule, closes the rule, and then asks it about each member. */
-#ifndef CHAPTERD_MEMBERS_LAPSE_RULE_H
-#define CHAPTERD_MEMBERS_LAPSE_RULE_H
+ * active member to a rule, closes the rule, and then asks it about each member. A rule keeps
+ * only a count for each pair of dates, so lapse_survey.c can follow edits with it. */
+#ifndef CHAPTERD_OWN_LAPSE_RULE_H
+#define CHAPTERD_OWN_LAPSE_RULE_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -29,26 +30,38 @@ enum lapse_verdict {
     LAPSE_WAITS,    /* the member lapses when the operator confirms */
 };
 
+/* Overdue members with the same dates. */
+struct lapse_group {
+    struct lapse_member dates;
+    int64_t count; /* may be negative until the rule is closed */
+    int64_t up_to; /* the sum of the counts up to and including this group */
+};
+
+struct lapse_groups {
+    struct lapse_group *list;
+    size_t count;
+};
+
 struct lapse_rule {
     int32_t date;
     int32_t grace_days;
     uint64_t active;
     uint64_t in_grace;
-    size_t overdue;   /* members whose last day, including the grace period, is before `date` */
+    uint64_t overdue; /* members whose last day, including the grace period, is before `date` */
     uint64_t waiting; /* overdue members who need confirmation; set by lapse_rule_close() */
     /* The overdue members, sorted by expiry date once the rule is closed. */
-    struct lapse_member *by_expiry;
+    struct lapse_groups by_expiry;
     size_t capacity;
     /* Those of them who were changed after their last day, sorted by the day of the change. */
-    struct lapse_member *by_change;
-    size_t changed_late;
+    struct lapse_groups by_change;
 };
 
 void lapse_rule_init(struct lapse_rule *rule, int32_t date, int32_t grace_days);
 void lapse_rule_done(struct lapse_rule *rule);
-/* Add an active member. Return OK or NO_MEMORY. */
-enum status lapse_rule_add(struct lapse_rule *rule, struct lapse_member member) MUST_CHECK;
-/* Form the groups after the last member has been added. Return OK or NO_MEMORY. */
+/* Add an active member (sign 1), or take one out again (sign -1). Return OK or NO_MEMORY. */
+enum status lapse_rule_add(struct lapse_rule *rule, struct lapse_member member,
+                           int sign) MUST_CHECK;
+/* Form the groups. Call this again after further changes. Return OK or NO_MEMORY. */
 enum status lapse_rule_close(struct lapse_rule *rule) MUST_CHECK;
 /* Judge an active member. The rule must be closed. */
 enum lapse_verdict lapse_rule_judge(const struct lapse_rule *rule, struct lapse_member member);

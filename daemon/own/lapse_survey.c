@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* lapse_survey.c - Read the members' dates once, and then add and subtract each edit. */
+#include "daemon/own/lapse_survey.h"
+#include "daemon/own/batch.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/date.h"
+
+/* --- a member's dates --------------------------------------------------------------------- */
+
+/* Read everything but the expiry date.  Returns false unless the member is active. */
+static bool read_active(enum record_type type, struct slice value, struct lapse_member *out)
+{
+    struct member_facts facts;
+    uint64_t updated_s = 0;
+
+    if (type != RECORD_MEMBER || value.size == 0 || value_is_removal(value))
+        return false;
+    member_facts_of(value, &facts);
+    if (facts.kind == KIND_NONE || facts.status != MEMBER_ACTIVE)
+        return false;
+    (void)mp_map_get_uint(value, "updated", &updated_s);
+    out->changed =
+        updated_s / DATE_SECONDS < DATE_MAX ? (int32_t)(updated_s / DATE_SECONDS) : DATE_MAX;
+    out->expires = LAPSE_NEVER;
+    return true;
+}
+
+/* Returns false if the tier lacks the field.  The chapter may keep it in any tier. */
+static bool read_expiry(struct slice value, struct lapse_member *member)
+{
+    struct slice text;
+
+    if (value.size == 0 || !mp_map_get_text(value, "expires", &text))
+        return false;
+    if (!date_parse(text, &member->expires))
+        member->expires = LAPSE_NEVER;
+    return true;
+}
+
+bool lapse_survey_dates(struct store_txn *txn, const struct change *row,
+                        struct lapse_member *out)
+{
+    struct slice local;
+
+    if (!read_active(row->type, row->value[TIER_FEDERATION], out))
+        return false;
+    FOR_TIERS (tier, row->tiers)
+        if (read_expiry(row->value[tier], out))
+            return true;
+    if (store_get_private(txn, row->id, &local) == OK)
+        (void)read_expiry(local, out);
+    return true;
+}
+
+/* Read the dates of the row before the edit, combined with these local fields. */
+static bool old_dates(const struct write_scratch *scratch, struct slice local,
+                      struct lapse_member *out)
+{
+    if (!read_active(scratch->type, scratch->old[TIER_FEDERATION], out))
+        return false;
+    if (!read_expiry(scratch->old[TIER_FEDERATION], out) &&
+        !read_expiry(scratch->old[TIER_HQ], out))
+        (void)read_expiry(local, out);
+    return true;
+}
+
+/* --- counting ----------------------------------------------------------------------------- */
+
+static enum status count(struct lapse_survey *survey, struct lapse_member member, int sign)
+{
+    const enum status status = lapse_rule_add(&survey->today, member, sign);
+
+    survey->changed = true;
+    return status != OK || survey->ahead.date == 0
+               ? status
+               : lapse_rule_add(&survey->ahead, member, sign);
+}
+
+static uint64_t newest_seq(const struct node *node)
+{
+    return batch_is_open(node) ? node->batch->seq : feeds_own_mark(node)->seq;
+}
+
+void lapse_survey_stop(struct lapse_survey *survey)
+{
+    lapse_rule_done(&survey->today);
+    lapse_rule_done(&survey->ahead);
+    survey->phase = SURVEY_OFF;
+    survey->changed = false;
+}
+
+void lapse_survey_begin(struct node *node, int32_t today, int32_t ahead, int32_t grace_days)
+{
+    struct lapse_survey *survey = node->lapse_survey;
+
+    lapse_survey_stop(survey);
+    lapse_rule_init(&survey->today, today, grace_days);
+    lapse_rule_init(&survey->ahead, ahead, grace_days);
+    survey->phase = SURVEY_READING;
+    survey->reached = 0;
+    survey->last = survey->seq = newest_seq(node);
+    survey->generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+    survey->commits_failed = node->turn->counters.commits_failed;
+}
+
+static enum status read_slice(struct node *node, struct lapse_survey *survey)
+{
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    struct store_txn *txn = turn_read(node);
+    struct lapse_member member;
+    struct change row;
+    enum status status = txn == NULL ? node->turn->error : NOT_FOUND;
+
+    if (txn != NULL && survey->generation != 0)
+        status =
+            store_cursor_open(txn, survey->generation, TIERS_BOTH, survey->reached, &cursor);
+    for (size_t rows = 0; status == OK && (status = store_cursor_next(&cursor, &row)) == OK &&
+                          row.seq <= survey->last;
+         rows++) {
+        if (rows == node->self->config.rows_per_slice)
+            return AGAIN;
+        survey->reached = row.seq;
+        if (lapse_survey_dates(txn, &row, &member))
+            status = count(survey, member, 1);
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
+enum status lapse_survey_update(struct node *node)
+{
+    struct lapse_survey *survey = node->lapse_survey;
+    enum status status = survey->phase == SURVEY_READING ? read_slice(node, survey) : OK;
+
+    if (status != OK || (status = lapse_rule_close(&survey->today)) != OK)
+        return status;
+    survey->phase = SURVEY_COMPLETE;
+    survey->changed = false;
+    return lapse_rule_close(&survey->ahead);
+}
+
+static enum status count_edit(struct node *node, const struct change *row)
+{
+    const struct write_scratch *scratch = &node->batch->scratch;
+    struct lapse_survey *survey = node->lapse_survey;
+    const bool counted = scratch->exists && (scratch->old_seq <= survey->reached ||
+                                             scratch->old_seq > survey->last);
+    struct lapse_member member;
+
+    if (counted && old_dates(scratch, scratch->old[TIER_CHAPTER], &member) &&
+        count(survey, member, -1) != OK)
+        return NO_MEMORY;
+    if (row != NULL
+            ? lapse_survey_dates(&node->turn->txn, row, &member)
+            : counted && old_dates(scratch, fields_value(scratch, TIER_CHAPTER), &member))
+        return count(survey, member, 1);
+    return OK;
+}
+
+void lapse_survey_note(struct node *node, const struct change *row)
+{
+    struct lapse_survey *survey = node->lapse_survey;
+
+    if (survey->phase != SURVEY_OFF && count_edit(node, row) == OK) {
+        survey->seq += row != NULL;
+    } else {
+        survey->phase = SURVEY_OFF;
+        survey->seq = UINT64_MAX;
+    }
+}
+
+bool lapse_survey_is_outdated(const struct node *node)
+{
+    const struct lapse_survey *survey = node->lapse_survey;
+
+    return survey->seq != newest_seq(node) ||
+           survey->generation != feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+}
