@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* node.c - Open a node, run its event loop and close it.  Start reading at node_turn(). */
 #include "daemon/node.h"
+#include "daemon/control/members/history_index.h"
 #include "daemon/control/members/search_index.h"
 #include "daemon/control/server.h"
 #include "daemon/daily.h"
@@ -16,6 +17,7 @@
 #include "daemon/io/directory.h"
 #include "daemon/load.h"
 #include "daemon/members/lapse.h"
+#include "daemon/members/tagging.h"
 #include "daemon/messages.h"
 #include "daemon/own/address.h"
 #include "daemon/own/batch.h"
@@ -283,7 +285,8 @@ static void set_limits(struct node_config *config)
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(offers) X(transfers)     \
     X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(headway)          \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) \
-    X(dissolution) X(list_source) X(list_reports) X(lapse_survey)
+    X(dissolution) X(list_source) X(list_reports) X(lapse_survey) X(history_index)             \
+    X(tag_example)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;
@@ -349,6 +352,7 @@ void node_close(struct node **node_pointer)
     backup_end(node);
     server_drop_all(node);
     search_index_drop_all(node);
+    history_index_done(node->history_index);
     dissolution_done(node);
     lapse_survey_stop(node->lapse_survey);
     persons_done(node->persons);

@@ -26,6 +26,24 @@ static bool next_list(struct mp_reader *reader, size_t *left, struct slice *name
     return false;
 }
 
+/* Set tagging->field from this member.  Return false if the member has no tags. */
+static bool copy_spelling(struct store_txn *txn, const uint8_t id[ID_SIZE],
+                          struct tagging *tagging)
+{
+    struct slice name = SLICE_NONE;
+    struct mp_reader reader;
+    struct slice fields;
+    struct slice list;
+    size_t left;
+
+    if (store_get_private(txn, id, &fields) != OK)
+        return false;
+    mp_reader_init(&reader, fields);
+    left = mp_read_map(&reader, RECORD_FIELDS_MAX);
+    return next_list(&reader, &left, &name, &list) &&
+           slice_copy_text(name, tagging->field, sizeof tagging->field);
+}
+
 enum status tagging_choose_field(struct node *node, struct tagging *tagging)
 {
     const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
@@ -36,22 +54,13 @@ enum status tagging_choose_field(struct node *node, struct tagging *tagging)
 
     if (txn == NULL)
         return node->turn->error;
+    if (copy_spelling(txn, node->tag_example->id, tagging))
+        return OK;
     for (size_t i = 0; i < SEARCHED_MAX && status == OK &&
                        (status = store_next_id(txn, generation, after, id)) == OK;
          i++) {
-        struct slice name = SLICE_NONE;
-        struct mp_reader reader;
-        struct slice fields;
-        struct slice list;
-        size_t left;
-
         memcpy(after, id, ID_SIZE);
-        if (store_get_private(txn, id, &fields) != OK)
-            continue;
-        mp_reader_init(&reader, fields);
-        left = mp_read_map(&reader, RECORD_FIELDS_MAX);
-        if (next_list(&reader, &left, &name, &list) &&
-            slice_copy_text(name, tagging->field, sizeof tagging->field))
+        if (copy_spelling(txn, id, tagging))
             break;
     }
     return turn_check(node, status == NOT_FOUND ? OK : status);
@@ -106,7 +115,7 @@ enum status tagging_apply(struct node *node, const struct tagging *tagging,
 {
     CLEANUP(mp_writer_done) struct mp_writer fields = { 0 };
     CLEANUP(mp_writer_done) struct mp_writer edit = { 0 };
-    const struct write_scratch *scratch = &node->batch->scratch;
+    const struct write_scratch *scratch;
     struct write_op op = { .has_id = true, .type = RECORD_MEMBER };
     enum status status;
 
@@ -115,12 +124,15 @@ enum status tagging_apply(struct node *node, const struct tagging *tagging,
     *out_result = (struct write_result){ .status = OK };
     if ((status = batch_open(node)) != OK || (status = write_load(node, id)) != OK)
         return turn_check(node, status);
+    scratch = &node->batch->scratch; /* the first write creates the batch */
     if (!scratch->exists || scratch->removed || scratch->type != RECORD_MEMBER) {
         out_result->status = NOT_FOUND;
         out_result->refusal = REFUSAL("no-member");
         out_result->error = "this chapter has no member with that id";
         return OK;
     }
+    if (tagging->add)
+        memcpy(node->tag_example->id, id, ID_SIZE);
     mp_writer_init_heap(&fields, CONTROL_SIZE_MAX);
     mp_writer_init_heap(&edit, CONTROL_SIZE_MAX);
     if ((status = history_fields(scratch->old, &fields)) != OK)

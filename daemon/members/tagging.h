@@ -17,6 +17,11 @@ struct tagging {
     char field[sizeof TAGS_FIELD]; /* for a member who has no tags yet; "": TAGS_FIELD */
 };
 
+/* The member who was tagged last, and probably shows how the field is spelled. */
+struct tag_example {
+    uint8_t id[ID_SIZE];
+};
+
 /* Set tagging->field to the spelling that this chapter's members already use, such as "Tags",
  * so that an export has one column of tags. */
 enum status tagging_choose_field(struct node *node, struct tagging *tagging) MUST_CHECK;

@@ -22,6 +22,8 @@ struct enrolment;
 struct erased;
 struct feeds;
 struct search_index;
+struct history_index;
+struct tag_example;
 struct grants;
 struct headway;
 struct hints;
@@ -106,6 +108,7 @@ struct node {
     struct last_backup *last_backup;
     struct lapse_survey *lapse_survey;
     struct lapse *lapse;
+    struct tag_example *tag_example;
 
     struct days *days;
     struct enrolment *enrolment;
@@ -120,6 +123,7 @@ struct node {
     struct daily *daily;
     struct server *server;
     struct search_index *search_index;
+    struct history_index *history_index;
 };
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* lookup.c - Scan the search index's keys, and read only the matches from the store. */
+/* lookup.c - Find a key in the search index, and read only the matches from the store. */
 #include "daemon/control/members/lookup.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/search_index.h"
@@ -29,17 +29,21 @@ enum status lookup_by_id(struct node *node, uint32_t feed, const uint8_t id[ID_S
 
 enum status lookup_next(struct lookup *lookup, struct found_member *out)
 {
-    const struct search_table *table =
-        &lookup->node->search_index->feed_indexes[lookup->feed]->table;
+    const struct search_table *table = search_index_for_lookup(lookup->node, lookup->feed);
     enum status status = NOT_FOUND;
-    size_t at = lookup->next;
 
-    for (; lookup->key != 0 && at < table->count && status == NOT_FOUND; at++)
-        if (table->traits[at].keys[lookup->trait] == lookup->key) {
-            lookup->traits = table->traits[at];
-            status = lookup_by_id(lookup->node, lookup->feed, table->list[at]->id, out);
-        }
-    lookup->next = at;
+    while (status == NOT_FOUND) {
+        const uint32_t place =
+            search_table_find(table, lookup->trait, lookup->key,
+                              lookup->started ? lookup->place : SEARCH_NO_PLACE);
+
+        if (place == SEARCH_NO_PLACE)
+            break;
+        lookup->started = true;
+        lookup->place = place;
+        lookup->traits = table->traits[place];
+        status = lookup_by_id(lookup->node, lookup->feed, table->list[place]->id, out);
+    }
     return status;
 }
 

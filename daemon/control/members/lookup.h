@@ -26,7 +26,8 @@ struct lookup {
     uint32_t feed;
     enum trait trait;
     uint64_t key; /* 0 matches nobody */
-    size_t next;
+    bool started;
+    uint32_t place;       /* in the search table */
     struct traits traits; /* of the member who was found last */
 };
 

@@ -4,6 +4,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/members/bulk.h"
 #include "daemon/control/members/consequences.h"
+#include "daemon/control/members/history_index.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/values.h"
@@ -35,7 +36,6 @@ struct renewals {
     struct membership_dates dates;
     unsigned years; /* 0: renew until `until` */
     int32_t until;
-    uint64_t since_s; /* the history from this time on may hold the same renewals */
     size_t count;
     struct renewal list[CONTROL_RENEWALS_MAX]; /* sorted by id, without duplicates */
 };
@@ -138,10 +138,8 @@ static enum status note_repeat(void *context, uint64_t number, uint64_t time_s,
     struct slice text;
 
     (void)number;
-    if (time_s < renewals->since_s)
-        return AGAIN;
-    if (!history_read(value, &entry) || !slice_is_text(entry.op, "edit") ||
-        (renewal = find(renewals, entry.id)) == NULL || renewal->status == MEMBER_LAPSED)
+    if (!history_read(value, &entry) || (renewal = find(renewals, entry.id)) == NULL ||
+        renewal->status == MEMBER_LAPSED)
         return OK;
     for (int tier = 0; tier < TIERS_ALL; tier++)
         if (mp_map_get_text(entry.before[tier], "expires", &text) && date_parse(text, &expires))
@@ -162,9 +160,12 @@ static enum status look_up_all(struct request *request, struct renewals *renewal
         return status;
     for (size_t i = 0; i < renewals->count && status == OK; i++)
         status = look_up(request->node, txn, &renewals->list[i]);
-    renewals->since_s = today_stamp_s(request->node) - REPEAT_SECONDS;
-    if (status == OK && renewals->years != 0 && !ARGUMENT(request, confirm)->flag)
-        status = store_scan_history(txn, UINT64_MAX, note_repeat, renewals);
+    const uint64_t since_s = today_stamp_s(request->node) - REPEAT_SECONDS;
+    const bool may_repeat = renewals->years != 0 && !ARGUMENT(request, confirm)->flag;
+
+    for (size_t i = 0; may_repeat && i < renewals->count && status == OK; i++)
+        status = history_index_edits(request->node, renewals->list[i].id, since_s, note_repeat,
+                                     renewals);
     return status == OK ? OK : request_store_error(request, status);
 }
 

@@ -5,6 +5,7 @@
  * one external id, or both replace the same version. */
 #include "daemon/control/commands.h"
 #include "daemon/control/members/consequences.h"
+#include "daemon/control/members/history_index.h"
 #include "daemon/control/members/lookup.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/operation.h"
@@ -29,6 +30,7 @@ struct save {
     struct slice external_id;
     struct traits traits; /* of the new fields */
     char transferred_to[CODE_SIZE];
+    uint64_t transfer_entry; /* in the history; the newest one counts */
     bool unsubscribed;
     unsigned warnings;
 };
@@ -113,10 +115,8 @@ static enum status note_transfer(void *context, uint64_t number, uint64_t time_s
     struct traits traits;
     enum status status;
 
-    (void)number;
     (void)time_s;
-    if (!history_read_head(value, &entry) || !history_is_removal(&entry) ||
-        !slice_is_text(entry.who, HISTORY_BY_TRANSFER) || !history_read(value, &entry))
+    if (number <= save->transfer_entry || !history_read(value, &entry))
         return OK;
     for (enum trait trait = 0; trait < TRAIT_COUNT; trait++)
         if (!traits_key(trait, history_text(entry.before, traits_field(trait)),
@@ -128,19 +128,20 @@ static enum status note_transfer(void *context, uint64_t number, uint64_t time_s
         return OK;
     status = transfers_destination(save->request->node, entry.id, save->transferred_to);
     if (status == OK)
-        return AGAIN; /* ends the scan */
+        save->transfer_entry = number;
     return status == NOT_FOUND ? OK : status;
 }
 
 /* The chapter's own tool may still list a member who was transferred.  As in an import, refuse
  * to add that member again, because HQ would count the person twice. */
-static enum status check_transferred(struct save *save, struct store_txn *txn)
+static enum status check_transferred(struct save *save)
 {
     enum status status;
 
     if (save->op.again || !transfers_ever(save->request->node))
         return OK;
-    if ((status = store_scan_history(txn, UINT64_MAX, note_transfer, save)) != OK)
+    if ((status = history_index_transfers(save->request->node, &save->traits, note_transfer,
+                                          save)) != OK)
         return request_store_error(save->request, status);
     if (save->transferred_to[0] == '\0')
         return OK;
@@ -151,7 +152,7 @@ static enum status check_transferred(struct save *save, struct store_txn *txn)
         save->transferred_to);
 }
 
-static enum status find_by_external_id(struct save *save, struct store_txn *txn)
+static enum status find_by_external_id(struct save *save)
 {
     struct request *request = save->request;
     bool complete;
@@ -168,7 +169,7 @@ static enum status find_by_external_id(struct save *save, struct store_txn *txn)
         (status = find_by_trait(save, TRAIT_EXTERNAL_ID)) != OK || save->op.has_id ||
         (status = find_by_trait(save, TRAIT_EMAIL)) != OK || save->op.has_id)
         return status;
-    return check_transferred(save, txn);
+    return check_transferred(save);
 }
 
 static enum status find(struct save *save)
@@ -185,7 +186,7 @@ static enum status find(struct save *save)
     if (!slice_is_text(by->text, "external_id") || ARGUMENT(request, id)->given)
         return request_error(request, USAGE, "",
                              "\"by\" must be external_id, and cannot be combined with \"id\"");
-    return find_by_external_id(save, txn);
+    return find_by_external_id(save);
 }
 
 /* --- writing ------------------------------------------------------------------------------ */

@@ -239,6 +239,38 @@ static bool has_new_rows(const struct node *node, uint32_t index)
     return false;
 }
 
+const struct search_table *search_index_for_lookup(struct node *node, uint32_t feed)
+{
+    struct feed_index *feed_index = node->search_index->feed_indexes[feed];
+
+    feed_index->looked_up = true;
+    feed_index->lookup_version = feed_index->version;
+    return &feed_index->table;
+}
+
+/* Each new member is checked for duplicates, which must not read all members again.  So keep
+ * that index until following the edits has cost about as much as building it. */
+static bool is_kept_for_lookups(const struct node *node, uint32_t index)
+{
+    const struct feed_index *feed_index = node->search_index->feed_indexes[index];
+
+    return index == node->feeds->own && feed_index->looked_up &&
+           feed_index->version - feed_index->lookup_version < feed_index->table.count / 2;
+}
+
+static void drop_idle(struct node *node)
+{
+    bool dropped = false;
+
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
+        if (node->search_index->feed_indexes[i] != NULL && !is_kept_for_lookups(node, i)) {
+            drop(node->search_index, i);
+            dropped = true;
+        }
+    if (dropped)
+        (void)malloc_trim(0);
+}
+
 bool search_index_turn(struct node *node)
 {
     struct reading reading = { .node = node, .rows_left = ROWS_PER_SLICE };
@@ -246,11 +278,8 @@ bool search_index_turn(struct node *node)
     bool more = false;
 
     if (search_index->asked_ms != 0 &&
-        turn_now(node) - search_index->asked_ms > SEARCH_INDEX_IDLE_MS) {
-        search_index_drop_all(node);
-        search_index->asked_ms = 0;
-        (void)malloc_trim(0);
-    }
+        turn_now(node) - search_index->asked_ms > SEARCH_INDEX_IDLE_MS)
+        drop_idle(node);
     for (uint32_t i = 0; i < node->feeds->replica.feed_count && !node->turn->failed; i++) {
         if (search_index->feed_indexes[i] == NULL)
             continue;

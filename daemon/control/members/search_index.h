@@ -27,12 +27,14 @@ struct feed_index {
     uint64_t history; /* this node's feed only: last history entry indexed */
     uint64_t commits_failed;
     uint64_t version; /* starts at random, and grows with each change of the table */
-    bool wanted;      /* an update has work left */
+    bool looked_up;
+    uint64_t lookup_version; /* at the last lookup */
+    bool wanted;             /* an update has work left */
 };
 
 struct search_index {
     struct feed_index *feed_indexes[ORIGINS_MAX]; /* by feed index; NULL if not indexed */
-    int64_t asked_ms; /* time of the last search; 0: none recently */
+    int64_t asked_ms;                             /* time of the last search; 0: none yet */
 };
 
 /* Update the index of one feed, or of all feeds if `only` is NO_PEER.  Returns AGAIN if the
@@ -43,6 +45,8 @@ enum status search_index_update(struct node *node, uint32_t only) MUST_CHECK;
  * or the argument "wait_ms" has run out.  A failure sets the request's error. */
 enum status search_index_await(struct request *request, uint32_t only,
                                bool *out_complete) MUST_CHECK;
+/* Return the table of an indexed feed.  This node's own then outlasts SEARCH_INDEX_IDLE_MS. */
+const struct search_table *search_index_for_lookup(struct node *node, uint32_t feed);
 /* Continue pending updates and free unused indexes.  Returns true if more work is ready. */
 bool search_index_turn(struct node *node);
 void search_index_drop_all(struct node *node);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* search_table.c - Keep search entries in a list for scanning and a hash table for removal. */
+/* search_table.c - Keep search entries in a list for scanning and hash tables for lookups. */
 #include "daemon/control/members/search_table.h"
 
 #include <sodium.h>
@@ -18,12 +18,70 @@ static struct search_entry **bucket_of(const struct search_table *table,
     return &table->buckets[hash & (table->capacity - 1)];
 }
 
+/* The key is already a hash, so multiplying by a secret odd number is enough. */
+static uint32_t *ring_of(const struct search_table *table, enum trait trait, uint64_t key)
+{
+    uint64_t secret;
+
+    memcpy(&secret, table->key, sizeof secret);
+    return &table->slots[(key * (secret | 1) >> 32) * table->capacity >> 32][trait].first;
+}
+
+static void link_traits(struct search_table *table, uint32_t place)
+{
+    for (enum trait trait = 0; trait < TRAIT_COUNT; trait++) {
+        const uint64_t key = table->traits[place].keys[trait];
+        struct trait_slot *slot = &table->slots[place][trait];
+        uint32_t *first = ring_of(table, trait, key);
+
+        if (key == 0)
+            continue;
+        if (*first == SEARCH_NO_PLACE)
+            *first = slot->previous = place;
+        slot->next = *first;
+        slot->previous = table->slots[*first][trait].previous;
+        table->slots[slot->previous][trait].next = place;
+        table->slots[slot->next][trait].previous = place;
+    }
+}
+
+static void unlink_traits(struct search_table *table, uint32_t place)
+{
+    for (enum trait trait = 0; trait < TRAIT_COUNT; trait++) {
+        const uint64_t key = table->traits[place].keys[trait];
+        const struct trait_slot *slot = &table->slots[place][trait];
+        uint32_t *first = ring_of(table, trait, key);
+
+        if (key == 0)
+            continue;
+        if (*first == place)
+            *first = slot->next == place ? SEARCH_NO_PLACE : slot->next;
+        table->slots[slot->previous][trait].next = slot->next;
+        table->slots[slot->next][trait].previous = slot->previous;
+    }
+}
+
+uint32_t search_table_find(const struct search_table *table, enum trait trait, uint64_t key,
+                           uint32_t after)
+{
+    const uint32_t first =
+        table->count == 0 || key == 0 ? SEARCH_NO_PLACE : *ring_of(table, trait, key);
+    uint32_t place = after == SEARCH_NO_PLACE ? first : after;
+
+    while (place != SEARCH_NO_PLACE &&
+           (place == after || table->traits[place].keys[trait] != key))
+        if ((place = table->slots[place][trait].next) == first)
+            return SEARCH_NO_PLACE;
+    return place;
+}
+
 static void link_entry(struct search_table *table, struct search_entry *item)
 {
     struct search_entry **bucket = bucket_of(table, item->id);
 
     item->next = *bucket;
     *bucket = item;
+    link_traits(table, item->place);
 }
 
 static bool grow(struct search_table *table)
@@ -33,6 +91,7 @@ static bool grow(struct search_table *table)
         reallocarray(table->list, capacity, sizeof(struct search_entry *));
     struct search_entry **buckets;
     struct traits *traits;
+    void *slots;
 
     if (list == NULL)
         return false;
@@ -40,11 +99,15 @@ static bool grow(struct search_table *table)
     if ((traits = reallocarray(table->traits, capacity, sizeof *traits)) == NULL)
         return false;
     table->traits = traits;
+    if ((slots = reallocarray(table->slots, capacity, sizeof *table->slots)) == NULL)
+        return false;
+    table->slots = slots;
     if ((buckets = calloc(capacity, sizeof(struct search_entry *))) == NULL)
         return false;
     free(table->buckets);
     table->buckets = buckets;
     table->capacity = capacity;
+    memset(slots, 0xff, capacity * sizeof *table->slots); /* SEARCH_NO_PLACE */
     crypto_shorthash_keygen(table->key);
     for (size_t i = 0; i < table->count; i++)
         link_entry(table, list[i]);
@@ -92,9 +155,14 @@ void search_table_remove(struct search_table *table, const uint8_t id[ID_SIZE])
     if ((item = *at) == NULL)
         return;
     *at = item->next;
-    table->list[item->place] = table->list[--table->count];
-    table->traits[item->place] = table->traits[table->count];
-    table->list[item->place]->place = item->place;
+    unlink_traits(table, item->place);
+    if (item->place != --table->count) {
+        unlink_traits(table, (uint32_t)table->count);
+        table->list[item->place] = table->list[table->count];
+        table->traits[item->place] = table->traits[table->count];
+        table->list[item->place]->place = item->place;
+        link_traits(table, item->place);
+    }
     search_entry_free(item);
 }
 
@@ -102,6 +170,7 @@ void search_table_done(struct search_table *table)
 {
     for (size_t i = 0; i < table->count; i++)
         search_entry_free(table->list[i]);
+    free(table->slots);
     free(table->traits);
     free(table->list);
     free(table->buckets);
