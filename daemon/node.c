@@ -441,6 +441,7 @@ static void forget_derived(struct node *node)
 
     node->pending_work->vector_known = false;
     node->pending_work->transfers_known = false;
+    memset(node->pending_work->member_rows, 0, sizeof node->pending_work->member_rows);
     follow_up_restart(node);
     dissolution_restart(node);
     node->pending_work->tick_due = true;

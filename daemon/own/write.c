@@ -22,6 +22,7 @@
 #include "daemon/records/removals.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -117,6 +118,7 @@ enum status write_put(struct node *node, struct change *change)
                       value_is_removal(change->value[TIER_FEDERATION]) -
                           batch->scratch.removed);
     lapse_survey_note(node, change);
+    node->pending_work->member_rows[node->feeds->own] += change->type == RECORD_MEMBER;
     calendar_note(node, node->feeds->own, change->type);
     batch->changes++;
     batch->bytes += change->value[0].size + change->value[1].size + 64;

@@ -322,6 +322,7 @@ static enum status put_change(struct node *node, uint32_t index, unsigned news,
             return status;
     }
     node->turn->counters.changes_applied++;
+    node->pending_work->member_rows[index] += change->type == RECORD_MEMBER;
     calendar_note(node, index, change->type);
     if ((status = follow_removal(node, feed, news, change)) != OK)
         return status;
@@ -442,13 +443,33 @@ static enum status put_list(struct node *node, uint32_t index, unsigned tiers,
     return OK;
 }
 
+/* Check whether the head changes nothing but members, in a chapter that is not revoked. */
+static bool only_changes_members(const struct node *node, uint32_t index, unsigned tiers,
+                                 const struct head *head)
+{
+    const uint64_t rows = node->pending_work->member_rows[index];
+
+    FOR_TIERS (tier, tiers) {
+        const struct feed_mark *mark = feeds_mark(node, index, (enum tier)tier);
+
+        if (head->epoch != mark->epoch || head->horizon != mark->horizon ||
+            head->seq != mark->seq + rows)
+            return false;
+    }
+    return rows != 0 && !node->feeds->list[index]->replica.revoked;
+}
+
 enum status apply_advance(struct node *node, uint32_t index, unsigned tiers,
                           const struct head *head, struct slice envelope)
 {
     struct node_feed *feed = node->feeds->list[index];
+    /* An edit must not make HQ read all members of the revoked chapters. */
+    const bool custody_known =
+        node->pending_work->custody_known && only_changes_members(node, index, tiers, head);
     bool moves_horizon = false;
     enum status status;
 
+    node->pending_work->member_rows[index] = 0;
     FOR_TIERS (tier, tiers) {
         status = signed_head_set(&feed->stored.tier[tier].head, envelope);
         ASSERT(status == OK); /* head_read() accepted it, so it fits */
@@ -473,6 +494,7 @@ enum status apply_advance(struct node *node, uint32_t index, unsigned tiers,
     if (strcmp(feed->replica.feed.origin, "hq") == 0)
         node->pending_work->roster_changed = true;
     feeds_advanced(node, index);
+    node->pending_work->custody_known = custody_known;
     return OK;
 }
 

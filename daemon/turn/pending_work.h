@@ -31,7 +31,8 @@ struct pending_work {
     bool tallies_due;          /* some entry of `tallies` is set */
     bool transfers_known;      /* no feed has advanced since transfers were last checked */
     bool erasures_known;       /* the same for erasures */
-    bool custody_known;        /* the same for revoked feeds */
+    bool custody_known;        /* the same for revoked feeds, but edits do not count */
+    uint64_t member_rows[ORIGINS_MAX]; /* by feed: members stored since its last head */
     bool sweep_more;
     int64_t compact_at_ms; /* when a compaction is due; 0: none is */
     int64_t compact_not_before_ms;
