@@ -10,6 +10,8 @@ chapterd_register_test(e2e_bench "e2e;slow"
     /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/bench_test.py)
 chapterd_register_test(e2e_pg_bench "e2e;slow"
     /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/pg.py --members 1000 --changes 3)
+chapterd_register_test(e2e_edits_bench "e2e;slow"
+    /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/edits.py --members 300 --edits 1 --pause 0)
 chapterd_register_test(e2e_dry_run_bench "e2e;slow"
     /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/dry_run.py ${CMAKE_BINARY_DIR}/bin
     ${CMAKE_BINARY_DIR}/bin --rows 300 --runs 1 --layouts standard windows-1252)

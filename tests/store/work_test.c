@@ -1,0 +1,559 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* work_test.c - Test that an edit's work does not grow with the members, and that the figures
+ * which follow the edits equal a recount.  Work is counted in calls of LMDB. */
+#include "tests/store/node_fixture.h"
+
+#include "daemon/control/members/search_index.h"
+#include "daemon/io/store/state.h"
+#include "daemon/members/lapse.h"
+#include "daemon/own/fields.h"
+#include "daemon/own/history.h"
+#include "daemon/own/lapse_survey.h"
+#include "daemon/own/write.h"
+#include "daemon/records/persons.h"
+#include "daemon/transfers/trail.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/pending_work.h"
+#include "proto/date.h"
+
+#include <dlfcn.h>
+#include <sodium.h>
+
+enum { MEMBERS = 3000, READS_MAX = MEMBERS / 5, SMALL_SLICE = 32, FIELDS_SIZE = 256 };
+
+/* --- counting the work -------------------------------------------------------------------- */
+
+static struct {
+    size_t reads;
+    size_t of_persons; /* reads and writes */
+    size_t jumps;      /* writes of persons whose key is below the table's previous one */
+} work;
+
+static bool is_table(MDB_cursor *cursor, enum table table)
+{
+    return fake_node != NULL && fake_node->turn->store != NULL &&
+           mdb_cursor_dbi(cursor) == fake_node->turn->store->tables[table];
+}
+
+int mdb_cursor_get(MDB_cursor *cursor, MDB_val *key, MDB_val *data, MDB_cursor_op op)
+{
+    static __typeof__(mdb_cursor_get) *real;
+
+    if (real == NULL)
+        *(void **)&real = dlsym(RTLD_NEXT, "mdb_cursor_get");
+    work.reads++;
+    work.of_persons += is_table(cursor, TABLE_PERSONS) || is_table(cursor, TABLE_PERSON_OF);
+    return real(cursor, key, data, op);
+}
+
+int mdb_cursor_put(MDB_cursor *cursor, MDB_val *key, MDB_val *data, unsigned flags)
+{
+    static __typeof__(mdb_cursor_put) *real;
+    static uint8_t previous[2][64];
+    const bool by_hash = is_table(cursor, TABLE_PERSONS);
+
+    if (real == NULL)
+        *(void **)&real = dlsym(RTLD_NEXT, "mdb_cursor_put");
+    if (by_hash || is_table(cursor, TABLE_PERSON_OF)) {
+        work.of_persons++;
+        work.jumps += memcmp(key->mv_data, previous[by_hash], key->mv_size) < 0;
+        memcpy(previous[by_hash], key->mv_data, key->mv_size);
+    }
+    return real(cursor, key, data, flags);
+}
+
+/* --- members ------------------------------------------------------------------------------ */
+
+static unsigned draw(unsigned limit)
+{
+    static uint64_t state = 1;
+
+    state = state * 6364136223846793005u + 1442695040888963407u;
+    return (unsigned)(state >> 33) % limit;
+}
+
+/* The ids are in no order. */
+static struct write_op op_on(unsigned member)
+{
+    struct write_op op = { .has_id = true, .exact = true, .type = RECORD_MEMBER };
+
+    crypto_generichash(op.id, ID_SIZE, (const uint8_t *)&member, sizeof member, NULL, 0);
+    op.id[6] = 0x40;
+    op.id[8] = 0x80;
+    return op;
+}
+
+static void write_numbered(struct mp_writer *writer, const char *key, unsigned number)
+{
+    char text[32];
+
+    (void)snprintf(text, sizeof text, "m%u@x.org", number);
+    mp_write_key_text(writer, key, text);
+}
+
+/* Write a member into the next turn.  Address 0 means none. */
+static void put_member(struct hq *hq, unsigned member, unsigned address, int days_left,
+                       bool active)
+{
+    struct write_op op = op_on(member);
+    struct write_result result;
+    struct mp_writer writer;
+    uint8_t bytes[FIELDS_SIZE];
+    char date[DATE_TEXT_SIZE];
+
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, 5);
+    if (address != 0) {
+        write_numbered(&writer, "email", address);
+    } else {
+        mp_write_text(&writer, "email");
+        mp_write_nil(&writer);
+    }
+    mp_write_key_text(&writer, "expires", date_format(clock_wall_day() + days_left, date));
+    write_numbered(&writer, "external_id", member);
+    mp_write_key_text(&writer, "name", "Somebody");
+    mp_write_key_text(&writer, "status", active ? "active" : "lapsed");
+    op.fields = mp_writer_bytes(&writer);
+    assert_ok(write_apply(hq->node, &op, "test", &result));
+    assert_ok(result.status);
+}
+
+static void remove_member(struct hq *hq, unsigned member, const char *who)
+{
+    struct write_op op = op_on(member);
+    struct write_result result;
+
+    op.remove = true;
+    assert_ok(write_apply(hq->node, &op, who, &result));
+}
+
+/* Let time pass, and finish the background work. */
+static void settle(struct hq *hq)
+{
+    for (int round = 0; round < 3; round++) {
+        monotonic_ms += JOB_PAUSE_MS;
+        wall_ms += JOB_PAUSE_MS;
+        do
+            turns(hq, 1);
+        while (hq->node->turn->more || hq->node->lapse_survey->phase == SURVEY_READING);
+    }
+    fake_clear();
+}
+
+static void put_all(struct hq *hq)
+{
+    for (unsigned i = 0; i < MEMBERS; i++)
+        put_member(hq, i, 1 + i, 2, true);
+    settle(hq);
+}
+
+static void restart(struct hq *hq)
+{
+    fake_node = NULL;
+    node_close(&hq->node);
+    hq_start(hq);
+    hq->node->self->config.rows_per_slice = SMALL_SLICE;
+    monotonic_ms += SIGN_WAIT_MS;
+}
+
+static void drop_next_turn(struct hq *hq)
+{
+    drop_turn = true;
+    turns(hq, 1);
+    monotonic_ms += JOB_PAUSE_MS;
+}
+
+/* Begin on the 27th, so that a count date is near. */
+static int set_up(void **state)
+{
+    (void)hq_new(state);
+    settle(*state);
+    monotonic_ms += INT64_C(26000) * DATE_SECONDS;
+    wall_ms += INT64_C(26000) * DATE_SECONDS;
+    settle(*state);
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    fake_node = NULL;
+    return hq_free(state);
+}
+
+/* --- work per edit ------------------------------------------------------------------------ */
+
+static uint64_t ask_for(struct hq *hq, const char *command, unsigned member, const char *name)
+{
+    const struct write_op op = op_on(member);
+    struct mp_writer writer;
+    uint8_t bytes[FIELDS_SIZE];
+    char id[UUID_TEXT_SIZE];
+
+    uuid_format(op.id, id);
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, name == NULL ? 1 : 2);
+    mp_write_text(&writer, "ids");
+    mp_write_array(&writer, 1);
+    mp_write_text(&writer, id);
+    if (name != NULL)
+        mp_write_key_text(&writer, "name", name);
+    return ask_raw(hq, command, mp_writer_bytes(&writer));
+}
+
+/* Return true if the renewal was recognized as a retry. */
+static bool renew(struct hq *hq, unsigned member)
+{
+    const struct reply reply = answer_to(hq, ask_for(hq, "members.renew", member, NULL));
+
+    assert_int_equal(reply.code, OK);
+    return mp_map_get(element_of(reply.result, "results", 0), "repeated").data[0] == 0xc3;
+}
+
+static void tag(struct hq *hq, unsigned member)
+{
+    const struct reply reply = answer_to(hq, ask_for(hq, "members.tag", member, "board"));
+
+    assert_int_equal(uint_of(reply.result, "changed"), 1);
+}
+
+static struct reply save(struct hq *hq, unsigned member)
+{
+    struct mp_writer writer;
+    uint8_t bytes[FIELDS_SIZE];
+
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, 2);
+    mp_write_key_text(&writer, "by", "external_id");
+    mp_write_text(&writer, "fields");
+    mp_write_map(&writer, 2);
+    write_numbered(&writer, "external_id", member);
+    mp_write_key_text(&writer, "name", "Saved");
+    return answer_to(hq, ask_raw(hq, "members.save", mp_writer_bytes(&writer)));
+}
+
+static void transfer(struct hq *hq, unsigned member)
+{
+    const struct trail_stop there = { .chapter = "fr", .member = { 1 } };
+    const struct write_op op = op_on(member);
+
+    remove_member(hq, member, HISTORY_BY_TRANSFER);
+    assert_ok(trail_put(hq->node, RECORD_DEPARTURE, op.id, &there));
+    turns(hq, 1);
+}
+
+/* The first edit of each kind may build an index. */
+static void check_reads(struct hq *hq, unsigned round, const char *kind)
+{
+    settle(hq);
+    (void)ask_ok(hq, "status", NULL, NULL, NULL, NULL);
+    if (round > 0 && work.reads > READS_MAX)
+        fail_msg("%s took %zu reads", kind, work.reads);
+    work.reads = 0;
+}
+
+static void test_edits_read_little(void **state)
+{
+    struct hq *hq = *state;
+    unsigned late = 100;
+
+    put_all(hq);
+    assert_int_equal(hq->node->lapse->foreseen, MEMBERS);
+    transfer(hq, 0);
+    for (unsigned round = 0; round < 3; round++) {
+        put_member(hq, 10 + round, 1, 400, true);
+        turns(hq, 1);
+        assert_true(round == 0 || hq->node->pending_work->custody_known);
+        check_reads(hq, round, "an edit");
+        remove_member(hq, 20 + round, "test");
+        check_reads(hq, round, "a removal");
+        assert_false(renew(hq, 30 + round));
+        check_reads(hq, round, "a renewal");
+        while (op_on(++late).id[0] < 0xc0) /* a scan would find this member late */
+            continue;
+        tag(hq, late);
+        check_reads(hq, round, "a tag");
+        assert_int_equal(save(hq, MEMBERS + round).code, OK);
+        check_reads(hq, round, "a new member");
+        monotonic_ms += SEARCH_INDEX_IDLE_MS;
+        wall_ms += SEARCH_INDEX_IDLE_MS;
+        check_reads(hq, round, "an idle hour");
+    }
+    assert_int_equal(hq->node->lapse->foreseen, MEMBERS - 10);
+}
+
+static void test_the_history_index_follows(void **state)
+{
+    struct hq *hq = *state;
+
+    for (unsigned i = 0; i < 10; i++)
+        put_member(hq, i, 0, 2, true);
+    transfer(hq, 0);
+    assert_refused(save(hq, 0), REFUSED, "transferred");
+    transfer(hq, 1);
+    assert_refused(save(hq, 1), REFUSED, "transferred");
+    /* The second request indexes the first one's entry, whose number is then used again. */
+    (void)ask_for(hq, "members.renew", 2, NULL);
+    (void)ask_for(hq, "members.renew", 3, NULL);
+    drop_next_turn(hq);
+    settle(hq);
+    put_member(hq, 4, 0, 2 + 366, true);
+    assert_true(renew(hq, 4));
+    assert_false(renew(hq, 2));
+    assert_true(renew(hq, 2));
+    restart(hq);
+    settle(hq);
+    tag(hq, 2); /* as the first write after a start */
+    assert_true(renew(hq, 2));
+    assert_refused(save(hq, 1), REFUSED, "transferred");
+    monotonic_ms += 1000 * (DATE_SECONDS - 5);
+    wall_ms += 1000 * (DATE_SECONDS - 5);
+    assert_false(renew(hq, 2));
+}
+
+static void test_lookups_equal_a_scan(void **state)
+{
+    struct search_table table = { .count = 0 };
+
+    (void)state;
+    for (int step = 0; step < 5000; step++) {
+        const struct traits traits = { { draw(500), draw(50), draw(3) } };
+        const struct write_op gone = op_on(draw(600));
+        const struct write_op added = op_on(draw(600));
+        struct search_entry *entry = calloc(1, sizeof *entry);
+
+        assert_non_null(entry);
+        memcpy(entry->id, added.id, ID_SIZE);
+        assert_true(search_table_put(&table, entry, &traits));
+        search_table_remove(&table, gone.id);
+        for (enum trait trait = 0; trait < TRAIT_COUNT; trait++) {
+            const uint64_t key = traits.keys[trait];
+            uint32_t at = SEARCH_NO_PLACE;
+            size_t left = 0;
+
+            for (size_t i = 0; i < table.count; i++)
+                left += key != 0 && table.traits[i].keys[trait] == key;
+            while ((at = search_table_find(&table, trait, key, at)) != SEARCH_NO_PLACE)
+                assert_true(left-- > 0 && at < table.count &&
+                            table.traits[at].keys[trait] == key);
+            assert_int_equal(left, 0);
+        }
+    }
+    search_table_done(&table);
+}
+
+/* --- lapses ------------------------------------------------------------------------------- */
+
+static void assert_recounted(struct hq *hq, const struct lapse_rule *followed)
+{
+    CLEANUP(store_abort) struct store_txn txn = { 0 };
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    CLEANUP(lapse_rule_done) struct lapse_rule rule = { 0 };
+    struct lapse_member member;
+    struct change row;
+
+    lapse_rule_init(&rule, followed->date, followed->grace_days);
+    assert_ok(store_begin_read(hq->node->turn->store, &txn));
+    assert_ok(store_cursor_open(&txn, feeds_own(hq->node)->stored.tier[0].generation,
+                                TIERS_BOTH, 0, &cursor));
+    while (store_cursor_next(&cursor, &row) == OK)
+        if (lapse_survey_dates(&txn, &row, &member))
+            assert_ok(lapse_rule_add(&rule, member, 1));
+    assert_ok(lapse_rule_close(&rule));
+    assert_int_not_equal(rule.waiting, 0);
+    assert_int_equal(followed->active, rule.active);
+    assert_int_equal(followed->overdue, rule.overdue);
+    assert_int_equal(followed->waiting, rule.waiting);
+}
+
+static void move_expiry(struct hq *hq, const char *tier)
+{
+    struct mp_writer writer;
+    uint8_t bytes[FIELDS_SIZE];
+
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, 1);
+    mp_write_text(&writer, "fields");
+    mp_write_map(&writer, 1);
+    mp_write_key_text(&writer, "expires", tier);
+    assert_int_equal(answer_to(hq, ask_raw(hq, "tiers.set", mp_writer_bytes(&writer))).code,
+                     OK);
+}
+
+static void edit_dates(struct hq *hq, int count)
+{
+    static const int days_left[] = { -9, -3, -3, 1, 2, 2, 2, 400 };
+
+    for (int i = 0; i < count; i++)
+        put_member(hq, draw(300), 0, days_left[draw(8)], draw(8) != 0);
+    remove_member(hq, draw(300), "test");
+}
+
+static void test_lapse_figures_equal_a_recount(void **state)
+{
+    static const char *const tiers[] = { "federation", "hq", "chapter" };
+    struct hq *hq = *state;
+
+    edit_dates(hq, 600);
+    for (int round = 0; round < 9; round++) {
+        if (round % 3 == 0) {
+            move_expiry(hq, tiers[round / 3]);
+            settle(hq);
+        } else if (round % 3 == 1) {
+            restart(hq);
+        } else {
+            put_member(hq, 0, 0, 400, true);
+            turns(hq, 1);
+            put_member(hq, 0, 0, -3, true); /* in the tier "chapter", this makes no row */
+            drop_next_turn(hq);
+        }
+        for (int i = 0; i < 15; i++) { /* also while the survey reads */
+            monotonic_ms += 1000;
+            edit_dates(hq, 5);
+            turns(hq, 1);
+        }
+        settle(hq);
+        const struct lapse_survey *survey = hq->node->lapse_survey;
+
+        assert_recounted(hq, &survey->today);
+        assert_recounted(hq, &survey->ahead);
+        assert_int_equal(hq->node->lapse->asked, survey->today.waiting);
+        assert_int_equal(hq->node->lapse->foreseen,
+                         survey->ahead.waiting - survey->today.waiting);
+    }
+}
+
+/* --- persons ------------------------------------------------------------------------------ */
+
+static uint64_t persons(struct hq *hq)
+{
+    settle(hq);
+    return uint_of(ask_ok(hq, "counts", NULL, NULL, NULL, NULL), "persons");
+}
+
+static void test_persons_wait_and_are_written_in_order(void **state)
+{
+    struct hq *hq = *state;
+
+    hq->node->self->config.rows_per_slice = SMALL_SLICE;
+    for (unsigned batch = 0; batch < MEMBERS / 100; batch++) {
+        for (unsigned i = 100 * batch; i < 100 * (batch + 1); i++)
+            put_member(hq, i, 1 + i, 2, true);
+        turns(hq, 3);
+        monotonic_ms += 100;
+        if (batch == 1)
+            memset(&work, 0, sizeof work);
+    }
+    assert_int_equal(work.of_persons, 0);
+    assert_int_equal(persons(hq), MEMBERS);
+    assert_in_range(work.jumps, 1, 10);
+    work.of_persons = 0;
+    for (unsigned i = 0; i < 100; i++)
+        put_member(hq, i, 1 + i, 400, true);
+    settle(hq);
+    assert_int_equal(work.of_persons, 0);
+}
+
+enum { PEOPLE = 1600, NOT_COUNTED = PEOPLE };
+
+static void edit_person(struct hq *hq, unsigned addresses[PEOPLE], unsigned member)
+{
+    const unsigned choice = draw(8);
+    const unsigned address = choice == 2 ? 0 : draw(PEOPLE);
+
+    if (choice == 0)
+        remove_member(hq, member, "test");
+    else
+        put_member(hq, member, address, 400, choice != 1);
+    addresses[member] = choice <= 1 ? NOT_COUNTED : address;
+}
+
+static void test_persons_equal_a_recount(void **state)
+{
+    struct hq *hq = *state;
+    unsigned addresses[PEOPLE];
+
+    restart(hq);
+    for (int round = 0; round < 8; round++) {
+        bool seen[PEOPLE] = { false };
+        bool interrupt = round < 6;
+        uint64_t expected = 0;
+
+        for (unsigned i = 0; i < PEOPLE; i++)
+            edit_person(hq, addresses, i);
+        turns(hq, 2);
+        assert_non_null(hq->node->persons->rebuild);
+        for (int in_phase = 0; hq->node->persons->due;) {
+            if (interrupt && (int)hq->node->persons->phase == 2 - round % 3 &&
+                ++in_phase == 5) {
+                (round < 3 ? restart : drop_next_turn)(hq);
+                interrupt = false;
+            }
+            for (int i = 0; i < 6; i++)
+                edit_person(hq, addresses, draw(PEOPLE));
+            turns(hq, 1);
+        }
+        assert_false(interrupt);
+        for (unsigned i = 0; i < PEOPLE; i++)
+            if (addresses[i] != NOT_COUNTED) {
+                expected += addresses[i] == 0 || !seen[addresses[i]];
+                seen[addresses[i]] = true;
+            }
+        assert_int_equal(persons(hq), expected);
+    }
+    for (unsigned i = 0; i < PEOPLE; i++)
+        remove_member(hq, i, "test");
+    assert_int_equal(persons(hq), 0);
+}
+
+/* An erasure may compact the store at any moment, and leaves no tombstone to read later. */
+static void test_a_rebuild_keeps_no_removed_hash(void **state)
+{
+    struct hq *hq = *state;
+    unsigned removed = 0;
+
+    put_all(hq);
+    restart(hq);
+    assert_non_null(turn_write(hq->node));
+    assert_ok(persons_mark(hq->node, hq->node->feeds->own, 1));
+    while (hq->node->persons->due) {
+        CLEANUP(store_abort) struct store_txn txn = { 0 };
+
+        remove_member(hq, removed++, "test");
+        turns(hq, 1);
+        assert_ok(store_begin_read(hq->node->turn->store, &txn));
+        for (unsigned i = 0; i < removed; i++) {
+            struct store_membership membership = { .origin = "hq" };
+            const struct write_op op = op_on(i);
+            MDB_val key = { PERSON_HASH_SIZE, membership.hash };
+            MDB_val value;
+            char address[32];
+            bool hashed;
+
+            memcpy(membership.id, op.id, ID_SIZE);
+            assert_ok(store_get_membership(&txn, &membership, &hashed));
+            assert_false(hashed);
+            (void)snprintf(address, sizeof address, "m%u@x.org", 1 + i);
+            assert_true(persons_email_hash(slice_of_text(address), membership.hash));
+            assert_int_equal(
+                mdb_get(txn.handle, txn.store->tables[TABLE_PERSONS], &key, &value),
+                MDB_NOTFOUND);
+        }
+    }
+    assert_int_equal(persons(hq), MEMBERS - removed);
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(test_edits_read_little),
+        TEST(test_the_history_index_follows),
+        cmocka_unit_test(test_lookups_equal_a_scan),
+        TEST(test_lapse_figures_equal_a_recount),
+        TEST(test_persons_wait_and_are_written_in_order),
+        TEST(test_persons_equal_a_recount),
+        TEST(test_a_rebuild_keeps_no_removed_hash),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
