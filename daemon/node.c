@@ -15,6 +15,7 @@
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/epochs.h"
 #include "daemon/io/directory.h"
+#include "daemon/io/store/compact.h"
 #include "daemon/load.h"
 #include "daemon/members/lapse.h"
 #include "daemon/members/tagging.h"
@@ -250,6 +251,7 @@ static enum status open_parts(struct node *node)
                         &node->turn->store);
     if (status != OK)
         return status;
+    store_compact_clean(node->self->dir);
     if ((status = load_identity_of_federation(node)) != OK)
         return status;
     if ((status = address_choose(node)) != OK || (status = boot_count(node)) != OK)
@@ -350,6 +352,7 @@ void node_close(struct node **node_pointer)
     turn_out_drop(node);
     free(node->turn->out);
     backup_end(node);
+    store_compact_close(&node->compaction->copy);
     server_drop_all(node);
     search_index_drop_all(node);
     history_index_done(node->history_index);
@@ -486,7 +489,9 @@ static enum status turn_dropped(struct node *node, enum status status)
     serve_drop_all(node);
     server_fail_all(node, status);
     forget_derived(node);
-    return BUG(NO_RELOAD) ? OK : load_node(node);
+    if (!BUG(NO_RELOAD) && (status = load_node(node)) != OK)
+        return status;
+    return (status = purge_turn_dropped(node)) == OK ? commit_send(node) : status;
 }
 
 static enum status commit(struct node *node)

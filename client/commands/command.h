@@ -915,8 +915,8 @@
     X(RECOVERY, command_compact, "compact", "", "",                                            \
       "shrink the database and wipe deleted data from it", 0,                                  \
       "Rewrites the database without the space that deleted data took up. The disk\n"          \
-      "needs enough free space for a second copy. The daemon does nothing else until\n"        \
-      "this is done.\n")                                                                       \
+      "needs enough free space for a second copy. The daemon keeps answering\n"                \
+      "meanwhile.\n")                                                                          \
     X(MONITORING, command_check, "check", "", "[-w TIME] [-c TIME]",                           \
       "print a one-line status for Nagios or a similar monitor", COMMAND_MONITORS,             \
       "The exit code is 0 for OK, 1 for a warning, 2 for critical and 3 for unknown.\n"        \

@@ -18,6 +18,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define BLANK_BLOCKS 4 /* blocks that one turn checks for erased members */
+
 _Static_assert(sizeof(struct roll_place) == 49 &&
                    offsetof(struct roll_block, places) == HASH_SIZE,
                "a block is stored as it is");
@@ -141,18 +143,20 @@ static enum status blank_erased(struct node *node, const char *name, struct roll
     return changed ? put_block(node, name, block) : OK;
 }
 
-enum status rolls_forget_erased(struct node *node)
+enum status rolls_forget_erased(struct node *node, char after[META_NAME_SIZE])
 {
-    char name[META_NAME_SIZE] = "";
-    struct roll_block block;
-    struct slice value;
-    enum status status;
+    for (int i = 0; i < BLANK_BLOCKS; i++) {
+        struct roll_block block;
+        struct slice value;
+        enum status status = store_next_meta(&node->turn->txn, META_ROLL, after, after, &value);
 
-    while ((status = store_next_meta(&node->turn->txn, META_ROLL, name, name, &value)) == OK)
+        if (status != OK)
+            return status == NOT_FOUND ? OK : status;
         if ((status = read_block(value, &block)) != OK ||
-            (status = blank_erased(node, name, &block)) != OK)
+            (status = blank_erased(node, after, &block)) != OK)
             return status;
-    return status == NOT_FOUND ? OK : status;
+    }
+    return AGAIN;
 }
 
 /* --- freezing ----------------------------------------------------------------------------- */

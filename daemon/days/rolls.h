@@ -7,6 +7,7 @@
 #ifndef CHAPTERD_DAYS_ROLLS_H
 #define CHAPTERD_DAYS_ROLLS_H
 
+#include "daemon/io/store.h"
 #include "proto/roll.h"
 
 struct node;
@@ -41,9 +42,10 @@ enum status rolls_next_date(struct store_txn *txn, int32_t after, int32_t *out_d
 enum status rolls_prove(struct node *node, const struct tally *tally, const uint8_t *id,
                         struct roll_line *out) MUST_CHECK;
 
-/* Blank erased members, delete one roll, or delete expired rolls.  All need a turn that is
- * already writing. */
-enum status rolls_forget_erased(struct node *node) MUST_CHECK;
+/* Blank erased members in a few blocks, and advance `after`, which is "" at first.  Returns
+ * AGAIN if more may follow.  The turn must already be writing. */
+enum status rolls_forget_erased(struct node *node, char after[META_NAME_SIZE]) MUST_CHECK;
+/* Delete one roll, or the expired rolls.  The turn must already be writing. */
 enum status rolls_forget(struct node *node, int32_t date) MUST_CHECK;
 enum status rolls_forget_old(struct node *node, int32_t today) MUST_CHECK;
 

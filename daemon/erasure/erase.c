@@ -31,7 +31,7 @@
 
 #include <string.h>
 
-#define PURGE_ROWS 1024 /* history entries per turn */
+#define PURGE_ROWS 1024 /* history entries, or rows to review, per turn */
 
 /* --- loading ------------------------------------------------------------------------------ */
 
@@ -63,6 +63,7 @@ enum status erase_load(struct node *node, struct store_txn *txn)
 
     erased->any = false;
     erased->has_key = false;
+    memset(&erased->pass, 0, sizeof erased->pass);
     if ((status = store_get_meta(txn, META_ERASE_KEY, &value)) == OK) {
         if (value.size != KEY_SIZE)
             return STORE_DAMAGED;
@@ -168,10 +169,31 @@ static bool is_of_erased(void *context, struct slice value)
     return turn_check(node, status) == OK;
 }
 
-static bool purge_slice(struct node *node, struct job *job)
+/* Do a slice of the current pass.  Returns AGAIN if work remains. */
+static enum status continue_pass(struct node *node)
 {
     struct erased *erased = node->erased;
     uint64_t next = 0;
+    enum status status = OK;
+
+    if (!erased->pass.past_history)
+        status = store_purge_history(&node->turn->txn, erased->purge_from, PURGE_ROWS,
+                                     is_of_erased, node, &next);
+    if (status == OK && next != 0) {
+        erased->purge_from = next;
+        return AGAIN;
+    }
+    erased->pass.past_history = true;
+    if (status != OK || (status = rolls_forget_erased(node, erased->pass.roll)) != OK ||
+        (status = reviews_forget_erased(node, PURGE_ROWS, erased->pass.review)) != OK)
+        return status;
+    return recovered_forget_erased(node);
+}
+
+static bool purge_slice(struct node *node, struct job *job)
+{
+    struct erased *erased = node->erased;
+    struct erased_pass *pass = &erased->pass;
     enum status status;
 
     (void)job;
@@ -179,22 +201,20 @@ static bool purge_slice(struct node *node, struct job *job)
         return true;
     if (turn_write(node) == NULL)
         return false;
-    status = store_purge_history(&node->turn->txn, erased->purge_from, PURGE_ROWS, is_of_erased,
-                                 node, &next);
-    if (status == OK && next == 0)
-        status = reviews_forget_erased(node);
-    if (status == OK && next == 0)
-        status = rolls_forget_erased(node);
-    if (status == OK && next == 0)
-        status = recovered_forget_erased(node);
-    if (status == OK)
-        status = store_put_meta_uint(&node->turn->txn, META_PURGE_FROM, next);
-    if (turn_check(node, status) != OK || node->turn->failed)
-        return false;
-    erased->purge_from = next;
-    if (next == 0) /* R4.5: the horizon may be unable to move for a long time */
+    if (erased->purge_from == 1 && !pass->past_history) {
+        pass->below_seq = node->horizon->wish + 1; /* just above the newest erasure */
+        pass->again = false;
+    }
+    if ((status = continue_pass(node)) == OK) {
+        erased->purge_from = pass->again ? 1 : 0;
+        *pass = (struct erased_pass){ .done_below_seq = pass->below_seq };
+        /* R4.5: the horizon may be unable to move for a long time. */
         pending_work_compact(node);
-    return next == 0;
+    }
+    if (status == OK || status == AGAIN)
+        status = store_put_meta_uint(&node->turn->txn, META_PURGE_FROM,
+                                     pass->again ? 1 : erased->purge_from);
+    return turn_check(node, status) == OK && !node->turn->failed && erased->purge_from == 0;
 }
 
 /* There is nothing to undo, because load_node() has reloaded the job's progress. */
@@ -214,13 +234,17 @@ void erase_plan(struct node *node)
         (void)jobs_once(node, &job_purge, sizeof(struct job));
 }
 
+static enum status begin_erasure(struct node *node)
+{
+    node->erased->any = true;
+    return erased_make_key(node);
+}
+
 static enum status begin_purge(struct node *node)
 {
-    const enum status status = erased_make_key(node);
+    const enum status status = begin_erasure(node);
 
-    node->erased->any = true;
-    node->erased->purge_from = 1;
-    return status == OK ? store_put_meta_uint(&node->turn->txn, META_PURGE_FROM, 1) : status;
+    return status == OK ? erased_ask_pass(node, 0) : status;
 }
 
 /* --- erasure records ---------------------------------------------------------------------- */
@@ -382,7 +406,7 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
                                trail_follow(node, RECORD_DEPARTURE, &here, &later) == OK;
     enum status status;
 
-    if ((status = begin_purge(node)) != OK ||
+    if ((status = begin_erasure(node)) != OK ||
         (status = note_version(node, id, scratch->old,
                                strcmp(who, ERASED_BY_RULE) == 0 ? who : "")) != OK ||
         (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
@@ -401,7 +425,8 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
         *out_seq = horizon->withdrawn;
     if (*out_seq > horizon->wish)
         horizon->wish = *out_seq;
-    return erased_note_id(node, id, who, *out_seq);
+    status = erased_ask_pass(node, *out_seq);
+    return status == OK ? erased_note_id(node, id, who, *out_seq) : status;
 }
 
 /* Add the erasure record that an older version or a full feed left out. */
@@ -423,6 +448,8 @@ static enum status find_entry(void *context, uint64_t number, uint64_t time_s,
 
     (void)number;
     (void)time_s;
+    if (memmem(value.data, value.size, id->data, id->size) == NULL) /* faster than decoding */
+        return OK;
     if (!history_read(value, &entry) || !slice_equal(slice_of(entry.id, ID_SIZE), *id))
         return OK;
     *id = SLICE_NONE;

@@ -10,7 +10,6 @@
 #include "daemon/trust/signing.h"
 #include "daemon/trust/standing.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
@@ -128,9 +127,8 @@ static enum status fill(struct node *node, uint64_t seq, struct erase_report *ou
     if (txn == NULL)
         return node->turn->error;
     out_report->seq = seq;
-    out_report->history_purged = node->erased->purge_from == 0;
-    out_report->purged_here =
-        out_report->history_purged && node->pending_work->compact_at_ms == 0;
+    out_report->history_purged = seq < erased_unpurged_seq(node);
+    out_report->purged_here = out_report->history_purged && !purge_is_pending(node);
     out_report->forgotten = feeds_own_mark(node)->horizon >= seq;
     out_report->hq_stated = horizon_hq_stated(node) >= seq;
     status = find_databases(node, txn, out_report);

@@ -2,11 +2,16 @@
 /* purge.c - Compact the store once a feed's horizon has passed tombstones, and confirm the
  * purge.
  *
- * Compacting copies the store without its free pages.  Each node confirms to HQ, and HQ passes
- * the confirmations on to the feed's origin (R13.18, R13.19). */
+ * Compacting copies the store without its free pages, one slice after each turn.  It covers the
+ * erasures that were complete when it began.  All later ones share the next compaction.  Each
+ * node confirms to HQ, and HQ passes the confirmations on to the feed's origin (R13.18,
+ * R13.19). */
 #include "daemon/erasure/purge.h"
 #include "daemon/erasure/databases.h"
+#include "daemon/io/store/compact.h"
+#include "daemon/own/horizon.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/horizon_age.h"
 #include "daemon/recovery/offers.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/backup.h"
@@ -14,6 +19,7 @@
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/meta.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -27,7 +33,10 @@
 #define SAY_AGAIN_MS 60000      /* repeat confirmations, which may have been lost */
 #define SAY_OFTEN_TIMES 10      /* after that many repeats without news, repeat seldom */
 #define SAY_SELDOM_MS 3600000
-#define COMPACT_SHARE 20 /* spend at most a twentieth of the time compacting */
+#define COMPACT_SLICE_BYTES ((size_t)512 * 1024)
+/* To spare the disk, compact for at most a twentieth of the time after a burst of a minute. */
+#define COMPACT_SHARE 20
+#define COMPACT_BURST_MS ((int64_t)60000)
 
 /* --- what is held ------------------------------------------------------------------------- */
 
@@ -71,6 +80,21 @@ void purge_compact_now(struct node *node)
 {
     node->pending_work->compact_at_ms = turn_now(node);
     node->pending_work->compact_not_before_ms = 0;
+    node->compaction->asked = true;
+}
+
+/* Check whether only expired tombstones await the confirmation, so that it can be left to
+ * purge_daily(). */
+static bool may_wait(const struct node *node, struct store_txn *txn,
+                     const struct store_purged *now)
+{
+    struct store_purged before = { .epoch = now->epoch };
+    const enum status status = store_get_purged(txn, now->node, now->origin, &before);
+    const bool is_own = strcmp(now->node, now->origin) == 0;
+
+    return (status == OK || status == NOT_FOUND) && before.epoch == now->epoch &&
+           !(is_own && before.seq < node->horizon->wish) &&
+           horizon_age_is_old(txn, now->origin, now->epoch, now->seq);
 }
 
 enum status purge_load(struct node *node, struct store_txn *txn)
@@ -84,7 +108,7 @@ enum status purge_load(struct node *node, struct store_txn *txn)
             continue;
         if ((status = is_news(txn, &now, &news)) != OK)
             return status;
-        if (news)
+        if (news && !may_wait(node, txn, &now))
             pending_work_compact(node);
     }
     return OK;
@@ -284,7 +308,7 @@ void purge_on_awaited(struct node *node, struct link *link, struct slice message
         node->turn->counters.messages_malformed++;
 }
 
-/* --- compacting --------------------------------------------------------------------------- */
+/* --- scheduling --------------------------------------------------------------------------- */
 
 static bool is_fetching(const struct node *node, const struct store_staging *staging)
 {
@@ -362,29 +386,13 @@ static bool awaits_answer(struct node *node)
     return txn == NULL;
 }
 
+/* Check whether a job or a backup reads the data file, which then cannot be replaced. */
 static bool holds_snapshot(const struct node *node)
 {
     for (const struct job *job = node->jobs->first; job != NULL; job = job->next)
         if (job->stays)
             return true;
-    return false;
-}
-
-void purge_prepare(struct node *node)
-{
-    struct compaction *compaction = node->compaction;
-    struct pending_work *pending_work = node->pending_work;
-    struct erased *erased = node->erased;
-
-    if (!node->self->is_hq && turn_now(node) >= compaction->say_at_ms)
-        tell_hq(node);
-    if (pending_work->compact_at_ms == 0 || turn_now(node) < pending_work->compact_at_ms)
-        return;
-    compaction->ready = !drop_stagings(node) && !node->pending_work->sweep_more &&
-                        !awaits_answer(node) && !holds_snapshot(node) &&
-                        erased->purge_from == 0 && !backup_runs(node);
-    if (!compaction->ready)
-        pending_work->compact_at_ms = turn_now(node) + COMPACT_BUSY_MS;
+    return backup_runs(node);
 }
 
 /* Check whether the feed has a retained state from a closed epoch.  Such a state may contain
@@ -402,45 +410,185 @@ static enum status is_retained(struct store_txn *txn, const char *origin, bool *
     return status == NOT_FOUND ? OK : status;
 }
 
-/* Record, for each feed, what this node can confirm now that the store has been compacted. */
-static enum status state_all(struct node *node)
+/* Get the new confirmation that a compaction would allow if it began now, or NOT_FOUND. */
+static enum status next_confirmation(const struct node *node, struct store_txn *txn,
+                                     uint32_t feed, struct store_purged *out)
+{
+    const uint64_t unpurged = feed == node->feeds->own ? erased_unpurged_seq(node) : UINT64_MAX;
+    bool news = false;
+    bool retained = false;
+    enum status status;
+
+    if (feed == NO_PEER || unpurged <= 1 || !state_of_feed(node, node->feeds->list[feed], out))
+        return NOT_FOUND;
+    if (out->seq >= unpurged)
+        out->seq = unpurged - 1;
+    if ((status = is_retained(txn, out->origin, &retained)) != OK ||
+        (status = is_news(txn, out, &news)) != OK)
+        return status;
+    return news && !retained ? OK : NOT_FOUND;
+}
+
+/* While erasures keep coming, the history is never clean.  Go ahead for the earlier ones. */
+static bool awaits_history(struct node *node)
+{
+    struct store_purged own;
+
+    return node->erased->purge_from != 0 &&
+           (turn_read(node) == NULL ||
+            next_confirmation(node, &node->turn->txn, node->feeds->own, &own) != OK);
+}
+
+void purge_prepare(struct node *node)
+{
+    struct compaction *compaction = node->compaction;
+    struct pending_work *pending_work = node->pending_work;
+
+    if (!node->self->is_hq && turn_now(node) >= compaction->say_at_ms)
+        tell_hq(node);
+    if (compaction->copy != NULL || pending_work->compact_at_ms == 0 ||
+        turn_now(node) < pending_work->compact_at_ms)
+        return;
+    compaction->ready = !drop_stagings(node) && !node->pending_work->sweep_more &&
+                        !awaits_answer(node) && !holds_snapshot(node) && !awaits_history(node);
+    if (!compaction->ready)
+        pending_work->compact_at_ms = turn_now(node) + COMPACT_BUSY_MS;
+}
+
+enum status purge_daily(struct node *node, int32_t today)
+{
+    struct store_txn *txn = turn_read(node);
+    uint64_t day = 0;
+    enum status status;
+
+    if (txn == NULL)
+        return node->turn->error;
+    if ((status = store_get_meta_uint(txn, META_PURGE_DAY, &day)) != OK ||
+        day == (uint64_t)today)
+        return turn_check(node, status);
+    if ((txn = turn_write(node)) == NULL)
+        return node->turn->error;
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
+        struct store_purged next;
+
+        if (!purge_is_pending(node) && next_confirmation(node, txn, feed, &next) == OK)
+            pending_work_compact(node);
+    }
+    if ((status = horizon_age_mark_day(node)) == OK)
+        status = store_put_meta_uint(txn, META_PURGE_DAY, (uint64_t)today);
+    return turn_check(node, status);
+}
+
+bool purge_is_pending(const struct node *node)
+{
+    return node->pending_work->compact_at_ms != 0 || node->compaction->copy != NULL;
+}
+
+/* --- compacting --------------------------------------------------------------------------- */
+
+static enum status list_covered(struct node *node)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
+    struct compaction *compaction = node->compaction;
+    enum status status = store_begin_read(node->turn->store, &txn);
+
+    compaction->backdated = node->erased->backdated;
+    compaction->covered_count = 0;
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count && status == OK; feed++) {
+        status = next_confirmation(node, &txn, feed,
+                                   &compaction->covered[compaction->covered_count]);
+        if (status == OK)
+            compaction->covered_count++;
+        else if (status == NOT_FOUND)
+            status = OK;
+    }
+    return status;
+}
+
+/* Store the confirmations, except those that events during the compaction have made untrue. */
+static enum status confirm_covered(struct node *node)
+{
+    CLEANUP(store_abort) struct store_txn txn = { 0 };
+    const struct compaction *compaction = node->compaction;
     enum status status = store_begin_write(node->turn->store, &txn);
 
-    for (size_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++) {
+    for (size_t i = 0; i < compaction->covered_count && status == OK; i++) {
+        const struct store_purged *covered = &compaction->covered[i];
+        const uint32_t feed = feeds_find(node, covered->origin);
         struct store_purged now;
-        bool news = false;
-        bool retained = false;
 
-        if (!state_of_feed(node, node->feeds->list[i], &now))
+        if (feed == node->feeds->own && compaction->backdated != node->erased->backdated)
             continue;
-        if ((status = is_retained(&txn, now.origin, &retained)) == OK && !retained &&
-            (status = is_news(&txn, &now, &news)) == OK && news)
-            status = store_put_purged(&txn, &now);
+        if ((status = next_confirmation(node, &txn, feed, &now)) == NOT_FOUND)
+            status = OK;
+        else if (status == OK && now.epoch == covered->epoch && now.seq >= covered->seq)
+            status = store_put_purged(&txn, covered);
     }
     return status == OK ? store_commit_turn(&txn) : status;
 }
 
-static void compacted(struct node *node, enum status status, int64_t begun_ms)
+static enum status begin_compaction(struct node *node)
+{
+    struct compaction *compaction = node->compaction;
+    const enum status status = list_covered(node);
+
+    node->pending_work->compact_at_ms = 0;
+    compaction->ready = false;
+    compaction->asked = false;
+    compaction->begun++;
+    compaction->worked_ms = 0;
+    compaction->bytes_before = store_file_bytes(node->turn->store);
+    return status == OK
+               ? store_compact_begin(node->turn->store, node->self->dir, &compaction->copy)
+               : status;
+}
+
+/* Returns AGAIN until the data file is replaced. */
+static enum status continue_compaction(struct node *node)
+{
+    const struct node_config *config = &node->self->config;
+    struct compaction *compaction = node->compaction;
+    enum status status = store_compact_step(compaction->copy, config->compact_slice_bytes != 0
+                                                                  ? config->compact_slice_bytes
+                                                                  : COMPACT_SLICE_BYTES);
+
+    compaction->step_at_ms =
+        turn_now(node) + (status == AGAIN ? config->compact_pause_ms : COMPACT_BUSY_MS);
+    if (status != OK)
+        return status;
+    if (holds_snapshot(node))
+        return AGAIN;
+    status = BUG(CLEARED_AT_ONCE) ? OK : store_compact_finish(compaction->copy);
+    return status == OK ? confirm_covered(node) : status;
+}
+
+static void end_compaction(struct node *node, enum status status)
 {
     struct pending_work *pending_work = node->pending_work;
     struct compaction *compaction = node->compaction;
     const int64_t now = turn_now(node);
 
-    pending_work->compact_at_ms = 0;
+    store_compact_close(&compaction->copy);
     compaction->status = status;
     compaction->compactions++;
-    compaction->last_ms = now - begun_ms;
-    pending_work->compact_not_before_ms = now + COMPACT_SHARE * compaction->last_ms;
+    compaction->last_ended = compaction->begun;
+    if (compaction->rested_at_ms < now)
+        compaction->rested_at_ms = now;
+    compaction->rested_at_ms += COMPACT_SHARE * compaction->worked_ms;
+    pending_work->compact_not_before_ms =
+        compaction->rested_at_ms - COMPACT_SHARE * COMPACT_BURST_MS;
     if (status == OK) {
         log_event(LOG_NOTICE, "event=compacted before=%llu after=%llu ms=%lld",
                   (unsigned long long)compaction->bytes_before,
                   (unsigned long long)store_file_bytes(node->turn->store),
-                  (long long)compaction->last_ms);
+                  (long long)compaction->worked_ms);
+        purge_tell_all(node);
         return;
     }
-    pending_work->compact_at_ms = now + COMPACT_FAILED_MS;
+    if (!compaction->asked) {
+        pending_work->compact_at_ms = now + COMPACT_FAILED_MS;
+        pending_work->compact_waits = false;
+    }
     log_event(
         LOG_ERROR,
         "event=compaction_failed status=%s remedy=\"on the disk that holds %s, free as much "
@@ -450,32 +598,45 @@ static void compacted(struct node *node, enum status status, int64_t begun_ms)
 
 enum status purge_turn(struct node *node)
 {
+    struct compaction *compaction = node->compaction;
     const int64_t begun_ms = turn_now(node);
+    enum status status = OK;
+
+    /* An offered state may bring back rows of erased members, so start over after it. */
+    if (compaction->copy != NULL && node->offers->fetch.active) {
+        store_compact_close(&compaction->copy);
+        pending_work_compact(node);
+    }
+    if (compaction->ready)
+        status = begin_compaction(node);
+    else if (compaction->copy == NULL)
+        return OK;
+    if (status == OK)
+        status = continue_compaction(node);
+    compaction->worked_ms += turn_now(node) - begun_ms;
+    if (status != AGAIN)
+        end_compaction(node, status);
+    return status == IO ? IO : OK;
+}
+
+/* A running compaction must go on.  If its copy has filled the disk, only its end frees it. */
+enum status purge_turn_dropped(struct node *node)
+{
     enum status status;
 
-    if (!node->compaction->ready)
-        return OK;
     node->compaction->ready = false;
-    node->compaction->bytes_before = store_file_bytes(node->turn->store);
-    status = BUG(CLEARED_AT_ONCE) ? OK : store_compact(&node->turn->store, node->self->dir);
-    if (node->turn->store == NULL)
-        return IO;
-    if (status == OK)
-        status = state_all(node);
-    compacted(node, status, begun_ms);
-    if (status != OK)
-        return status == IO ? IO : OK;
-    purge_tell_all(node);
-    return OK;
+    store_abort(&node->turn->txn);
+    status = purge_turn(node);
+    store_abort(&node->turn->txn);
+    return status;
 }
 
 int64_t purge_next_ms(const struct node *node)
 {
     const struct compaction *compaction = node->compaction;
-    const struct pending_work *pending_work = node->pending_work;
     const int64_t say_at_ms = node->self->is_hq ? INT64_MAX : compaction->say_at_ms;
+    const int64_t at_ms =
+        compaction->copy != NULL ? compaction->step_at_ms : node->pending_work->compact_at_ms;
 
-    return pending_work->compact_at_ms != 0 && pending_work->compact_at_ms < say_at_ms
-               ? pending_work->compact_at_ms
-               : say_at_ms;
+    return purge_is_pending(node) && at_ms < say_at_ms ? at_ms : say_at_ms;
 }

@@ -8,31 +8,51 @@
 #ifndef CHAPTERD_ERASURE_PURGE_H
 #define CHAPTERD_ERASURE_PURGE_H
 
+#include "daemon/io/store.h"
 #include "proto/wire.h"
 
 struct link;
 struct node;
-struct store_txn;
+struct store_copy;
 
 struct compaction {
-    bool ready; /* nothing blocks the compaction, so it runs after this turn's commit */
-    uint64_t compactions;
-    enum status status; /* result of the last compaction */
+    bool ready;     /* nothing blocks the compaction, so it begins after this turn's commit */
+    bool asked;     /* a user waits for a compaction that has not begun */
+    uint64_t begun; /* the number of the newest compaction */
+    uint64_t last_ended;  /* the number of the last one that succeeded or failed */
+    uint64_t compactions; /* how many have done so */
+    enum status status;   /* result of the last compaction */
     uint64_t bytes_before;
-    int64_t last_ms;             /* duration of the last compaction */
+    int64_t rested_at_ms; /* when the compactions so far are within their share of the time */
+
+    /* The running compaction */
+    struct store_copy *copy; /* NULL if there is none */
+    int64_t step_at_ms;
+    int64_t worked_ms;
+    struct store_purged covered[ORIGINS_MAX]; /* what it can confirm, as of its beginning */
+    size_t covered_count;
+    uint64_t backdated; /* the counter of struct erased at its beginning */
+
     int64_t say_at_ms;           /* when a chapter next repeats its confirmations */
     uint64_t said;               /* how often it has sent them since they last changed */
     struct wire_awaited awaited; /* the database that HQ waits for; no name if none */
 };
 
-/* Schedule a compaction for the current turn. */
+/* Schedule a compaction for the current turn, or for the end of the running one. */
 void purge_compact_now(struct node *node);
 enum status purge_load(struct node *node, struct store_txn *txn) MUST_CHECK;
 /* Remove whatever blocks a compaction that is due.  Call this during the turn, before the
  * commit. */
 void purge_prepare(struct node *node);
-/* Compact the store if that is due.  No transaction may be open.  IO is fatal. */
+/* Begin a compaction that is due, and do a slice of it.  No transaction may be open.  IO is
+ * fatal. */
 enum status purge_turn(struct node *node) MUST_CHECK;
+/* Call this instead of purge_turn() after a turn was rolled back. */
+enum status purge_turn_dropped(struct node *node) MUST_CHECK;
+/* Schedule one compaction a day for the horizons that have moved only by age. */
+enum status purge_daily(struct node *node, int32_t today) MUST_CHECK;
+/* Check whether a compaction is scheduled or running. */
+bool purge_is_pending(const struct node *node);
 int64_t purge_next_ms(const struct node *node);
 /* Send the peer the confirmations that concern it.  Call this after a link's first hello. */
 void purge_greet(struct node *node, struct link *link);

@@ -5,10 +5,15 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <pthread.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#define SHRINK_SIZE ((off_t)4 * 1024 * 1024)
+#define SHRINK_PAUSE_US 20000
 
 enum status status_of_errno(int error)
 {
@@ -53,6 +58,47 @@ void file_close(const int *fd)
 {
     if (*fd >= 0)
         close(*fd);
+}
+
+/* Check that the file has no name and that nobody else, such as a backup program, has it open.
+ * The kernel grants a write lease only then. Make the lease's signal one that is ignored. */
+static bool is_abandoned(int fd, const struct stat *found)
+{
+    return found->st_nlink == 0 && fcntl(fd, F_SETSIG, SIGURG) == 0 &&
+           fcntl(fd, F_SETLEASE, F_WRLCK) == 0 && fcntl(fd, F_SETLEASE, F_UNLCK) == 0;
+}
+
+/* Shrink the file in steps. Freeing it at once can delay every flush on the same disk. */
+static void *close_in_thread(void *context)
+{
+    CLEANUP(file_close) const int fd = (int)(intptr_t)context;
+    struct stat found;
+
+    do
+        (void)usleep(SHRINK_PAUSE_US);
+    while (fstat(fd, &found) == 0 && found.st_size > SHRINK_SIZE && is_abandoned(fd, &found) &&
+           ftruncate(fd, found.st_size - SHRINK_SIZE) == 0);
+    return NULL;
+}
+
+void file_close_deleted(int fd)
+{
+    struct stat found;
+    pthread_t thread;
+    sigset_t all;
+    sigset_t before;
+
+    if (fd < 0 || fstat(fd, &found) != 0 || found.st_size <= SHRINK_SIZE) {
+        file_close(&fd);
+        return;
+    }
+    (void)sigfillset(&all); /* signals must wake the event loop */
+    (void)pthread_sigmask(SIG_SETMASK, &all, &before);
+    if (pthread_create(&thread, NULL, close_in_thread, (void *)(intptr_t)fd) == 0)
+        (void)pthread_detach(thread);
+    else
+        close(fd);
+    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
 }
 
 enum status file_path(char out[PATH_MAX], const char *dir, const char *name)

@@ -13,6 +13,9 @@
 enum status file_path(char out[PATH_MAX], const char *dir, const char *name) MUST_CHECK;
 /* Close *fd unless it is -1. Use this with CLEANUP. */
 void file_close(const int *fd);
+/* Close the last descriptor of a deleted file, unless it is -1. Freeing a large file takes
+ * long, so a thread does that. */
+void file_close_deleted(int fd);
 enum status file_write_all(int fd, struct slice data) MUST_CHECK;
 /* Replace a file atomically: write a temporary file, sync it, rename it and sync the directory.
  * At every moment, `path` is either the old file or the complete new one. */

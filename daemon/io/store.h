@@ -37,10 +37,6 @@ void store_close(struct store **store);
 /* Check whether DIR/db was written on a system with another word size. store_open() reports
  * such a store as STORE_DAMAGED. */
 bool store_is_foreign(const char *dir);
-/* Rewrite the data file so that no deleted data remains in it. No transaction may be open, and
- * the disk needs space for both files. The store is closed and reopened. After a failure,
- * *store is the old store or NULL, which is fatal. */
-enum status store_compact(struct store **store, const char *dir) MUST_CHECK;
 /* Create DIR/db from a backup's entries, which are the next `size` bytes of fd. Return EXISTS
  * if there is a store with different entries. Return INVALID or UNSUPPORTED if the bytes are
  * not usable entries. */

@@ -272,40 +272,45 @@ static enum status tells_of_erased(struct node *node, const struct review *revie
     return status;
 }
 
-/* Delete the rows of one import or, if `import` is NULL, the rows about erased people. */
-static enum status forget_each(struct node *node, const uint64_t *import)
+/* Delete the rows of one import or, if `import` is NULL, the rows about erased people.  Returns
+ * AGAIN after checking `max` rows. */
+static enum status forget_each(struct node *node, const uint64_t *import, size_t max,
+                               uint8_t after[ID_SIZE])
 {
+    static const uint8_t none[ID_SIZE];
     struct store_txn *txn = turn_write(node);
-    const uint8_t *after = NULL;
     struct review review;
-    uint8_t last[ID_SIZE];
     enum status status;
 
     if (txn == NULL)
         return node->turn->error;
-    while ((status = reviews_next(txn, after, &review)) == OK) {
+    for (status = reviews_next(txn, memcmp(after, none, ID_SIZE) == 0 ? NULL : after, &review);
+         status == OK; status = reviews_next(txn, after, &review)) {
         bool goes = import != NULL && review.import == *import;
 
-        memcpy(last, review.id, ID_SIZE);
-        after = last;
+        if (max-- == 0)
+            return AGAIN;
+        memcpy(after, review.id, ID_SIZE);
         if (import == NULL)
             status = tells_of_erased(node, &review, &goes);
         if (status == OK && goes)
-            status = forget(txn, last);
+            status = forget(txn, after);
         if (status != OK)
             return status;
     }
     return status == NOT_FOUND ? OK : status;
 }
 
-enum status reviews_forget_erased(struct node *node)
+enum status reviews_forget_erased(struct node *node, size_t max, uint8_t after[ID_SIZE])
 {
-    return forget_each(node, NULL);
+    return forget_each(node, NULL, max, after);
 }
 
 enum status reviews_forget_import(struct node *node, uint64_t number)
 {
-    return forget_each(node, &number);
+    uint8_t after[ID_SIZE] = { 0 };
+
+    return forget_each(node, &number, SIZE_MAX, after);
 }
 
 /* Reviews have no order, so the age of a misdated one counts from today. */

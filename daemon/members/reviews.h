@@ -36,8 +36,10 @@ enum status reviews_answer(struct node *node, const uint8_t id[ID_SIZE], enum re
 /* Remove a row from review because the user has fixed the problem and it has become a
  * member. */
 enum status reviews_settle(struct node *node, struct slice fields) MUST_CHECK;
-/* Delete the rows about erased people. */
-enum status reviews_forget_erased(struct node *node) MUST_CHECK;
+/* Delete the rows about erased people among the next `max`, and advance `after`, which is zeros
+ * at first.  Returns AGAIN if more follow. */
+enum status reviews_forget_erased(struct node *node, size_t max,
+                                  uint8_t after[ID_SIZE]) MUST_CHECK;
 /* Delete the rows of an import that was undone. */
 enum status reviews_forget_import(struct node *node, uint64_t number) MUST_CHECK;
 /* Delete the rows that are older than HISTORY_DAYS. */

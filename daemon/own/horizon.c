@@ -212,9 +212,11 @@ static bool move(struct node *node, uint64_t wish, uint64_t allowed)
     bool withdraws;
     enum status status;
 
-    if (allowed <= feeds_own_mark(node)->horizon ||
-        (node->batch != NULL && node->batch->open) || turn_write(node) == NULL)
+    /* Sign this turn's changes first.  A busy node may never have a turn without any. */
+    if (allowed <= feeds_own_mark(node)->horizon || node->turn->failed ||
+        turn_check(node, batch_seal(node)) != OK || turn_write(node) == NULL)
         return false;
+    ASSERT(!batch_is_open(node)); /* R13.17: the head has no changes */
     status = choose(node, feeds_own_mark(node)->horizon, allowed, ids, &count, &horizon);
     withdraws = node->horizon->withdrawn > feeds_own_mark(node)->horizon &&
                 horizon >= node->horizon->withdrawn;
@@ -222,6 +224,9 @@ static bool move(struct node *node, uint64_t wish, uint64_t allowed)
         node->horizon->wish = 0;
     if (status == OK && (count != 0 || withdraws))
         status = sign_horizon(node, horizon, ids, count);
+    /* An erasure that has waited weeks for HQ looks like expiry to records/horizon_age.h. */
+    if (withdraws && node->pending_work->compact_at_ms == 0)
+        pending_work_compact(node);
     return turn_check(node, status) == OK && (count != 0 || withdraws);
 }
 

@@ -6,6 +6,7 @@
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/horizon_age.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/removal_times.h"
 #include "daemon/records/removals.h"
@@ -479,8 +480,11 @@ enum status apply_advance(struct node *node, uint32_t index, unsigned tiers,
             (head->horizon != 0 && head->epoch > feed->replica.feed.tier[tier].epoch);
         feed->stored.tier[tier].horizon = head->horizon;
     }
-    if (moves_horizon)
+    if (moves_horizon &&
+        !horizon_age_is_old(&node->turn->txn, head->origin, head->epoch, head->horizon))
         pending_work_compact(node);
+    else if (moves_horizon) /* purge_daily() will schedule the compaction */
+        node->pending_work->horizon_goes_on = false;
     feed_advance(&feed->replica.feed, tiers, head);
     if (feed->replica.feed.freeze == FREEZE_NONE)
         feed->stored.hold = FEED_OK;

@@ -438,6 +438,29 @@ static enum status count_presumed(struct node *node)
                         : status;
 }
 
+/* A running pass goes on, because it would never end if every erasure restarted it. */
+enum status erased_ask_pass(struct node *node, uint64_t seq)
+{
+    struct erased *erased = node->erased;
+
+    if (seq <= feeds_own_mark(node)->seq || seq < erased->pass.below_seq ||
+        seq < erased->pass.done_below_seq) {
+        erased->backdated++;
+        erased->purge_from = 0;
+        memset(&erased->pass, 0, sizeof erased->pass);
+    }
+    if (erased->purge_from == 0)
+        erased->purge_from = 1;
+    else
+        erased->pass.again = true;
+    return store_put_meta_uint(&node->turn->txn, META_PURGE_FROM, 1);
+}
+
+uint64_t erased_unpurged_seq(const struct node *node)
+{
+    return node->erased->purge_from == 0 ? UINT64_MAX : node->erased->pass.done_below_seq;
+}
+
 /* `values` has what is known about the member, with SLICE_NONE for an unknown tier. */
 static enum status presume(struct node *node, const uint8_t id[ID_SIZE],
                            const struct slice values[TIERS_ALL])
@@ -449,12 +472,10 @@ static enum status presume(struct node *node, const uint8_t id[ID_SIZE],
         (status = erased_note_traits(node, id, values, ERASED_BY_RECOVERY)) != OK ||
         (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
         (status = erased_note_id(node, id, ERASED_BY_RECOVERY, mine->horizon)) != OK ||
-        (status = store_put_meta_uint(&node->turn->txn, META_PURGE_FROM, 1)) != OK ||
         (status = count_presumed(node)) != OK)
         return status;
     node->erased->any = true;
-    node->erased->purge_from = 1;
-    return OK;
+    return erased_ask_pass(node, 0);
 }
 
 enum status erased_presume(struct node *node, const struct change *row)

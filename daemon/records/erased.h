@@ -15,12 +15,29 @@
 
 struct node;
 
+/* A pass deletes erased members from the history, rolls and review queue (erasure/erase.c). */
+struct erased_pass {
+    uint64_t below_seq;        /* it covers the erasures below this sequence number */
+    uint64_t done_below_seq;   /* the same for the last complete pass */
+    bool again;                /* a later erasure needs another pass */
+    bool past_history;         /* it has checked the whole history */
+    char roll[META_NAME_SIZE]; /* the last block of a roll that it has checked */
+    uint8_t review[ID_SIZE];   /* the same for the review queue */
+};
+
 struct erased {
     bool any; /* this node has erased at least one member */
     bool has_key;
     uint8_t key[KEY_SIZE];
-    uint64_t purge_from;
+    uint64_t purge_from; /* the next history entry to check; 0: no pass is needed */
+    struct erased_pass pass;
+    uint64_t backdated; /* counts the erasures that got no new sequence number */
 };
+
+/* Ask for a pass that covers the erasure at `seq`, which is 0 if it has no new one. */
+enum status erased_ask_pass(struct node *node, uint64_t seq) MUST_CHECK;
+/* Return the lowest sequence number whose erasure may still need a pass, or UINT64_MAX. */
+uint64_t erased_unpurged_seq(const struct node *node);
 
 #define ERASED_BY_RECOVERY "recovery"   /* recorded instead of a user's name */
 #define ERASED_BY_RULE "retention rule" /* the same, for erasure/former_rule.h */

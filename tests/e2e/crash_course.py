@@ -12,13 +12,14 @@ import uuid
 
 from collections import Counter
 
-from control import Refused, Silent, ask_all, rows
+from control import Control, Refused, Silent, ask_all, rows
 from federation import SLOW, Failed, check, wait_until
 from strike import AFTER, BEFORE, FAIL, HALF_WAY, Strike
 
 MOMENTS = {"before": BEFORE, "half-way": HALF_WAY, "after": AFTER}
 FAILURES = {"EIO": errno.EIO, "ENOSPC": errno.ENOSPC}
 IMPORTED = 300
+BALLAST = 2000  # members with long notes, so that a compaction takes many turns
 SETTLED = 0.15  # a stage that has ended may still write in the background
 
 
@@ -282,6 +283,28 @@ class Course:
         self.written(self.theirs, self.theirs.burst)
         self.victim.until(self.agreed, "the events")
 
+    def busy_compact(self):
+        """Members are added, changed and removed while the store is copied."""
+        victim = self.victim
+        records = [victim.record("ballast", n) for n in range(BALLAST)]
+        if records[0] not in victim.ledger.names:
+            changes, operations = victim.ledger.ask(records)
+            for operation in operations:
+                operation["fields"]["notes"] = "x" * 1000
+            self.node.ask("members.apply", 60, ops=operations)
+            victim.ledger.acknowledge(changes)
+        yield
+        with Control(self.node.control.path) as control:
+            ended = self.count_in_log("event=compact")
+            control.send("compact")
+
+            def write():
+                victim.write([self.dice.sample(records, 3)], removing=self.dice.random() < 0.2)
+                return (victim.gone() or control.receive(0) or
+                        self.count_in_log("event=compact") > ended)
+
+            wait_until(write, 40, "the compaction", 0)
+
     def written(self, writer, write):
         """For once all of it must be taken."""
         names = dict(writer.ledger.names)
@@ -365,9 +388,12 @@ class Course:
         old one, and what was written since comes back."""
         victim = self.victim
         victim.strike.disarm()
+        copies = []
         if victim.gone():
+            copies = glob.glob(os.path.join(self.node.dir, "db.tmp-*"))
             victim.start()
         check(victim.until(victim.answers, "it answers after the start"), self.died())
+        check(not any(map(os.path.exists, copies)), "a start leaves an unfinished copy")
         if not recovering:
             victim.ledger.settle(self.shown(self.node.code))
             check(self.count_in_log("event=recovering") == self.recoveries, self.died())

@@ -26,13 +26,14 @@ STARVED_FOR = (1, 50)  # allocations
 # How many positions of each stage; kills are 300 and some.
 KILLED = {
     "fr": {"starting": 20, "single": 14, "burst": 14, "load": 14, "events": 8, "absence": 8,
-           "compact": 16, "backup": 12, "erase": 14, "removal": 10, "rotate": 16},
+           "compact": 16, "backup": 12, "erase": 14, "removal": 10, "rotate": 16,
+           "busy_compact": 10},
     "hq": {"starting": 14, "single": 8, "burst": 8, "load": 8, "events": 6, "absence": 6,
            "compact": 10, "backup": 8, "erase": 10, "roster": 14, "invite": 8, "rotate": 14},
 }
 FAILING = {
     "fr": {"starting": 6, "single": 5, "burst": 4, "load": 4, "events": 3, "absence": 3,
-           "compact": 5, "backup": 4, "erase": 4, "rotate": 6},
+           "compact": 5, "backup": 4, "erase": 4, "rotate": 6, "busy_compact": 5},
     "hq": {"starting": 4, "load": 4, "events": 3, "compact": 4, "erase": 3, "roster": 6,
            "rotate": 5},
 }

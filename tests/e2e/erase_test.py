@@ -255,5 +255,21 @@ def test_compact():
         check(not [n for n in os.listdir(fr.dir) if n.startswith("db.tmp")], "no leftover")
 
 
+def test_the_old_file_stays_whole_for_others():
+    """A backup program may have the data file open, or may have linked to it."""
+    with Federation() as f:
+        f.hq.apply([{"op": "put", "fields": {"name": "N %d" % n, "notes": "x" * 1000}}
+                    for n in range(5000)])
+        path, link = os.path.join(f.hq.dir, "db", "data.mdb"), os.path.join(f.dir, "link")
+        with open(path, "rb") as file:
+            opened = f.hq.json("compact")["before"]
+            os.link(path, link)
+            linked = f.hq.json("compact")["before"]
+            time.sleep(0.3)  # the daemon would shrink them in the background
+            check(len(file.read()) >= opened > 5e6, "the open file was cut")
+        check(os.path.getsize(link) >= linked > 5e6, "the linked file was cut")
+
+
 if __name__ == "__main__":
-    main(test_canary_erased, test_restored_copy, test_who_has_not_confirmed, test_many_removals, test_compact)
+    main(test_canary_erased, test_restored_copy, test_who_has_not_confirmed, test_many_removals,
+         test_compact, test_the_old_file_stays_whole_for_others)

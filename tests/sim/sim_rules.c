@@ -317,6 +317,8 @@ void sim_check_rules(int index)
     if (node->compaction->compactions != sim->compactions && !sim_failed()) {
         sim->compactions = node->compaction->compactions;
         check_statements(sim);
+        if (node->compaction->status == STORE_DAMAGED || node->compaction->status == EXISTS)
+            sim_fail("%s makes a copy that differs from its store", sim->code);
     }
 }
 

@@ -5,6 +5,8 @@
 #include "tests/store/store_fixture.h"
 
 #include <dirent.h>
+#include <signal.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 
@@ -130,7 +132,7 @@ static void nothing_deleted_is_left(void **state)
     fill(place);
     assert_true(holds(place, CANARY));
     before = store_file_bytes(place->store);
-    assert_ok(store_compact(&place->store, place->dir));
+    assert_ok(compact_at_once(place));
     assert_false(holds(place, CANARY));
     assert_true(holds(place, "stays 1"));
     assert_true(store_file_bytes(place->store) < before);
@@ -153,7 +155,7 @@ static void a_failure_loses_nothing(void **state)
     fill(place);
     for (size_t i = 0; i < 2; i++) {
         failing = points[i];
-        assert_status(store_compact(&place->store, place->dir), IO);
+        assert_status(compact_at_once(place), IO);
         failing = NULL;
         store_close(&place->store);
         assert_ok(store_open(place->dir, MAP_SIZE_TEST, &place->store));
@@ -173,7 +175,7 @@ static void a_failure_makes_no_copy_of_it(void **state)
     assert_ok(store_marker_renew(place->store, place->dir));
     for (int i = 0; i < 3; i++) {
         failing = "store.compact.after";
-        assert_status(store_compact(&place->store, place->dir), IO);
+        assert_status(compact_at_once(place), IO);
         failing = NULL;
         store_close(&place->store);
         assert_ok(store_open(place->dir, MAP_SIZE_TEST, &place->store));
@@ -198,12 +200,177 @@ static void a_leftover_is_removed(void **state)
     assert_int_equal(fwrite(CANARY, 1, sizeof CANARY, file), sizeof CANARY);
     fclose(file);
     assert_true(leftover(place));
-    assert_ok(store_compact(&place->store, place->dir));
+    assert_ok(compact_at_once(place));
     assert_false(leftover(place));
     assert_whole(place);
 }
 
-/* It may take minutes, in one turn: no watchdog is to end it. */
+/* --- while the store is in use ------------------------------------------------------------ */
+
+#define VERSIONS (2 * ROWS)
+
+static struct store_copy *begin(struct place *place)
+{
+    struct store_copy *copy = NULL;
+
+    failing = NULL;
+    fill(place);
+    assert_ok(store_compact_begin(place->store, place->dir, &copy));
+    return copy;
+}
+
+/* Version 0 is a deleted entry. */
+static const char *text_of(unsigned version, char out[16])
+{
+    (void)snprintf(out, 16, "%.0u", version);
+    return out;
+}
+
+/* Add, change and delete entries on both sides of the copy, in a turn that is logged, committed
+ * or rolled back. */
+static void write_turn(struct place *place, unsigned turn, unsigned versions[VERSIONS])
+{
+    const bool dropped = turn % 5 == 3;
+    char text[16];
+
+    assert_ok(store_begin_write(place->store, &place->txn));
+    for (unsigned i = 0; i < 60; i++) {
+        const unsigned n = (turn * 60 + i) * 37 % VERSIONS;
+        const unsigned version = i % 3 == 0 ? 0 : turn;
+
+        private_of(place, ROWS + 1 + n, dropped ? CANARY : text_of(version, text));
+        if (!dropped)
+            versions[n] = version;
+    }
+    if (dropped)
+        store_abort(&place->txn);
+    else
+        assert_ok(store_log_copy(&place->txn, turn % 20 == 0 ? 0 : STORE_REDO_SIZE));
+}
+
+static void writes_are_carried_over(void **state)
+{
+    static unsigned versions[VERSIONS];
+    struct place *place = *state;
+    struct store_copy *copy = begin(place);
+    unsigned turn = 0;
+    enum status status;
+
+    while ((status = store_compact_step(copy, 1024)) == AGAIN)
+        write_turn(place, ++turn, versions);
+    assert_ok(status);
+    assert_true(turn > VERSIONS / 60); /* entries were written twice */
+    write_turn(place, 10001, versions);
+    assert_ok(store_compact_finish(copy));
+    store_compact_close(&copy);
+    assert_false(holds(place, CANARY));
+    assert_whole(place);
+    reopen(place);
+    for (unsigned n = 0; n < VERSIONS; n++) {
+        struct slice value = slice_of_text("");
+        uint8_t id[ID_SIZE];
+        char text[16];
+
+        id_of(ROWS + 1 + n, id);
+        assert_status(store_get_private(&place->txn, id, &value),
+                      versions[n] == 0 ? NOT_FOUND : OK);
+        assert_slice(value, text_of(versions[n], text));
+    }
+}
+
+static void writes_do_not_outrun_the_copy(void **state)
+{
+    struct place *place = *state;
+    struct store_copy *copy = begin(place);
+    uint64_t seq = ROWS;
+
+    for (int turn = 0; store_compact_step(copy, 16384) == AGAIN; turn++) {
+        assert_true(turn < 200);
+        assert_ok(store_begin_write(place->store, &place->txn));
+        for (int i = 0; i < 300; i++, seq++)
+            assert_ok(put(place, 6, seq, seq, "more", "more"));
+        assert_ok(store_log_copy(&place->txn, STORE_REDO_SIZE));
+    }
+    assert_ok(store_compact_finish(copy));
+    store_compact_close(&copy);
+    assert_whole(place);
+}
+
+static void update_rows(struct place *place, uint64_t round, const char *text)
+{
+    assert_ok(store_begin_write(place->store, &place->txn));
+    for (uint64_t n = 1; n <= 500; n++)
+        assert_ok(put(place, 4, n, round * 500 + n, text, text));
+    assert_ok(store_log_copy(&place->txn, STORE_REDO_SIZE));
+}
+
+static void deferred_writes_are_merged_into_the_copy(void **state)
+{
+    struct place *place = *state;
+    struct store_copy *copy = NULL;
+    uint64_t round = 0;
+    uint64_t count = 0;
+
+    failing = NULL;
+    fill(place);
+    update_rows(place, round++, CANARY);
+    update_rows(place, round++, "updated");
+    assert_ok(store_checkpoint(place->store));
+    assert_true(store_deferred_count(place->store) > 0);
+    assert_ok(store_compact_begin(place->store, place->dir, &copy));
+    while (store_compact_step(copy, 100000) == AGAIN)
+        update_rows(place, round++, "updated");
+    assert_ok(store_compact_finish(copy));
+    store_compact_close(&copy);
+    assert_int_equal(store_deferred_count(place->store), 0);
+    assert_false(holds(place, CANARY) || holds(place, "store.deferred."));
+    reopen(place);
+    assert_ok(store_count_rows(&place->txn, 4, 0, UINT64_MAX, &count));
+    assert_int_equal(count, 500);
+    for (uint64_t n = 1; n <= 500; n++) {
+        uint8_t id[ID_SIZE];
+        struct store_row row;
+
+        id_of(n, id);
+        assert_ok(store_get_row(&place->txn, 4, id, &row));
+        assert_int_equal(row.seq[TIER_HQ], (round - 1) * 500 + n);
+    }
+}
+
+static void a_snapshot_delays_the_end(void **state)
+{
+    struct place *place = *state;
+    struct store_copy *copy = begin(place);
+
+    assert_ok(store_begin_snapshot(place->store, &place->txn));
+    while (store_compact_step(copy, SIZE_MAX) == AGAIN)
+        continue;
+    assert_status(store_compact_finish(copy), AGAIN);
+    store_abort(&place->txn);
+    assert_ok(store_compact_finish(copy));
+    store_compact_close(&copy);
+}
+
+/* The limit cuts one of LMDB's writes short, which must not count as a disk error. */
+static void a_full_disk_loses_only_the_copy(void **state)
+{
+    struct place *place = *state;
+    struct rlimit limit;
+    enum status status;
+
+    failing = NULL;
+    fill(place);
+    assert_true(signal(SIGXFSZ, SIG_IGN) != SIG_ERR && getrlimit(RLIMIT_FSIZE, &limit) == 0);
+    assert_int_equal(setrlimit(RLIMIT_FSIZE, &(struct rlimit){ 200001, limit.rlim_max }), 0);
+    status = compact_at_once(place);
+    assert_int_equal(setrlimit(RLIMIT_FSIZE, &limit), 0);
+    assert_status(status, NO_SPACE);
+    assert_false(leftover(place));
+    assert_ok(compact_at_once(place));
+    assert_whole(place);
+}
+
+/* Checking all pages may take minutes: no watchdog is to end it. */
 static void it_says_that_it_lives(void **state)
 {
     struct place *place = *state;
@@ -222,19 +389,11 @@ static void it_says_that_it_lives(void **state)
     notify_ready();
     assert_true(recv(manager, text, sizeof text - 1, 0) > 0);
     assert_string_equal(text, "READY=1");
-    assert_ok(store_compact(&place->store, place->dir));
-    for (int i = 0; i < 2; i++) {
-        memset(text, 0, sizeof text);
-        assert_true(recv(manager, text, sizeof text - 1, 0) > 0);
-        assert_string_equal(text, "WATCHDOG=1");
-    }
-    /* Nor is it while all pages are looked at, before the copy takes the store's place. */
-    while (recv(manager, text, sizeof text - 1, 0) > 0)
-        continue;
     store_close(&place->store);
     assert_int_equal(usleep(2000), 0);
     assert_ok(store_open(place->dir, MAP_SIZE_TEST, &place->store));
     assert_true(recv(manager, text, sizeof text - 1, 0) > 0);
+    assert_string_equal(text, "WATCHDOG=1");
     assert_int_equal(unsetenv("NOTIFY_SOCKET"), 0);
     notify_open();
     assert_int_equal(notify_next_ms(), -1);
@@ -248,7 +407,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         OPEN(nothing_deleted_is_left),       OPEN(a_failure_loses_nothing),
         OPEN(a_failure_makes_no_copy_of_it), OPEN(a_leftover_is_removed),
-        OPEN(it_says_that_it_lives),
+        OPEN(it_says_that_it_lives),         OPEN(writes_are_carried_over),
+        OPEN(writes_do_not_outrun_the_copy), OPEN(deferred_writes_are_merged_into_the_copy),
+        OPEN(a_snapshot_delays_the_end),     OPEN(a_full_disk_loses_only_the_copy),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -3,12 +3,17 @@
  * node believes of what others say that they forgot. */
 #include "tests/store/node_fixture.h"
 
+#include "daemon/days/rolls.h"
+#include "daemon/erasure/erase.h"
 #include "daemon/erasure/purge.h"
+#include "daemon/members/reviews.h"
+#include "daemon/own/horizon.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/retained.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
+#include "daemon/turn/meta.h"
 
 #define DAY_MS 86400000ll
 
@@ -370,6 +375,232 @@ static void test_a_kept_state_holds_the_statement_back(void **state)
     assert_int_equal(purged_of(hq, "hq", "hq"), own(hq)->horizon);
 }
 
+/* --- while a compaction runs -------------------------------------------------------------- */
+
+static void tick(struct hq *hq)
+{
+    monotonic_ms += 100;
+    turns(hq, 1);
+}
+
+static struct slice erase(struct hq *hq, const char *id)
+{
+    fake_clear();
+    return ask_ok(hq, "members.erase", "id", id, NULL, NULL);
+}
+
+static bool is_purged_here(struct slice report)
+{
+    return slice_is_text(mp_map_get(report, "purged_here"), "\xc3");
+}
+
+/* Erase the first of two members, and stop in the middle of the compaction. */
+static void begin_compaction(struct hq *hq, char ids[2][UUID_TEXT_SIZE])
+{
+    hq->node->self->config.compact_slice_bytes = 1024;
+    put_many(hq, 100, NULL);
+    ids_of(hq, 2, ids);
+    (void)erase(hq, ids[0]);
+    for (int i = 0; i < 100 && hq->node->compaction->copy == NULL; i++)
+        tick(hq);
+    turns(hq, 10);
+    assert_non_null(hq->node->compaction->copy);
+}
+
+static void await_compactions(struct hq *hq, uint64_t count)
+{
+    for (int i = 0; i < 1000 && hq->node->compaction->compactions < count; i++)
+        tick(hq);
+    assert_int_equal(hq->node->compaction->compactions, count);
+    assert_ok(hq->node->compaction->status);
+}
+
+static void test_a_later_erasure_needs_the_next_compaction(void **state)
+{
+    struct hq *hq = *state;
+    char ids[2][UUID_TEXT_SIZE];
+    uint64_t seq;
+
+    begin_compaction(hq, ids);
+    assert_false(is_purged_here(erase(hq, ids[0])));
+    seq = uint_of(erase(hq, ids[1]), "seq");
+    await_compactions(hq, 1);
+    assert_true(own(hq)->horizon >= seq);
+    assert_true(is_done(erase(hq, ids[0])));
+    assert_false(is_done(erase(hq, ids[1])));
+    await_compactions(hq, 2);
+    assert_true(is_done(erase(hq, ids[1])));
+    assert_true(is_purged_here(erase(hq, ids[1])));
+}
+
+static void test_an_erasure_that_was_held_up_does_not_wait_a_day(void **state)
+{
+    struct hq *hq = *state;
+    char ids[1][UUID_TEXT_SIZE];
+
+    put_many(hq, 1, NULL);
+    ids_of(hq, 1, ids);
+    hq->node->horizon->at_ms = INT64_MAX; /* like a chapter that cannot reach HQ */
+    (void)erase(hq, ids[0]);
+    pass_days(hq, 22);
+    hq->node->horizon->at_ms = 0;
+    erase_wholly(hq, ids[0]);
+}
+
+/* A recovery finds an erasure below the horizon whose member is still in the history. */
+static void test_a_backdated_erasure_cancels_the_confirmation(void **state)
+{
+    struct hq *hq = *state;
+    char ids[2][UUID_TEXT_SIZE];
+
+    begin_compaction(hq, ids);
+    assert_non_null(turn_write(hq->node));
+    assert_ok(erase_purge_again(hq->node));
+    await_compactions(hq, 1);
+    assert_int_equal(purged_of(hq, "hq", "hq"), 0);
+    await_compactions(hq, 2);
+    assert_int_equal(purged_of(hq, "hq", "hq"), own(hq)->horizon);
+}
+
+static void test_the_command_waits_for_its_own_compaction(void **state)
+{
+    struct hq *hq = *state;
+    char ids[2][UUID_TEXT_SIZE];
+    struct reply reply = { 0 };
+    uint64_t request;
+
+    begin_compaction(hq, ids);
+    request = ask(hq, "compact", NULL, NULL, NULL, NULL);
+    for (int i = 0; i < 1000 && !reply_to(request, &reply); i++)
+        tick(hq);
+    assert_true(reply.id == request && reply.code == OK);
+    assert_int_equal(hq->node->compaction->compactions, 2);
+}
+
+static void test_a_compaction_ends_although_turns_are_dropped(void **state)
+{
+    struct hq *hq = *state;
+    char ids[2][UUID_TEXT_SIZE];
+
+    begin_compaction(hq, ids);
+    for (int i = 0; i < 1000 && hq->node->compaction->copy != NULL; i++) {
+        fake_clear();
+        (void)ask(hq, "members.erase", "id", ids[1], NULL, NULL);
+        drop_turn = true;
+        tick(hq);
+    }
+    assert_int_equal(purged_of(hq, "hq", "hq"), own(hq)->horizon);
+    restart(hq);
+    (void)ask_ok(hq, "members.get", "id", ids[1], NULL, NULL);
+}
+
+static void test_a_backup_during_a_compaction(void **state)
+{
+    struct hq *hq = *state;
+    struct place *elsewhere = place_new();
+    char ids[2][UUID_TEXT_SIZE];
+    struct reply reply = { 0 };
+    char path[256];
+    uint64_t request;
+
+    begin_compaction(hq, ids);
+    (void)snprintf(path, sizeof path, "%s/backup", elsewhere->dir);
+    request = ask(hq, "backup", "file", path, NULL, NULL);
+    turns(hq, 2);
+    hq->node->self->config.compact_slice_bytes = SIZE_MAX;
+    for (int i = 0; i < 60000 && !reply_to(request, &reply); i++) {
+        monotonic_ms++;
+        turns(hq, 1);
+        (void)usleep(1000);
+    }
+    assert_true(reply.id == request && reply.code == OK);
+    await_compactions(hq, 1);
+    (void)place_free(&(void *){ elsewhere });
+}
+
+static void test_long_rolls_and_queues_take_several_turns(void **state)
+{
+    enum { BLOCKS = 20, REVIEWS = 2500 };
+    struct hq *hq = *state;
+    struct roll_block block = { .places[0].kind = KIND_INDIVIDUAL };
+    struct review review = { .time_s = (uint64_t)wall_ms / 1000, .has_member = true };
+    char ids[1][UUID_TEXT_SIZE];
+    char text[META_NAME_SIZE];
+    struct slice last;
+
+    put_many(hq, 1, NULL);
+    ids_of(hq, 1, ids);
+    assert_true(uuid_parse(slice_of_text(ids[0]), review.member));
+    memcpy(block.places[0].id, review.member, ID_SIZE);
+    review.reason = slice_of_text("similar");
+    for (int i = 0; i < REVIEWS; i++) {
+        (void)snprintf(text, sizeof text, "\x81\xa4name\xa4%04d", i);
+        review.fields = slice_of_text(text);
+        assert_ok(reviews_add(hq->node, &review));
+    }
+    for (int i = 0; i < BLOCKS; i++) {
+        (void)snprintf(text, sizeof text, META_ROLL "2024-01-01.%08d", i);
+        assert_ok(store_put_meta(turn_write(hq->node), text,
+                                 slice_of(&block, HASH_SIZE + sizeof block.places[0])));
+    }
+    (void)erase(hq, ids[0]);
+    turns(hq, 5);
+    assert_ok(reviews_next(turn_read(hq->node), NULL, &review));
+    erase_wholly(hq, ids[0]);
+    assert_status(reviews_next(turn_read(hq->node), NULL, &review), NOT_FOUND);
+    assert_ok(store_get_meta(turn_read(hq->node), text, &last));
+    assert_null(memmem(last.data, last.size, block.places[0].id, ID_SIZE));
+}
+
+/* The history takes several turns to check, and every turn brings another erasure. */
+static void test_erasures_end_while_more_keep_coming(void **state)
+{
+    struct hq *hq = *state;
+    char ids[50][UUID_TEXT_SIZE];
+    uint64_t seqs[50];
+    size_t confirmed = 0;
+
+    put_many(hq, 3000, NULL);
+    ids_of(hq, 50, ids);
+    for (size_t i = 0; i < 50; i++) {
+        monotonic_ms += 250;
+        seqs[i] = uint_of(erase(hq, ids[i]), "seq");
+        assert_true(hq->node->erased->purge_from != 0);
+        while (confirmed < i && seqs[confirmed] <= purged_of(hq, "hq", "hq"))
+            assert_int_equal(history_about(hq, ids[confirmed++]), 0);
+    }
+    assert_true(confirmed >= 25 && hq->node->compaction->compactions < confirmed / 2);
+    assert_true(is_done(erase(hq, ids[0])));
+    restart(hq);
+    erase_wholly(hq, ids[49]);
+}
+
+static void test_expired_tombstones_wait_for_the_daily_compaction(void **state)
+{
+    struct hq *hq = *state;
+    char ids[2][UUID_TEXT_SIZE];
+
+    put_many(hq, 2, NULL);
+    ids_of(hq, 2, ids);
+    remove_one_member(hq, ids[0]);
+    for (int i = 0; i < 2 * REMOVALS_KEPT_DAYS && own(hq)->horizon == 0; i++)
+        pass_days(hq, 1);
+    assert_true(own(hq)->horizon != 0);
+    assert_false(purge_is_pending(hq->node));
+    restart(hq);
+    for (int i = 0; i < 100; i++)
+        tick(hq);
+    assert_int_equal(purged_of(hq, "hq", "hq"), 0);
+    pass_days(hq, 1);
+    await_compactions(hq, 1);
+    assert_int_equal(purged_of(hq, "hq", "hq"), own(hq)->horizon);
+    erase_wholly(hq, ids[1]); /* an erasure does not wait */
+    pass_days(hq, 3);
+    assert_int_equal(hq->node->compaction->compactions, 2);
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, hq_new, hq_free)
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -382,6 +613,15 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_a_kept_state_holds_the_statement_back, hq_new,
                                         hq_free),
         cmocka_unit_test_setup_teardown(test_a_dropped_turn_erases_nobody, hq_new, hq_free),
+        TEST(test_a_later_erasure_needs_the_next_compaction),
+        TEST(test_a_backdated_erasure_cancels_the_confirmation),
+        TEST(test_the_command_waits_for_its_own_compaction),
+        TEST(test_a_compaction_ends_although_turns_are_dropped),
+        TEST(test_a_backup_during_a_compaction),
+        TEST(test_long_rolls_and_queues_take_several_turns),
+        TEST(test_an_erasure_that_was_held_up_does_not_wait_a_day),
+        TEST(test_erasures_end_while_more_keep_coming),
+        TEST(test_expired_tombstones_wait_for_the_daily_compaction),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -306,7 +306,7 @@ static void compacting_leaves_no_log(void **state)
 {
     struct place *place = *state;
 
-    assert_ok(store_compact(&place->store, place->dir));
+    assert_ok(compact_at_once(place));
     assert_int_not_equal(access(path_of(place, STORE_REDO_NAME), F_OK), 0);
     assert_start(place, 4, false);
 }

@@ -7,6 +7,7 @@
 #define CHAPTERD_STORE_FIXTURE_H
 
 #include "daemon/io/store.h"
+#include "daemon/io/store/compact.h"
 
 #include <ftw.h>
 #include <setjmp.h>
@@ -89,6 +90,18 @@ static inline void reopen(struct place *place)
     store_close(&place->store);
     assert_ok(store_open(place->dir, MAP_SIZE_TEST, &place->store));
     assert_ok(store_begin_write(place->store, &place->txn));
+}
+
+static inline enum status compact_at_once(struct place *place)
+{
+    CLEANUP(store_compact_close) struct store_copy *copy = NULL;
+    enum status status = store_compact_begin(place->store, place->dir, &copy);
+
+    if (status != OK)
+        return status;
+    while ((status = store_compact_step(copy, SIZE_MAX)) == AGAIN)
+        continue;
+    return status == OK ? store_compact_finish(copy) : status;
 }
 
 static inline void assert_slice(struct slice slice, const char *text)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* backup.c - Handle "backup", "backup.place" and "compact".
  *
- * A separate thread writes a backup from a snapshot.  Compaction pauses all other work. */
+ * A separate thread writes a backup from a snapshot.  A compaction runs between turns. */
 #include "daemon/turn/backup.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
@@ -224,10 +224,10 @@ enum status control_compact(struct request *request, struct mp_writer *writer)
         return AGAIN;
     if (!request->job_asked) {
         request->job_asked = true;
-        request->asked = compaction->compactions;
+        request->asked = compaction->begun; /* one that is running may keep deleted data */
         purge_compact_now(node);
     }
-    if (compaction->compactions == request->asked) {
+    if (compaction->last_ended <= request->asked) {
         request->due_ms = turn_now(node) + POLL_MS;
         return AGAIN;
     }

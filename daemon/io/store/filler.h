@@ -22,6 +22,12 @@ enum status filler_open(const char *path, uint64_t map_size,
 /* Append an entry. A table's keys must come in ascending order, or this returns EXISTS. */
 enum status filler_put(struct filler *filler, enum table table, struct slice key,
                        struct slice value) MUST_CHECK;
+/* Add or replace an entry at any position, or delete it if `value` is NULL. */
+enum status filler_set(struct filler *filler, enum table table, struct slice key,
+                       const struct slice *value) MUST_CHECK;
+enum status filler_count(struct filler *filler, enum table table,
+                         uint64_t *out_count) MUST_CHECK;
+enum status filler_commit(struct filler *filler) MUST_CHECK; /* more entries may follow */
 enum status filler_finish(struct filler *filler) MUST_CHECK; /* commits and syncs */
 void filler_close(struct filler *filler);
 

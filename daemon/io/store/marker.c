@@ -57,21 +57,21 @@ static bool is_of_device(uint64_t filesystem)
 }
 
 /* An unknown birth time is 0, both when it is stored and when it is compared. */
-static enum status look_at_data(struct store *store, struct marker *marker)
+static enum status look_at_data(int fd, struct marker *marker)
 {
     struct statx found;
     struct uuid_answer answer = { 0 };
     struct statfs filesystem;
     uint64_t id = 0;
 
-    if (statx(store->watch_fd, "", AT_EMPTY_PATH, STATX_INO | STATX_BTIME, &found) != 0 ||
-        fstatfs(store->watch_fd, &filesystem) != 0)
+    if (statx(fd, "", AT_EMPTY_PATH, STATX_INO | STATX_BTIME, &found) != 0 ||
+        fstatfs(fd, &filesystem) != 0)
         return status_of_lmdb(errno);
     memcpy(&id, &filesystem.f_fsid,
            sizeof id < sizeof filesystem.f_fsid ? sizeof id : sizeof filesystem.f_fsid);
     if (id == 0)
         id = (uint64_t)found.stx_dev_major << 32 | found.stx_dev_minor;
-    if (ioctl(store->watch_fd, ASK_UUID, &answer) == 0 && answer.size == UUID_SIZE)
+    if (ioctl(fd, ASK_UUID, &answer) == 0 && answer.size == UUID_SIZE)
         memcpy(marker->disk, answer.uuid, UUID_SIZE);
     marker->filesystem = id;
     marker->inode = found.stx_ino;
@@ -109,23 +109,17 @@ static enum status stored_marker(struct store_txn *txn, struct marker *out_marke
     return OK;
 }
 
-static enum status put_marker(struct store_txn *txn, const struct marker *marker)
+static struct slice pack_marker(const struct marker *marker, uint8_t out[MARKER_SIZE])
 {
-    uint8_t bytes[MARKER_SIZE];
-    struct packer packer = { bytes };
-    const enum status status =
-        table_put(txn, TABLE_META, slice_of_text(META_DISK), slice_of(marker->disk, UUID_SIZE));
+    struct packer packer = { out };
 
-    if (status != OK)
-        return status;
     pack_bytes(&packer, marker->id, sizeof marker->id);
     pack_bytes(&packer, marker->former, sizeof marker->former);
     pack_u64(&packer, marker->filesystem);
     pack_u64(&packer, marker->inode);
     pack_u64(&packer, marker->born_s);
     pack_u32(&packer, marker->born_ns);
-    return table_put(txn, TABLE_META, slice_of_text(META_MARKER),
-                     slice_of(bytes, sizeof bytes));
+    return slice_of(out, MARKER_SIZE);
 }
 
 /* Return false if the file is missing or has the wrong size. */
@@ -173,7 +167,7 @@ enum status store_marker_check(struct store *store, const char *dir, bool *out_c
     enum status status;
 
     if ((status = file_path(path, dir, STORE_MARKER_NAME)) != OK ||
-        (status = look_at_data(store, &found)) != OK ||
+        (status = look_at_data(store->watch_fd, &found)) != OK ||
         (status = store_begin_read(store, &txn)) != OK ||
         (status = meta_get_own(&txn, META_REDO_LOST, &lost)) != OK)
         return status;
@@ -194,56 +188,60 @@ enum status store_marker_check(struct store *store, const char *dir, bool *out_c
     return OK;
 }
 
-/* Store the marker of a new run. file_id is the id in the marker file, or NULL if there is
- * none. out_id may be NULL. */
-static enum status put_run(struct store *store, const uint8_t *file_id, uint8_t *out_id)
+/* Make the marker of a new run on the data file `fd`. `path` is the marker file. */
+static enum status next_marker(struct store_txn *txn, const char *path, int fd,
+                               struct marker *marker)
 {
-    CLEANUP(store_abort) struct store_txn txn = { 0 };
+    uint8_t file_id[MARKER_ID_SIZE];
     struct marker stored = { .filesystem = 0 };
-    struct marker marker = { .filesystem = 0 };
-    enum status status;
+    const enum status status = stored_marker(txn, &stored);
 
-    if ((status = look_at_data(store, &marker)) != OK ||
-        (status = store_begin_write(store, &txn)) != OK)
-        return status;
-    status = stored_marker(&txn, &stored);
     if (status != OK && status != NOT_FOUND)
         return status;
     /* If the last run died before it wrote the file, the file still has the previous id. */
-    memcpy(marker.former,
-           file_id != NULL && memcmp(file_id, stored.former, sizeof stored.former) == 0
+    memcpy(marker->former,
+           read_file(path, file_id) && memcmp(file_id, stored.former, sizeof file_id) == 0
                ? stored.former
                : stored.id,
-           sizeof marker.former);
-    randombytes_buf(marker.id, sizeof marker.id);
-    if ((status = put_marker(&txn, &marker)) != OK ||
-        (status = table_delete(&txn, TABLE_META, slice_of_text(META_REDO_LOST))) != OK)
-        return status;
-    if (out_id != NULL)
-        memcpy(out_id, marker.id, sizeof marker.id);
-    return store_commit_turn(&txn);
+           sizeof marker->former);
+    randombytes_buf(marker->id, sizeof marker->id);
+    return look_at_data(fd, marker);
 }
 
 enum status store_marker_renew(struct store *store, const char *dir)
 {
-    uint8_t id[MARKER_ID_SIZE];
-    uint8_t file_id[MARKER_ID_SIZE];
+    CLEANUP(store_abort) struct store_txn txn = { 0 };
+    struct marker marker = { .filesystem = 0 };
+    uint8_t bytes[MARKER_SIZE];
     char path[PATH_MAX];
     enum status status;
 
     if ((status = file_path(path, dir, STORE_MARKER_NAME)) != OK ||
         (status = store_end_log(store)) != OK ||
-        (status = put_run(store, read_file(path, file_id) ? file_id : NULL, id)) != OK)
+        (status = store_begin_write(store, &txn)) != OK ||
+        (status = next_marker(&txn, path, store->watch_fd, &marker)) != OK ||
+        (status = table_put(&txn, TABLE_META, slice_of_text(META_DISK),
+                            slice_of(marker.disk, UUID_SIZE))) != OK ||
+        (status = table_put(&txn, TABLE_META, slice_of_text(META_MARKER),
+                            pack_marker(&marker, bytes))) != OK ||
+        (status = table_delete(&txn, TABLE_META, slice_of_text(META_REDO_LOST))) != OK ||
+        (status = store_commit_turn(&txn)) != OK)
         return status;
-    return file_write_safely(path, 0600, slice_of(id, sizeof id));
+    return file_write_safely(path, 0600, slice_of(marker.id, sizeof marker.id));
 }
 
-enum status marker_put_copy(struct store *copy, const char *dir)
+enum status marker_put_copy(struct store_txn *txn, const char *dir, int fd, struct filler *copy)
 {
-    uint8_t file_id[MARKER_ID_SIZE];
+    struct marker marker = { .filesystem = 0 };
+    struct slice value = slice_of(marker.disk, UUID_SIZE);
+    uint8_t bytes[MARKER_SIZE];
     char path[PATH_MAX];
-    const enum status status = file_path(path, dir, STORE_MARKER_NAME);
+    enum status status;
 
-    return status == OK ? put_run(copy, read_file(path, file_id) ? file_id : NULL, NULL)
-                        : status;
+    if ((status = file_path(path, dir, STORE_MARKER_NAME)) != OK ||
+        (status = next_marker(txn, path, fd, &marker)) != OK ||
+        (status = filler_set(copy, TABLE_META, slice_of_text(META_DISK), &value)) != OK)
+        return status;
+    value = pack_marker(&marker, bytes);
+    return filler_set(copy, TABLE_META, slice_of_text(META_MARKER), &value);
 }

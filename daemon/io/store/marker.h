@@ -7,10 +7,12 @@
 #ifndef CHAPTERD_STORE_MARKER_H
 #define CHAPTERD_STORE_MARKER_H
 
-#include "daemon/io/store.h"
+#include "daemon/io/store/filler.h"
 
-/* Write the marker of a new run into the copy. DIR's marker file is not changed, and its id is
- * recorded as the copy's previous id. */
-enum status marker_put_copy(struct store *copy, const char *dir) MUST_CHECK;
+/* Write the marker of a new run into the copy, whose data file is `fd`. `txn` reads the store.
+ * DIR's marker file is not changed, and its id is recorded as the copy's previous id. After a
+ * crash at any point, the directory is then not mistaken for a copy. */
+enum status marker_put_copy(struct store_txn *txn, const char *dir, int fd,
+                            struct filler *copy) MUST_CHECK;
 
 #endif

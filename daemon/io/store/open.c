@@ -154,6 +154,18 @@ enum status open_at(const char *path, uint64_t map_size, struct store **out_stor
     return status;
 }
 
+enum status open_again(struct store *store, const char *path)
+{
+    ASSERT(store->writer.handle == NULL && store->snapshots == 0);
+    env_close(&store->env);
+    store->failed = env_open(path, store->map_pages * store->page_size, &store->env) != OK ||
+                    open_format(store) != OK;
+    if (store->failed)
+        return IO;
+    room_reserve(store);
+    return OK;
+}
+
 static bool is_at(const struct store *store, const char *path)
 {
     char data[PATH_MAX];
@@ -184,13 +196,7 @@ enum status store_give_memory_back(struct store *store)
         descriptors_are_short() || !slice_copy_text(slice_of_text(known), path, sizeof path) ||
         !is_at(store, path))
         return AGAIN;
-    env_close(&store->env);
-    store->failed = env_open(path, store->map_pages * store->page_size, &store->env) != OK ||
-                    open_format(store) != OK;
-    if (store->failed)
-        return IO;
-    room_reserve(store);
-    return OK;
+    return open_again(store, path);
 }
 
 bool store_is_foreign(const char *dir)

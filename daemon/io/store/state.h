@@ -118,6 +118,8 @@ struct store {
     bool failed;            /* a commit hit a disk error, which LMDB would not remember */
     pthread_t thread;       /* the thread that opened the store */
     _Atomic unsigned snapshots; /* the number of open snapshots */
+    /* During a compaction, table.c adds the table and key of each write. NULL otherwise. */
+    struct mp_writer *written;
     /* The single write transaction. Its cursors stay open, because the next key is usually on
      * the same page as the last. The records table has a second cursor, `tail`, for
      * appending. */

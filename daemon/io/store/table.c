@@ -93,6 +93,10 @@ static void note(struct store_txn *txn, enum table table, struct slice key,
 {
     txn->store->writer.writes++;
     redo_note(&txn->store->redo, table, key, value);
+    if (txn->store->written != NULL) {
+        mp_write_uint(txn->store->written, table);
+        mp_write_bin(txn->store->written, key.data, key.size);
+    }
 }
 
 /* A new row usually has the highest key.  If LMDB is told so, it leaves the last page full when

@@ -18,35 +18,41 @@ static void close_directory(DIR **directory)
         closedir(*directory);
 }
 
-/* Remove only LMDB's two files. A directory that contains anything else stays. */
-static void remove_environment(int parent, const char *name)
+/* Remove only LMDB's two files. A directory that contains anything else stays. Return the errno
+ * if the data file cannot be removed. */
+static int remove_environment(int parent, const char *name)
 {
     CLEANUP(file_close)
     int fd = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
 
     if (fd < 0)
-        return;
-    (void)unlinkat(fd, "data.mdb", 0);
+        return errno == ENOTDIR || errno == ELOOP ? 0 : errno;
+    if (unlinkat(fd, "data.mdb", 0) != 0 && errno != ENOENT)
+        return errno;
     (void)unlinkat(fd, "lock.mdb", 0);
     (void)unlinkat(parent, name, AT_REMOVEDIR);
+    return 0;
 }
 
-/* Ignore errors. A leftover directory does no harm, because the next one gets another name. */
-void temporary_remove(const char *dir)
+enum status temporary_remove(const char *dir)
 {
     CLEANUP(close_directory) DIR *directory = opendir(dir);
     const struct dirent *entry;
+    int error = 0;
 
-    while (directory != NULL && (entry = readdir(directory)) != NULL)
+    if (directory == NULL)
+        return status_of_errno(errno);
+    while (error == 0 && (entry = readdir(directory)) != NULL)
         if (strncmp(entry->d_name, TEMPORARY_NAME, strlen(TEMPORARY_NAME)) == 0)
-            remove_environment(dirfd(directory), entry->d_name);
+            error = remove_environment(dirfd(directory), entry->d_name);
+    return status_of_errno(error);
 }
 
 enum status temporary_make(const char *dir, char out_path[PATH_MAX])
 {
     enum status status = file_path(out_path, dir, TEMPORARY_NAME "XXXXXX");
 
-    temporary_remove(dir);
+    temporary_remove(dir); /* a leftover is not in the way, because the name is new */
     if (status == OK && mkdtemp(out_path) == NULL)
         status = status_of_lmdb(errno);
     return status;

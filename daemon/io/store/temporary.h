@@ -13,6 +13,6 @@
 #define TEMPORARY_NAME "db.tmp-" /* followed by six random characters */
 /* Create a temporary directory next to DIR/db, after removing any that a crash left behind. */
 enum status temporary_make(const char *dir, char out_path[PATH_MAX]) MUST_CHECK;
-void temporary_remove(const char *dir); /* removes all of them */
+enum status temporary_remove(const char *dir); /* removes all of them */
 
 #endif
