@@ -80,6 +80,13 @@ def test_lines():
         check(run.returncode == 0 and words in run.stdout, run.stdout + run.stderr)
 
 
+def test_erasure():
+    run = subprocess.run(
+        [sys.executable, os.path.join(HERE, "erasure.py"), "--members", "3000", "--runs", "1"],
+        capture_output=True, text=True, timeout=200 * SLOW)
+    check(run.returncode == 0 and "second erasure" in run.stdout, run.stdout + run.stderr)
+
+
 def test_what_is_refused():
     for args, words in ((["--only", "speed"], "no measure speed"), (["--runs", "0"], "at least 1"),
                         (["--members", "1000000000000"], "GB free")):
@@ -90,4 +97,4 @@ def test_what_is_refused():
 
 if __name__ == "__main__":
     main(test_what_is_refused, test_a_loaded_machine_gets_no_results, test_a_small_run,
-         test_beside_postgresql, test_lines)
+         test_beside_postgresql, test_lines, test_erasure)
