@@ -542,6 +542,44 @@ static void test_a_rebuild_keeps_no_removed_hash(void **state)
     assert_int_equal(persons(hq), MEMBERS - removed);
 }
 
+/* --- removed members ---------------------------------------------------------------------- */
+
+static void test_later_pages_of_removed_members_read_little(void **state)
+{
+    struct hq *hq = *state;
+    char cursor[24] = "99999999";
+    struct slice next;
+    size_t listed = 0;
+
+    put_all(hq);
+    for (unsigned i = 0; i < MEMBERS; i++) {
+        put_member(hq, i, 0, 9, true); /* an older version, which must not be listed */
+        remove_member(hq, i, "test");
+    }
+    settle(hq);
+    while (listed < MEMBERS) {
+        struct mp_writer writer;
+        struct mp_reader reader;
+        uint8_t bytes[FIELDS_SIZE];
+
+        mp_writer_init(&writer, bytes, sizeof bytes);
+        mp_write_map(&writer, 2);
+        mp_write_key_text(&writer, "cursor", cursor);
+        mp_write_key_uint(&writer, "limit", 10);
+        fake_clear();
+        work.reads = 0;
+        const struct slice page =
+            answer_to(hq, ask_raw(hq, "members.removed", mp_writer_bytes(&writer))).result;
+
+        assert_true(listed == 0 || work.reads < READS_MAX);
+        mp_reader_init(&reader, mp_map_get(page, "members"));
+        for (size_t left = mp_read_array(&reader, SIZE_MAX); left > 0; left--, listed++)
+            assert_true(mp_map_get_text(mp_read_raw(&reader, SIZE_MAX), "who", &next));
+        assert_true(mp_map_get_text(page, "cursor", &next));
+        assert_true(slice_copy_text(next, cursor, sizeof cursor));
+    }
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -554,6 +592,7 @@ int main(void)
         TEST(test_persons_wait_and_are_written_in_order),
         TEST(test_persons_equal_a_recount),
         TEST(test_a_rebuild_keeps_no_removed_hash),
+        TEST(test_later_pages_of_removed_members_read_little),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

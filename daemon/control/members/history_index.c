@@ -21,6 +21,7 @@ void history_index_done(struct history_index *index)
 {
     clear(&index->edits);
     clear(&index->transfers);
+    clear(&index->versions);
 }
 
 static enum status add(struct history_table *table, const uint8_t key[ID_SIZE], uint64_t number)
@@ -96,6 +97,36 @@ enum status history_index_edits(struct node *node, const uint8_t id[ID_SIZE], ui
     if ((status = update(node, table, take_edit)) != OK)
         return status;
     return visit_key(node, table, id, since_s, visit, context);
+}
+
+/* --- versions ----------------------------------------------------------------------------- */
+
+static enum status take_version(void *context, uint64_t number, uint64_t time_s,
+                                struct slice value)
+{
+    struct history_table *table = context;
+    struct history_entry entry;
+
+    (void)time_s;
+    if (number <= table->reached)
+        return AGAIN;
+    if (!history_read(value, &entry) || !history_holds_member(&entry))
+        return OK;
+    return add(table, entry.id, number);
+}
+
+enum status history_index_versions(struct node *node, const uint8_t id[ID_SIZE],
+                                   store_history_visit *visit, void *context)
+{
+    struct history_table *table = &node->history_index->versions;
+    const enum status status = update(node, table, take_version);
+
+    return status == OK ? visit_key(node, table, id, 0, visit, context) : status;
+}
+
+void history_index_drop_versions(struct history_index *index)
+{
+    clear(&index->versions);
 }
 
 /* --- transfers ---------------------------------------------------------------------------- */

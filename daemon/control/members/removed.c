@@ -6,6 +6,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/form.h"
 #include "daemon/control/listing.h"
+#include "daemon/control/members/history_index.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/members/search_query.h"
 #include "daemon/control/values.h"
@@ -20,13 +21,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* An entry that holds a version of a member who is gone. */
-struct candidate {
-    uint8_t id[ID_SIZE];
-    uint64_t number;
-    bool outdated; /* a later entry holds a newer version */
-};
-
 struct page {
     struct node *node;
     struct store_txn *txn;
@@ -35,13 +29,12 @@ struct page {
     size_t visits;
     uint64_t before;
     bool more;
-    uint64_t oldest; /* the lowest number of a candidate */
     size_t count;
-    struct candidate candidates[CONTROL_PAGE_ROWS_MAX];
+    uint64_t numbers[CONTROL_PAGE_ROWS_MAX]; /* of the entries to list */
     struct record_view view;
 };
 
-/* --- finding candidates ------------------------------------------------------------------- */
+/* --- finding the entries ------------------------------------------------------------------ */
 
 static enum status is_gone(struct node *node, const uint8_t id[ID_SIZE], bool *out_gone)
 {
@@ -70,6 +63,15 @@ static bool matches(struct page *page, const struct history_entry *entry)
     return found;
 }
 
+/* Return EXISTS for an entry that is newer than the one in the context. */
+static enum status check_newer(void *context, uint64_t number, uint64_t time_s,
+                               struct slice value)
+{
+    (void)time_s;
+    (void)value;
+    return number > *(const uint64_t *)context ? EXISTS : OK;
+}
+
 static enum status collect(void *context, uint64_t number, uint64_t time_s, struct slice value)
 {
     struct page *page = context;
@@ -86,75 +88,9 @@ static enum status collect(void *context, uint64_t number, uint64_t time_s, stru
         return OK;
     if ((status = is_gone(page->node, entry.id, &gone)) != OK || !gone)
         return status;
-    page->candidates[page->count] = (struct candidate){ .number = number };
-    memcpy(page->candidates[page->count++].id, entry.id, ID_SIZE);
-    page->oldest = number;
-    return OK;
-}
-
-/* --- keeping each member's last version --------------------------------------------------- */
-
-static int compare_ids(const void *a, const void *b)
-{
-    return memcmp(((const struct candidate *)a)->id, ((const struct candidate *)b)->id,
-                  ID_SIZE);
-}
-
-static int compare_newest_first(const void *a, const void *b)
-{
-    const uint64_t left = ((const struct candidate *)a)->number;
-    const uint64_t right = ((const struct candidate *)b)->number;
-
-    return (left < right) - (left > right);
-}
-
-static void keep_newest_of_each(struct page *page)
-{
-    size_t kept = 0;
-
-    qsort(page->candidates, page->count, sizeof page->candidates[0], compare_ids);
-    for (size_t i = 0; i < page->count; i++) {
-        const struct candidate *next = &page->candidates[i];
-
-        if (kept == 0 || compare_ids(&page->candidates[kept - 1], next) != 0)
-            page->candidates[kept++] = *next;
-        else if (next->number > page->candidates[kept - 1].number)
-            page->candidates[kept - 1] = *next;
-    }
-    page->count = kept;
-}
-
-static enum status mark_outdated(void *context, uint64_t number, uint64_t time_s,
-                                 struct slice value)
-{
-    struct page *page = context;
-    struct history_entry entry;
-    struct candidate *found;
-    struct candidate key;
-
-    (void)time_s;
-    if (number <= page->oldest)
-        return AGAIN;
-    if (!history_read_head(value, &entry))
-        return OK;
-    memcpy(key.id, entry.id, ID_SIZE);
-    found = bsearch(&key, page->candidates, page->count, sizeof key, compare_ids);
-    if (found != NULL && found->number < number && history_read(value, &entry) &&
-        history_holds_member(&entry))
-        found->outdated = true;
-    return OK;
-}
-
-static enum status find(struct page *page)
-{
-    enum status status = store_scan_history(page->txn, page->before, collect, page);
-
-    if (status != OK || page->count == 0)
-        return status;
-    keep_newest_of_each(page);
-    status = store_scan_history(page->txn, UINT64_MAX, mark_outdated, page);
-    qsort(page->candidates, page->count, sizeof page->candidates[0], compare_newest_first);
-    return status;
+    if ((status = history_index_versions(page->node, entry.id, check_newer, &number)) == OK)
+        page->numbers[page->count++] = number;
+    return status == EXISTS ? OK : status;
 }
 
 /* --- the reply ---------------------------------------------------------------------------- */
@@ -226,10 +162,11 @@ enum status control_members_removed(struct request *request, struct mp_writer *w
         (status = request_read(request, &page.txn)) != OK)
         return status;
     listing_init(&listing);
-    status = find(&page);
+    status = store_scan_history(page.txn, page.before, collect, &page);
     for (size_t i = 0; i < page.count && status == OK; i++)
-        if (!page.candidates[i].outdated)
-            status = list_one(&page, page.candidates[i].number, &listing);
+        status = list_one(&page, page.numbers[i], &listing);
+    if (!page.more)
+        history_index_drop_versions(request->node->history_index);
     if (status != OK)
         return request_store_error(request, status);
     (void)snprintf(cursor, sizeof cursor, "%" PRIu64, page.before);
