@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: MPL-2.0
 # Build libchapterd-client (chapterd/client.h), which chapterctl and third-party programs link.
 file(GLOB sources CONFIGURE_DEPENDS *.c)
-foreach(name digest envelope head mp mp_map mp_write record status text wire_read)
+foreach(name digest envelope head mp mp_map mp_write record status text wire_read zmtp)
     list(APPEND sources ${PROJECT_SOURCE_DIR}/proto/${name}.c)
 endforeach()
 add_library(chapterd-client-parts OBJECT ${sources})
-target_link_libraries(chapterd-client-parts PRIVATE
-    PkgConfig::ZMQ PkgConfig::SODIUM ${CHAPTERD_MSGPACK})
+target_link_libraries(chapterd-client-parts PRIVATE PkgConfig::SODIUM ${CHAPTERD_MSGPACK})
 # These objects are partially linked below, which rules out link-time optimization.
 target_compile_options(chapterd-client-parts PRIVATE -fno-lto)
 
@@ -26,6 +25,7 @@ add_library(chapterd::client ALIAS chapterd-client)
 set_target_properties(chapterd-client PROPERTIES LINKER_LANGUAGE C EXPORT_NAME client)
 target_include_directories(chapterd-client INTERFACE
     $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
+# The library does not call libzmq, but existing programs may get their flags for it from here.
 target_link_libraries(chapterd-client INTERFACE PkgConfig::ZMQ PkgConfig::SODIUM)
 
 if(NOT PROJECT_IS_TOP_LEVEL)

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* connection.c - Send requests and receive replies over the daemon's control socket.
  *
- * A DEALER socket connects to the daemon's ROUTER.  A request fails at once if no daemon is
- * listening, and never waits longer than its timeout. */
+ * A request fails at once if no daemon is listening, and never waits longer than its
+ * timeout. */
 #include "client/library/connection.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include <zmq.h>
 
 #include "client/library/socket.h"
 
@@ -44,6 +44,7 @@ struct chapterd_client *chapterd_open(const char *socket_path)
         return NULL;
     mp_writer_init_heap(&client->request, CONTROL_SIZE_MAX);
     client->timeout_ms = TIMEOUT_MS_DEFAULT;
+    client->zmtp.fd = -1;
     if ((client->path = socket_find(socket_path)) == NULL) {
         chapterd_close(client);
         return NULL;
@@ -62,15 +63,7 @@ static void hang_up(struct chapterd_client *client)
         client->first = (client->first + 1) % CHAPTERD_UNDER_WAY_MAX;
         client->count--;
     }
-    /* Stop the monitor's events first, or libzmq would block forever on the closed monitor. */
-    if (client->dealer != NULL && client->monitor != NULL)
-        (void)zmq_socket_monitor(client->dealer, NULL, 0);
-    if (client->monitor != NULL)
-        (void)zmq_close(client->monitor);
-    if (client->dealer != NULL)
-        (void)zmq_close(client->dealer);
-    client->monitor = NULL;
-    client->dealer = NULL;
+    zmtp_close(&client->zmtp);
 }
 
 void chapterd_close(struct chapterd_client *client)
@@ -78,9 +71,6 @@ void chapterd_close(struct chapterd_client *client)
     if (client == NULL)
         return;
     hang_up(client);
-    while (client->context != NULL && zmq_ctx_term(client->context) != 0 &&
-           zmq_errno() == EINTR)
-        ;
     mp_writer_done(&client->request);
     value_tree_clear(&client->tree);
     free(client->taken);
@@ -165,23 +155,49 @@ static enum chapterd_code fail_malformed(struct chapterd_client *client)
                            "use the client library that came with this version of chapterd");
 }
 
+static enum chapterd_code fail_silent(struct chapterd_client *client)
+{
+    const double seconds = ((double)client->timeout_ms + client->extra_ms) / 1000;
+    char error[64];
+
+    (void)snprintf(error, sizeof error, "no answer within %g %s", seconds,
+                   client->timeout_ms + client->extra_ms == 1000 ? "second" : "seconds");
+    hang_up(client);
+    return connection_fail(client, CHAPTERD_TIMEOUT, error,
+                           "allow more time, or check the daemon's log");
+}
+
 /* --- the connection ----------------------------------------------------------------------- */
 
-/* Try a plain connection, which fails at once if nothing listens.  libzmq would retry
- * forever. */
-static enum chapterd_code probe(struct chapterd_client *client)
+/* Pause before a retry.  Returns false if the caller's callback cancels the request. */
+static bool wait_to_retry(const struct chapterd_client *client)
 {
+    const struct timespec pause = { 0, RETRY_MS * 1000000L };
+
+    (void)nanosleep(&pause, NULL);
+    return client->go_on == NULL || client->go_on(client->go_on_context);
+}
+
+static enum chapterd_code dial(struct chapterd_client *client)
+{
+    const int64_t deadline = now_ms() + client->timeout_ms + client->extra_ms;
+    int fd = -1;
     int error;
 
     if (strlen(client->path) >= SOCKET_PATH_SIZE)
         return connection_fail(
             client, CHAPTERD_TOO_LARGE, "the socket's path is longer than this system allows",
             "start the daemon with a shorter directory name (chapterd run --dir DIR)");
-    error = socket_try(client->path);
+    /* EAGAIN means that the daemon is running, but its backlog is full. */
+    while ((error = socket_dial(client->path, &fd)) == EAGAIN && now_ms() < deadline)
+        if (!wait_to_retry(client))
+            return connection_fail(client, CHAPTERD_INTERRUPTED, "interrupted", "");
     switch (error) {
     case 0:
-    case EAGAIN: /* the daemon is running, but its backlog is full */
+        zmtp_open(&client->zmtp, fd, false);
         return CHAPTERD_OK;
+    case EAGAIN:
+        return fail_silent(client);
     case ENOENT:
         return fail_unreachable(client, "there is no such socket");
     case ECONNREFUSED:
@@ -197,56 +213,26 @@ static enum chapterd_code probe(struct chapterd_client *client)
     }
 }
 
-static bool set_option(void *socket, int option, int value)
+/* Wait until there is input, or space for the queued requests, and write those.  Returns false
+ * after the timeout or a signal. */
+static bool wait_for_socket(struct zmtp *zmtp, bool for_input, int64_t timeout_ms)
 {
-    return zmq_setsockopt(socket, option, &value, sizeof value) == 0;
+    struct pollfd item = { .fd = zmtp->fd, .events = for_input ? POLLIN : 0 };
+
+    if (zmtp_wants_write(zmtp))
+        item.events |= POLLOUT;
+    if (timeout_ms <= 0 || poll(&item, 1, (int)timeout_ms) <= 0)
+        return false;
+    zmtp_flush(zmtp);
+    return true;
 }
 
-/* Set up a monitor that reports when the connection is lost. */
-static bool watch_connection(struct chapterd_client *client)
+/* Read from a connection that has no replies to deliver, which also advances its handshake. */
+static bool is_alive(struct zmtp *zmtp)
 {
-    char endpoint[64];
+    struct slice message;
 
-    (void)snprintf(endpoint, sizeof endpoint, "inproc://connection-%u", ++client->connections);
-    return zmq_socket_monitor(client->dealer, endpoint, ZMQ_EVENT_DISCONNECTED) == 0 &&
-           (client->monitor = zmq_socket(client->context, ZMQ_PAIR)) != NULL &&
-           set_option(client->monitor, ZMQ_LINGER, 0) &&
-           zmq_connect(client->monitor, endpoint) == 0;
-}
-
-static enum chapterd_code dial(struct chapterd_client *client)
-{
-    const int64_t size_max = CONTROL_SIZE_MAX;
-    /* libzmq would treat a leading "@" as an abstract socket name. */
-    const char *prefix = client->path[0] == '@' ? "./" : "";
-    char endpoint[SOCKET_PATH_SIZE + sizeof "ipc://./"];
-    const enum chapterd_code code = probe(client);
-
-    if (code != CHAPTERD_OK)
-        return code;
-    if (client->context == NULL && (client->context = zmq_ctx_new()) == NULL)
-        return connection_no_memory(client);
-    if ((client->dealer = zmq_socket(client->context, ZMQ_DEALER)) == NULL ||
-        !set_option(client->dealer, ZMQ_LINGER, 0) ||
-        /* The client's own timeout limits how long the daemon may be silent. */
-        !set_option(client->dealer, ZMQ_HANDSHAKE_IVL, 0) ||
-        !set_option(client->dealer, ZMQ_SNDTIMEO, (int)client->timeout_ms) ||
-        zmq_setsockopt(client->dealer, ZMQ_MAXMSGSIZE, &size_max, sizeof size_max) != 0 ||
-        !watch_connection(client))
-        return fail_unreachable(client, zmq_strerror(zmq_errno()));
-    (void)snprintf(endpoint, sizeof endpoint, "ipc://%s%s", prefix, client->path);
-    return zmq_connect(client->dealer, endpoint) == 0
-               ? CHAPTERD_OK
-               : fail_unreachable(client, zmq_strerror(zmq_errno()));
-}
-
-static bool is_readable(void *socket)
-{
-    int events = 0;
-    size_t size = sizeof events;
-
-    return zmq_getsockopt(socket, ZMQ_EVENTS, &events, &size) == 0 &&
-           (events & ZMQ_POLLIN) != 0;
+    return zmtp_peek(zmtp, &message) == AGAIN;
 }
 
 /* --- requests ----------------------------------------------------------------------------- */
@@ -279,13 +265,12 @@ static void write_request(struct chapterd_client *client, const char *command,
         mp_write_raw(request, arguments);
 }
 
-enum chapterd_code chapterd_send(struct chapterd_client *client, const char *command,
-                                 const void *arguments, size_t size)
+static enum chapterd_code queue_request(struct chapterd_client *client, const char *command,
+                                        const void *arguments, size_t size)
 {
     const struct mp_writer *request = &client->request;
     enum chapterd_code code = CHAPTERD_OK;
     struct pending *pending;
-    int sent;
 
     forget_answer(client);
     if (client->count == CHAPTERD_UNDER_WAY_MAX)
@@ -293,9 +278,9 @@ enum chapterd_code chapterd_send(struct chapterd_client *client, const char *com
                                "receive an answer first");
     /* The connection was lost while no request was pending.  The daemon may be back, so connect
      * again. */
-    if (client->count == 0 && client->monitor != NULL && is_readable(client->monitor))
+    if (client->count == 0 && client->zmtp.fd >= 0 && !is_alive(&client->zmtp))
         hang_up(client);
-    if (client->dealer == NULL && (code = dial(client)) != CHAPTERD_OK) {
+    if (client->zmtp.fd < 0 && (code = dial(client)) != CHAPTERD_OK) {
         hang_up(client);
         return code;
     }
@@ -305,16 +290,29 @@ enum chapterd_code chapterd_send(struct chapterd_client *client, const char *com
     if (request->status != OK)
         return connection_fail(client, CHAPTERD_TOO_LARGE, "the request is too large",
                                "split it into smaller requests");
-    do {
-        sent = zmq_send(client->dealer, request->data, request->size, 0);
-    } while (sent < 0 && zmq_errno() == EINTR);
-    if (sent < 0)
-        return fail_unreachable(client, zmq_strerror(zmq_errno()));
+    if (zmtp_send(&client->zmtp, mp_writer_bytes(request)) != OK)
+        return connection_no_memory(client);
     pending = &client->window[(client->first + client->count++) % CHAPTERD_UNDER_WAY_MAX];
     pending->done = false;
     pending->reply = NULL;
     pending->id = client->next_id++;
     return CHAPTERD_OK;
+}
+
+/* The caller may do other work before it receives, so give the daemon a moment to take the
+ * request.  Do not wait again for a daemon that has not taken an earlier one. */
+enum chapterd_code chapterd_send(struct chapterd_client *client, const char *command,
+                                 const void *arguments, size_t size)
+{
+    const enum chapterd_code code = queue_request(client, command, arguments, size);
+    const int64_t deadline = now_ms() + TICK_MS;
+    struct zmtp *zmtp = &client->zmtp;
+
+    while (code == CHAPTERD_OK && (zmtp->stage == ZMTP_OPEN || is_alive(zmtp)) &&
+           zmtp->queued == 1)
+        if (!wait_for_socket(zmtp, zmtp->stage != ZMTP_OPEN, deadline - now_ms()))
+            break;
+    return code;
 }
 
 /* --- replies ------------------------------------------------------------------------------ */
@@ -363,42 +361,27 @@ static bool accept_reply(struct chapterd_client *client, uint8_t **bytes, size_t
     return true;
 }
 
+/* Take the next reply.  Returns CHAPTERD_AGAIN if none has arrived. */
 static enum chapterd_code take_message(struct chapterd_client *client)
 {
-    enum chapterd_code code = CHAPTERD_OK;
+    struct slice message;
+    const enum status status = zmtp_peek(&client->zmtp, &message);
     uint8_t *bytes;
-    zmq_msg_t message;
-    size_t size;
+    bool accepted;
 
-    (void)zmq_msg_init(&message);
-    if (zmq_msg_recv(&message, client->dealer, ZMQ_DONTWAIT) < 0) {
-        (void)zmq_msg_close(&message);
-        return CHAPTERD_OK;
-    }
-    size = zmq_msg_size(&message);
-    if ((bytes = malloc(size + 1)) == NULL) {
+    if (status == AGAIN)
+        return CHAPTERD_AGAIN;
+    if (status != OK && status != NO_MEMORY)
+        return fail_unreachable(client, "the daemon closed the connection before it answered");
+    if (status == NO_MEMORY || (bytes = malloc(message.size + 1)) == NULL) {
         hang_up(client);
-        code = connection_no_memory(client);
-    } else {
-        memcpy(bytes, zmq_msg_data(&message), size);
-        if (!accept_reply(client, &bytes, size))
-            code = fail_malformed(client);
+        return connection_no_memory(client);
     }
+    memcpy(bytes, message.data, message.size);
+    zmtp_consume(&client->zmtp, message);
+    accepted = accept_reply(client, &bytes, message.size);
     free(bytes);
-    (void)zmq_msg_close(&message);
-    return code;
-}
-
-static enum chapterd_code fail_silent(struct chapterd_client *client)
-{
-    const double seconds = ((double)client->timeout_ms + client->extra_ms) / 1000;
-    char error[64];
-
-    (void)snprintf(error, sizeof error, "no answer within %g %s", seconds,
-                   client->timeout_ms + client->extra_ms == 1000 ? "second" : "seconds");
-    hang_up(client);
-    return connection_fail(client, CHAPTERD_TIMEOUT, error,
-                           "allow more time, or check the daemon's log");
+    return accepted ? CHAPTERD_OK : fail_malformed(client);
 }
 
 /* Wait for the reply to the oldest request.  Time in which this process could not run does not
@@ -407,30 +390,25 @@ static enum chapterd_code await_first(struct chapterd_client *client)
 {
     int64_t left = (int64_t)client->timeout_ms + client->extra_ms;
     int64_t ticked_ms = now_ms();
-    enum chapterd_code code = CHAPTERD_OK;
 
-    while (code == CHAPTERD_OK && !client->window[client->first].done) {
-        zmq_pollitem_t items[] = { { client->dealer, 0, ZMQ_POLLIN, 0 },
-                                   { client->monitor, 0, ZMQ_POLLIN, 0 } };
-        const int ready =
-            left > 0 ? zmq_poll(items, 2, left > TICK_MS ? TICK_MS : (long)left) : 0;
+    zmtp_flush(&client->zmtp);
+    while (!client->window[client->first].done) {
+        const enum chapterd_code code = left > 0 ? take_message(client) : fail_silent(client);
+
+        if (code != CHAPTERD_OK && code != CHAPTERD_AGAIN)
+            return code;
+        if (code == CHAPTERD_AGAIN &&
+            !wait_for_socket(&client->zmtp, true, left > TICK_MS ? TICK_MS : left) &&
+            client->go_on != NULL && !client->go_on(client->go_on_context)) {
+            hang_up(client);
+            return connection_fail(client, CHAPTERD_INTERRUPTED, "interrupted", "");
+        }
         const int64_t tick_ms = now_ms() - ticked_ms;
 
         ticked_ms += tick_ms;
         left -= tick_ms > TICK_MS_MAX ? TICK_MS : tick_ms;
-        if (ready > 0 && items[0].revents != 0) {
-            code = take_message(client);
-        } else if (ready > 0) {
-            code =
-                fail_unreachable(client, "the daemon closed the connection before it answered");
-        } else if (client->go_on != NULL && !client->go_on(client->go_on_context)) {
-            hang_up(client);
-            code = connection_fail(client, CHAPTERD_INTERRUPTED, "interrupted", "");
-        } else if (left <= 0) {
-            code = fail_silent(client);
-        }
     }
-    return code;
+    return CHAPTERD_OK;
 }
 
 /* Copy the error and the remedy from the daemon's refusal. */
@@ -476,15 +454,6 @@ enum chapterd_code chapterd_receive(struct chapterd_client *client, const void *
     return CHAPTERD_OK;
 }
 
-/* Pause before a retry.  Returns false if the caller's callback cancels the request. */
-static bool wait_to_retry(const struct chapterd_client *client)
-{
-    const struct timespec pause = { 0, RETRY_MS * 1000000L };
-
-    (void)nanosleep(&pause, NULL);
-    return client->go_on == NULL || client->go_on(client->go_on_context);
-}
-
 enum chapterd_code chapterd_request(struct chapterd_client *client, const char *command,
                                     const void *arguments, size_t size, const void **out_result,
                                     size_t *out_size)
@@ -497,7 +466,7 @@ enum chapterd_code chapterd_request(struct chapterd_client *client, const char *
                                "receive their answers first");
     }
     for (;;) {
-        enum chapterd_code code = chapterd_send(client, command, arguments, size);
+        enum chapterd_code code = queue_request(client, command, arguments, size);
 
         if (code == CHAPTERD_OK)
             code = chapterd_receive(client, out_result, out_size);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* connection.h - Define the state of the client library's connection to the daemon.
  *
- * The state holds the sockets, the pending requests and the last error.  This header is private
+ * The state holds the socket, the pending requests and the last error.  This header is private
  * to the library.  Programs see only the opaque handle in include/chapterd/client.h. */
 #ifndef CHAPTERD_LIBRARY_CONNECTION_H
 #define CHAPTERD_LIBRARY_CONNECTION_H
@@ -9,7 +9,7 @@
 #include "chapterd/client.h"
 #include "chapterd/control.h"
 #include "client/library/value.h"
-#include "proto/mp.h"
+#include "proto/zmtp.h"
 
 #define ERROR_SIZE 1024
 
@@ -23,10 +23,7 @@ struct pending {
 
 struct chapterd_client {
     char *path;
-    void *context;
-    void *dealer;  /* NULL if not connected */
-    void *monitor; /* reports when the connection is lost */
-    unsigned connections;
+    struct zmtp zmtp;
     uint64_t next_id;
     struct pending window[CHAPTERD_UNDER_WAY_MAX]; /* a ring buffer */
     size_t first;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* socket.c - Find the path of the control socket, and test whether a daemon listens there. */
+/* socket.c - Find the path of the control socket, and connect to it. */
 #include "client/library/socket.h"
 
 #include <errno.h>
@@ -51,17 +51,20 @@ char *socket_find(const char *given)
     return own != NULL ? own : strdup("/run/chapterd/" CONTROL_SOCKET_NAME);
 }
 
-int socket_try(const char *path)
+int socket_dial(const char *path, int *out_fd)
 {
     struct sockaddr_un address = { .sun_family = AF_UNIX };
     const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    int error = 0;
+    int error;
 
     if (fd < 0)
         return errno;
     memcpy(address.sun_path, path, strlen(path) + 1);
-    if (connect(fd, (const struct sockaddr *)&address, sizeof address) != 0)
-        error = errno;
+    if (connect(fd, (const struct sockaddr *)&address, sizeof address) == 0) {
+        *out_fd = fd;
+        return 0;
+    }
+    error = errno;
     (void)close(fd);
     return error;
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* socket.h - Find the daemon's control socket, and test whether a daemon listens there.
+/* socket.h - Find the daemon's control socket, and connect to it.
  *
- * The client library looks for the socket in chapterd_open(), and tests it before each new
- * connection. */
+ * The client library looks for the socket in chapterd_open(), and connects at the first
+ * request. */
 #ifndef CHAPTERD_LIBRARY_SOCKET_H
 #define CHAPTERD_LIBRARY_SOCKET_H
 
@@ -14,7 +14,8 @@
 /* Choose the first of: given, $CHAPTERD_SOCKET, the socket of this user's daemon, and the
  * system's socket.  The caller frees the result.  Returns NULL only if memory runs out. */
 char *socket_find(const char *given);
-/* Try to connect.  Returns 0 or an errno value.  path must fit into SOCKET_PATH_SIZE. */
-int socket_try(const char *path);
+/* Connect without blocking.  Returns 0 or an errno value.  path must fit into
+ * SOCKET_PATH_SIZE. */
+int socket_dial(const char *path, int *out_fd);
 
 #endif

@@ -236,7 +236,8 @@ enum chapterd_code chapterd_request(struct chapterd_client *client, const char *
                                     size_t *out_size);
 /* Send and receive separately, to keep up to CHAPTERD_UNDER_WAY_MAX requests in flight.
  * Answers are received in the order in which the requests were sent.  If one request gets no
- * answer, all requests in flight are abandoned. */
+ * answer, all requests in flight are abandoned.  If the daemon is too busy to take a request
+ * within a quarter of a second, the rest of it is sent during later calls. */
 #define CHAPTERD_UNDER_WAY_MAX 64
 enum chapterd_code chapterd_send(struct chapterd_client *client, const char *command,
                                  const void *arguments, size_t size);

@@ -3,7 +3,7 @@
 add_executable(limit limit.c limit_store.c limit_write.c limit_receive.c)
 target_link_libraries(limit PRIVATE proto PkgConfig::ZMQ PkgConfig::LMDB)
 add_executable(probe probe.c)
-target_link_libraries(probe PRIVATE proto PkgConfig::ZMQ)
+target_link_libraries(probe PRIVATE proto)
 
 # Run the benchmarks on tiny inputs to check that they still work.  The figures are not checked.
 chapterd_register_test(e2e_bench "e2e;slow"

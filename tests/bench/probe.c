@@ -12,14 +12,16 @@
  *       Ten times a second, note how far WATCHED is behind the acknowledged changes.
  *   probe counts SOCKET REQUESTS WINDOW [BY]       `counts`, with WINDOW requests under way
  *
- * Prints one JSON object. */
+ * Prints one JSON object.  The connections use the same code as the client library's. */
 #include <inttypes.h>
 #include <poll.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
-#include <zmq.h>
 
 #include "chapterd/control.h"
 #include "proto/record.h"
+#include "proto/zmtp.h"
 #include "tests/bench/bench.h"
 
 #define CLIENTS_MAX 64
@@ -33,23 +35,45 @@
 #define SAMPLES_MAX 36000
 #define SAMPLES_MIN 3 /* a first, a last third */
 
-static void *context;
-
 /* --- requests and replies ----------------------------------------------------------------- */
 
-static void *dial(const char *path)
+static struct pollfd item_of(const struct zmtp *socket)
 {
-    static const int patience_ms = WAIT_MS + 10000;
-    static const int none = 0;
-    void *socket = zmq_socket(context, ZMQ_DEALER);
-    char endpoint[256];
+    return (struct pollfd){ socket->fd, zmtp_wants_write(socket) ? POLLIN | POLLOUT : POLLIN,
+                            0 };
+}
 
-    MUST(socket != NULL);
-    MUST(snprintf(endpoint, sizeof endpoint, "ipc://%s", path) < (int)sizeof endpoint);
-    MUST(zmq_setsockopt(socket, ZMQ_RCVTIMEO, &patience_ms, sizeof patience_ms) == 0);
-    MUST(zmq_setsockopt(socket, ZMQ_LINGER, &none, sizeof none) == 0);
-    MUST(zmq_connect(socket, endpoint) == 0);
-    return socket;
+static void wait_for(const struct zmtp *socket)
+{
+    struct pollfd item = item_of(socket);
+
+    MUST(poll(&item, 1, WAIT_MS + 10000) == 1);
+}
+
+static bool has_reply(struct zmtp *socket)
+{
+    struct slice message;
+    const enum status status = zmtp_peek(socket, &message);
+
+    MUST(status == OK || status == AGAIN);
+    zmtp_flush(socket);
+    return status == OK;
+}
+
+static struct zmtp *dial(const char *path)
+{
+    static struct zmtp sockets[CLIENTS_MAX + 1];
+    static size_t count;
+    struct zmtp *zmtp = &sockets[count++];
+    struct sockaddr_un address = { .sun_family = AF_UNIX };
+    const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0);
+
+    MUST(slice_copy_text(slice_of_text(path), address.sun_path, sizeof address.sun_path));
+    MUST(connect(fd, (const struct sockaddr *)&address, sizeof address) == 0);
+    zmtp_open(zmtp, fd, false);
+    while (!has_reply(zmtp) && zmtp->stage != ZMTP_OPEN)
+        wait_for(zmtp);
+    return zmtp;
 }
 
 static struct mp_writer *begin_request(const char *command)
@@ -66,27 +90,25 @@ static struct mp_writer *begin_request(const char *command)
     return &writer;
 }
 
-static void send_request(void *socket, const struct mp_writer *writer)
+static void send_request(struct zmtp *socket, const struct mp_writer *writer)
 {
     MUST(writer->status == OK);
-    MUST(zmq_send(socket, writer->data, writer->size, 0) >= 0);
+    MUST(zmtp_send(socket, mp_writer_bytes(writer)) == OK);
 }
 
 /* The next reply's result; valid until the next call.  What is no success ends the probe. */
-static struct slice receive_result(void *socket)
+static struct slice receive_result(struct zmtp *socket)
 {
-    static zmq_msg_t message;
-    static bool used;
+    struct slice message;
     struct mp_reader reader;
     struct slice result;
     uint64_t code;
 
-    if (used)
-        MUST(zmq_msg_close(&message) == 0);
-    used = true;
-    MUST(zmq_msg_init(&message) == 0);
-    MUST(zmq_msg_recv(&message, socket, 0) >= 0);
-    mp_reader_init(&reader, slice_of(zmq_msg_data(&message), zmq_msg_size(&message)));
+    while (!has_reply(socket))
+        wait_for(socket);
+    MUST(zmtp_peek(socket, &message) == OK);
+    zmtp_consume(socket, message);
+    mp_reader_init(&reader, message);
     mp_read_array_exact(&reader, 4);
     MUST(mp_read_uint(&reader, UINT64_MAX) == CONTROL_VERSION);
     (void)mp_read_uint(&reader, UINT64_MAX);
@@ -113,7 +135,7 @@ static struct slice first_of(struct slice list)
 }
 
 /* The seq that a feed has at that daemon. */
-static void ask_seq(void *socket, const char *chapter)
+static void ask_seq(struct zmtp *socket, const char *chapter)
 {
     struct mp_writer *writer = begin_request("status");
 
@@ -130,7 +152,7 @@ static uint64_t told_seq(struct slice result)
     return seq;
 }
 
-static void ask_log(void *socket, const char *chapter, uint64_t after, uint64_t limit,
+static void ask_log(struct zmtp *socket, const char *chapter, uint64_t after, uint64_t limit,
                     uint64_t wait_ms)
 {
     struct mp_writer *writer = begin_request("log");
@@ -200,19 +222,19 @@ static int64_t acknowledged_ns[WRITES_MAX];
 static int64_t visible_ns[WATCHED_MAX][WRITES_MAX];
 
 /* Reads what is there of the writer (item 0) and the watched ones. */
-static void take_arrivals(zmq_pollitem_t *items, int count, uint64_t seq, uint64_t i,
-                          int64_t begun)
+static void take_arrivals(struct zmtp **sockets, struct pollfd *items, int count, uint64_t seq,
+                          uint64_t i, int64_t begun)
 {
     for (int s = 0; s < count; s++) {
-        if ((items[s].revents & ZMQ_POLLIN) == 0)
+        if ((items[s].revents & POLLIN) == 0)
             continue;
         if (s == 0) {
-            const struct slice result = receive_result(items[s].socket);
+            const struct slice result = receive_result(sockets[s]);
 
             acknowledged_ns[i] = now_ns() - begun;
             MUST(put_seq(result, 1) == seq);
         } else {
-            struct slice result = receive_result(items[s].socket);
+            struct slice result = receive_result(sockets[s]);
             uint64_t seen = 0;
 
             visible_ns[s - 1][i] = now_ns() - begun;
@@ -223,16 +245,17 @@ static void take_arrivals(zmq_pollitem_t *items, int count, uint64_t seq, uint64
     }
 }
 
-static void write_once(void **sockets, int count, const char *chapter, uint64_t seq, uint64_t i)
+static void write_once(struct zmtp **sockets, int count, const char *chapter, uint64_t seq,
+                       uint64_t i)
 {
-    zmq_pollitem_t items[1 + WATCHED_MAX] = { 0 };
+    struct pollfd items[1 + WATCHED_MAX] = { 0 };
     struct mp_writer *writer;
     char name[32];
     int64_t begun;
     int open = count;
 
     for (int s = 0; s < count; s++) {
-        items[s] = (zmq_pollitem_t){ .socket = sockets[s], .events = ZMQ_POLLIN };
+        items[s] = item_of(sockets[s]);
         if (s > 0)
             ask_log(sockets[s], chapter, seq - 1, 1, WAIT_MS);
     }
@@ -243,8 +266,8 @@ static void write_once(void **sockets, int count, const char *chapter, uint64_t 
     write_put(writer, "", name);
     send_request(sockets[0], writer);
     while (open > 0) {
-        MUST(zmq_poll(items, count, WAIT_MS) > 0);
-        take_arrivals(items, count, seq, i, begun);
+        MUST(poll(items, (nfds_t)count, WAIT_MS) > 0);
+        take_arrivals(sockets, items, count, seq, i, begun);
         open = 0;
         for (int s = 0; s < count; s++)
             open += items[s].events != 0;
@@ -255,7 +278,7 @@ static void probe_writes(int argc, char **argv)
 {
     const uint64_t writes = number_of(argv[4], WRITES_MAX);
     const int count = 1 + argc - 5;
-    void *sockets[1 + WATCHED_MAX];
+    struct zmtp *sockets[1 + WATCHED_MAX];
     uint64_t seq;
 
     sockets[0] = dial(argv[2]);
@@ -275,10 +298,10 @@ static void probe_writes(int argc, char **argv)
 
 struct update {
     const char *chapter;
-    void *clients[CLIENTS_MAX];
+    struct zmtp *clients[CLIENTS_MAX];
     uint64_t client_count;
     uint64_t window, ops;
-    void *watched;
+    struct zmtp *watched;
     char (*ids)[UUID_TEXT_SIZE];
     uint64_t id_count;
     uint64_t first_seq, random;
@@ -292,7 +315,7 @@ struct update {
 
 static void probe_ids(char **argv)
 {
-    void *socket = dial(argv[2]);
+    struct zmtp *socket = dial(argv[2]);
     FILE *file = fopen(argv[4], "wb");
     uint64_t seq = 0;
     uint64_t total = 0;
@@ -332,7 +355,7 @@ static void read_ids(struct update *update, const char *path)
 }
 
 /* Every name is new, because the daemon does not store an update that changes nothing. */
-static void ask_update(struct update *update, void *client)
+static void ask_update(struct update *update, struct zmtp *client)
 {
     struct mp_writer *writer = begin_apply(update->ops);
     char name[40];
@@ -348,15 +371,6 @@ static void ask_update(struct update *update, void *client)
     send_request(client, writer);
 }
 
-static int socket_option(void *socket, int name)
-{
-    int value = 0;
-    size_t size = sizeof value;
-
-    MUST(zmq_getsockopt(socket, name, &value, &size) == 0);
-    return value;
-}
-
 static void sample(struct update *update)
 {
     if (!update->sampling && now_ns() >= update->next_sample) {
@@ -364,21 +378,20 @@ static void sample(struct update *update)
         update->sampling = true;
         update->next_sample += SAMPLE_MS * INT64_C(1000000);
     }
-    if (socket_option(update->watched, ZMQ_EVENTS) & ZMQ_POLLIN) {
+    if (update->sampling && has_reply(update->watched)) {
         const uint64_t seq = told_seq(receive_result(update->watched));
 
         MUST(update->samples < SAMPLES_MAX);
         update->lag[update->samples++] =
             seq < update->acknowledged_seq ? (int64_t)(update->acknowledged_seq - seq) : 0;
         update->sampling = false;
-        (void)socket_option(update->watched, ZMQ_EVENTS); /* which resets its descriptor */
     }
 }
 
 /* Every reply that is there makes room for another request, until the time is over. */
-static void take_replies(struct update *update, void *client, int64_t until)
+static void take_replies(struct update *update, struct zmtp *client, int64_t until)
 {
-    while (socket_option(client, ZMQ_EVENTS) & ZMQ_POLLIN) {
+    while (has_reply(client)) {
         update->acknowledged_seq = put_seq(receive_result(client), update->ops);
         update->done += update->ops;
         if (now_ns() < until || update->samples < SAMPLES_MIN)
@@ -386,17 +399,11 @@ static void take_replies(struct update *update, void *client, int64_t until)
     }
 }
 
-/* Not by zmq_poll, which asks each socket twice: that would take cores from the daemons. */
 static void run_updates(struct update *update, int64_t until)
 {
-    struct pollfd items[CLIENTS_MAX + 1];
+    struct pollfd items[CLIENTS_MAX + 1] = { 0 };
     const int count = (int)update->client_count;
 
-    for (int i = 0; i <= count; i++)
-        items[i] =
-            (struct pollfd){ socket_option(i < count ? update->clients[i] : update->watched,
-                                           ZMQ_FD),
-                             POLLIN, POLLIN };
     for (uint64_t w = 0; w < update->window; w++)
         for (int i = 0; i < count; i++)
             ask_update(update, update->clients[i]);
@@ -407,6 +414,8 @@ static void run_updates(struct update *update, int64_t until)
         sample(update);
         if (update->done == update->asked)
             return;
+        for (int i = 0; i <= count; i++)
+            items[i] = item_of(i < count ? update->clients[i] : update->watched);
         MUST(poll(items, (nfds_t)count + 1, SAMPLE_MS) >= 0);
     }
 }
@@ -438,7 +447,7 @@ static void probe_updates(char **argv)
 
 /* --- counts ------------------------------------------------------------------------------- */
 
-static void ask_counts(void *socket, const char *by)
+static void ask_counts(struct zmtp *socket, const char *by)
 {
     struct mp_writer *writer = begin_request("counts");
 
@@ -453,7 +462,7 @@ static void probe_counts(int argc, char **argv)
     const uint64_t requests = number_of(argv[3], 100000000);
     const uint64_t window = number_of(argv[4], WINDOW_MAX);
     const char *by = argc > 5 ? argv[5] : NULL;
-    void *socket = dial(argv[2]);
+    struct zmtp *socket = dial(argv[2]);
     uint64_t asked = 0;
     uint64_t members = 0;
     int64_t begun;
@@ -474,7 +483,6 @@ static void probe_counts(int argc, char **argv)
 
 int main(int argc, char **argv)
 {
-    MUST((context = zmq_ctx_new()) != NULL);
     if (argc >= 6 && argc <= 5 + WATCHED_MAX && strcmp(argv[1], "write") == 0)
         probe_writes(argc, argv);
     else if (argc == 5 && strcmp(argv[1], "ids") == 0)

@@ -39,9 +39,7 @@ foreach(source IN LISTS sources)
         target_link_libraries(fuzz_${name} PRIVATE client)
     elseif(name STREQUAL reply) # chapterctl with fake sockets
         target_link_libraries(fuzz_${name} PRIVATE client)
-        foreach(function connect nanosleep zmq_close zmq_connect zmq_ctx_new zmq_ctx_term
-                zmq_getsockopt zmq_msg_recv zmq_poll zmq_send zmq_setsockopt zmq_socket
-                zmq_socket_monitor)
+        foreach(function connect nanosleep recv send)
             target_link_options(fuzz_${name} PRIVATE -Wl,--wrap=${function})
         endforeach()
     elseif(name STREQUAL core)

@@ -4,6 +4,8 @@
  *
  * The first byte is the command, the second the form of the output; then the replies, one after
  * the other.  When there are no more, the daemon hangs up.  The sockets alone are not real. */
+#include <endian.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <locale.h>
 #include <stdio.h>
@@ -13,7 +15,6 @@
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
-#include <zmq.h>
 
 #include "client/commands/command.h"
 #include "client/session/session.h"
@@ -67,27 +68,26 @@ static struct slice replies; /* those that were not read yet */
 
 /* --- the sockets that the library would use ----------------------------------------------- */
 
-static char context, dealer, monitor; /* their addresses stand for them */
+/* What the library reads next: a handshake or a frame's header, and then the frame's body. */
+static struct slice header, body;
+static bool has_paused; /* the socket is empty once between two frames */
 
 int __wrap_connect(int fd, const struct sockaddr *address, socklen_t size);
 int __wrap_nanosleep(const struct timespec *pause, struct timespec *left);
-void *__wrap_zmq_ctx_new(void);
-int __wrap_zmq_ctx_term(void *used);
-void *__wrap_zmq_socket(void *used, int type);
-int __wrap_zmq_close(void *socket);
-int __wrap_zmq_connect(void *socket, const char *endpoint);
-int __wrap_zmq_getsockopt(void *socket, int option, void *value, size_t *size);
-int __wrap_zmq_setsockopt(void *socket, int option, const void *value, size_t size);
-int __wrap_zmq_socket_monitor(void *socket, const char *endpoint, int events);
-int __wrap_zmq_send(void *socket, const void *bytes, size_t size, int flags);
-int __wrap_zmq_poll(zmq_pollitem_t *items, int count, long timeout);
-int __wrap_zmq_msg_recv(zmq_msg_t *message, void *socket, int flags);
+ssize_t __wrap_send(int fd, const uint8_t *bytes, size_t size, int flags);
+ssize_t __wrap_recv(int fd, void *bytes, size_t size, int flags);
 
 int __wrap_connect(int fd, const struct sockaddr *address, socklen_t size)
 {
+    static uint8_t handshake[64 + 8] = "\377\0\0\0\0\0\0\0\1\177\3\1NULL";
+
     (void)fd;
     (void)address;
     (void)size;
+    memcpy(handshake + 64, "\4\6\5READY", 8);
+    header = slice_of(handshake, sizeof handshake);
+    body = SLICE_NONE;
+    has_paused = false;
     return 0;
 }
 
@@ -98,97 +98,52 @@ int __wrap_nanosleep(const struct timespec *pause, struct timespec *left)
     return 0;
 }
 
-void *__wrap_zmq_ctx_new(void)
+/* Each request must be valid for the daemon.  Its frame has the flags 0 (short) or 2 (long). */
+ssize_t __wrap_send(int fd, const uint8_t *bytes, size_t size, int flags)
 {
-    return &context;
-}
+    const size_t start = bytes[0] == 0 ? 2 : 9;
 
-int __wrap_zmq_ctx_term(void *used)
-{
-    (void)used;
-    return 0;
-}
-
-void *__wrap_zmq_socket(void *used, int type)
-{
-    (void)used;
-    return type == ZMQ_DEALER ? &dealer : &monitor;
-}
-
-int __wrap_zmq_close(void *socket)
-{
-    (void)socket;
-    return 0;
-}
-
-int __wrap_zmq_connect(void *socket, const char *endpoint)
-{
-    (void)socket;
-    (void)endpoint;
-    return 0;
-}
-
-/* Nothing happened to the connection. */
-int __wrap_zmq_getsockopt(void *socket, int option, void *value, size_t *size)
-{
-    (void)socket;
-    (void)option;
-    memset(value, 0, *size);
-    return 0;
-}
-
-int __wrap_zmq_setsockopt(void *socket, int option, const void *value, size_t size)
-{
-    (void)socket;
-    (void)option;
-    (void)value;
-    (void)size;
-    return 0;
-}
-
-int __wrap_zmq_socket_monitor(void *socket, const char *endpoint, int events)
-{
-    (void)socket;
-    (void)endpoint;
-    (void)events;
-    return 0;
-}
-
-/* What leaves must be what the daemon's reader takes. */
-int __wrap_zmq_send(void *socket, const void *bytes, size_t size, int flags)
-{
-    (void)socket;
+    (void)fd;
     (void)flags;
-    ASSERT(mp_valid(slice_of(bytes, size)) && size <= CONTROL_SIZE_MAX);
-    return (int)size;
+    if (bytes[0] == 0 || bytes[0] == 2)
+        ASSERT(mp_valid(slice_of(bytes + start, size - start)) &&
+               size - start <= CONTROL_SIZE_MAX);
+    return (ssize_t)size;
 }
 
-int __wrap_zmq_poll(zmq_pollitem_t *items, int count, long timeout)
+/* Frame the next value, or else all the remaining bytes. */
+static void next_reply(void)
 {
-    (void)timeout;
-    ASSERT(count == 2 && items[0].socket == &dealer);
-    items[replies.size > 0 ? 0 : 1].revents = ZMQ_POLLIN;
-    return 1;
-}
-
-/* The next value; where there is none, all that is left. */
-int __wrap_zmq_msg_recv(zmq_msg_t *message, void *socket, int flags)
-{
-    struct slice frame = replies;
+    static uint8_t long_frame[9] = { 2 };
     struct mp_reader reader;
-    struct slice value;
 
-    (void)socket;
-    (void)flags;
     mp_reader_init(&reader, replies);
-    value = mp_read_raw(&reader, SIZE_MAX);
-    if (value.size > 0)
-        frame = value;
-    replies = slice_of(replies.data + frame.size, replies.size - frame.size);
-    ASSERT(zmq_msg_init_size(message, frame.size) == 0);
-    if (frame.size > 0)
-        memcpy(zmq_msg_data(message), frame.data, frame.size);
-    return (int)frame.size;
+    if ((body = mp_read_raw(&reader, SIZE_MAX)).size == 0)
+        body = replies;
+    replies = slice_of(replies.data + body.size, replies.size - body.size);
+    memcpy(long_frame + 1, &(uint64_t){ htobe64(body.size) }, 8);
+    header = slice_of(long_frame, sizeof long_frame);
+}
+
+ssize_t __wrap_recv(int fd, void *bytes, size_t size, int flags)
+{
+    struct slice *part;
+
+    (void)fd;
+    (void)flags;
+    if (header.size + body.size == 0) {
+        has_paused = !has_paused;
+        errno = EAGAIN;
+        if (has_paused || replies.size == 0)
+            return has_paused ? -1 : 0;
+        next_reply();
+    }
+    part = header.size > 0 ? &header : &body;
+    if (size > part->size)
+        size = part->size;
+    memcpy(bytes, part->data, size);
+    *part = slice_of(part->data + size, part->size - size);
+    return (ssize_t)size;
 }
 
 /* --- what it reads besides ---------------------------------------------------------------- */

@@ -506,7 +506,6 @@ static void test_peers_are_bounded_and_bound_to_their_keys(void **state)
 
     (void)state;
     assert_non_null(peers);
-    peers->kind = LINK_PEER;
     for (; number < LINKS_MAX; number++) {
         links[number] = peers_meet(peers, id_of(&number), a, &serial, &is_new)->link;
         assert_int_equal(link_kind_of(links[number]), LINK_PEER);

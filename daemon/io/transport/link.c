@@ -3,8 +3,9 @@
 #include "daemon/io/transport/link.h"
 
 #define KIND_BITS 2
-#define SLOT_BITS 10
-_Static_assert(LINKS_MAX <= 1u << SLOT_BITS, "a peer's slot is part of its handle");
+#define SLOT_BITS 16
+_Static_assert(LINKS_MAX <= 1u << SLOT_BITS && DESCRIPTORS_MAX <= 1u << SLOT_BITS,
+               "a slot is part of its handle");
 
 transport_link link_new(uint64_t *serial, size_t slot, enum link_kind kind)
 {

@@ -30,8 +30,6 @@ static enum status set_up(struct transport *transport, const struct transport_co
     transport->admit_context = config->context;
     memcpy(transport->curve_public, config->curve_public, KEY_SIZE);
     memcpy(transport->curve_secret, config->curve_secret, KEY_SIZE);
-    transport->peers.kind = LINK_PEER;
-    transport->clients.kind = LINK_CLIENT;
     transport->sources_old = true;
     if (zmq_has("curve") == 0)
         return UNSUPPORTED;
@@ -93,7 +91,6 @@ void transport_close(struct transport **transport_pointer)
         dialled_close(transport, transport->dialled[0], LINGER_MS);
     listen_close(transport, LINGER_MS);
     control_close(transport);
-    peers_forget_all(&transport->clients);
     socket_close(&transport->zap, 0);
     zmq_msg_close(&transport->held);
     if (transport->context != NULL)

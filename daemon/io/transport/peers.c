@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* peers.c - Keep a hash table of routing ids, for the ROUTER's peers and the control clients.
+/* peers.c - Keep a hash table of routing ids, for the ROUTER's peers.
  *
  * When the table is full, the least recently used entry is evicted. */
 #include "daemon/io/transport/peers.h"
@@ -19,18 +19,12 @@ static uint16_t *bucket_of(struct peers *peers, const uint8_t *routing_id, size_
     return &peers->bucket[(hash ^ (hash >> 16)) % PEER_BUCKETS];
 }
 
-static bool is_evicted_before(const struct peer *a, const struct peer *b)
-{
-    return (a->unanswered == 0) != (b->unanswered == 0) ? a->unanswered == 0
-                                                        : a->used < b->used;
-}
-
 static struct peer *longest_unused(struct peers *peers)
 {
     struct peer *oldest = &peers->peer[0];
 
     for (size_t i = 1; i < LINKS_MAX; i++)
-        if (is_evicted_before(&peers->peer[i], oldest))
+        if (peers->peer[i].used < oldest->used)
             oldest = &peers->peer[i];
     return oldest;
 }
@@ -73,8 +67,7 @@ struct peer *peers_meet(struct peers *peers, struct slice routing_id,
     peer = take_slot(peers);
     peer->connection = (struct connection){ .fd = -1 };
     peer->replaced = false;
-    peer->unanswered = 0;
-    peer->link = link_new(serial, (size_t)(peer - peers->peer), peers->kind);
+    peer->link = link_new(serial, (size_t)(peer - peers->peer), LINK_PEER);
     peer->used = ++peers->used;
     peer->routing_id_size = (uint8_t)routing_id.size;
     memcpy(peer->routing_id, routing_id.data, routing_id.size);

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* peers.h - Track which peer or client is behind each incoming connection.
+/* peers.h - Track which peer is behind each incoming connection.
  *
  * A table maps each routing id of a ZeroMQ ROUTER socket to a connection handle (link.h) and an
- * authenticated key. The transport has one table for incoming peers and one for clients of the
- * control socket. receive.c adds an entry when a new routing id appears, and send.c looks it up
- * to reply. */
+ * authenticated key. receive.c adds an entry when a new routing id appears, and send.c looks it
+ * up to reply. */
 #ifndef CHAPTERD_TRANSPORT_PEERS_H
 #define CHAPTERD_TRANSPORT_PEERS_H
 
@@ -19,16 +18,14 @@ struct peer {
     transport_link link; /* 0 if the slot is free */
     struct connection connection;
     struct queue *queue;
-    uint64_t used;       /* peers.used at its last use; the lowest is evicted first */
-    uint16_t next;       /* index + 1 of the next entry in the bucket */
-    bool replaced;       /* its key has connected again since its last message */
-    uint32_t unanswered; /* requests of a local client; such a client is evicted last */
+    uint64_t used; /* peers.used at its last use; the lowest is evicted first */
+    uint16_t next; /* index + 1 of the next entry in the bucket */
+    bool replaced; /* its key has connected again since its last message */
     uint8_t routing_id_size;
     uint8_t routing_id[ROUTING_ID_SIZE_MAX];
     uint8_t key[KEY_SIZE];
 };
 struct peers {
-    enum link_kind kind;
     uint64_t used;
     size_t high;       /* the number of slots that have ever been used */
     uint16_t free_top; /* index + 1 of the first slot in the free list */

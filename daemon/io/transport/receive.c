@@ -3,11 +3,10 @@
 #include "daemon/io/transport.h"
 
 #include "daemon/io/transport/accept_limit.h"
+#include "daemon/io/transport/control.h"
 #include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
 
-#include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 enum taken { TAKEN, TAKEN_NOTHING, TAKEN_RUBBISH };
@@ -28,24 +27,6 @@ static enum taken finish(struct transport *transport, void *socket, bool well_fo
     return well_formed ? TAKEN : TAKEN_RUBBISH;
 }
 
-/* Parse the uid from the peer address, "...:uid:gid:pid". Return -1 if the system does not
- * report it. */
-static int64_t uid_of(zmq_msg_t *frame)
-{
-    const char *address = zmq_msg_gets(frame, "Peer-Address");
-    size_t at = address != NULL ? strlen(address) : 0;
-    unsigned long uid;
-    int colons = 0;
-    char *end;
-
-    while (at > 0 && colons < 3)
-        colons += address[--at] == ':';
-    if (colons < 3 || !isdigit((unsigned char)address[at + 1]))
-        return -1;
-    uid = strtoul(address + at + 1, &end, 10);
-    return *end == ':' && uid <= UINT32_MAX ? (int64_t)uid : -1;
-}
-
 /* Return the sender's IP address, without the IPv6 prefix of an IPv4 address. Return NULL if it
  * is unknown. */
 static const char *address_of(zmq_msg_t *frame)
@@ -55,10 +36,9 @@ static const char *address_of(zmq_msg_t *frame)
     return address != NULL && strncmp(address, "::ffff:", 7) == 0 ? address + 7 : address;
 }
 
-static enum taken take_routed(struct transport *transport, void *socket, struct peers *peers,
-                              struct transport_message *out)
+static enum taken take_routed(struct transport *transport, struct transport_message *out)
 {
-    const bool local = peers == &transport->clients;
+    void *socket = transport->router;
     enum taken taken;
     bool is_new;
     zmq_msg_t routing_id;
@@ -69,23 +49,22 @@ static enum taken take_routed(struct transport *transport, void *socket, struct 
         if (zmq_msg_more(&routing_id) != 0 && receive_frame(socket, &transport->held) == TAKEN)
             taken = finish(transport, socket, true);
     }
-    if (taken == TAKEN && !local && !connection_key(&transport->held, out->key))
+    if (taken == TAKEN && !connection_key(&transport->held, out->key))
         taken = TAKEN_RUBBISH;
     if (taken == TAKEN) {
         const struct slice id = slice_of(zmq_msg_data(&routing_id), zmq_msg_size(&routing_id));
 
-        struct peer *peer = peers_meet(peers, id, out->key, &transport->serial, &is_new);
+        struct peer *peer =
+            peers_meet(&transport->peers, id, out->key, &transport->serial, &is_new);
 
         out->link = peer->link;
-        peer->unanswered += local;
-        if (is_new && !local) {
+        if (is_new) {
             peer->connection = connection_of(&transport->held);
             accept_limit_trust(transport, &peer->connection);
             peers_end_surplus(transport, peer);
         }
-        out->kind = local ? TRANSPORT_CONTROL : TRANSPORT_PEER;
-        out->uid = local ? uid_of(&transport->held) : -1;
-        out->from = local ? NULL : address_of(&transport->held);
+        out->kind = TRANSPORT_PEER;
+        out->from = address_of(&transport->held);
     }
     zmq_msg_close(&routing_id);
     return taken;
@@ -119,9 +98,9 @@ static enum taken take(struct transport *transport, const struct source *source,
     memset(out, 0, sizeof *out);
     out->uid = -1;
     if (source->kind == SOURCE_ROUTER)
-        taken = take_routed(transport, transport->router, &transport->peers, out);
+        taken = take_routed(transport, out);
     else if (source->kind == SOURCE_CONTROL)
-        taken = take_routed(transport, transport->control, &transport->clients, out);
+        taken = control_take(transport, out) ? TAKEN : TAKEN_NOTHING;
     else
         taken = take_dialled(transport, source, out);
     if (taken == TAKEN) {

@@ -2,6 +2,7 @@
 /* send.c - Send and publish messages, and open and close links. */
 #include "daemon/io/transport.h"
 
+#include "daemon/io/transport/control.h"
 #include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
 #include "daemon/io/transport/status.h"
@@ -42,13 +43,14 @@ static bool is_key_full(const struct peers *peers, const struct peer *peer, stru
 static int send_to(struct transport *transport, transport_link link, struct slice data)
 {
     const enum link_kind kind = link_kind_of(link);
-    const bool local = kind == LINK_CLIENT;
-    struct peers *peers = local ? &transport->clients : &transport->peers;
-    void *router = local ? transport->control : transport->router;
+    struct peers *peers = &transport->peers;
+    void *router = transport->router;
     struct dialled *dialled;
     struct peer *peer;
     int error;
 
+    if (kind == LINK_CLIENT)
+        return control_send(transport->control, link, data);
     if (kind == LINK_DIALLED) {
         dialled = dialled_find(transport, link);
         if (dialled == NULL || !dialled->dealer.up)
@@ -61,10 +63,8 @@ static int send_to(struct transport *transport, transport_link link, struct slic
     }
     if ((peer = peers_find(peers, link)) == NULL)
         return EHOSTUNREACH;
-    if (!local && is_key_full(peers, peer, data))
+    if (is_key_full(peers, peer, data))
         return EAGAIN;
-    if (peer->unanswered != 0)
-        peer->unanswered--;
     socket_mark_dirty(transport, router);
     error = send_queued(router, &peer->queue, slice_of(peer->routing_id, peer->routing_id_size),
                         data);
@@ -124,15 +124,15 @@ enum status transport_dial(struct transport *transport, const uint8_t key[KEY_SI
 void transport_hang_up(struct transport *transport, transport_link link)
 {
     struct dialled *dialled = dialled_find(transport, link);
-    struct peers *peers =
-        link_kind_of(link) == LINK_CLIENT ? &transport->clients : &transport->peers;
+    struct peers *peers = &transport->peers;
     struct peer *peer;
 
     if (dialled != NULL) {
         dialled_close(transport, dialled, LINGER_MS);
+    } else if (link_kind_of(link) == LINK_CLIENT) {
+        control_hang_up(transport->control, link);
     } else if ((peer = peers_find(peers, link)) != NULL) {
-        if (peers == &transport->peers)
-            connection_end(transport, &peer->connection);
+        connection_end(transport, &peer->connection);
         peers_forget(peers, peer);
     }
 }

@@ -9,6 +9,7 @@
 #include "daemon/io/transport/sources.h"
 
 #include "daemon/io/transport/accept_limit.h"
+#include "daemon/io/transport/control.h"
 #include "daemon/io/transport/listen.h"
 #include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
@@ -88,7 +89,9 @@ enum status sources_list(struct transport *transport)
     add_source(transport, transport->zap, (struct source){ .kind = SOURCE_ZAP });
     add_source(transport, transport->router, (struct source){ .kind = SOURCE_ROUTER });
     add_source(transport, transport->xpub, (struct source){ .kind = SOURCE_XPUB });
-    add_source(transport, transport->control, (struct source){ .kind = SOURCE_CONTROL });
+    if (transport->control != NULL)
+        add_descriptor(&transport->sources, control_fd(transport->control),
+                       (struct source){ .kind = SOURCE_CONTROL, .dirty = true });
     for (int port = PORT_ROUTER; port <= PORT_XPUB; port++)
         add_source(transport, transport->accepted[port],
                    (struct source){ .kind = SOURCE_ACCEPTED });
@@ -102,14 +105,19 @@ enum status sources_list(struct transport *transport)
     return OK;
 }
 
-static void ask(struct source *source)
+static void ask(const struct transport *transport, struct source *source)
 {
     source->dirty = false;
-    source->ready = source->socket != NULL && (socket_events(source->socket) & ZMQ_POLLIN) != 0;
+    if (source->kind == SOURCE_CONTROL)
+        source->ready = control_has_request(transport->control);
+    else
+        source->ready =
+            source->socket != NULL && (socket_events(source->socket) & ZMQ_POLLIN) != 0;
 }
 
-static enum status wait_for_any(struct sources *sources, int64_t now_ms, int64_t until_ms)
+static enum status wait_for_any(struct transport *transport, int64_t now_ms, int64_t until_ms)
 {
+    struct sources *sources = &transport->sources;
     const bool all = now_ms >= sources->ask_all_ms;
     int timeout_ms = until_ms - now_ms > INT_MAX ? INT_MAX : (int)(until_ms - now_ms);
 
@@ -121,15 +129,19 @@ static enum status wait_for_any(struct sources *sources, int64_t now_ms, int64_t
         /* A socket whose connection has ended is used by its timer, so always query it. */
         if (all || source->dirty || source->ready ||
             (source->dial != NULL && source->dial->ended))
-            ask(source);
+            ask(transport, source);
         if (source->ready)
             timeout_ms = 0;
     }
     if (poll(sources->item, sources->count, timeout_ms) < 0)
         return errno == EINTR ? AGAIN : status_of_zmq(errno);
-    for (size_t i = 0; i < sources->count; i++)
-        if (sources->item[i].revents != 0)
-            ask(&sources->source[i]);
+    for (size_t i = 0; i < sources->count; i++) {
+        if (sources->item[i].revents == 0)
+            continue;
+        if (sources->source[i].kind == SOURCE_CONTROL)
+            control_serve(transport->control);
+        ask(transport, &sources->source[i]);
+    }
     return OK;
 }
 
@@ -190,7 +202,7 @@ enum status sources_poll(struct transport *transport, int64_t deadline_ms)
         return status;
     if (dialled_has_news(transport) || until_ms < now_ms)
         until_ms = now_ms;
-    if ((status = wait_for_any(&transport->sources, now_ms, until_ms)) != OK)
+    if ((status = wait_for_any(transport, now_ms, until_ms)) != OK)
         return status;
     serve_inner(transport);
     return OK;

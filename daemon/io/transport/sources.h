@@ -26,7 +26,7 @@ struct source {
     enum source_kind kind;
     struct dialled *dialled;
     struct dial *dial;
-    void *socket; /* NULL for SOURCE_SEARCH */
+    void *socket; /* NULL for SOURCE_CONTROL and SOURCE_SEARCH */
     bool ready;   /* set until a read finds the socket empty */
     bool dirty;   /* used since its last check, so its descriptor may miss a wake-up */
 };

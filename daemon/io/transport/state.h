@@ -29,12 +29,10 @@ struct transport {
     void *zap;
     void *router;
     void *xpub;
-    void *accepted[2]; /* the monitors of both, indexed by enum transport_port */
-    void *control;
-    char *control_path; /* set once the socket is bound */
-    uint64_t serial;    /* for link handles and monitor names */
+    void *accepted[2];       /* the monitors of both, indexed by enum transport_port */
+    struct control *control; /* NULL if there is no control socket */
+    uint64_t serial;         /* for link handles and monitor names */
     struct peers peers;
-    struct peers clients;
     struct guard guard;
     struct bans bans;
     struct accept_limit *accept_limit; /* NULL if the node does not listen */
