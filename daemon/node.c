@@ -491,7 +491,7 @@ static enum status turn_dropped(struct node *node, enum status status)
     forget_derived(node);
     if (!BUG(NO_RELOAD) && (status = load_node(node)) != OK)
         return status;
-    return (status = purge_turn_dropped(node)) == OK ? commit_send(node) : status;
+    return purge_turn_dropped(node);
 }
 
 static enum status commit(struct node *node)
