@@ -14,10 +14,12 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "client/session/list.h"
 #include "client/session/warnings.h"
 #include "proto/record.h"
 
 #define LIST_ROWS_DEFAULT 100
+#define SHORT_LIST_MAX 10000
 #define LAPSE_SECONDS_EXTRA 60
 
 /* A name may be written from right to left.  The column after it begins with a letter, so that
@@ -110,7 +112,7 @@ static enum exit_code ask_page(struct session *session, json_t *args, json_int_t
     enum exit_code code;
 
     (void)json_object_set_new(args, "limit", json_integer(limit));
-    if ((code = session_request(session, "members.list", args, &result)) != EXIT_OK)
+    if ((code = session_request_newer(session, "members.list", args, "by", &result)) != EXIT_OK)
         return code;
     *out_members = json_incref(json_object_get(result, "members"));
     note_dates_seen(result, undated);
@@ -131,50 +133,90 @@ static enum exit_code ask_page(struct session *session, json_t *args, json_int_t
     return EXIT_OK;
 }
 
-static void print_members_json(const json_t *members, size_t count, bool *first)
+/* Members are shown in the order of their last change.  In that order, the daemon repeats a
+ * member who is edited between two pages.  A short list skips those by remembering the ids.  A
+ * long list is read in order of id instead, and is then sorted. */
+struct member_list {
+    struct table *table; /* NULL: print JSON */
+    json_int_t limit;
+    json_int_t count; /* of the members so far, which may exceed the limit */
+    json_t *seen;     /* the ids of a short list, or the chapters of a long one */
+};
+
+static void show_member(struct member_list *list, const json_t *member)
 {
-    for (size_t i = 0; i < count; i++) {
-        if (!*first)
-            fputc(',', stdout);
-        *first = false;
-        print_json(stdout, json_array_get(members, i));
+    if (list->count++ >= list->limit)
+        return;
+    if (list->table != NULL) {
+        table_row_of(list->table, member);
+        return;
     }
+    if (list->count > 1)
+        fputc(',', stdout);
+    print_json(stdout, member);
 }
 
-/* Add up to limit members to the table.  With --json, print them as they arrive instead. */
+static void show_once(struct member_list *list, const json_t *member)
+{
+    char key[CODE_SIZE + UUID_TEXT_SIZE];
+
+    (void)snprintf(key, sizeof key, "%s %s", json_text(member, "chapter"),
+                   json_text(member, "id"));
+    if (json_object_get(list->seen, key) == NULL)
+        show_member(list, member);
+    (void)json_object_set_new(list->seen, key, json_null());
+}
+
+/* The chapters keep the order in which they arrive. */
+static void add_for_sorting(struct member_list *list, struct list *rows, json_t *member)
+{
+    json_auto_t *row = NULL;
+    char place[40];
+
+    (void)json_object_set_new(list->seen, json_text(member, "chapter"), json_null());
+    (void)snprintf(place, sizeof place, "%04zx%016llx", json_object_size(list->seen),
+                   (unsigned long long)json_count(member, "seq"));
+    row = json_pack("{s:O,s:s}", "member", member, "place", place);
+    if (row != NULL)
+        list_add(rows, row);
+    else
+        rows->code = report_temporary(session_options(rows->session), NO_MEMORY);
+}
+
+/* Add up to limit members to the table, or print them as JSON if there is no table. */
 static enum exit_code list_pages(struct session *session, json_t *args, json_int_t limit,
                                  struct table *table, bool *out_more)
 {
-    const bool json = session_options(session)->form == OUTPUT_JSON;
+    CLEANUP(list_done) struct list rows = { .session = session, .sort = { "place", "" } };
+    const bool is_long = limit > SHORT_LIST_MAX;
     json_auto_t *undated = json_object();
     json_auto_t *revoked = json_object();
-    json_int_t left = limit;
-    bool first = true;
-    bool more = true;
+    json_auto_t *seen = json_object();
+    struct member_list list = { .table = table, .limit = limit, .seen = seen };
+    const json_t *row;
 
-    while (more) {
-        json_t *members = NULL;
+    if (is_long)
+        (void)json_object_set_new(args, "by", json_string("id"));
+    for (bool more = true; more && list.count <= limit && rows.code == EXIT_OK;) {
+        json_auto_t *members = NULL;
         /* Request one extra member to find out whether there are more. */
-        const enum exit_code code = ask_page(session, args, left == LLONG_MAX ? left : left + 1,
-                                             undated, revoked, &members, &more);
-        size_t count = json_array_size(members);
+        const enum exit_code code =
+            ask_page(session, args, is_long ? limit : limit - list.count + 1, undated, revoked,
+                     &members, &more);
 
         if (code != EXIT_OK)
             return code;
-        if ((json_int_t)count > left) {
-            count = (size_t)left;
-            more = false;
-            *out_more = true;
-        }
-        left -= (json_int_t)count;
-        if (json)
-            print_members_json(members, count, &first);
-        for (size_t i = 0; !json && i < count; i++)
-            table_row_of(table, json_array_get(members, i));
-        json_decref(members);
+        for (size_t i = 0; i < json_array_size(members); i++)
+            if (is_long)
+                add_for_sorting(&list, &rows, json_array_get(members, i));
+            else
+                show_once(&list, json_array_get(members, i));
     }
+    while (list.count <= limit && (row = list_next(&rows)) != NULL)
+        show_member(&list, json_object_get(row, "member"));
+    *out_more = list.count > limit;
     warn_of_undated(session_options(session), undated);
-    return EXIT_OK;
+    return rows.code;
 }
 
 enum exit_code command_members_list(struct session *session, int argc, char **argv)
@@ -210,6 +252,8 @@ enum exit_code command_members_list(struct session *session, int argc, char **ar
     else
         table = table_new(options, member_columns,
                           sizeof member_columns / sizeof member_columns[0]);
+    if (!json && table == NULL)
+        return report_temporary(options, NO_MEMORY);
     code = list_pages(session, arguments.args, limit, table, &more);
     if (code != EXIT_OK)
         return code;

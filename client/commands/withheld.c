@@ -79,9 +79,11 @@ static enum exit_code count_pages(struct session *session, json_t *args, bool by
 {
     const struct options *options = session_options(session);
 
+    (void)json_object_set_new(args, "by", json_string("id")); /* count each member once */
     for (;;) {
         json_auto_t *page = NULL;
-        const enum exit_code code = session_request(session, "members.list", args, &page);
+        const enum exit_code code =
+            session_request_newer(session, "members.list", args, "by", &page);
 
         if (code != EXIT_OK)
             return code;

@@ -75,7 +75,7 @@ enum exit_code stable_scan_read(struct stable_scan *scan, struct session *sessio
     if (sorter_new(SORTER_MEMORY, &scan->by_id) != OK ||
         sorter_new(SORTER_MEMORY, &scan->by_seq) != OK)
         return stable_scan_report(session, NO_MEMORY);
-    exit_code = own_members(session, own, "reading members", take_member, scan);
+    exit_code = own_members_by_id(session, own, "reading members", take_member, scan);
     if (exit_code == EXIT_OK)
         exit_code = stable_scan_report(session, keep_last_copies(scan));
     sorter_free(&scan->by_id);

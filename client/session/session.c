@@ -336,22 +336,31 @@ enum exit_code session_receive(struct session *session, json_t **out_result)
     return code == EXIT_OK ? unpack(session, result, out_result) : code;
 }
 
-enum exit_code session_request(struct session *session, const char *command, json_t *args,
-                               json_t **out_result)
+enum exit_code session_request_newer(struct session *session, const char *command, json_t *args,
+                                     const char *newer, json_t **out_result)
 {
     const void *result = NULL;
     size_t size = 0;
     struct slice packed;
     enum chapterd_code code;
 
-    if (!pack(session, args))
-        return report_no_form(session);
-    packed = mp_writer_bytes(&session->args);
-    if (!add_name(session, &packed))
-        return report_no_form(session);
-    code = chapterd_request(session->client, command, packed.data, packed.size, &result, &size);
+    do {
+        if (!pack(session, args))
+            return report_no_form(session);
+        packed = mp_writer_bytes(&session->args);
+        if (!add_name(session, &packed))
+            return report_no_form(session);
+        code = chapterd_request(session->client, command, packed.data, packed.size, &result,
+                                &size);
+    } while (code == CHAPTERD_USAGE && newer != NULL && json_object_del(args, newer) == 0);
     return code == CHAPTERD_OK ? unpack(session, slice_of(result, size), out_result)
                                : report(session, code);
+}
+
+enum exit_code session_request(struct session *session, const char *command, json_t *args,
+                               json_t **out_result)
+{
+    return session_request_newer(session, command, args, NULL, out_result);
 }
 
 json_t *session_look_up(const struct session *session, const char *command, const char *key,

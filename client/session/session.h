@@ -28,6 +28,11 @@ const char *session_socket(const struct session *session);
 enum exit_code session_request(struct session *session, const char *command, json_t *args,
                                json_t **out_result) MUST_CHECK;
 
+/* Like session_request(), but if the daemon rejects the arguments, remove the one named `newer`
+ * from args and try again.  This is for arguments that an older daemon does not know. */
+enum exit_code session_request_newer(struct session *session, const char *command, json_t *args,
+                                     const char *newer, json_t **out_result) MUST_CHECK;
+
 /* Send a request with one text argument, or with none if key is NULL, and return the reply.  On
  * failure, return NULL and print nothing. */
 json_t *session_look_up(const struct session *session, const char *command, const char *key,

@@ -38,7 +38,8 @@
       READS)                                                                                   \
     X("members.list", control_members_list,                                                    \
       TAKES(chapter) | TAKES(country) | TAKES(kind) | TAKES(status) | TAKES(search) |          \
-          TAKES(expires_before) | TAKES(like) | TAKES(limit) | TAKES(cursor) | TAKES(private), \
+          TAKES(expires_before) | TAKES(like) | TAKES(by) | TAKES(limit) | TAKES(cursor) |     \
+          TAKES(private),                                                                      \
       0, READS)                                                                                \
     X("members.find", control_members_find,                                                    \
       TAKES(brief) | TAKES(chapter) | TAKES(country) | TAKES(days) | TAKES(expires_from) |     \

@@ -194,12 +194,11 @@ def test_pages():
             f.hq.ask("members.apply", 60, ops=[{"op": "put", "fields": {"name": "M"}}] * 3500)
         wanted = [add(f.hq, name="Ana", country="PT") for _ in range(5)]
         pages = [api.get("/members", country="PT", limit=2)]
-        for one in wanted[0], wanted[2]:
-            f.hq.ctl("members", "edit", one, "name=Eva")
+        f.hq.ctl("members", "edit", wanted[2], "name=Eva")
         while pages[-1]["cursor"]:
             pages.append(api.get("/members", country="PT", limit=2, cursor=pages[-1]["cursor"]))
         equal([[x["id"] for x in page["members"]] for page in pages],
-              [wanted[:2], wanted[2:4], wanted[4:]])
+              [wanted[:2], wanted[3:], wanted[2:3]])
         equal(len(api.get("/members")["members"]), 100)
 
 

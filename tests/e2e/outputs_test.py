@@ -22,7 +22,7 @@ from skips import not_applicable
 
 CHAPTERCTL = os.path.join(BIN, "chapterctl")
 COUNT = 2100  # three pages
-IO_ERROR = 20
+USAGE, IO_ERROR = 6, 20
 LIST_ALL = "members list --limit 99999"
 
 
@@ -93,7 +93,7 @@ def test_every_member_changes_between_pages():
         exported = listed("export")
         check(sorted(x["id"] for x in exported) == sorted(members), "each is exported once")
         check({x["New"] for x in exported} == {"", "field"}, "a column that appears halfway")
-        check([x["id"] for x in listed("--csv " + LIST_ALL)] == sorted(members), "listed by id")
+        check(sorted(x["id"] for x in listed("--csv " + LIST_ALL)) == sorted(members), "listed once")
         check(listed("--csv members count --chapter hq --by country")
               == [{"key": "FR", "memberships": str(COUNT)}], "each is counted once")
 
@@ -104,8 +104,23 @@ def test_every_member_changes_between_pages():
         check(relayed(f.hq, "log", add)[0] == 0, "the log")
 
 
+def test_short_and_long_lists_are_in_the_order_of_changes():
+    with Federation() as f:
+        ids = list(fill(f.hq, range(COUNT)))
+        for limit in (1500, 99999):
+            def edit_first(number, _, limit=limit):
+                if number == 1 and limit == 1500:
+                    put(f.hq, dict.fromkeys(ids, {"city": "Lyon"}))
+
+            out = relayed(f.hq, "--csv members list --limit %d" % limit, edit_first)[1]
+            check([x["id"] for x in table(out)] == ids[:limit], "each once and in order: %d" % limit)
+
+
 def test_an_older_daemon_repeats_members():
-    def repeat(_, reply):
+    def repeat(number, reply):
+        if number == 1:
+            reply[2:] = USAGE, {"error": "unknown argument by", "remedy": ""}
+            return
         first = min(reply[3]["members"], key=lambda x: x["seq"])
         reply[3]["members"] += [{**first, "name": str(seq), "seq": seq} for seq in (998, 999)]
 
@@ -114,6 +129,7 @@ def test_an_older_daemon_repeats_members():
         exported = table(relayed(f.hq, "export", repeat)[1])
         check([x["id"] for x in exported] == ids[1:] + ids[:1], "once, in the order of changes")
         check(exported[-1]["name"] == "999", "the last version")
+        check(relayed(f.hq, LIST_ALL, repeat)[0] == 0, "a long list asks again without the order")
 
 
 def test_a_failure_halfway():
@@ -148,13 +164,15 @@ def test_search_with_and_without_the_index():
         members = fill(f.hq, range(4500))
         one = min(members)
         put(f.hq, {one: {"notes": "treasurer"}})
-        wanted = {"zoe": sorted(members), "treasurer": [one], one[9:23].upper(): [one], "yz": [],
-                  "m1": sorted(x for x in members if members[x]["email"].startswith("m1"))}
+        members[one] = members.pop(one)  # the order of changes
+        wanted = {"zoe": list(members), "treasurer": [one], one[9:23].upper(): [one], "yz": [],
+                  "m1": [x for x in members if members[x]["email"].startswith("m1")]}
         for text, ids in wanted.items():
             f.hq.stop()
             f.hq.start()
             for when in "before", "after":
                 check([x["id"] for x in rows(f.hq.control, search=text)] == ids, (text, when))
+            check([x["id"] for x in rows(f.hq.control, search=text, by="id")] == sorted(ids), text)
         put(f.hq, {max(members): {"notes": "treasurer"}, one: {"notes": None}})
         check([x["id"] for x in rows(f.hq.control, search="treasurer")] == [max(members)], "edits")
 
@@ -192,4 +210,5 @@ def test_memory_does_not_grow():
 if __name__ == "__main__":
     main(test_every_member_changes_between_pages, test_an_older_daemon_repeats_members,
          test_a_failure_halfway, test_long_sorted_lists, test_search_with_and_without_the_index,
+         test_short_and_long_lists_are_in_the_order_of_changes,
          test_memory_does_not_grow)

@@ -138,9 +138,10 @@ def test_a_client_that_is_kept_from_running():
                                    "status"], stdout=subprocess.DEVNULL, preexec_fn=die_with_parent)
 
         def waits():
-            with open("/proc/%d/stat" % client.pid) as stat:
-                return len(os.listdir("/proc/%d/task" % client.pid)) > 1 and \
-                    stat.read().split()[2] == "S"
+            with open("/proc/%d/stat" % client.pid) as stat, contextlib.suppress(OSError):
+                return stat.read().split()[2] == "S" and any(
+                    int(fd.name) > 2 and os.readlink(fd).startswith("socket:")
+                    for fd in os.scandir("/proc/%d/fd" % client.pid))
 
         wait_until(waits, 30, "the client has connected")
         time.sleep(0.5)  # nothing shows when its timeout begins to run
@@ -152,7 +153,6 @@ def test_a_client_that_is_kept_from_running():
 
 
 def test_a_client_that_waits_while_many_come_and_go():
-    """More of them than the daemon's table of clients holds."""
     with Federation() as f, Control(f.hq.socket) as patient:
         f.hq.add(name="Ann")
         position = patient.ask("heads")["position"]

@@ -91,6 +91,7 @@ struct walk {
     struct session *session;
     const struct own_chapter *own;
     struct slice like; /* empty: all */
+    bool by_id;
     struct own_others others;
     char cursor[CURSOR_SIZE]; /* "" before the first page and after the last */
     struct progress progress;
@@ -104,7 +105,9 @@ static enum exit_code ask(struct walk *walk)
     CLEANUP(mp_writer_done) struct mp_writer writer = { 0 };
 
     mp_writer_init_heap(&writer, CONTROL_SIZE_MAX);
-    mp_write_map(&writer, 3U + (walk->cursor[0] != '\0') + (walk->like.size > 0));
+    mp_write_map(&writer, 3U + walk->by_id + (walk->cursor[0] != '\0') + (walk->like.size > 0));
+    if (walk->by_id)
+        mp_write_key_text(&writer, "by", "id");
     mp_write_key_text(&writer, "chapter", walk->own->code);
     if (walk->cursor[0] != '\0')
         mp_write_key_text(&writer, "cursor", walk->cursor);
@@ -143,6 +146,13 @@ static enum exit_code receive(struct walk *walk, struct slice *page)
     uint64_t reached = 0;
     uint64_t active = 0;
 
+    if (walk->by_id && walk->cursor[0] == '\0') {
+        if ((exit_code = session_receive_if_known(walk->session, page)) != EXIT_USAGE)
+            return exit_code;
+        walk->by_id = false; /* the daemon is older */
+        if ((exit_code = ask(walk)) != EXIT_OK)
+            return exit_code;
+    }
     if (walk->like.size == 0)
         return session_receive_raw(walk->session, page);
     exit_code = session_receive_if_known(walk->session, page);
@@ -172,6 +182,20 @@ static enum exit_code one_page(struct walk *walk)
     return exit_code;
 }
 
+static enum exit_code all_pages(struct walk *walk, const char *label)
+{
+    enum exit_code exit_code;
+
+    walk->others.counted = true;
+    progress_begin(&walk->progress, session_options(walk->session), label, walk->own->members);
+    do {
+        exit_code = one_page(walk);
+    } while (exit_code == EXIT_OK && walk->others.counted && walk->cursor[0] != '\0' &&
+             !interrupted());
+    progress_end(&walk->progress);
+    return exit_code == EXIT_OK && interrupted() ? EXIT_FAILED : exit_code;
+}
+
 enum exit_code own_members(struct session *session, const struct own_chapter *own,
                            const char *label, own_visit *visit, void *context)
 {
@@ -180,26 +204,27 @@ enum exit_code own_members(struct session *session, const struct own_chapter *ow
     return own_members_like(session, own, label, SLICE_NONE, visit, context, &none);
 }
 
+enum exit_code own_members_by_id(struct session *session, const struct own_chapter *own,
+                                 const char *label, own_visit *visit, void *context)
+{
+    struct walk walk = {
+        .session = session, .own = own, .by_id = true, .visit = visit, .context = context
+    };
+
+    return all_pages(&walk, label);
+}
+
 enum exit_code own_members_like(struct session *session, const struct own_chapter *own,
                                 const char *label, struct slice like, own_visit *visit,
                                 void *context, struct own_others *out_others)
 {
-    struct walk walk = { .session = session,
-                         .own = own,
-                         .like = like,
-                         .others.counted = true,
-                         .visit = visit,
-                         .context = context };
-    enum exit_code exit_code;
+    struct walk walk = {
+        .session = session, .own = own, .like = like, .visit = visit, .context = context
+    };
+    const enum exit_code exit_code = all_pages(&walk, label);
 
-    progress_begin(&walk.progress, session_options(session), label, own->members);
-    do {
-        exit_code = one_page(&walk);
-    } while (exit_code == EXIT_OK && walk.others.counted && walk.cursor[0] != '\0' &&
-             !interrupted());
-    progress_end(&walk.progress);
     *out_others = walk.others;
-    return exit_code == EXIT_OK && interrupted() ? EXIT_FAILED : exit_code;
+    return exit_code;
 }
 
 struct slice own_field(struct slice member, const char *name)

@@ -34,6 +34,11 @@ typedef enum exit_code own_visit(void *context, struct slice member);
 enum exit_code own_members(struct session *session, const struct own_chapter *own,
                            const char *label, own_visit *visit, void *context) MUST_CHECK;
 
+/* Like own_members(), but in order of id if the daemon supports that.  Edits then cannot repeat
+ * a member or prolong the walk. */
+enum exit_code own_members_by_id(struct session *session, const struct own_chapter *own,
+                                 const char *label, own_visit *visit, void *context) MUST_CHECK;
+
 /* A summary of the members that own_members_like() skipped. */
 struct own_others {
     /* False if the daemon cannot filter, or if members changed during the listing.  The caller

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* member_list.c - Handle "members.list": filter the members and return them in pages.
  *
- * A feed is read in order of id.  An edit changes a member's sequence number but not the id, so
- * no member is repeated or skipped, and edits cannot keep a listing from ending. */
+ * A feed is read in order of sequence number, or on request in order of id.  An edit does not
+ * change the id, so in that order no member is repeated, and edits cannot keep a listing from
+ * ending. */
 #include "chapterd/control.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/in_sync.h"
@@ -21,6 +22,7 @@
 #include "daemon/turn/turn.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define CLOCK_EVERY 512 /* rows between checks of the clock */
@@ -116,10 +118,10 @@ struct page {
     uint64_t count;
     uint64_t visits;
     int64_t started_ms;
-    uint8_t after[ID_SIZE]; /* the last id examined; zero at the start of a feed */
-    uint64_t reached;       /* the highest sequence number examined */
-    bool indexed;           /* the search index is up to date */
-    bool incomplete;        /* changes are known to be missing */
+    bool by_id;
+    struct list_place after; /* the last row examined; zero at the start of a feed */
+    bool indexed;            /* the search index is up to date */
+    bool incomplete;         /* changes are known to be missing */
     struct record_view view;
 };
 
@@ -155,64 +157,86 @@ static enum status take_row(struct page *page, const struct node_feed *feed,
     return page->rows->status;
 }
 
-static bool at_start(const struct page *page)
-{
-    return memcmp(page->after, (uint8_t[ID_SIZE]){ 0 }, ID_SIZE) == 0;
-}
-
-static enum status take_id(struct page *page, const struct node_feed *feed,
-                           const uint8_t id[ID_SIZE])
+/* Get the next row of the shortlist, or without one, the row with the next id. */
+static enum status next_by_id(const struct page *page, uint32_t generation,
+                              struct search_shortlist *shortlist, struct change *out_change)
 {
     struct store_row row;
-    struct change change;
-    const enum status status =
-        store_get_row(page->txn, feed->stored.tier[TIER_FEDERATION].generation, id, &row);
+    uint8_t id[ID_SIZE];
+    enum status status = shortlist != NULL
+                             ? search_shortlist_next(shortlist, id)
+                             : store_next_id(page->txn, generation, page->after.id, id);
 
-    page->visits++;
-    memcpy(page->after, id, ID_SIZE);
     if (status != OK)
-        return status == NOT_FOUND ? OK : status;
-    members_row_as_change(&row, &change);
-    if (change.seq > page->reached)
-        page->reached = change.seq;
-    return take_row(page, feed, &change);
+        return status;
+    if ((status = store_get_row(page->txn, generation, id, &row)) == OK)
+        members_row_as_change(&row, out_change);
+    return status == NOT_FOUND ? STORE_DAMAGED : status;
 }
 
 /* Read one feed's rows after page->after.  Sets *out_full if the page fills up first. */
 static enum status walk_feed(struct page *page, uint32_t index, bool *out_full)
 {
-    const struct node *node = page->request->node;
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    struct node *node = page->request->node;
     const struct node_feed *feed = node->feeds->list[index];
     const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
     struct search_shortlist shortlist;
     const bool narrowed =
-        page->indexed &&
-        search_shortlist_make(node, index, &page->filter.search, page->after, &shortlist);
-    uint8_t id[ID_SIZE];
-    enum status status = generation == 0 ? NOT_FOUND : OK;
+        page->indexed && search_shortlist_make(node, index, &page->filter.search, page->by_id,
+                                               &page->after, &shortlist);
+    struct change change;
+    enum status status = generation == 0 ? NOT_FOUND
+                                         : store_cursor_open(page->txn, generation, TIERS_BOTH,
+                                                             page->after.seq, &cursor);
 
     while (status == OK && !page_full(page)) {
-        status = narrowed ? search_shortlist_next(&shortlist, id)
-                          : store_next_id(page->txn, generation, page->after, id);
-        if (status == OK)
-            status = take_id(page, feed, id);
+        status = narrowed || page->by_id
+                     ? next_by_id(page, generation, narrowed ? &shortlist : NULL, &change)
+                     : store_cursor_next(&cursor, &change);
+        if (status != OK)
+            break;
+        page->visits++;
+        page->after.seq = change.seq;
+        memcpy(page->after.id, change.id, ID_SIZE);
+        status = take_row(page, feed, &change);
     }
     *out_full = status == OK;
     return status == NOT_FOUND ? OK : status;
 }
 
-/* The cursor "fr:ID" means: continue in the feed of fr, after that id.  "fr:" is its start. */
-static bool read_cursor(struct slice text, char out_code[CODE_SIZE], uint8_t out_id[ID_SIZE])
+/* The cursor "fr:1234" means: continue in the feed of fr, after sequence number 1234.  In order
+ * of id, it has an id instead.  In both orders, "fr:0" is the start of that feed. */
+static bool read_cursor(struct slice text, char out_code[CODE_SIZE], struct page *page)
 {
     const uint8_t *colon = memchr(text.data, ':', text.size);
+    char number[24];
+    char *end;
 
     if (colon == NULL)
         return false;
     const struct slice code = slice_of(text.data, (size_t)(colon - text.data));
-    const struct slice id = slice_of(colon + 1, text.size - code.size - 1);
+    const struct slice place = slice_of(colon + 1, text.size - code.size - 1);
 
-    return slice_copy_text(code, out_code, CODE_SIZE) &&
-           (id.size == 0 || uuid_parse(id, out_id));
+    if (!slice_copy_text(code, out_code, CODE_SIZE))
+        return false;
+    if (page->by_id)
+        return slice_is_text(place, "0") || uuid_parse(place, page->after.id);
+    if (!slice_copy_text(place, number, sizeof number) || number[0] < '0' || number[0] > '9')
+        return false;
+    page->after.seq = strtoull(number, &end, 10);
+    return *end == '\0';
+}
+
+static void write_cursor(const struct page *page, const char *code, char out[CURSOR_SIZE])
+{
+    char place[UUID_TEXT_SIZE];
+
+    if (page->by_id && memcmp(page->after.id, (uint8_t[ID_SIZE]){ 0 }, ID_SIZE) != 0)
+        uuid_format(page->after.id, place);
+    else
+        (void)snprintf(place, sizeof place, "%llu", (unsigned long long)page->after.seq);
+    (void)snprintf(out, CURSOR_SIZE, "%s:%s", code, place);
 }
 
 /* Order feeds by code.  At a chapter its own feed comes first, because its operator mostly
@@ -257,14 +281,11 @@ static enum status walk(struct page *page, uint32_t only, const char *from,
             (from[0] != '\0' && compare_places(node, origin, from) < 0))
             continue;
         if (strcmp(origin, from) != 0)
-            memset(page->after, 0, ID_SIZE);
+            page->after = (struct list_place){ 0 };
         if ((status = walk_feed(page, order[i], &full)) != OK)
             return status;
         if (full) {
-            char id[UUID_TEXT_SIZE];
-
-            uuid_format(page->after, id);
-            (void)snprintf(out_cursor, CURSOR_SIZE, "%s:%s", origin, at_start(page) ? "" : id);
+            write_cursor(page, origin, out_cursor);
             return OK;
         }
     }
@@ -285,7 +306,7 @@ static void write_page(struct mp_writer *writer, const struct page *page, uint32
     mp_write_part(writer, page->rows);
     if (page->like != NULL) {
         mp_write_key_uint(writer, "others_active", import_candidates_others_active(page->like));
-        mp_write_key_uint(writer, "reached", page->reached);
+        mp_write_key_uint(writer, "reached", page->after.seq);
     }
     revoked_filter_write(&page->revoked, writer);
     if (page->filter.by_country && !ARGUMENT(page->request, cursor)->given)
@@ -314,7 +335,11 @@ enum status control_members_list(struct request *request, struct mp_writer *writ
                              "\"limit\" must be at least 1");
     if (limit->given && limit->number < page.limit)
         page.limit = limit->number;
-    if (cursor->given && !read_cursor(cursor->text, from, page.after))
+    page.by_id = ARGUMENT(request, by)->given;
+    if (page.by_id && !slice_is_text(ARGUMENT(request, by)->text, "id"))
+        return request_error(request, USAGE, "omit it to list in the order of changes",
+                             "\"by\" must be \"id\"");
+    if (cursor->given && !read_cursor(cursor->text, from, &page))
         return request_error(request, USAGE, "start again without a cursor",
                              "the cursor is not valid for this command");
     if ((status = request_read(request, &page.txn)) != OK)

@@ -5,6 +5,7 @@
 #include "daemon/records/census.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -24,30 +25,46 @@ bool search_shortlist_prepare(struct node *node, uint32_t only,
 
 static int compare_ids(const void *a, const void *b)
 {
-    return memcmp(a, b, ID_SIZE);
+    return memcmp(((const struct list_place *)a)->id, ((const struct list_place *)b)->id,
+                  ID_SIZE);
 }
 
-bool search_shortlist_make(const struct node *node, uint32_t feed,
-                           const struct search_query *query, const uint8_t after[ID_SIZE],
+static int compare_seqs(const void *a, const void *b)
+{
+    const uint64_t left = ((const struct list_place *)a)->seq;
+    const uint64_t right = ((const struct list_place *)b)->seq;
+
+    return (left > right) - (left < right);
+}
+
+bool search_shortlist_make(struct node *node, uint32_t feed, const struct search_query *query,
+                           bool by_id, const struct list_place *after,
                            struct search_shortlist *shortlist)
 {
+    int (*const compare)(const void *, const void *) = by_id ? compare_ids : compare_seqs;
+    const uint32_t generation =
+        node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
     const struct search_table *table = &node->search_index->feed_indexes[feed]->table;
     size_t matches = 0;
 
     shortlist->count = shortlist->taken = 0;
     for (size_t i = 0; i < table->count; i++) {
         const struct search_entry *entry = search_table_at(table, i);
+        struct list_place *place = &shortlist->places[shortlist->count];
+        struct store_row row;
 
         if (!search_query_matches_text(query, entry->text) &&
             !search_query_matches_id(query, entry->id))
             continue;
         /* Earlier pages count too, so that a broad search gives up early on each page. */
-        if (++matches > SEARCH_SHORTLIST_IDS_MAX)
+        if (++matches > SEARCH_SHORTLIST_IDS_MAX ||
+            store_get_row(&node->turn->txn, generation, entry->id, &row) != OK)
             return false;
-        if (compare_ids(entry->id, after) > 0)
-            memcpy(shortlist->ids[shortlist->count++], entry->id, ID_SIZE);
+        place->seq = row.seq[TIER_FEDERATION];
+        memcpy(place->id, entry->id, ID_SIZE);
+        shortlist->count += compare(place, after) > 0;
     }
-    qsort(shortlist->ids, shortlist->count, ID_SIZE, compare_ids);
+    qsort(shortlist->places, shortlist->count, sizeof shortlist->places[0], compare);
     return true;
 }
 
@@ -55,6 +72,6 @@ enum status search_shortlist_next(struct search_shortlist *shortlist, uint8_t ou
 {
     if (shortlist->taken == shortlist->count)
         return NOT_FOUND;
-    memcpy(out_id, shortlist->ids[shortlist->taken++], ID_SIZE);
+    memcpy(out_id, shortlist->places[shortlist->taken++].id, ID_SIZE);
     return OK;
 }
