@@ -164,7 +164,6 @@ def test_search_with_and_without_the_index():
         members = fill(f.hq, range(4500))
         one = min(members)
         put(f.hq, {one: {"notes": "treasurer"}})
-        members[one] = members.pop(one)  # the order of changes
         wanted = {"zoe": list(members), "treasurer": [one], one[9:23].upper(): [one], "yz": [],
                   "m1": [x for x in members if members[x]["email"].startswith("m1")]}
         for text, ids in wanted.items():
