@@ -6,6 +6,13 @@
 
 #include "chapterd/limits.h"
 
+/* A coverage build must not inline, or it would count the branches of each copy. */
+#ifdef __OPTIMIZE__
+#define INLINED __attribute__((always_inline)) static inline
+#else
+#define INLINED static inline
+#endif
+
 bool slice_copy_text(struct slice slice, char *out, size_t out_size)
 {
     if (slice.size >= out_size) {
@@ -170,8 +177,7 @@ enum mp_type mp_peek(const struct mp_reader *reader)
 
 /* Consume the header of the next value, which must have the given type.  This is inlined so
  * that each caller tests only for its own type. */
-__attribute__((always_inline)) static inline bool take(struct mp_reader *reader,
-                                                       enum mp_type type, struct lead *out_lead)
+INLINED bool take(struct mp_reader *reader, enum mp_type type, struct lead *out_lead)
 {
     if (reader->status == OK && reader->at < reader->end) {
         *out_lead = read_lead(reader);
@@ -331,9 +337,7 @@ static inline bool text_valid(struct slice text)
 
 /* Consume the next value if it is a valid string with a one-byte header.  Nearly all names and
  * values of fields are, so the readers try this before their general case. */
-__attribute__((always_inline)) static inline bool take_short_str(struct mp_reader *reader,
-                                                                 size_t size_max,
-                                                                 struct slice *out_text)
+INLINED bool take_short_str(struct mp_reader *reader, size_t size_max, struct slice *out_text)
 {
     struct slice text;
 
@@ -425,8 +429,7 @@ size_t mp_read_map(struct mp_reader *reader, size_t count_max)
     return take_count(reader, MP_MAP, count_max, 2);
 }
 
-__attribute__((always_inline)) static inline struct slice take_key(struct mp_reader *reader,
-                                                                   struct slice *last)
+INLINED struct slice take_key(struct mp_reader *reader, struct slice *last)
 {
     struct slice key;
 
@@ -449,7 +452,7 @@ struct slice mp_read_key(struct mp_reader *reader, struct slice *last)
 
 static void skip_any(struct mp_reader *reader, unsigned depth);
 
-__attribute__((always_inline)) static inline void skip(struct mp_reader *reader, unsigned depth)
+INLINED void skip(struct mp_reader *reader, unsigned depth)
 {
     struct slice text;
 
