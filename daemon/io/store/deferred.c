@@ -421,6 +421,8 @@ static int merge_slice(struct store *store, MDB_txn *txn, size_t max)
     size_t at = state->merged;
     int code = deferred_refresh(store, txn, false);
 
+    if (code == 0 && state->list->count < state->count) /* the journal has lost a part */
+        code = MDB_CORRUPTED;
     if (code == 0 && state->order == NULL)
         code = begin_merge(state);
     for (; code == 0 && at < state->count && at - state->merged < max; at++) {
