@@ -93,7 +93,7 @@ def test_every_member_changes_between_pages():
         exported = listed("export")
         check(sorted(x["id"] for x in exported) == sorted(members), "each is exported once")
         check({x["New"] for x in exported} == {"", "field"}, "a column that appears halfway")
-        check(sorted(x["id"] for x in listed("--csv " + LIST_ALL)) == sorted(members), "listed once")
+        check(sorted(x["id"] for x in listed("--csv " + LIST_ALL)) == sorted(members), "once each")
         check(listed("--csv members count --chapter hq --by country")
               == [{"key": "FR", "memberships": str(COUNT)}], "each is counted once")
 
@@ -113,7 +113,7 @@ def test_short_and_long_lists_are_in_the_order_of_changes():
                     put(f.hq, dict.fromkeys(ids, {"city": "Lyon"}))
 
             out = relayed(f.hq, "--csv members list --limit %d" % limit, edit_first)[1]
-            check([x["id"] for x in table(out)] == ids[:limit], "each once and in order: %d" % limit)
+            check([x["id"] for x in table(out)] == ids[:limit], "once and in order: %d" % limit)
 
 
 def test_an_older_daemon_repeats_members():
