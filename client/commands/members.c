@@ -139,7 +139,7 @@ static enum exit_code ask_page(struct session *session, json_t *args, json_int_t
 struct member_list {
     struct table *table; /* NULL: print JSON */
     json_int_t limit;
-    json_int_t count; /* of the members so far, which may exceed the limit */
+    json_int_t count; /* members received, including any beyond the limit */
     json_t *seen;     /* the ids of a short list, or the chapters of a long one */
 };
 

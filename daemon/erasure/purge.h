@@ -23,7 +23,7 @@ struct compaction {
     uint64_t compactions; /* how many have done so */
     enum status status;   /* result of the last compaction */
     uint64_t bytes_before;
-    int64_t rested_at_ms; /* when the compactions so far are within their share of the time */
+    int64_t rested_at_ms; /* when the pause that past compactions require ends */
 
     /* The running compaction */
     struct store_copy *copy; /* NULL if there is none */

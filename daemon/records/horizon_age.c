@@ -23,7 +23,7 @@ struct reached {
 
 static const char *key_of(const char *origin, char out[META_NAME_SIZE])
 {
-    (void)snprintf(out, META_NAME_SIZE, META_REACHED "%s", origin);
+    (void)snprintf(out, META_NAME_SIZE, META_HORIZON_AGE "%s", origin);
     return out;
 }
 

@@ -106,7 +106,7 @@ struct statement {
     uint8_t form; /* enum person_form */
     uint8_t hash[PERSON_HASH_SIZE];
 };
-_Static_assert(ID_SIZE == SORTER_KEY_SIZE, "statements are sorted by id");
+_Static_assert(ID_SIZE == MIN_QUEUE_KEY_SIZE, "statements are sorted by id");
 
 static bool is_active_individual(struct slice value)
 {
@@ -208,7 +208,7 @@ static bool has_run(const struct node *node, uint32_t index)
 
 static void end_run(struct persons_run *run)
 {
-    sorter_done(&run->statements);
+    min_queue_done(&run->statements);
     run->phase = RUN_NONE;
 }
 
@@ -349,7 +349,7 @@ static enum status read_tier(struct node *node, struct persons_run *run, int tie
          i++) {
         *reached = change.seq;
         if ((status = state(node, run->feed, &change, &statement)) == OK)
-            status = sorter_add(&run->statements, &statement);
+            status = min_queue_add(&run->statements, &statement);
     }
     return status;
 }
@@ -384,7 +384,7 @@ static enum status write_run(struct node *node, struct persons_run *run)
     for (size_t i = 0; i < TIERS_PUBLISHED * slice_max(node) && run->statements.count != 0;
          i++) {
         struct statement statement;
-        enum status status = sorter_peek(&run->statements, &statement);
+        enum status status = min_queue_peek(&run->statements, &statement);
 
         if (status == OK && run->outdated) {
             struct change stored = { .tiers = 0 };
@@ -395,7 +395,7 @@ static enum status write_run(struct node *node, struct persons_run *run)
         if (status != OK ||
             (status = put_statement(node, node->feeds->list[run->feed], &statement)) != OK)
             return status;
-        sorter_pop(&run->statements);
+        min_queue_pop(&run->statements);
     }
     if (run->statements.count != 0)
         return OK;
@@ -507,8 +507,8 @@ static enum status follow_roster(struct node *node, uint32_t index)
     return persons_mark(node, index, 1);
 }
 
-/* Leave the processor to an import, until its next turn is later than any so far. A single
- * large turn causes no wait. */
+/* Leave the processor to an import. It counts as finished after a pause that exceeds the
+ * longest gap between its turns. A single large turn causes no wait. */
 static void wait_for_import(struct persons *persons, int64_t now)
 {
     const int64_t gap_ms = now - persons->large_turn_ms;

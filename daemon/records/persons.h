@@ -8,7 +8,7 @@
 #ifndef CHAPTERD_RECORDS_PERSONS_H
 #define CHAPTERD_RECORDS_PERSONS_H
 
-#include "daemon/io/sorter.h"
+#include "daemon/io/min_queue.h"
 #include "daemon/io/store.h"
 
 struct node;
@@ -21,7 +21,7 @@ struct persons_run {
     uint64_t size;    /* the number of rows to read */
     bool at_end;      /* the feed had no more rows */
     bool outdated;    /* the feed has changed since the run began */
-    struct sorter statements;
+    struct min_queue statements;
 };
 
 struct persons {

@@ -18,8 +18,8 @@
 #define META_HORIZON_MARKS "horizon_marks" /* [[day, sequence number], ...], ascending */
 #define META_DATABASE "db."                /* + name: erasure/databases.c */
 
-#define META_PURGE_DAY "purge_day" /* last day (since 1970) on which purge_daily() ran */
-#define META_REACHED "reached."    /* + origin: records/horizon_age.c */
+#define META_PURGE_DAY "purge_day"  /* last day (since 1970) on which purge_daily() ran */
+#define META_HORIZON_AGE "reached." /* + origin: records/horizon_age.c */
 
 #define META_FORMER_RULE "former_rule" /* erasure/former_rule.c */
 #define META_PRUNED_EDIT "pruned_edit" /* time of the newest edit whose history was deleted */

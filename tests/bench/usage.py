@@ -42,7 +42,7 @@ class Usage:
 
     def __exit__(self, *_):
         self.seconds = time.monotonic() - self.begun
-        self.cpu, self.written = (now - then for now, then in zip(totals(), self.before))
+        self.cpu, self.written = (end - start for end, start in zip(totals(), self.before))
 
     def report(self, add, key, count):
         """Call add() with the processor time and the bytes for each of `count` items."""

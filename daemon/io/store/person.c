@@ -17,7 +17,7 @@
  *               value   02 f0e1d2c3b4a5968778695a4b3c2d1e0f */
 #include "daemon/io/store.h"
 
-#include "daemon/io/sorter.h"
+#include "daemon/io/min_queue.h"
 #include "daemon/io/store/pack.h"
 #include "daemon/io/store/table.h"
 
@@ -142,7 +142,7 @@ struct store_rebuild {
     bool has_read_all;
     uint8_t read_to[PERSON_OF_KEY_SIZE]; /* this pass has read the keys below this one */
     uint64_t anonymous;                  /* among those */
-    struct sorter deltas;
+    struct min_queue deltas;
     bool has_written;
     uint8_t written_to[PERSON_HASH_SIZE]; /* the counters up to this one are correct */
 };
@@ -151,7 +151,7 @@ struct delta {
     uint8_t hash[PERSON_HASH_SIZE];
     bool more;
 };
-_Static_assert(PERSON_HASH_SIZE == SORTER_KEY_SIZE, "deltas are sorted by hash");
+_Static_assert(PERSON_HASH_SIZE == MIN_QUEUE_KEY_SIZE, "deltas are sorted by hash");
 
 struct store_rebuild *store_rebuild_new(void)
 {
@@ -165,7 +165,7 @@ struct store_rebuild *store_rebuild_new(void)
 void store_rebuild_free(struct store_rebuild **rebuild)
 {
     if (*rebuild != NULL)
-        sorter_done(&(*rebuild)->deltas);
+        min_queue_done(&(*rebuild)->deltas);
     free(*rebuild);
     *rebuild = NULL;
 }
@@ -212,7 +212,7 @@ static enum status add_to_pass(struct store_rebuild *rebuild, const struct perso
     if (person->form != PERSON_HASHED || pass_of(person) != rebuild->pass)
         return OK;
     memcpy(delta.hash, person->hash, PERSON_HASH_SIZE);
-    return sorter_add(&rebuild->deltas, &delta);
+    return min_queue_add(&rebuild->deltas, &delta);
 }
 
 static enum status read_memberships(struct store_txn *txn, struct store_rebuild *rebuild,
@@ -246,7 +246,7 @@ static enum status write_counter(struct store_txn *txn, struct store_rebuild *re
     struct packer packer = { bytes };
     struct delta delta;
     int64_t count = 0;
-    enum status status = sorter_peek(&rebuild->deltas, &delta);
+    enum status status = min_queue_peek(&rebuild->deltas, &delta);
 
     if (status != OK)
         return status;
@@ -254,8 +254,8 @@ static enum status write_counter(struct store_txn *txn, struct store_rebuild *re
     memcpy(rebuild->written_to, delta.hash, PERSON_HASH_SIZE);
     do {
         count += delta.more ? 1 : -1;
-        sorter_pop(&rebuild->deltas);
-    } while (sorter_peek(&rebuild->deltas, &delta) == OK &&
+        min_queue_pop(&rebuild->deltas);
+    } while (min_queue_peek(&rebuild->deltas, &delta) == OK &&
              memcmp(delta.hash, rebuild->written_to, PERSON_HASH_SIZE) == 0);
     if (count <= 0)
         return count == 0 ? OK : STORE_DAMAGED;
