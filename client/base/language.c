@@ -71,6 +71,16 @@ void language_use(const char *names)
     current = catalog;
 }
 
+const struct catalog *language_get(void)
+{
+    return current;
+}
+
+void language_set(const struct catalog *language)
+{
+    current = language;
+}
+
 /* Return the requested locale, checking the variables in the same order as the C library. */
 static const char *wanted_locale(void)
 {

@@ -17,6 +17,8 @@
 #define N_(text) text
 #define ngettext(one, many, count) language_plural(one, many, count)
 
+struct catalog;
+
 /* Start translating into the language of LANG and LANGUAGE, even if that locale is not
  * installed. */
 void language_begin(void);
@@ -24,6 +26,9 @@ void language_begin(void);
  * English.  Only the order matters.  names may be NULL.  The web UI uses this to serve each
  * visitor in their own language. */
 void language_use(const char *names);
+/* Each thread has its own language, and starts in English.  Use these to pass one on. */
+const struct catalog *language_get(void);
+void language_set(const struct catalog *language);
 
 /* Translate a text.  Return the text itself if it has no translation. */
 const char *language_text(const char *text) __attribute__((format_arg(1)));

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "client/base/interrupt.h"
-#include "client/csv/reader.h"
+#include "client/csv/ahead.h"
 #include "client/import/interpret/sections.h"
 #include "client/import/read/input.h"
 #include "client/output/report.h"
@@ -61,13 +61,17 @@ static enum exit_code visit_rows(struct import *import, rows_visit *visit, void 
 {
     struct progress *const progress = &import->progress;
     enum exit_code exit_code = EXIT_OK;
-    const struct csv_row *row;
-    enum status status;
+    CLEANUP(csv_ahead_close) struct csv_ahead *ahead = NULL;
+    struct csv_ahead_row next;
+    enum status status = csv_reader_rewind(import->reader);
 
-    status = csv_reader_rewind(import->reader);
-    while (status == OK && (status = csv_reader_next(import->reader, &row)) == OK) {
+    if (status == OK)
+        status = csv_ahead_open(import->reader, &ahead);
+    while (status == OK && (status = csv_ahead_next(ahead, &next)) == OK) {
+        const struct csv_row *row = next.row;
+
         import->file_row = row;
-        if (!csv_reader_is_ascii(import->reader))
+        if (!next.ascii)
             row = garbled_repair(&import->garbled, row,
                                  import->decided ? &import->notices : NULL);
         if (import->decided)
@@ -79,7 +83,7 @@ static enum exit_code visit_rows(struct import *import, rows_visit *visit, void 
             return exit_code;
         if (interrupted())
             return EXIT_FAILED;
-        progress_update_rows(progress, csv_reader_offset(import->reader), ++progress->rows);
+        progress_update_rows(progress, next.offset, ++progress->rows);
     }
     if (status == IO)
         return input_report_unreadable(import, errno);
@@ -101,6 +105,7 @@ enum exit_code rows_each(struct import *import, const char *label, rows_visit *v
 
     progress_begin(&import->progress, import->options, label, import->input.size);
     exit_code = visit_rows(import, visit, context);
+    import->file_row = NULL;
     progress_end(&import->progress);
     return exit_code;
 }
