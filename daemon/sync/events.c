@@ -75,13 +75,35 @@ enum status events_apply(struct node *node, uint32_t index, unsigned apply_tiers
                       out_paused);
 }
 
+/* Every parked message is verified again after each step of a fetch. A peer's hint says all
+ * that its earlier hints did, so only the newest is worth that. */
+static void drop_earlier_hints(struct node_feed *feed, uint32_t peer, unsigned tiers,
+                               const struct head *head)
+{
+    for (struct parked_event **at = &feed->parked; *at != NULL;) {
+        struct parked_event *parked = *at;
+
+        if (parked->peer != peer || parked->hint_tiers != tiers ||
+            parked->epoch != head->epoch || parked->seq >= head->seq) {
+            at = &parked->next;
+            continue;
+        }
+        *at = parked->next;
+        feed->parked_count--;
+        feed->parked_bytes -= parked->size;
+        free(parked);
+    }
+}
+
 static void park(struct node *node, uint32_t index, uint32_t peer, struct slice message,
-                 const struct head *head, unsigned tiers, bool at_once)
+                 const struct head *head, unsigned tiers, bool hint)
 {
     struct node_feed *feed = node->feeds->list[index];
     struct parked_event **end = &feed->parked;
     struct parked_event *parked;
 
+    if (hint)
+        drop_earlier_hints(feed, peer, tiers, head);
     for (; *end != NULL; end = &(*end)->next)
         if ((*end)->size == message.size &&
             memcmp((*end)->bytes, message.data, message.size) == 0)
@@ -91,6 +113,9 @@ static void park(struct node *node, uint32_t index, uint32_t peer, struct slice 
         (parked = malloc(sizeof *parked + message.size)) != NULL) {
         parked->next = NULL;
         parked->peer = peer;
+        parked->hint_tiers = hint ? tiers : 0;
+        parked->epoch = head->epoch;
+        parked->seq = head->seq;
         parked->size = message.size;
         memcpy(parked->bytes, message.data, message.size);
         *end = parked;
@@ -104,7 +129,7 @@ static void park(struct node *node, uint32_t index, uint32_t peer, struct slice 
                                               .tiers = tiers,
                                               .epoch = head->epoch,
                                               .seq = head->seq,
-                                              .first = at_once });
+                                              .first = hint });
 }
 
 void events_publish(struct node *node, uint32_t peer, uint32_t index,

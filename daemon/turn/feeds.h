@@ -16,6 +16,8 @@
 struct parked_event {
     struct parked_event *next;
     uint32_t peer;
+    unsigned hint_tiers; /* the tiers that a hint was parked for; 0 for other events */
+    uint64_t epoch, seq; /* of its head */
     size_t size;
     uint8_t bytes[];
 };
