@@ -135,15 +135,19 @@ enum status reviews_add(struct node *node, const struct review *review)
     return turn_check(node, status);
 }
 
-enum status reviews_settle(struct node *node, struct slice fields)
+bool reviews_none(struct node *node)
 {
+    struct store_txn *txn = turn_read(node);
     char name[META_NAME_SIZE];
-    uint8_t id[ID_SIZE];
     struct slice value;
 
-    /* Usually no row waits, and finding that out is cheaper than hashing the fields. */
-    if (store_next_meta(&node->turn->txn, META_REVIEW, "", name, &value) == NOT_FOUND)
-        return OK;
+    return txn != NULL && store_next_meta(txn, META_REVIEW, "", name, &value) == NOT_FOUND;
+}
+
+enum status reviews_settle(struct node *node, struct slice fields)
+{
+    uint8_t id[ID_SIZE];
+
     id_of(fields, id);
     return forget(&node->turn->txn, id);
 }

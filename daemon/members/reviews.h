@@ -36,6 +36,8 @@ enum status reviews_answer(struct node *node, const uint8_t id[ID_SIZE], enum re
 /* Remove a row from review because the user has fixed the problem and it has become a
  * member. */
 enum status reviews_settle(struct node *node, struct slice fields) MUST_CHECK;
+/* Return true only if it is certain that no row waits. */
+bool reviews_none(struct node *node);
 /* Delete the rows about erased people among the next `max`, and advance `after`, which is zeros
  * at first.  Returns AGAIN if more follow. */
 enum status reviews_forget_erased(struct node *node, size_t max,

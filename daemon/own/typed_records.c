@@ -66,6 +66,20 @@ struct typed_records typed_records_of(struct node *node, uint32_t feed, enum rec
     return records;
 }
 
+bool typed_records_none(struct node *node, uint32_t feed, enum record_type type)
+{
+    const struct typed_records records = typed_records_of(node, feed, type);
+    const uint32_t generation = generation_of(node, feed, TIER_FEDERATION);
+    uint8_t id[ID_SIZE];
+    enum status status;
+
+    if (generation == 0 || turn_read(node) == NULL)
+        return false;
+    status = store_next_id(&node->turn->txn, generation, records.after, id);
+    return status == NOT_FOUND ||
+           (status == OK && memcmp(id, records.after, TYPED_RECORDS_PREFIX_SIZE) != 0);
+}
+
 bool typed_records_next(struct typed_records *records, struct change *out_record)
 {
     struct node *node = records->node;

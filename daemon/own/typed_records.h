@@ -26,6 +26,8 @@ struct typed_records typed_records_of(struct node *node, uint32_t feed, enum rec
 /* Get the next record in order of id, skipping tombstones.  The tier hq value is SLICE_NONE if
  * this node does not hold it.  Values stay valid until the turn writes. */
 bool typed_records_next(struct typed_records *records, struct change *out_record);
+/* Return true only if the feed certainly has no record of this type. This takes one lookup. */
+bool typed_records_none(struct node *node, uint32_t feed, enum record_type type);
 /* Read one record of any type, including members.  Returns NOT_FOUND if there is none. */
 enum status typed_records_read(struct node *node, uint32_t feed, enum record_type type,
                                const uint8_t id[ID_SIZE], struct change *out_record) MUST_CHECK;

@@ -4,9 +4,11 @@
 #include "daemon/control/members/operation.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/membership.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/records/removals.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/standing.h"
+#include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
@@ -82,27 +84,28 @@ static void format_refusal(const struct write_result *result, char out[CONTROL_T
 
 /* Apply one change.  A new member may be the corrected version of a row awaiting review, which
  * settles that review. */
-static enum status write_one(struct request *request, const struct write_op *op,
-                             const char *who, struct write_result *out_result)
+static enum status write_one(struct request *request, const struct op_context *context,
+                             const struct write_op *op, const char *who,
+                             struct write_result *out_result)
 {
     struct import *import = request->import;
     const uint64_t added = import == NULL ? 0 : import->added;
     const enum status status = imports_apply(request->node, import, op, who, out_result);
 
-    if (status != OK || import == NULL || import->added == added)
+    if (status != OK || import == NULL || import->added == added || context->no_reviews)
         return status;
     return turn_check(request->node, reviews_settle(request->node, op->fields));
 }
 
 /* Refuse an imported row that would bring back a transferred member, whom HQ would then count
  * twice. */
-static enum status check_transferred(struct node *node, const struct write_op *op,
-                                     struct op_outcome *out)
+static enum status check_transferred(struct node *node, const struct op_context *context,
+                                     const struct write_op *op, struct op_outcome *out)
 {
     char chapter[CODE_SIZE];
     enum status status;
 
-    if (!op->listed || !op->has_id || op->remove || op->again)
+    if (!op->listed || !op->has_id || op->remove || op->again || context->no_transfers)
         return OK;
     if ((status = transfers_destination(node, op->id, chapter)) != OK)
         return status == NOT_FOUND ? OK : turn_check(node, status);
@@ -117,14 +120,14 @@ static enum status check_transferred(struct node *node, const struct write_op *o
 }
 
 /* Apply one change, which may take in a member of a revoked chapter. */
-static enum status adopt_or_write(struct request *request, struct adoption *adoption,
+static enum status adopt_or_write(struct request *request, struct op_context *context,
                                   struct write_op op, const char *who, struct op_outcome *out)
 {
     struct adoption_verdict verdict = { .from = "" };
     enum status status = OK;
 
     if (op.has_id && !op.remove)
-        status = adoption_check(request->node, adoption, op.id, op.listed, &verdict);
+        status = adoption_check(request->node, &context->adoption, op.id, op.listed, &verdict);
     if (status != OK)
         return status;
     if (verdict.refusal[0] != '\0') {
@@ -134,7 +137,7 @@ static enum status adopt_or_write(struct request *request, struct adoption *adop
         return OK;
     }
     op.adopts = verdict.from[0] != '\0';
-    if ((status = write_one(request, &op, who, &out->result)) != OK)
+    if ((status = write_one(request, context, &op, who, &out->result)) != OK)
         return status;
     if (out->result.status == OK)
         return op.adopts ? adoption_record(request->node, op.id, verdict.from, op.usage) : OK;
@@ -143,7 +146,21 @@ static enum status adopt_or_write(struct request *request, struct adoption *adop
     return OK;
 }
 
-enum status operation_apply(struct request *request, struct adoption *adoption,
+/* No change of a member creates a transfer or a review, so these facts last for the request. */
+static void load_context(struct node *node, struct op_context *context)
+{
+    context->loaded = true;
+    context->no_transfers = typed_records_none(node, node->feeds->own, RECORD_TRANSFER) &&
+                            typed_records_none(node, node->feeds->own, RECORD_DEPARTURE);
+    context->no_reviews = reviews_none(node);
+}
+
+void operation_context_done(struct op_context *context)
+{
+    adoption_done(&context->adoption);
+}
+
+enum status operation_apply(struct request *request, struct op_context *context,
                             struct write_op op, const char *who, struct op_outcome *out)
 {
     struct node *node = request->node;
@@ -161,9 +178,11 @@ enum status operation_apply(struct request *request, struct adoption *adoption,
                      "--confirm if this is intended");
         return OK;
     }
-    if ((status = check_transferred(node, &op, out)) != OK || out->error[0] != '\0')
+    if (op.listed && !context->loaded)
+        load_context(node, context);
+    if ((status = check_transferred(node, context, &op, out)) != OK || out->error[0] != '\0')
         return status;
-    if ((status = adopt_or_write(request, adoption, op, who, out)) != OK)
+    if ((status = adopt_or_write(request, context, op, who, out)) != OK)
         return status;
     out->has_id = result->status == OK || op.has_id;
     memcpy(out->id, result->status == OK ? result->id : op.id, ID_SIZE);

@@ -21,9 +21,18 @@ struct op_outcome {
     struct refusal_copy refusal;
 };
 
+/* What is looked up once for all changes of a request.  A zeroed struct is empty. */
+struct op_context {
+    struct adoption adoption;
+    bool loaded;
+    bool no_transfers; /* no member has been transferred from here */
+    bool no_reviews;   /* no imported row waits for a review */
+};
+
+void operation_context_done(struct op_context *context);
 /* Apply a change.  A refusal is reported in the outcome.  Any status other than OK means that
  * the turn has failed. */
-enum status operation_apply(struct request *request, struct adoption *adoption,
+enum status operation_apply(struct request *request, struct op_context *context,
                             struct write_op op, const char *who,
                             struct op_outcome *out) MUST_CHECK;
 /* Set the outcome of a malformed change. */

@@ -277,7 +277,7 @@ static enum status write_saved(const struct save *save, const struct op_outcome 
 
 enum status control_members_save(struct request *request, struct mp_writer *writer)
 {
-    CLEANUP(adoption_done) struct adoption adoption = { 0 };
+    CLEANUP(operation_context_done) struct op_context context = { 0 };
     CLEANUP(mp_writer_done) struct mp_writer kept = { 0 };
     const bool confirmed = ARGUMENT(request, confirm)->flag;
     struct save save = { .request = request,
@@ -304,7 +304,7 @@ enum status control_members_save(struct request *request, struct mp_writer *writ
     request->ops = 1;
     request->removals_refused =
         save.op.remove && !confirmed && removals_need_confirm(request->node, 1);
-    if ((status = operation_apply(request, &adoption, save.op, who, &outcome)) != OK)
+    if ((status = operation_apply(request, &context, save.op, who, &outcome)) != OK)
         return status;
     if (outcome.error[0] != '\0') {
         status = request_error(request, outcome.status, "", "%s", outcome.error);

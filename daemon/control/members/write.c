@@ -116,7 +116,7 @@ static void read_op(struct slice raw, bool trial, struct op_read *out)
         out->error = "\"expect\" needs an \"id\"";
 }
 
-static enum status apply_one(struct request *request, struct adoption *adoption,
+static enum status apply_one(struct request *request, struct op_context *context,
                              struct slice raw, const char *who, struct op_outcome *out)
 {
     struct op_read read;
@@ -127,7 +127,7 @@ static enum status apply_one(struct request *request, struct adoption *adoption,
     if (read.error == NULL && read.op.trial && read.op.remove)
         read.error = "only a put can be checked";
     if (read.error == NULL)
-        return operation_apply(request, adoption, read.op, who, out);
+        return operation_apply(request, context, read.op, who, out);
     operation_reject(read.error, out);
     return OK;
 }
@@ -180,7 +180,7 @@ static void write_outcome(struct mp_writer *writer, const struct op_outcome *out
 static enum status apply_all(struct request *request, struct mp_reader *ops, size_t count,
                              const char *who, struct mp_writer *writer)
 {
-    CLEANUP(adoption_done) struct adoption adoption = { 0 };
+    CLEANUP(operation_context_done) struct op_context context = { 0 };
     struct op_outcome outcome;
     enum status status;
 
@@ -189,7 +189,7 @@ static enum status apply_all(struct request *request, struct mp_reader *ops, siz
     mp_write_array(writer, count);
     for (size_t i = 0; i < count; i++) {
         status =
-            apply_one(request, &adoption, mp_read_raw(ops, CONTROL_SIZE_MAX), who, &outcome);
+            apply_one(request, &context, mp_read_raw(ops, CONTROL_SIZE_MAX), who, &outcome);
         if (status != OK)
             return status; /* the turn has failed, and its requests get an error */
         write_outcome(writer, &outcome);
@@ -215,7 +215,7 @@ static enum status apply_brief(struct request *request, struct mp_reader *ops, s
                                const char *who, struct mp_writer *writer)
 {
     CLEANUP(mp_writer_done) struct mp_writer failed = { 0 };
-    CLEANUP(adoption_done) struct adoption adoption = { 0 };
+    CLEANUP(operation_context_done) struct op_context context = { 0 };
     struct op_outcome outcome;
     struct consequence_counts counts = { 0 };
     size_t failed_count = 0;
@@ -224,7 +224,7 @@ static enum status apply_brief(struct request *request, struct mp_reader *ops, s
     mp_writer_init_heap(&failed, CONTROL_SIZE_MAX);
     for (size_t i = 0; i < count; i++) {
         status =
-            apply_one(request, &adoption, mp_read_raw(ops, CONTROL_SIZE_MAX), who, &outcome);
+            apply_one(request, &context, mp_read_raw(ops, CONTROL_SIZE_MAX), who, &outcome);
         if (status != OK)
             return status;
         if (outcome.error[0] == '\0') {
