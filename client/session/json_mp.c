@@ -30,9 +30,8 @@ static json_t *read_array(struct mp_reader *reader, bool hex)
     return array;
 }
 
-static bool read_member(struct mp_reader *reader, struct slice *last, json_t *object, bool hex)
+static bool read_member(struct mp_reader *reader, struct slice key, json_t *object, bool hex)
 {
-    const struct slice key = mp_read_key(reader, last);
     char *name = malloc(key.size + 1); /* strndup may look beyond the slice */
     const bool copied = name != NULL && slice_copy_text(key, name, key.size + 1);
     json_t *value = copied ? read_value(reader, hex) : NULL;
@@ -42,17 +41,23 @@ static bool read_member(struct mp_reader *reader, struct slice *last, json_t *ob
     return ok;
 }
 
-static json_t *read_map(struct mp_reader *reader, bool hex)
+/* `left_out` is a key to skip, or NULL. */
+static json_t *read_map(struct mp_reader *reader, bool hex, const char *left_out)
 {
     const size_t count = mp_read_map(reader, SIZE_MAX);
     struct slice last = SLICE_NONE;
     json_t *object = json_object();
 
-    for (size_t i = 0; object != NULL && i < count; i++)
-        if (!read_member(reader, &last, object, hex)) {
+    for (size_t i = 0; object != NULL && i < count; i++) {
+        const struct slice key = mp_read_key(reader, &last);
+
+        if (left_out != NULL && slice_is_text(key, left_out)) {
+            (void)mp_read_raw(reader, SIZE_MAX);
+        } else if (!read_member(reader, key, object, hex)) {
             json_decref(object);
             return NULL;
         }
+    }
     return object;
 }
 
@@ -101,7 +106,7 @@ static json_t *read_value(struct mp_reader *reader, bool hex)
     case MP_ARRAY:
         return read_array(reader, hex);
     case MP_MAP:
-        return read_map(reader, hex);
+        return read_map(reader, hex, NULL);
     case MP_BIN:
         return hex ? read_hex(reader) : NULL;
     case MP_END:
@@ -117,13 +122,23 @@ static json_t *read_whole(struct slice value, bool hex)
 
     if (!mp_valid(value))
         return NULL;
-    mp_reader_init(&reader, value);
+    mp_reader_init_validated(&reader, value);
     return read_value(&reader, hex);
 }
 
 json_t *json_mp_read(struct slice value)
 {
     return read_whole(value, false);
+}
+
+json_t *json_mp_read_without(struct slice map, const char *key)
+{
+    struct mp_reader reader;
+
+    if (!mp_valid(map))
+        return NULL;
+    mp_reader_init_validated(&reader, map);
+    return mp_peek(&reader) == MP_MAP ? read_map(&reader, false, key) : NULL;
 }
 
 json_t *json_mp_read_any(struct slice value)

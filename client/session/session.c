@@ -180,7 +180,7 @@ static enum exit_code report_denied(const struct session *session)
     return EXIT_UNREACHABLE;
 }
 
-static enum exit_code report_malformed(const struct session *session)
+enum exit_code session_report_malformed(const struct session *session)
 {
     report_error(&session->options,
                  "use the version of chapterctl that was installed with this chapterd",
@@ -208,7 +208,7 @@ static enum exit_code report_in_words(struct session *session, enum chapterd_cod
     case CHAPTERD_DENIED:
         return report_denied(session);
     case CHAPTERD_INVALID:
-        return report_malformed(session);
+        return session_report_malformed(session);
     case CHAPTERD_TOO_LARGE:
         return report_no_form(session);
     case CHAPTERD_INTERRUPTED:
@@ -323,7 +323,7 @@ static enum exit_code unpack(const struct session *session, struct slice result,
     json_t *object = json_mp_read(result);
 
     if (object == NULL)
-        return report_malformed(session);
+        return session_report_malformed(session);
     *out_result = object;
     return EXIT_OK;
 }
@@ -336,8 +336,8 @@ enum exit_code session_receive(struct session *session, json_t **out_result)
     return code == EXIT_OK ? unpack(session, result, out_result) : code;
 }
 
-enum exit_code session_request_newer(struct session *session, const char *command, json_t *args,
-                                     const char *newer, json_t **out_result)
+static enum exit_code request_packed(struct session *session, const char *command, json_t *args,
+                                     const char *newer, struct slice *out_result)
 {
     const void *result = NULL;
     size_t size = 0;
@@ -353,8 +353,36 @@ enum exit_code session_request_newer(struct session *session, const char *comman
         code = chapterd_request(session->client, command, packed.data, packed.size, &result,
                                 &size);
     } while (code == CHAPTERD_USAGE && newer != NULL && json_object_del(args, newer) == 0);
-    return code == CHAPTERD_OK ? unpack(session, slice_of(result, size), out_result)
-                               : report(session, code);
+    if (code != CHAPTERD_OK)
+        return report(session, code);
+    *out_result = slice_of(result, size);
+    return EXIT_OK;
+}
+
+enum exit_code session_request_newer(struct session *session, const char *command, json_t *args,
+                                     const char *newer, json_t **out_result)
+{
+    struct slice result = SLICE_NONE;
+    const enum exit_code code = request_packed(session, command, args, newer, &result);
+
+    return code == EXIT_OK ? unpack(session, result, out_result) : code;
+}
+
+enum exit_code session_request_rows(struct session *session, const char *command, json_t *args,
+                                    const char *newer, const char *key, json_t **out_rest,
+                                    struct slice *out_rows)
+{
+    struct slice result = SLICE_NONE;
+    const enum exit_code code = request_packed(session, command, args, newer, &result);
+    json_t *rest;
+
+    if (code != EXIT_OK)
+        return code;
+    if ((rest = json_mp_read_without(result, key)) == NULL)
+        return session_report_malformed(session);
+    *out_rest = rest;
+    *out_rows = mp_map_get(result, key);
+    return EXIT_OK;
 }
 
 enum exit_code session_request(struct session *session, const char *command, json_t *args,

@@ -32,6 +32,11 @@ enum exit_code session_request(struct session *session, const char *command, jso
  * from args and try again.  This is for arguments that an older daemon does not know. */
 enum exit_code session_request_newer(struct session *session, const char *command, json_t *args,
                                      const char *newer, json_t **out_result) MUST_CHECK;
+/* Like session_request_newer(), but leave the value of `key` in MessagePack, which is valid
+ * until the next request. */
+enum exit_code session_request_rows(struct session *session, const char *command, json_t *args,
+                                    const char *newer, const char *key, json_t **out_rest,
+                                    struct slice *out_rows) MUST_CHECK;
 
 /* Send a request with one text argument, or with none if key is NULL, and return the reply.  On
  * failure, return NULL and print nothing. */
@@ -55,6 +60,8 @@ enum exit_code session_receive_raw(struct session *session,
  * know the request. */
 enum exit_code session_receive_if_known(struct session *session,
                                         struct slice *out_result) MUST_CHECK;
+/* Report a reply that the caller cannot decode, and return the exit code. */
+enum exit_code session_report_malformed(const struct session *session);
 
 /* Attribute later changes to this person.  The string must outlive the session. */
 void session_act_for(struct session *session, const char *who);

@@ -1,0 +1,309 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* member_list.c - Implement `members list`. */
+#include <limits.h>
+#include <stdio.h>
+
+#include "client/base/sorter.h"
+#include "client/base/spool.h"
+#include "client/commands/arguments.h"
+#include "client/commands/command.h"
+#include "client/commands/removed.h"
+#include "client/commands/withheld.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/report.h"
+#include "client/output/table.h"
+#include "client/session/json_mp.h"
+#include "proto/record.h"
+
+#define LIST_ROWS_DEFAULT 100
+#define SHORT_LIST_MAX 10000
+
+/* A name may be written from right to left.  The column after it begins with a letter, so that
+ * a terminal that turns text around leaves the columns in place. */
+static const struct table_column member_columns[] = {
+    { "ID", "id", NULL, 0, 0 },           { "NAME", "name", NULL, COLUMN_SHRINKS, 0 },
+    { "CHAPTER", "chapter", NULL, 0, 5 }, { "STATUS", "status", NULL, 0, 4 },
+    { "CC", "country", NULL, 0, 6 },      { "KIND", "kind", NULL, 0, 8 },
+    { "JOINED", "joined", NULL, 0, 10 },  { "EXPIRES", "expires", NULL, 0, 9 },
+    { "EMAIL", "email", NULL, 0, 7 }
+};
+
+/* Keep in `undated`, for each other chapter, the number of members examined if none of them
+ * showed an expiry date.  The value is null once one did. */
+static void note_dates_seen(const json_t *page, json_t *undated)
+{
+    const json_t *seen;
+    size_t at;
+
+    json_array_foreach(json_object_get(page, "dates_seen"), at, seen)
+    {
+        const char *chapter = json_text(seen, "chapter");
+        const bool shows =
+            json_count(seen, "dated") != 0 || json_is_null(json_object_get(undated, chapter));
+
+        (void)json_object_set_new(
+            undated, chapter,
+            shows ? json_null()
+                  : json_integer(json_count(undated, chapter) + json_count(seen, "undated")));
+    }
+}
+
+static void warn_of_undated(const struct options *options, json_t *undated)
+{
+    const char *chapter;
+    json_t *count;
+
+    json_object_foreach(undated, chapter, count)
+    {
+        if (json_is_integer(count))
+            report_warning(options,
+                           "this node sees no expiry date for %" JSON_INTEGER_FORMAT
+                           " %s of %s, so the list may be incomplete. That chapter may not "
+                           "share the field \"expires\" with this node.",
+                           json_integer_value(count),
+                           json_plural(undated, chapter, "member", "members"), chapter);
+    }
+}
+
+/* Name each revoked chapter once.  `named` is the set of those that earlier pages had. */
+static void warn_of_revoked(const struct options *options, const json_t *page, json_t *named)
+{
+    const json_t *revoked;
+    size_t at;
+
+    json_array_foreach(json_object_get(page, "revoked"), at, revoked)
+    {
+        const char *chapter = json_text(revoked, "chapter");
+
+        if (json_object_get(named, chapter) != NULL)
+            continue;
+        (void)json_object_set_new(named, chapter, json_null());
+        if (json_is_true(json_object_get(revoked, "shown")))
+            report_warning(options,
+                           "HQ has revoked %s, so its members are not counted and get no mail.",
+                           chapter);
+        else
+            report_warning(options,
+                           "members of the revoked chapter %s are left out. To list them, add "
+                           "--chapter %s",
+                           chapter, chapter);
+    }
+}
+
+/* Request one page.  If there are more, put the next page's cursor in args. */
+static enum exit_code ask_page(struct session *session, json_t *args, json_int_t left,
+                               json_t *undated, json_t *revoked, struct slice *out_members,
+                               bool *out_more)
+{
+    const json_int_t limit = left < CONTROL_PAGE_ROWS_MAX ? left : CONTROL_PAGE_ROWS_MAX;
+    json_t *result = NULL;
+    json_t *cursor;
+    enum exit_code code;
+
+    (void)json_object_set_new(args, "limit", json_integer(limit));
+    code = session_request_rows(session, "members.list", args, "by", "members", &result,
+                                out_members);
+    if (code != EXIT_OK)
+        return code;
+    note_dates_seen(result, undated);
+    warn_of_revoked(session_options(session), result, revoked);
+    withheld_warn(session_options(session), result,
+                  "This list cannot select those members by country.");
+    if (json_is_true(json_object_get(result, "incomplete")))
+        report_warning(
+            session_options(session),
+            "this list may be incomplete, because some changes have not reached this "
+            "node yet. To see the progress: %s status",
+            session_options(session)->program);
+    cursor = json_object_get(result, "cursor");
+    *out_more = cursor != NULL && !json_is_null(cursor);
+    if (*out_more)
+        (void)json_object_set(args, "cursor", cursor);
+    json_decref(result);
+    return EXIT_OK;
+}
+
+/* Members are shown in the order of their last change.  In that order, the daemon repeats a
+ * member who is edited between two pages.  A short list skips those by remembering the ids.  A
+ * long list is read in order of id instead, and is then sorted. */
+struct member_list {
+    struct table *table; /* NULL: print JSON */
+    json_int_t limit;
+    json_int_t count; /* members received, including any beyond the limit */
+    json_t *seen;     /* the ids of a short list */
+    /* only for a long list: */
+    struct spool members;    /* as the daemon sent them */
+    struct sorter *order;    /* chapter's position, sequence number, offset in `members` */
+    char chapter[CODE_SIZE]; /* of the last member */
+    uint64_t chapter_count;
+};
+
+static void member_list_done(struct member_list *list)
+{
+    json_decref(list->seen);
+    spool_done(&list->members);
+    sorter_free(&list->order);
+}
+
+static bool is_repeated(struct member_list *list, const json_t *member)
+{
+    char key[CODE_SIZE + UUID_TEXT_SIZE];
+
+    (void)snprintf(key, sizeof key, "%s %s", json_text(member, "chapter"),
+                   json_text(member, "id"));
+    if (json_object_get(list->seen, key) != NULL)
+        return true;
+    (void)json_object_set_new(list->seen, key, json_null());
+    return false;
+}
+
+static enum status show_member(struct member_list *list, struct slice packed)
+{
+    json_auto_t *member = json_mp_read(packed);
+
+    if (member == NULL)
+        return INVALID;
+    if ((list->order == NULL && is_repeated(list, member)) || list->count++ >= list->limit)
+        return OK;
+    if (list->table != NULL) {
+        table_row_of(list->table, member);
+        return OK;
+    }
+    if (list->count > 1)
+        fputc(',', stdout);
+    print_json(stdout, member);
+    return OK;
+}
+
+/* The chapters keep the order in which they arrive. */
+static enum status add_for_sorting(struct member_list *list, struct slice member)
+{
+    struct sort_record place = { .value = list->members.size };
+    struct slice chapter;
+    enum status status;
+
+    if (mp_map_get_text(member, "chapter", &chapter) &&
+        !slice_is_text(chapter, list->chapter) &&
+        slice_copy_text(chapter, list->chapter, sizeof list->chapter))
+        list->chapter_count++;
+    place.high = list->chapter_count;
+    (void)mp_map_get_uint(member, "seq", &place.low);
+    status = sorter_add(list->order, place);
+    return status == OK ? spool_add_item(&list->members, member) : status;
+}
+
+static enum status add_page(struct member_list *list, struct slice members)
+{
+    struct mp_reader reader;
+    enum status status = OK;
+
+    mp_reader_init_validated(&reader, members);
+    for (size_t left = mp_read_array(&reader, SIZE_MAX); left > 0 && status == OK; left--) {
+        const struct slice member = mp_read_raw(&reader, SIZE_MAX);
+
+        status =
+            list->order != NULL ? add_for_sorting(list, member) : show_member(list, member);
+    }
+    return reader.status == OK ? status : INVALID;
+}
+
+static enum status show_sorted(struct member_list *list)
+{
+    struct slice member = SLICE_NONE;
+    struct sort_record place;
+    enum status status = OK;
+
+    while (status == OK && list->count <= list->limit &&
+           (status = sorter_next(list->order, &place)) == OK &&
+           (status = spool_next_item(&list->members, &place.value, &member)) == OK)
+        status = show_member(list, member);
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* Add up to limit members to the table, or print them as JSON if there is no table. */
+static enum exit_code list_pages(struct session *session, json_t *args, json_int_t limit,
+                                 struct table *table, bool *out_more)
+{
+    CLEANUP(member_list_done) struct member_list list = { .table = table, .limit = limit };
+    const bool is_long = limit > SHORT_LIST_MAX;
+    json_auto_t *undated = json_object();
+    json_auto_t *revoked = json_object();
+    enum status status = is_long ? sorter_new(SORTER_MEMORY / 4, &list.order) : OK;
+
+    if (is_long)
+        (void)json_object_set_new(args, "by", json_string("id"));
+    else
+        list.seen = json_object();
+    for (bool more = true; more && list.count <= limit && status == OK;) {
+        struct slice members = SLICE_NONE;
+        /* Request one extra member to find out whether there are more. */
+        const enum exit_code code =
+            ask_page(session, args, is_long ? limit : limit - list.count + 1, undated, revoked,
+                     &members, &more);
+
+        if (code != EXIT_OK)
+            return code;
+        status = add_page(&list, members);
+    }
+    if (is_long && status == OK)
+        status = show_sorted(&list);
+    if (status != OK)
+        return status == INVALID ? session_report_malformed(session)
+                                 : report_temporary(session_options(session), status);
+    *out_more = list.count > limit;
+    warn_of_undated(session_options(session), undated);
+    return EXIT_OK;
+}
+
+enum exit_code command_members_list(struct session *session, int argc, char **argv)
+{
+    static const struct argument_rule rules[] = { { "--chapter", "chapter", ARGUMENT_CODE },
+                                                  { "--country", "country", ARGUMENT_TEXT },
+                                                  { "--kind", "kind", ARGUMENT_TEXT },
+                                                  { "--status", "status", ARGUMENT_TEXT },
+                                                  { "--search", "search", ARGUMENT_TEXT },
+                                                  { "--limit", "limit", ARGUMENT_COUNT },
+                                                  { "--removed", "removed", ARGUMENT_FLAG },
+                                                  { "--expires-before", "expires_before",
+                                                    ARGUMENT_DATE } };
+    const struct options *options = session_options(session);
+    const bool json = options->form == OUTPUT_JSON;
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    CLEANUP(table_free) struct table *table = NULL;
+    json_int_t limit = json ? LLONG_MAX : LIST_ROWS_DEFAULT;
+    bool limited;
+    bool more = false;
+    enum exit_code code;
+
+    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 0,
+                         &arguments))
+        return EXIT_USAGE;
+    if (json_object_get(arguments.args, "removed") != NULL)
+        return removed_list(session, arguments.args, LIST_ROWS_DEFAULT);
+    limited = json_object_get(arguments.args, "limit") != NULL;
+    if (limited)
+        limit = json_count(arguments.args, "limit");
+    if (json)
+        fputc('[', stdout);
+    else
+        table = table_new(options, member_columns,
+                          sizeof member_columns / sizeof member_columns[0]);
+    if (!json && table == NULL)
+        return report_temporary(options, NO_MEMORY);
+    code = list_pages(session, arguments.args, limit, table, &more);
+    if (code != EXIT_OK)
+        return code;
+    if (json)
+        fputs("]\n", stdout);
+    else
+        code = table_print(table);
+    if (!more && table_is_empty(table))
+        removed_hint(options, arguments.args);
+    if (more && !limited)
+        report_notice(options,
+                      "Only the first %d members are shown. Use --limit N to see more, or "
+                      "--json for all.",
+                      LIST_ROWS_DEFAULT);
+    return code;
+}
