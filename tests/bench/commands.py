@@ -9,7 +9,7 @@ commands.py --check          only check that no command is missing from this scr
 HQ and one chapter, which has the members, run on this machine.  The Markdown table gives the
 processor time of chapterctl and of the daemon that it asks, and chapterctl's peak memory.  The
 daemon's time includes the background work that follows the command.  Exits with 1 if a time grows
-over three times as fast as the members, or if the memory of a command more than doubles.
+over twice as fast as the members, or if the memory of a command more than doubles.
 Needs a release build and GNU time."""
 
 import argparse
@@ -66,7 +66,6 @@ fr: members renew {new}
 fr: members remove {new}
 fr: members restore {new}
 fr: members apply -
-fr: members lapse
 fr: tiers list
 fr: tiers preset minimal --dry-run
 fr: retention show --years 3 --all
@@ -97,6 +96,8 @@ hq: days declare 2031-08-15
 hq: days withdraw 2031-08-15
 -
 hq: clock confirm {day}
+fr: members lapse
+hq: members lapse
 hq: days list
 hq: days show {day}
 hq: days close {day}
@@ -158,6 +159,8 @@ NOT_TIMED = {
     "surplus discard": "needs a recovery with conflicting changes",
 }
 HOLDS_ITS_FILE = "hq: feeds import fr.feeds"  # checks the whole file before it sends anything
+# After these, every node compacts its store, but only after a pause that looks like the end.
+COMPACTS = ("fr: offices remove {office}", "fr: members erase {new}")
 
 
 class Cost(NamedTuple):
@@ -194,12 +197,13 @@ def is_waiting(node: Node) -> bool:
         return file.read().split()[2] == "S"
 
 
-def settle(f: Dated) -> None:
-    """Wait until no daemon is working."""
-    for _ in range(PATIENCE * 20):
+def settle(f: Dated, quiet_s: float = 0.05) -> None:
+    """Wait until no daemon has worked for that long."""
+    for _ in range(int(PATIENCE / quiet_s)):
         before = sum(map(daemon_ms, f.running()))
-        time.sleep(0.05)
-        if sum(map(daemon_ms, f.running())) < before + 1 and all(map(is_waiting, f.running())):
+        time.sleep(quiet_s)
+        used_ms = sum(map(daemon_ms, f.running())) - before
+        if used_ms < 20 * quiet_s and all(map(is_waiting, f.running())):
             return
     check(False, "the daemons keep working")
 
@@ -227,7 +231,7 @@ def run(f: Dated, line: str, values: dict[str, str]) -> tuple[str, Cost]:
             input='{"op": "put", "fields": {"name": "Bo"}}\n', stdout=file, stderr=subprocess.PIPE,
             text=True, cwd=f.dir, timeout=PATIENCE)
     check(done.returncode in (0, int(allowed or 0)), f"{label}: {done.returncode} {done.stderr}")
-    settle(f)
+    settle(f, 2 if label in COMPACTS else 0.05)
     if name:
         values[name] = value_of(output)
     return label, Cost(children_ms() - client, daemon_ms(node) - daemon, int(value_of(peak)) / 1024)
@@ -256,7 +260,7 @@ def measure(count: int) -> dict[str, Cost]:
 
 def grows_too_fast(label: str, few: Cost, many: Cost, factor: float) -> bool:
     return (many.memory_mb > (factor if label == HOLDS_ITS_FILE else 2) * few.memory_mb
-            or any(b > 3 * factor * max(a, NOISE_MS) for a, b in zip(few[:2], many[:2])))
+            or any(b > 2 * factor * max(a, NOISE_MS) for a, b in zip(few[:2], many[:2])))
 
 
 def main() -> None:
