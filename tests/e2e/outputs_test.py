@@ -116,6 +116,16 @@ def test_short_and_long_lists_are_in_the_order_of_changes():
             check([x["id"] for x in table(out)] == ids[:limit], "once and in order: %d" % limit)
 
 
+def test_a_long_list_keeps_each_chapter_together():
+    with Federation() as f:
+        fill(f.join("fr"), range(20))
+        fill(f.hq, range(20))
+        f.agree()
+        short = f.hq.ctl("--csv", "members", "list")[1]
+        check(len(table(short)) == 40, short)
+        check(f.hq.ctl("--csv", *LIST_ALL.split())[1] == short, "the order of a short list")
+
+
 def test_an_older_daemon_repeats_members():
     def repeat(number, reply):
         if number == 1:
@@ -207,7 +217,8 @@ def test_memory_does_not_grow():
 
 
 if __name__ == "__main__":
-    main(test_every_member_changes_between_pages, test_an_older_daemon_repeats_members,
+    main(test_a_long_list_keeps_each_chapter_together,
+         test_every_member_changes_between_pages, test_an_older_daemon_repeats_members,
          test_a_failure_halfway, test_long_sorted_lists, test_search_with_and_without_the_index,
          test_short_and_long_lists_are_in_the_order_of_changes,
          test_memory_does_not_grow)
