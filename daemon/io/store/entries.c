@@ -178,6 +178,9 @@ static enum status next_entry(struct entries *entries, struct slice *out_key,
     *out_value = slice_of(bytes.data + key_size, value_size);
     if (!ascends(entries, *out_key))
         return INVALID;
+    /* Pending writes would change the store after it was restored.  No backup has any. */
+    if (entries->table == TABLE_META && !redo_is_stripped(*out_key, *out_value))
+        return INVALID;
     memcpy(entries->last, out_key->data, key_size);
     entries->last_size = key_size;
     return OK;

@@ -199,6 +199,15 @@ bool redo_strip(struct slice key, struct slice *value)
            !slice_begins(key, slice_of_text(META_DEFERRED));
 }
 
+bool redo_is_stripped(struct slice key, struct slice value)
+{
+    struct unpacker unpacker = unpacker_of(value);
+
+    if (slice_is_text(key, META_FORMAT))
+        return (unpack_u64(&unpacker) & (FORMAT_WITH_REDO | FORMAT_WITH_DEFERRED)) == 0;
+    return redo_strip(key, &value);
+}
+
 /* --- checkpoints -------------------------------------------------------------------------- */
 
 /* Commit if `code`, the result of the previous steps, is 0. Otherwise abort. */

@@ -48,5 +48,7 @@ enum status redo_checkpoint(struct store *store, MDB_txn *txn, uint32_t new_size
 /* Convert a meta entry to what it would be in a store without a log or deferred writes.
  * Return false if the entry must be left out. */
 bool redo_strip(struct slice key, struct slice *value);
+/* Check that a meta entry refers to neither a log nor deferred writes. */
+bool redo_is_stripped(struct slice key, struct slice value);
 
 #endif
