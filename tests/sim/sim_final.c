@@ -357,6 +357,15 @@ static void check_leftovers(int index)
 
 /* --- all of it ---------------------------------------------------------------------------- */
 
+/* A chapter that may not sign after a fork must not announce an address (own/address.c). */
+static bool must_announce_move(int index)
+{
+    const struct sim_node *sim = &world.nodes[index];
+
+    return sim->moves != 0 && sim->node != NULL &&
+           !(world.tainted[index] && sim->node->signing->recovering);
+}
+
 /* Whoever moved is dialled where it is now, and nowhere else, by all who still belong.  HQ's
  * roster alone tells them, so nothing is asked of an HQ that may not sign after a fork. */
 static void check_addresses(int index)
@@ -372,8 +381,7 @@ static void check_addresses(int index)
         const struct link *link = &node->links->list[i];
 
         for (int k = 0; k < world.plan.nodes && link->dialled; k++)
-            if (world.nodes[k].moves != 0 && world.nodes[k].node != NULL &&
-                link->peer != NO_PEER &&
+            if (must_announce_move(k) && link->peer != NO_PEER &&
                 strcmp(node->feeds->peers[link->peer]->code, world.nodes[k].code) == 0 &&
                 strcmp(link->address, world.nodes[k].address) != 0)
                 sim_fail("%s dials %s at %s, and not at %s", world.nodes[index].code,

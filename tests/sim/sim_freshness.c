@@ -69,6 +69,10 @@ static void check_feed(const struct sim_node *sim, const struct node_feed *held,
 
         if (head->mark.seq <= held->replica.feed.tier[0].seq)
             return;
+        /* A daemon that is cut off still signs after its clone has begun a new epoch. */
+        if (world.nodes[world.plan.nodes].clone &&
+            head->mark.epoch < held->replica.feed.tier[0].epoch)
+            continue;
         /* A restored HQ cannot know of the heads that it signed for a feed in its custody. */
         if (world.now_ms - head->at_ms > age_ms && !(head->by_hq && world.restored[0]))
             sim_fail("%s calls %s current, and lacks %llu, %lld s old", sim->code,
