@@ -30,6 +30,7 @@ class Ledger:
         self.node = node
         self.random = random.Random(SEED + 1)
         self.versions = {}
+        self.stored = []  # ids to edit; not those of a file that is still being imported
         self.lock = threading.Lock()
 
     def fields(self, n):
@@ -47,13 +48,14 @@ class Ledger:
             operations = []
             for i in range(20):
                 record = str(uuid.UUID(int=self.random.getrandbits(128), version=4))
-                if self.versions and self.random.random() < 0.3:
-                    record = self.random.choice(list(self.versions))
+                if self.stored and self.random.random() < 0.3:
+                    record = self.random.choice(self.stored)
                 fields = self.fields(n * 20 + i)
                 self.note(record, fields)
                 operations.append({"op": "put", "id": record, "fields": fields})
             results = self.node.apply(operations)
             check(all(r["ok"] for r in results), results[:1])
+            self.stored.extend(operation["id"] for operation in operations)
             time.sleep(0.02)
 
     def import_file(self, path, rows):
@@ -66,6 +68,8 @@ class Ledger:
                 file.write("%s,%s,%s,%s,%s\n" % (record, fields["name"], fields["country"],
                                                  fields["joined"], "note " * 10))
         self.node.ctl("import", path, "--apply")
+        with self.lock:
+            self.stored.extend(self.versions)
 
     def compare(self, node, whole=False):
         """Nothing that node shows of fr is anything that fr did not write."""
