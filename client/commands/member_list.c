@@ -146,6 +146,7 @@ static void member_list_done(struct member_list *list)
     sorter_free(&list->order);
 }
 
+/* Remember the member's id, and return true if it was already known. */
 static bool is_repeated(struct member_list *list, const json_t *member)
 {
     char key[CODE_SIZE + UUID_TEXT_SIZE];

@@ -76,7 +76,7 @@ static void keep_row(struct batch *batch, const struct csv_row *row)
             keep_text(batch, row->cells[i].data, row->cells[i].size), row->cells[i].size);
 }
 
-/* A broken row can exceed CSV_ROW_SIZE_MAX by its reason and its marks for lost text. */
+/* Check whether the largest row would fit, along with the reason why it is broken. */
 static bool has_room(const struct batch *batch)
 {
     return batch->end.row < BATCH_ROWS && batch->end.cell + CSV_COLUMNS_MAX <= BATCH_CELLS &&

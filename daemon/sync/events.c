@@ -75,8 +75,8 @@ enum status events_apply(struct node *node, uint32_t index, unsigned apply_tiers
                       out_paused);
 }
 
-/* Every parked message is verified again after each step of a fetch. A peer's hint says all
- * that its earlier hints did, so only the newest is worth that. */
+/* Drop the parked hints that this peer's newer hint replaces. Otherwise each of them would be
+ * verified again after every step of a fetch. */
 static void drop_earlier_hints(struct node_feed *feed, uint32_t peer, unsigned tiers,
                                const struct head *head)
 {

@@ -159,7 +159,7 @@ NOT_TIMED = {
     "surplus discard": "needs a recovery with conflicting changes",
 }
 HOLDS_ITS_FILE = "hq: feeds import fr.feeds"  # checks the whole file before it sends anything
-# After these, every node compacts its store, but only after a pause that looks like the end.
+# Every node starts a compaction a second after these commands, so wait longer for them.
 COMPACTS = ("fr: offices remove {office}", "fr: members erase {new}")
 
 
