@@ -254,6 +254,9 @@ COMMANDS = [
     ("chapters-edit-unknown", "hq", ["chapters", "edit", "zz", "--name", "Z"], 1),
     ("explain-never-met", "hq", ["explain", "dk"], 0),
     ("verify-unreachable", "hq", ["verify", "--against", "dk"], 1),
+    # This needs HQ's link to fr, which reconnects after each suspension and revocation below.
+    ("chapters-dissolve-dry-run-json", "hq",
+     ["--json", "chapters", "dissolve", "fr", "--dry-run"], 0),
     ("chapters-suspend", "hq", ["chapters", "suspend", "dk"], 0),
     ("chapters-suspend-json", "hq", ["--json", "chapters", "suspend", "fi"], 0),
     ("chapters-suspend-not-hq", "fr", ["chapters", "suspend", "lu"], 1),
@@ -266,8 +269,6 @@ COMMANDS = [
     ("chapters-revoke-hq", "hq", ["chapters", "revoke", "hq"], 1),
     ("chapters-dissolve-dry-run", "hq",
      ["chapters", "dissolve", "dk", "--into", "lu", "--dry-run"], 0),
-    ("chapters-dissolve-dry-run-json", "hq",
-     ["--json", "chapters", "dissolve", "fr", "--dry-run"], 0),
     ("chapters-dissolve-not-hq", "fr", ["chapters", "dissolve", "lu"], 1),
     ("chapters-rekey", "hq", ["chapters", "rekey", "lu"], 0),
     ("chapters-rekey-json", "hq", ["--json", "chapters", "rekey", "fr", "--ttl", "1h"], 0),
