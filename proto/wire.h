@@ -44,7 +44,8 @@ enum wire_type {
 /* A list that is still encoded.  Its elements are read one by one from reader. */
 struct wire_list {
     struct mp_reader reader;
-    size_t count; /* the number of elements left */
+    size_t count;      /* the number of elements left */
+    uint64_t last_seq; /* in a list of changes, that of the last one; 0 if there is none */
 };
 
 /* [1, version, capabilities, federation, code, reply, entries]

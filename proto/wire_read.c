@@ -99,8 +99,7 @@ bool wire_next_change(struct wire_list *list, unsigned tiers, struct change *out
 /* Validate the list that starts at the reader, and move the reader past it. */
 static struct wire_list read_changes_list(struct mp_reader *reader, unsigned tiers)
 {
-    struct wire_list list;
-    uint64_t last_seq = 0;
+    struct wire_list list = { 0 };
 
     list.count = mp_read_array(reader, EVENT_CHANGES_MAX);
     list.reader = *reader;
@@ -109,16 +108,16 @@ static struct wire_list read_changes_list(struct mp_reader *reader, unsigned tie
         struct change change;
 
         change_read(reader, tiers, &change);
-        if (change.seq <= last_seq)
+        if (change.seq <= list.last_seq)
             mp_fail(reader, INVALID);
-        last_seq = change.seq;
+        list.last_seq = change.seq;
     }
     return list;
 }
 
 static struct wire_list read_entries_list(struct mp_reader *reader)
 {
-    struct wire_list list;
+    struct wire_list list = { 0 };
     char last[CODE_SIZE] = "";
 
     list.count = mp_read_array(reader, ORIGINS_MAX);
@@ -456,7 +455,7 @@ static void read_cleared(struct mp_reader *reader, struct wire_cleared_entry *ou
 enum status wire_read_cleared(struct slice message, struct wire_cleared *out)
 {
     struct wire_cleared_entry last = { .node = "" };
-    struct wire_list entries;
+    struct wire_list entries = { 0 };
     struct mp_reader reader;
 
     begin(&reader, message, WIRE_CLEARED, 2);

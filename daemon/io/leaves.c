@@ -8,7 +8,7 @@
 #include <signal.h>
 #include <string.h>
 
-#define LEAVES_FEW 256 /* up to this many are summed directly, without touching a pile */
+#define LEAVES_FEW 32 /* up to this many are summed directly, without touching a pile */
 
 _Static_assert(RECORD_SIZE_MAX <= LEAVES_VALUES_SIZE, "a pile must fit the largest value");
 
@@ -84,6 +84,12 @@ void leaves_add(struct leaves *leaves, enum tier tier, const struct change *chan
     pile->list[pile->count].sign = sign;
     pile->values_size += value.size;
     pile->count++;
+}
+
+void leaves_start_rest(struct leaves *leaves)
+{
+    if (leaves->pile[leaves->filled].count > LEAVES_FEW)
+        hand_over(leaves);
 }
 
 void leaves_done(struct leaves *leaves)

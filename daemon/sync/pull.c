@@ -163,14 +163,11 @@ static void note_chunk(struct node *node, const struct wire_changes *answer,
                                    .base = answer->base,
                                    .seq = staged != NULL ? staged->reached : answer->since,
                                    .finished = answer->head.size != 0 };
-    struct wire_list list = answer->changes;
-    struct change change;
 
     if (chunk.finished)
         chunk.seq = answer->base;
-    else
-        while (wire_next_change(&list, answer->tiers, &change))
-            chunk.seq = change.seq;
+    else if (answer->changes.count != 0)
+        chunk.seq = answer->changes.last_seq;
     feeds_tell(node, &chunk);
 }
 

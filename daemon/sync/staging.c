@@ -133,14 +133,16 @@ static enum status stage_chunk(struct node *node, uint32_t peer,
         status = stage_one(node, out_staging, &leaves, &change);
         out_staging->reached = change.seq;
     }
+    leaves_start_rest(&leaves);
+    if (status == OK)
+        status = census_flush(node);
     leaves_done(&leaves);
     if (status != OK)
         return status;
     if (answer->head.size != 0 &&
         (status = signed_head_set(&out_staging->head, answer->head)) != OK)
         return status;
-    if ((status = save_sums(node, out_staging, sums)) != OK ||
-        (status = census_flush(node)) != OK)
+    if ((status = save_sums(node, out_staging, sums)) != OK)
         return status;
     return store_put_staging(&node->turn->txn, out_staging);
 }

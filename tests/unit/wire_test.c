@@ -191,6 +191,8 @@ static void test_changes(void **state)
     assert_int_equal(wire_read_changes(message_of("changes-last"), &changes), OK);
     assert_int_equal(changes.index, 1);
     assert_int_equal(changes.changes.count, 2);
+    while (wire_next_change(&changes.changes, changes.tiers, &change))
+        assert_int_equal(change.seq == changes.changes.last_seq, changes.changes.count == 0);
     assert_int_equal(head_read(changes.head, &head), OK);
     assert_int_equal(head.seq, 5);
 }
