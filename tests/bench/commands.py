@@ -26,7 +26,7 @@ from typing import NamedTuple
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, "..", "e2e"))
 from dated import Dated  # noqa: E402
-from federation import Node, Slowed, check  # noqa: E402
+from federation import Node, check, task_seconds  # noqa: E402
 from rows import write_rows  # noqa: E402
 
 PATIENCE = 900
@@ -159,8 +159,10 @@ NOT_TIMED = {
     "surplus discard": "needs a recovery with conflicting changes",
 }
 HOLDS_ITS_FILE = "hq: feeds import fr.feeds"  # checks the whole file before it sends anything
-# Every node starts a compaction a second after these commands, so wait longer for them.
-COMPACTS = ("fr: offices remove {office}", "fr: members erase {new}")
+# A compaction begins up to a second after these commands, so wait longer for them.
+COMPACTS = ("fr: offices remove {office}", "hq: funding remove {income}", "fr: compact",
+            "hq: members transfers withdraw all", "fr: members erase {new}",
+            "hq: chapters dissolve fr")
 
 
 class Cost(NamedTuple):
@@ -184,7 +186,7 @@ def check_script() -> None:
 
 
 def daemon_ms(node: Node) -> float:
-    return 1000 * Slowed(node.process.pid).used()
+    return 1000 * task_seconds(node.process.pid)
 
 
 def children_ms() -> float:
@@ -208,6 +210,11 @@ def settle(f: Dated, quiet_s: float = 0.05) -> None:
     check(False, "the daemons keep working")
 
 
+def compactions(node: Node) -> int:
+    with open(node.log, encoding="utf-8") as file:
+        return file.read().count("event=compacted ")
+
+
 def value_of(path: str) -> str:
     with open(path, encoding="utf-8") as file:
         text = file.read().strip()
@@ -221,7 +228,7 @@ def run(f: Dated, line: str, values: dict[str, str]) -> tuple[str, Cost]:
     code, command = label.split(": ")
     node = f.nodes[code]
     output, peak = os.path.join(f.dir, name or "output"), os.path.join(f.dir, "peak")
-    client, daemon = children_ms(), daemon_ms(node)
+    client, daemon, compacted = children_ms(), daemon_ms(node), compactions(node)
     # The peak memory of a direct child would include that of this script.
     with open(output, "wb") as file:
         done = subprocess.run(
@@ -232,6 +239,8 @@ def run(f: Dated, line: str, values: dict[str, str]) -> tuple[str, Cost]:
             text=True, cwd=f.dir, timeout=PATIENCE)
     check(done.returncode in (0, int(allowed or 0)), f"{label}: {done.returncode} {done.stderr}")
     settle(f, 2 if label in COMPACTS else 0.05)
+    check(label in COMPACTS or compactions(node) == compacted,
+          f"the time of '{label}' includes a compaction; add the command that began it to COMPACTS")
     if name:
         values[name] = value_of(output)
     return label, Cost(children_ms() - client, daemon_ms(node) - daemon, int(value_of(peak)) / 1024)

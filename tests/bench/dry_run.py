@@ -9,7 +9,6 @@ together, and memory is that of chapterctl."""
 import argparse
 import contextlib
 import csv
-import glob
 import itertools
 import json
 import os
@@ -25,7 +24,7 @@ from typing import NamedTuple
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "e2e"))
 
-from federation import Federation, Node, check  # noqa: E402
+from federation import Federation, Node, check, task_seconds  # noqa: E402
 
 
 class Layout(NamedTuple):
@@ -117,12 +116,8 @@ def peak_bytes(pid: int) -> int:
 
 def processor_seconds(node: Node) -> float:
     """Return the time that the daemon and this script's finished children have used."""
-    nanoseconds = 0
-    for path in glob.glob("/proc/%d/task/*/schedstat" % node.process.pid):
-        with open(path) as file:
-            nanoseconds += int(file.read().split()[0])
     usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return nanoseconds / 1e9 + usage.ru_utime + usage.ru_stime
+    return task_seconds(node.process.pid) + usage.ru_utime + usage.ru_stime
 
 
 def dry_run(node: Node, path: str, key: str, count: int) -> tuple[float, float, float]:

@@ -15,8 +15,7 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "e2e"))
 
 from dated import Dated  # noqa: E402
-from federation import check, wait_until  # noqa: E402
-from measures import task_seconds  # noqa: E402
+from federation import check, task_seconds, wait_until  # noqa: E402
 from rows import active_of, write_rows  # noqa: E402
 
 BEGINS = "2031-06-26 01:00"

@@ -15,7 +15,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, "..", "e2e"))
 
 from dated import Dated  # noqa: E402
-from federation import BIN, SLOW, check, die_with_parent, wait_until  # noqa: E402
+from federation import BIN, SLOW, check, die_with_parent, task_seconds, wait_until  # noqa: E402
 from rows import COLUMNS, active_of  # noqa: E402
 from usage import Usage  # noqa: E402
 from wire import received_bytes  # noqa: E402
@@ -60,18 +60,6 @@ def disk_bytes(directory):
 
 def quantile(values, share):
     return sorted(values)[min(len(values) - 1, int(len(values) * share))]
-
-
-def task_seconds(pid):
-    """Processor time of all threads, in nanosecond steps where the kernel counts them."""
-    total = 0
-    for task in os.listdir("/proc/%d/task" % pid):
-        try:
-            with open("/proc/%d/task/%s/schedstat" % (pid, task)) as file:
-                total += int(file.read().split()[0])
-        except FileNotFoundError:
-            continue
-    return total / 1e9
 
 
 # --- the federation with all members ------------------------------------------------------------

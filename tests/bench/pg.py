@@ -13,8 +13,8 @@ from statistics import median
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "e2e"))
 
-from federation import Federation, Node, check, wait_until  # noqa: E402
-from measures import LONG, quantile, task_seconds  # noqa: E402
+from federation import Federation, Node, check, task_seconds, wait_until  # noqa: E402
+from measures import LONG, quantile  # noqa: E402
 from postgres import TOOLS, Database, Server, available  # noqa: E402
 from rows import write_rows  # noqa: E402
 from skips import finish  # noqa: E402

@@ -237,6 +237,14 @@ class Node:
         return self.apply([{"op": "put", "fields": fields}])[0]
 
 
+def task_seconds(pid):
+    """Return the processor time of a process, including that of its threads that have ended."""
+    clock = ctypes.c_int()
+    if error := ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)):
+        raise OSError(error, os.strerror(error))
+    return time.clock_gettime(clock.value)
+
+
 class Slowed:
     """with Slowed(pid): the process works about so many milliseconds between pauses, by the time
     that it had the processor: what it does takes long on a fast machine, and does not stand still
@@ -249,25 +257,13 @@ class Slowed:
         self.ending = False
         self.thread = threading.Thread(target=self.run)
 
-    def used(self):
-        """Seconds, of all its threads."""
-        total = 0
-        for task in os.listdir("/proc/%d/task" % self.pid):
-            with contextlib.suppress(OSError), \
-                    open("/proc/%d/task/%s/schedstat" % (self.pid, task)) as file:
-                total += int(file.read().split()[0])
-        return total / 1e9
-
     def run(self):
         while not self.ending:
             os.kill(self.pid, signal.SIGSTOP)
             time.sleep(self.pause_s)
-            before, begun = self.used(), time.monotonic()
+            enough, begun = task_seconds(self.pid) + self.run_s, time.monotonic()
             os.kill(self.pid, signal.SIGCONT)
-            if before == 0:  # this kernel does not say
-                time.sleep(self.run_s)
-                continue
-            while self.used() < before + self.run_s and time.monotonic() < begun + 0.1:
+            while task_seconds(self.pid) < enough and time.monotonic() < begun + 0.1:
                 time.sleep(0.001)
 
     def __enter__(self):
