@@ -178,6 +178,19 @@ static enum status send_events(struct node *node, uint64_t since, struct slice e
     return OK;
 }
 
+/* Unless the store is damaged, both tiers have a generation and neither is past a new head. */
+static bool follows_stored(const struct node_feed *own, const struct head *head)
+{
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
+        const struct feed_mark *mark = &own->replica.feed.tier[tier];
+
+        if (own->stored.tier[tier].generation == 0 ||
+            feed_compare(head->epoch, head->seq, mark->epoch, mark->seq) < 0)
+            return false;
+    }
+    return true;
+}
+
 enum status batch_sign(struct node *node)
 {
     struct own_batch *batch = node->batch;
@@ -186,12 +199,10 @@ enum status batch_sign(struct node *node)
     struct head head;
     enum status status;
 
-    /* batch_open() gives both tiers a generation, unless a restored store is damaged. */
-    if (own->stored.tier[TIER_FEDERATION].generation == 0 ||
-        own->stored.tier[TIER_HQ].generation == 0)
-        return STORE_DAMAGED;
     leaves_done(&batch->leaves);
     fill_head(node, batch, &head);
+    if (!follows_stored(own, &head))
+        return STORE_DAMAGED;
     head_sign(&head, &node->self->identity.sign, &envelope);
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
         status = store_put_sum(&node->turn->txn, own->stored.tier[tier].generation,
