@@ -45,7 +45,7 @@ enum wire_type {
 struct wire_list {
     struct mp_reader reader;
     size_t count;      /* the number of elements left */
-    uint64_t last_seq; /* in a list of changes, that of the last one; 0 if there is none */
+    uint64_t last_seq; /* the sequence number of the last change, or 0 if there is none */
 };
 
 /* [1, version, capabilities, federation, code, reply, entries]
