@@ -3,6 +3,7 @@
 #include "daemon/records/apply.h"
 #include "daemon/core/census.h"
 #include "daemon/core/judge.h"
+#include "daemon/core/quota.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/erased.h"
@@ -11,7 +12,6 @@
 #include "daemon/records/removal_times.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/retained.h"
-#include "daemon/trust/quota.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
@@ -531,7 +531,7 @@ enum status apply_list(struct node *node, uint32_t index, unsigned tiers,
     good = BUG(DIGEST_NOT_COMPARED) ? tiers : judge_verdict(&judge, head);
     if (BUG(LOWER_HEAD_TAKEN) && head->seq < from[TIER_FEDERATION])
         good = tiers;
-    *out_paused = quota_over_bytes(node, index, good, judge.sum);
+    *out_paused = quota_over_bytes(&feed->quota, good, judge.sum);
     good &= ~*out_paused;
     if (good != 0) {
         if ((status = put_list(node, index, good, head, source, &judge)) != OK ||

@@ -286,7 +286,7 @@ bool epoch_waits(struct node *node, const char **out_text, const char **out_reme
         return false;
     if (!signing_own_key_in_force(node)) {
         signing_explain_former(node, out_text, out_remedy);
-    } else if (feeds_own(node)->over_quota) {
+    } else if (quota_is_exceeded(&feeds_own(node)->quota)) {
         *out_text =
             "the data being fetched back exceeds the size limit that HQ set for this chapter";
         *out_remedy = "ask HQ to raise the limit: chapterctl chapters edit CHAPTER "

@@ -2,8 +2,8 @@
 /* answer.c - Validate the final head of an answer, and report the outcome to the fetch
  * planner. */
 #include "daemon/sync/answer.h"
+#include "daemon/core/quota.h"
 #include "daemon/sync/evidence.h"
-#include "daemon/trust/quota.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
@@ -143,7 +143,7 @@ bool answer_head_good(struct node *node, uint32_t index, const struct wire_chang
                   verdict == FEED_ENDED))
             answer_hq_has_no_more(node, index); /* it will never continue the local state */
     }
-    if (!quota_allows(node, node->feeds->list[index], out_head)) {
+    if (!quota_allows(&node->feeds->list[index]->quota, *out_tiers, out_head)) {
         *out_tiers = 0;
         answer_pauses(node, index, TIERS_BOTH); /* this is not a mismatch */
     }

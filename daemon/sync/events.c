@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* events.c - Validate incoming events, then park or apply them, and forward them. */
 #include "daemon/sync/events.h"
+#include "daemon/core/quota.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/apply.h"
 #include "daemon/sync/broadcast_tree.h"
@@ -8,7 +9,6 @@
 #include "daemon/sync/hints.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/sync/push.h"
-#include "daemon/trust/quota.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -326,7 +326,7 @@ static void take(struct node *node, uint32_t peer, struct slice message)
             note_claim(node, peer, index, event.tiers, &head);
         return;
     }
-    if (!feed->replica.fetchable || !quota_allows(node, feed, &head))
+    if (!feed->replica.fetchable || !quota_allows(&feed->quota, tiers | gaps, &head))
         return;
     note_claim(node, peer, index, event.tiers, &head);
     if (is_hint(&event, &head) && event.changes.count == 0 &&

@@ -149,7 +149,7 @@ bool headway_is_arriving(const struct node *node, uint32_t index)
 {
     const struct node_feed *feed = node->feeds->list[index];
 
-    if (!feed->replica.fetchable || feed->over_quota ||
+    if (!feed->replica.fetchable || quota_is_exceeded(&feed->quota) ||
         feed->replica.feed.freeze != FREEZE_NONE)
         return false;
     for (enum tier tier = 0; tier < TIERS_PUBLISHED; tier++)

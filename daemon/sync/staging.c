@@ -6,6 +6,7 @@
 #include "daemon/sync/staging.h"
 #include "daemon/core/census.h"
 #include "daemon/core/judge.h"
+#include "daemon/core/quota.h"
 #include "daemon/io/leaves.h"
 #include "daemon/records/apply.h"
 #include "daemon/records/census.h"
@@ -13,7 +14,6 @@
 #include "daemon/records/rows.h"
 #include "daemon/sync/answer.h"
 #include "daemon/sync/events.h"
-#include "daemon/trust/quota.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -214,7 +214,7 @@ static unsigned staging_paused(struct node *node, uint32_t index,
 
     if (good == 0 || load_sums(node, staging, sums) != OK)
         return 0;
-    return quota_over_bytes(node, index, good, sums);
+    return quota_over_bytes(&node->feeds->list[index]->quota, good, sums);
 }
 
 /* R13.13: Check whether a snapshot may replace the local rows of the tier. */
@@ -416,13 +416,11 @@ static bool goes_on(struct node *node, const struct wire_changes *answer)
 static bool staging_too_large(struct node *node, uint32_t index,
                               const struct store_staging *staging)
 {
-    const struct node_feed *feed = node->feeds->list[index];
-    const struct roster_node *place = roster_find(node, staging->origin);
+    struct node_feed *feed = node->feeds->list[index];
 
-    if (place == NULL)
-        return true;
-    return (place->entry.records_max != 0 && staging->rows / 4 > place->entry.records_max) ||
-           (place->entry.bytes_max != 0 && feed->staging_bytes / 4 > place->entry.bytes_max);
+    return roster_find(node, staging->origin) == NULL ||
+           !quota_allows_unverified(&feed->quota, staging->tiers, staging->rows,
+                                    feed->staging_bytes);
 }
 
 void staging_add_chunk(struct node *node, uint32_t peer, uint32_t index,
@@ -451,7 +449,6 @@ void staging_add_chunk(struct node *node, uint32_t peer, uint32_t index,
         return;
     }
     if (staging_too_large(node, index, &staging)) {
-        node->feeds->list[index]->over_quota = true;
         (void)answer_drop_staging(node, &staging);
         answer_fails(node, answer->request);
         return;

@@ -59,19 +59,11 @@ static enum status roster_push(struct node *node, const struct roster_entry *ent
     return OK;
 }
 
-/* The limits may have been raised, so fetch again at once. */
-static void resume_paused(struct node *node, uint32_t index)
-{
-    if (!node->feeds->list[index]->over_quota)
-        return;
-    node->feeds->list[index]->over_quota = false;
-    replica_forgive(&node->feeds->replica, index);
-}
-
 /* Apply a roster entry to its feed. */
 static void put_in_force(struct node *node, const struct roster_entry *entry)
 {
     const uint32_t index = feeds_make(node, entry->code);
+    const struct roster_node *place = roster_find(node, entry->code);
     struct feed_term term;
 
     /* the entry is new in this turn, and roster_load() will report this */
@@ -81,7 +73,8 @@ static void put_in_force(struct node *node, const struct roster_entry *entry)
     node->feeds->list[index]->replica.fetchable =
         entry->state == CHAPTER_ENROLLED || entry->until_seq != 0;
     replica_set_end(&node->feeds->replica, index, &term);
-    resume_paused(node, index);
+    if (place != NULL && quota_update(&node->feeds->list[index]->quota, &place->entry))
+        replica_forgive(&node->feeds->replica, index);
     roster_recheck_beat(node, index);
 }
 

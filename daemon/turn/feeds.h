@@ -8,6 +8,7 @@
 #define CHAPTERD_TURN_FEEDS_H
 
 #include "daemon/core/freshness.h"
+#include "daemon/core/quota.h"
 #include "daemon/core/rate.h"
 #include "daemon/io/store.h"
 #include "daemon/turn/state.h"
@@ -38,7 +39,7 @@ struct node_feed {
     uint32_t looks_behind;
     bool begun_before;        /* HQ: the epoch was already begun before HQ was restored */
     uint32_t closed_for_that; /* HQ: epochs closed for that reason since startup */
-    bool over_quota;          /* a head exceeded the roster's limits */
+    struct quota quota;
     bool met_other_history; /* the last list of changes collided with rows of another history */
     uint64_t fetched_bytes; /* received through fetch requests since startup */
     uint64_t refused;       /* events and lists rejected since startup */

@@ -40,6 +40,9 @@ set(quick_strangers test_more_strangers_than_descriptors)
 set(quick_terminal test_tables_align_and_fit test_colours test_watch)
 set(quick_tiers test_narrowed_and_widened test_who_sees)
 set(quick_transfers test_there_and_back_through_former_nodes test_refused_withdrawn_erased)
+set(quick_trust test_revoked test_who_was_away_goes_back test_suspended test_approved
+    test_invitation_revoked test_quotas test_size_alarm_outlasts_further_changes
+    test_size_alarm_outlasts_changes_at_hq test_edited)
 set(quick_web_year test_a_secretarys_year)
 
 function(add_e2e_test name labels file)
@@ -73,7 +76,7 @@ e2e_set(PROCESSORS 1 check_test claims_test days_test days_test_slow doctor_test
     idle_test keys_test keys_test_slow moves_test moves_test_slow operator_test operator_test_slow
     long_line_test silence_test terminal_test terminal_test_slow transfers_test transfers_test_slow
     unreachable_test watchdog_test behind_proxy_test long_line_test quiet_test resume_test
-    slow_status_test container_test)
+    slow_status_test container_test trust_test_slow)
 # These keep several processes busy.
 e2e_set(PROCESSORS 4 crash_test faults_test_slow hostile_test_slow import_test_slow upgrade_test)
 # These measure speed or overload the machine, so they run alone.

@@ -3,7 +3,7 @@
 
 import time
 
-from federation import MENDED, Federation, Node, check, main, wait_until
+from federation import HEARD, MENDED, Federation, Node, check, main, wait_until
 
 
 def feed(node, code):
@@ -220,6 +220,64 @@ def test_quotas():
         f.verify_all()
 
 
+def exceed_limit(f, fr, limit, value):
+    """Give fr 20 large members, lower its limit, and make HQ refuse its next change."""
+    ids = [fr.add(name="Member %d %s" % (n, "x" * 150), country="FR")["id"] for n in range(20)]
+    f.agree()
+    f.hq.ctl("chapters", "edit", "fr", limit, value)
+    f.agree()
+    fr.apply([{"op": "remove", "id": ids.pop()}])
+    wait_until(lambda: paused(f.hq, "fr"), MENDED, "HQ pauses fr")
+    return ids
+
+
+def stays_paused(node, after):
+    for _ in range(20):
+        check("exceeds the size limit" in str(node.status()["alarms"]), "no alarm after " + after)
+        time.sleep(0.02)
+
+
+def test_size_alarm_outlasts_further_changes():
+    """With the larger limit, only the tier that holds the names is refused."""
+    for size in ("2K", "4K"):
+        with Federation() as f:
+            fr, lu = founded(f, "fr", "lu")
+            ids = exceed_limit(f, fr, "--bytes-max", size)
+            for _ in range(2):
+                fr.apply([{"op": "remove", "id": ids.pop()}])
+                stays_paused(f.hq, "another change at fr")
+            wait_until(lambda size=size, lu=lu: paused(lu, "fr") == (size == "2K"), MENDED,
+                       "lu checks only the tier that it holds")
+            f.hq.ctl("chapters", "edit", "fr", "--bytes-max", "0")
+            f.agree()
+            f.hq_has_all()
+            check(not paused(f.hq, "fr"), "the alarm ends")
+
+
+def test_size_alarm_outlasts_changes_at_hq():
+    with Federation() as f:
+        fr, _ = founded(f, "fr", "lu")
+        exceed_limit(f, fr, "--records-max", "10")
+        fr.stop()  # so that no new attempt can raise the alarm again
+        check(f.hq.add(name="At HQ", country="CH")["ok"], "HQ adds a member")
+        stays_paused(f.hq, "a new member at HQ")
+        f.hq.ctl("chapters", "edit", "lu", "--records-max", "1000")
+        stays_paused(f.hq, "a new limit for another chapter")
+        f.hq.ctl("chapters", "suspend", "fr")
+        check("size limit" not in str(f.hq.status()["alarms"]), "a suspension ends the alarm")
+
+
+def test_size_alarm_ends_when_the_chapter_shrinks():
+    for limit in (("--records-max", "10"), ("--bytes-max", "4K")):
+        with Federation() as f:
+            fr, = founded(f, "fr")
+            ids = exceed_limit(f, fr, *limit)
+            fr.apply([{"op": "remove", "id": member} for member in ids])
+            f.agree(HEARD)  # HQ may wait 30 s before it tries again
+            f.hq_has_all(HEARD)
+            check(not paused(f.hq, "fr"), "the alarm ends")
+
+
 def test_edited():
     with Federation() as f:
         (fr,) = founded(f, "fr")
@@ -236,4 +294,6 @@ def test_edited():
 
 if __name__ == "__main__":
     main(test_revoked, test_who_was_away_goes_back, test_suspended, test_approved,
-         test_invitation_revoked, test_quotas, test_edited)
+         test_invitation_revoked, test_quotas,
+         test_size_alarm_outlasts_further_changes, test_size_alarm_outlasts_changes_at_hq,
+         test_size_alarm_ends_when_the_chapter_shrinks, test_edited)

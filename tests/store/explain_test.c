@@ -130,7 +130,7 @@ static void test_paused(void **state)
 
     feed->replica.tier[TIER_HQ].damaged = true;
     assert_cause(hq, "fr", "damaged", "current", "fetched again");
-    feed->over_quota = true;
+    feed->quota.too_many = TIERS_BOTH;
     assert_cause(hq, "fr", "over-limit", "current", "200000");
     full_note(hq->node, NO_SPACE);
     assert_cause(hq, "fr", "full-disk", "current", "cannot save any changes");
@@ -215,9 +215,9 @@ static void test_own_feed(void **state)
     hq->node->signing->own_epoch.reason = EPOCH_COPIED;
     assert_cause(hq, "hq", "recovering", "current", "change 99 of hq");
     hq->node->self->is_hq = false; /* as at a chapter */
-    own->over_quota = true;
+    own->quota.too_many = TIERS_BOTH;
     assert_cause(hq, "hq", "recovering", "current", "exceeds the size limit that HQ set");
-    own->over_quota = false;
+    own->quota.too_many = 0;
     hq->node->signing->phase = EPOCH_BEGINNING;
     assert_cause(hq, "hq", "recovering", "current",
                  "HQ is unreachable, and it has the only copy");

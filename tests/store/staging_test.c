@@ -101,10 +101,10 @@ static void test_records(void **state)
     send_chunk(hq, &sender, 4 * RECORDS_MAX + 3);
     assert_true(is_kept(hq, &rows));
     assert_int_equal(rows, 4 * RECORDS_MAX + 3);
-    assert_false(hq->node->feeds->list[sender.feed]->over_quota);
+    assert_false(quota_is_exceeded(&hq->node->feeds->list[sender.feed]->quota));
     send_chunk(hq, &sender, 1);
     assert_false(is_kept(hq, &rows));
-    assert_true(hq->node->feeds->list[sender.feed]->over_quota);
+    assert_true(quota_is_exceeded(&hq->node->feeds->list[sender.feed]->quota));
 }
 
 static void test_bytes(void **state)

@@ -632,7 +632,7 @@ static void about_feed(const struct node *node, uint32_t index, struct alarms *a
     if (feed->replica.feed.freeze != FREEZE_NONE)
         about_frozen(node, feed, alarms);
     about_removals(node, index, alarms);
-    if (feed->over_quota)
+    if (quota_is_exceeded(&feed->quota))
         alarm_add(alarms, of_chapter(node, code, ALARM("chapter-over-limit")),
                   "at hq: chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE   "
                   "(or ask the chapter to remove records)",

@@ -107,7 +107,7 @@ static bool by_new_epoch(const struct subject *subject, struct finding *out)
 
 static bool by_quota(const struct subject *subject, struct finding *out)
 {
-    if (!subject->feed->over_quota || subject->place == NULL)
+    if (!quota_is_exceeded(&subject->feed->quota) || subject->place == NULL)
         return false;
     finding_remedy(out,
                    "%schapterctl chapters edit %s --records-max N --bytes-max SIZE   (or ask "

@@ -155,7 +155,7 @@ static const char *hold_reason(const struct node *node, const struct node_feed *
         return "revoked";
     if (place != NULL && place->entry.state == CHAPTER_SUSPENDED)
         return "suspended";
-    if (feed->over_quota)
+    if (quota_is_exceeded(&feed->quota))
         return "over quota";
     if (feed->replica.tier[TIER_FEDERATION].damaged || feed->replica.tier[TIER_HQ].damaged)
         return "damaged";

@@ -123,7 +123,7 @@ static bool is_still_sending(struct node *node, const struct plan *plan)
 
     /* Other chapters can pass on tier federation, but not tier hq. */
     return plan->chapter->state == CHAPTER_ENROLLED &&
-           !node->feeds->list[plan->feed]->over_quota &&
+           !quota_is_exceeded(&node->feeds->list[plan->feed]->quota) &&
            (replica_lacks(feed, TIER_FEDERATION) ||
             (link_to(node, plan->chapter->code) != NULL && replica_lacks(feed, TIER_HQ)));
 }

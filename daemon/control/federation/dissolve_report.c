@@ -75,7 +75,7 @@ static bool explain_hindrance(struct node *node, const char *code, struct wait *
         wait->cause = "outdated";
         SAY(wait->text, "%s runs a version of chapterd that cannot accept transfers", code);
         SAY(wait->remedy, "ask %s to upgrade", code);
-    } else if (node->feeds->list[feed]->over_quota ||
+    } else if (quota_is_exceeded(&node->feeds->list[feed]->quota) ||
                feeds_mark(node, feed, TIER_HQ)->seq <
                    feeds_mark(node, feed, TIER_FEDERATION)->seq) {
         wait->cause = "behind";
