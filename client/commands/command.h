@@ -3,7 +3,7 @@
  *
  * main.c calls command_find() and command_run() for the command that the user typed.  Help,
  * shell completion and "did you mean" read the same table.  To add a command, add a row here
- * and write its function in this folder. */
+ * and write its function in the folder of its group. */
 #ifndef CHAPTERCTL_COMMAND_H
 #define CHAPTERCTL_COMMAND_H
 

@@ -11,7 +11,7 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "client/commands/day_notes.h"
+#include "client/commands/days/day_notes.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"

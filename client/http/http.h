@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* http.h - Run a small HTTP server.
  *
- * The web UI and the metrics endpoint (commands/metrics.c) use it, each with its own request
- * handler.  By default it listens only on loopback addresses and accepts only GET and HEAD.  It
- * knows nothing about chapterd.  Handlers run one at a time, and pass long work to
+ * The web UI and the metrics endpoint (commands/monitoring/metrics.c) use it, each with its own
+ * request handler.  By default it listens only on loopback addresses and accepts only GET and
+ * HEAD.  It knows nothing about chapterd.  Handlers run one at a time, and pass long work to
  * http_defer(). */
 #ifndef CHAPTERCTL_HTTP_H
 #define CHAPTERCTL_HTTP_H

@@ -2,8 +2,8 @@
 /* view.h - Define the callbacks through which an import shows its results.
  *
  * The import calls them as it runs.  The CLI implements them to print text
- * (commands/import_print.c, commands/diff_print.c), and the web UI to build a preview
- * (web/import_preview.c). */
+ * (import_print.c and diff_print.c in commands/import_export/), and the web UI to build a
+ * preview (web/import_preview.c). */
 #ifndef CHAPTERCTL_VIEW_H
 #define CHAPTERCTL_VIEW_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* web.h - Serve the web UI: its static files and the JSON API that its scripts use.
  *
- * `chapterctl web` (commands/web.c) passes these handlers to the HTTP server.  They reach the
+ * `chapterctl web` (commands/web/web.c) passes these handlers to the HTTP server.  They reach the
  * daemon through its control socket like any other client.  This process has neither the node's
  * keys nor its database. */
 #ifndef CHAPTERCTL_WEB_H

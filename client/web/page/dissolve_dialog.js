@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* dissolve_dialog.js - Preview and confirm the merger or dissolution of a chapter.
  *
- * The warnings are those of client/commands/dissolve.c.  A confirmed request without a receiver
- * deletes the members, so the user must choose that explicitly.  Each exported function takes a
- * chapter and all nodes as askChapters() returns them. */
+ * The warnings are those of client/commands/chapters/dissolve.c.  A confirmed request without a
+ * receiver deletes the members, so the user must choose that explicitly.  Each exported function
+ * takes a chapter and all nodes as askChapters() returns them. */
 import { openDialog } from "./dialog.js";
 import { el, fill, replace } from "./dom.js";
 import { FieldError, field } from "./forms.js";

@@ -11,7 +11,7 @@
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/confirm.h"
-#include "client/commands/transfer_batch.h"
+#include "client/commands/members/transfer_batch.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"

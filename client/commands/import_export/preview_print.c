@@ -3,7 +3,7 @@
  *
  * A terminal may reorder right-to-left text together with the digits and signs next to it.  So
  * counts come before the cells, and the arrow is "->", which is mirrored with the text. */
-#include "client/commands/preview_print.h"
+#include "client/commands/import_export/preview_print.h"
 
 #include <stdarg.h>
 #include <stdint.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* removed.c - Implement `members list --removed`. */
-#include "client/commands/removed.h"
+#include "client/commands/members/removed.h"
 
 #include <limits.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* import_ask.c - Print questions and prompts on standard error, and read answers from standard
  * input. */
-#include "client/commands/import_ask.h"
+#include "client/commands/import_export/import_ask.h"
 
 #include <stdlib.h>
 #include <string.h>

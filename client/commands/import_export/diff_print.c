@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* diff_print.c - Print all differences as JSON or CSV, or the first ones as a table. */
-#include "client/commands/diff_print.h"
+#include "client/commands/import_export/diff_print.h"
 
 #include <inttypes.h>
 #include <stdio.h>

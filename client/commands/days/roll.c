@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* roll.c - Implement `roll prove` and `roll check`, which show that a member may vote. */
 #include "client/commands/arguments.h"
-#include "client/commands/certificate.h"
 #include "client/commands/command.h"
+#include "client/commands/days/certificate.h"
 #include "client/days/proof.h"
 #include "client/output/json.h"
 #include "client/output/print.h"

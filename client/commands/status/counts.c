@@ -4,8 +4,8 @@
 
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
-#include "client/commands/trend.h"
-#include "client/commands/withheld.h"
+#include "client/commands/members/withheld.h"
+#include "client/commands/status/trend.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"

@@ -4,7 +4,7 @@
  * The export reports every voter who does not get a ballot. */
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
-#include "client/commands/day_notes.h"
+#include "client/commands/days/day_notes.h"
 #include "client/days/election.h"
 #include "client/output/json.h"
 #include "client/output/print.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* trend.c - Print membership growth by month and year, with a chart of block characters. */
-#include "client/commands/trend.h"
-#include "client/commands/withheld.h"
+#include "client/commands/status/trend.h"
+#include "client/commands/members/withheld.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/table.h"

@@ -3,7 +3,7 @@
 #include "client/commands/answer.h"
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
-#include "client/commands/transfer_batch.h"
+#include "client/commands/members/transfer_batch.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* source_print.c - Print a source and its runs as text, JSON or CSV. */
-#include "client/commands/source_print.h"
+#include "client/commands/import_export/source_print.h"
 
 #include <inttypes.h>
 

@@ -3,7 +3,7 @@
 #include "client/base/money.h"
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
-#include "client/commands/day_notes.h"
+#include "client/commands/days/day_notes.h"
 #include "client/commands/regions.h"
 #include "client/output/json.h"
 #include "client/output/print.h"

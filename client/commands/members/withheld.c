@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* withheld.c - Name the chapters that withhold fields, and count their members by those fields,
  * for `members count` and below the table of `counts`. */
-#include "client/commands/withheld.h"
+#include "client/commands/members/withheld.h"
 
 #include <stdio.h>
 #include <string.h>

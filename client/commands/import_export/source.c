@@ -6,9 +6,9 @@
 
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
-#include "client/commands/import_ask.h"
-#include "client/commands/import_print.h"
-#include "client/commands/source_print.h"
+#include "client/commands/import_export/import_ask.h"
+#include "client/commands/import_export/import_print.h"
+#include "client/commands/import_export/source_print.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
 #include "client/source/download.h"

@@ -6,7 +6,7 @@
 #ifndef CHAPTERCTL_DIFF_PRINT_H
 #define CHAPTERCTL_DIFF_PRINT_H
 
-#include "client/commands/import_print.h"
+#include "client/commands/import_export/import_print.h"
 #include "client/output/table.h"
 
 struct diff_print {

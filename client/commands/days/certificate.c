@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* certificate.c - Implement `counts certificate`, which writes a certificate, and
  * `certificate`, which checks one. */
-#include "client/commands/certificate.h"
+#include "client/commands/days/certificate.h"
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/new_file.h"

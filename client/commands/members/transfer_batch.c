@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* transfer_batch.c - Request the pages of a batch of transfers, and add them up. */
-#include "client/commands/transfer_batch.h"
+#include "client/commands/members/transfer_batch.h"
 
 #include <string.h>
 

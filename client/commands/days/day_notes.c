@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_notes.c - Report changed rates, and expired memberships that were counted. */
-#include "client/commands/day_notes.h"
+#include "client/commands/days/day_notes.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* import_print.c - Print an import's rows and totals as text.  With --json or --csv, omit the
  * rows. */
-#include "client/commands/import_print.h"
+#include "client/commands/import_export/import_print.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -10,7 +10,7 @@
 #include <unistr.h>
 
 #include "client/base/language.h"
-#include "client/commands/preview_print.h"
+#include "client/commands/import_export/preview_print.h"
 #include "client/csv/reader.h"
 #include "client/csv/write.h"
 #include "client/import/plan/preview.h"
