@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* node.c - Open a node, run its event loop and close it.  Start reading at node_turn(). */
 #include "daemon/node.h"
-#include "daemon/control/members/history_index.h"
-#include "daemon/control/members/search_index.h"
+#include "daemon/control/history/history_index.h"
+#include "daemon/control/search/search_index.h"
 #include "daemon/control/server.h"
 #include "daemon/daily.h"
 #include "daemon/days/days.h"

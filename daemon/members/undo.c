@@ -309,7 +309,7 @@ static enum status put_back(struct node *node, struct undo *undo, const struct s
         return put_removed(node, undo, &found->change);
     case MARK_CHANGED:
         return put_fields_back(node, undo, &found->mark, &found->change);
-    case MARK_OFFERED: /* control/members/bulk_offers.c withdraws it */
+    case MARK_OFFERED: /* control/transfers/bulk_offers.c withdraws it */
         break;
     }
     return OK;

@@ -3,8 +3,8 @@
  * neither the index nor the log keeps the name of an erased member. */
 #include "tests/store/node_fixture.h"
 
-#include "daemon/control/members/search_index.h"
 #include "daemon/control/request.h"
+#include "daemon/control/search/search_index.h"
 #include "daemon/turn/feeds.h"
 
 static size_t entries_held(const struct hq *hq)

@@ -3,7 +3,7 @@
  * which follow the edits equal a recount.  Work is counted in calls of LMDB. */
 #include "tests/store/node_fixture.h"
 
-#include "daemon/control/members/search_index.h"
+#include "daemon/control/search/search_index.h"
 #include "daemon/io/store/state.h"
 #include "daemon/members/lapse.h"
 #include "daemon/own/fields.h"

@@ -3,7 +3,7 @@
 #include "daemon/control/federation/dissolve_report.h"
 #include "daemon/control/diagnosis/alarm_code.h"
 #include "daemon/control/listing.h"
-#include "daemon/control/members/confirmations.h"
+#include "daemon/control/privacy/confirmations.h"
 #include "daemon/control/values.h"
 #include "daemon/dissolution/dissolution.h"
 #include "daemon/hq/custody.h"

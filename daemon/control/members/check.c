@@ -5,8 +5,8 @@
  * total. */
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/in_sync.h"
-#include "daemon/control/members/lookup.h"
-#include "daemon/control/members/search_index.h"
+#include "daemon/control/search/lookup.h"
+#include "daemon/control/search/search_index.h"
 #include "daemon/trust/counted.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"

@@ -2,9 +2,9 @@
 /* renew.c - Handle "members.renew".  own/membership.h computes the new expiry date and the
  * status.  This file looks the members up, and recognizes a repeated renewal in the history. */
 #include "daemon/control/commands.h"
-#include "daemon/control/members/bulk.h"
+#include "daemon/control/history/history_index.h"
+#include "daemon/control/imports/bulk.h"
 #include "daemon/control/members/consequences.h"
-#include "daemon/control/members/history_index.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/values.h"

@@ -4,12 +4,12 @@
  * Nothing can come between these steps.  Two programs therefore cannot both create a member for
  * one external id, or both replace the same version. */
 #include "daemon/control/commands.h"
+#include "daemon/control/history/history_index.h"
 #include "daemon/control/members/consequences.h"
-#include "daemon/control/members/history_index.h"
-#include "daemon/control/members/lookup.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/operation.h"
-#include "daemon/control/members/search_index.h"
+#include "daemon/control/search/lookup.h"
+#include "daemon/control/search/search_index.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/members/authors.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* select.c - Handle "members.select": return many members by their ids, in the given order. */
 #include "daemon/control/commands.h"
+#include "daemon/control/imports/bulk.h"
 #include "daemon/control/listing.h"
-#include "daemon/control/members/bulk.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
 #include "daemon/io/store.h"

@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* removed.c - Handle "members.removed": search the history for this chapter's removed members.
+ *
+ * A page walks the history from its newest entry backward.  Each member is listed with the last
+ * version that the history holds.  The cursor is the number of the last entry examined. */
+#include "daemon/control/commands.h"
+#include "daemon/control/form.h"
+#include "daemon/control/history/history_index.h"
+#include "daemon/control/listing.h"
+#include "daemon/control/members/record.h"
+#include "daemon/control/search/search_query.h"
+#include "daemon/control/values.h"
+#include "daemon/members/undo.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/records/erased.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+struct page {
+    struct node *node;
+    struct store_txn *txn;
+    struct search_query search;
+    size_t limit;
+    size_t visits;
+    uint64_t before;
+    bool more;
+    size_t count;
+    uint64_t numbers[CONTROL_PAGE_ROWS_MAX]; /* of the entries to list */
+    struct record_view view;
+};
+
+/* --- finding the entries ------------------------------------------------------------------ */
+
+static enum status is_gone(struct node *node, const uint8_t id[ID_SIZE], bool *out_gone)
+{
+    enum erased_how erased = ERASED_NOT;
+    struct change member;
+    enum status status = typed_records_read(node, node->feeds->own, RECORD_MEMBER, id, &member);
+
+    *out_gone = false;
+    if (status != NOT_FOUND)
+        return status;
+    status = erased_find(node, ERASED_ID, slice_of(id, ID_SIZE), &erased);
+    *out_gone = erased == ERASED_NOT;
+    return status;
+}
+
+static bool matches(struct page *page, const struct history_entry *entry)
+{
+    struct change change = { .value[TIER_FEDERATION] = entry->before[TIER_FEDERATION] };
+
+    memcpy(change.id, entry->id, ID_SIZE);
+    page->view.change = &change;
+    page->view.hq = entry->before[TIER_HQ];
+    page->view.chapter = entry->before[TIER_CHAPTER];
+    const bool found = search_query_matches_member(&page->search, &page->view);
+    page->view.change = NULL;
+    return found;
+}
+
+/* Return EXISTS for an entry that is newer than the one in the context. */
+static enum status check_newer(void *context, uint64_t number, uint64_t time_s,
+                               struct slice value)
+{
+    (void)time_s;
+    (void)value;
+    return number > *(const uint64_t *)context ? EXISTS : OK;
+}
+
+static enum status collect(void *context, uint64_t number, uint64_t time_s, struct slice value)
+{
+    struct page *page = context;
+    struct history_entry entry;
+    bool gone = false;
+    enum status status;
+
+    (void)time_s;
+    page->more = page->count == page->limit || page->visits++ == CONTROL_VISITS_MAX;
+    if (page->more)
+        return AGAIN;
+    page->before = number;
+    if (!history_read(value, &entry) || !history_holds_member(&entry) || !matches(page, &entry))
+        return OK;
+    if ((status = is_gone(page->node, entry.id, &gone)) != OK || !gone)
+        return status;
+    if ((status = history_index_versions(page->node, entry.id, check_newer, &number)) == OK)
+        page->numbers[page->count++] = number;
+    return status == EXISTS ? OK : status;
+}
+
+/* --- the reply ---------------------------------------------------------------------------- */
+
+/* The entry is an edit if this node was restored from a backup made before the removal. */
+static enum status list_one(const struct page *page, uint64_t number, struct listing *listing)
+{
+    struct store_history_entry stored;
+    struct history_entry entry;
+    struct mp_writer *writer;
+    bool transferred;
+    bool removal;
+    const enum status status = store_next_history(page->txn, number - 1, &stored);
+
+    if (status != OK || !history_read(stored.value, &entry))
+        return status == OK ? STORE_DAMAGED : status;
+    removal = history_is_removal(&entry);
+    transferred = removal && slice_is_text(entry.who, HISTORY_BY_TRANSFER);
+    writer = listing_add(listing);
+    const size_t map = mp_map_begin(writer);
+    mp_write_key_text(writer, "chapter", page->node->self->code);
+    value_write_key_text(writer, "email", history_text(entry.before, "email"));
+    mp_write_text(writer, "id");
+    value_write_uuid(writer, entry.id);
+    value_write_key_text(writer, "name", history_text(entry.before, "name"));
+    value_write_key_time(writer, "removed", removal ? stored.time_s : 0);
+    mp_write_key_bool(writer, "restorable",
+                      removal && !transferred &&
+                          undo_removal_is_recent(page->node, stored.time_s));
+    mp_write_key_bool(writer, "transferred", transferred);
+    value_write_key_text(writer, "who", removal ? entry.who : SLICE_NONE);
+    mp_map_end(writer, map);
+    return OK;
+}
+
+static enum status read_request(struct request *request, struct page *page)
+{
+    const struct argument *chapter = ARGUMENT(request, chapter);
+    const struct argument *cursor = ARGUMENT(request, cursor);
+    const struct argument *limit = ARGUMENT(request, limit);
+    char text[24];
+    char *end = text;
+
+    if (chapter->given && strcmp(chapter->code, request->node->self->code) != 0)
+        return request_error(
+            request, REFUSED, "run this command at that chapter",
+            "only a chapter's own node holds the details of its removed members");
+    if (limit->given && limit->number == 0)
+        return form_wrong(request, "limit", "must be at least 1");
+    if (limit->given && limit->number < page->limit)
+        page->limit = (size_t)limit->number;
+    if (cursor->given && slice_copy_text(cursor->text, text, sizeof text))
+        page->before = strtoull(text, &end, 10);
+    if (cursor->given && (end == text || *end != '\0'))
+        return form_wrong(request, "cursor", "is not valid for this command");
+    return search_query_read(request, &page->search);
+}
+
+enum status control_members_removed(struct request *request, struct mp_writer *writer)
+{
+    CLEANUP(listing_done) struct listing listing = { 0 };
+    struct page page = { .node = request->node,
+                         .limit = CONTROL_PAGE_ROWS_MAX,
+                         .before = UINT64_MAX };
+    char cursor[24];
+    enum status status;
+
+    if ((status = read_request(request, &page)) != OK ||
+        (status = request_read(request, &page.txn)) != OK)
+        return status;
+    listing_init(&listing);
+    status = store_scan_history(page.txn, page.before, collect, &page);
+    for (size_t i = 0; i < page.count && status == OK; i++)
+        status = list_one(&page, page.numbers[i], &listing);
+    if (!page.more)
+        history_index_drop_versions(request->node->history_index);
+    if (status != OK)
+        return request_store_error(request, status);
+    (void)snprintf(cursor, sizeof cursor, "%" PRIu64, page.before);
+    const size_t map = mp_map_begin(writer);
+    if (page.more)
+        mp_write_key_text(writer, "cursor", cursor);
+    listing_write(writer, "members", &listing);
+    mp_map_end(writer, map);
+    return OK;
+}

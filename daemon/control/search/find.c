@@ -1,0 +1,342 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* find.c - Handle "members.find", which returns one page of the web UI's member table.
+ *
+ * Each request scans the in-memory search index.  search_query.h defines which texts match, and
+ * search_order.h defines the order. */
+#include "chapterd/control.h"
+#include "daemon/control/commands.h"
+#include "daemon/control/diagnosis/in_sync.h"
+#include "daemon/control/listing.h"
+#include "daemon/control/members/members.h"
+#include "daemon/control/members/record.h"
+#include "daemon/control/search/expiry_filter.h"
+#include "daemon/control/search/revoked_filter.h"
+#include "daemon/control/search/search_index.h"
+#include "daemon/control/search/search_order.h"
+#include "daemon/control/search/search_query.h"
+#include "daemon/control/values.h"
+#include "daemon/hq/region.h"
+#include "daemon/io/clock.h"
+#include "daemon/members/tags.h"
+#include "daemon/own/tiers_preset.h"
+#include "daemon/trust/counted.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/turn.h"
+
+#include <sodium.h>
+#include <string.h>
+
+#define LIMIT_DEFAULT 50
+#define DAY_SECONDS 86400
+
+struct search {
+    struct request *request;
+    /* The filters. */
+    uint32_t only; /* a feed, or NO_PEER for all */
+    bool by_region;
+    char region[REGION_SIZE];
+    struct search_query query;
+    enum member_status status; /* NONE: any */
+    enum member_kind kind;     /* NONE: any */
+    bool by_country;
+    char country[2];
+    bool by_tag;
+    uint64_t tag;
+    uint64_t days; /* only memberships that expire within this many days; 0: any */
+    int32_t today;
+    int32_t expires_from; /* both apply if expiry.wanted */
+    int32_t expires_to;
+    struct expiry_filter expiry;
+    struct revoked_filter revoked;
+    /* The page. */
+    bool brief;
+    uint64_t offset;
+    size_t limit;
+    /* The result. */
+    bool complete;
+    uint64_t found;
+    uint64_t active; /* active members among those found */
+    struct search_order order;
+};
+
+/* --- the arguments ------------------------------------------------------------------------ */
+
+static bool is_in_region(const struct node *node, uint32_t feed, const char *region)
+{
+    const char *actual = counted_region(node, feed);
+
+    return strcmp(actual != NULL ? actual : "", region) == 0;
+}
+
+static enum status read_region(struct request *request, struct search *search)
+{
+    const struct argument *region = ARGUMENT(request, region);
+    const struct node *node = request->node;
+    char quote[CONTROL_QUOTE_SIZE];
+
+    search->by_region = region->given;
+    if (region->text.size == 0)
+        return OK;
+    if (region_problem(region->text) == NULL) {
+        region_spell(node, "", region->text, search->region);
+        for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
+            if (is_in_region(node, i, search->region))
+                return OK;
+    }
+    return request_error(request, NOT_FOUND, "chapterctl chapters list",
+                         "no chapter is in the region \"%s\"",
+                         request_quote(region->text, quote));
+}
+
+static enum status read_tag(struct request *request, struct search *search)
+{
+    const struct argument *tag = ARGUMENT(request, tag);
+    char quote[CONTROL_QUOTE_SIZE];
+
+    search->by_tag = tag->given;
+    if (tag->given && !tags_valid(tag->text))
+        return request_error(request, USAGE, "give one tag, without commas or semicolons",
+                             "\"%s\" is not a tag", request_quote(tag->text, quote));
+    if (tag->given && !tags_hash(tag->text, &search->tag))
+        return request_error(request, NO_MEMORY, "try again", "the daemon is out of memory");
+    return OK;
+}
+
+static enum status read_dates(struct request *request, struct search *search)
+{
+    const struct argument *from = ARGUMENT(request, expires_from);
+    const struct argument *to = ARGUMENT(request, expires_to);
+
+    search->days = ARGUMENT(request, days)->number;
+    search->today = (int32_t)(clock_wall_s() / DAY_SECONDS);
+    search->expiry.wanted = from->given || to->given;
+    search->expires_from = from->given ? (int32_t)from->number : INT32_MIN;
+    search->expires_to = to->given ? (int32_t)to->number : SEARCH_NO_DATE - 1;
+    if (search->expires_from > search->expires_to)
+        return request_error(request, USAGE, "swap the two dates",
+                             "\"expires_from\" is later than \"expires_to\"");
+    return OK;
+}
+
+static void read_page(const struct request *request, struct search *search)
+{
+    const struct argument *limit = ARGUMENT(request, limit);
+
+    search->brief = ARGUMENT(request, brief)->flag;
+    search->offset = ARGUMENT(request, offset)->number;
+    search->limit = search->brief ? CONTROL_FIND_IDS_MAX : CONTROL_PAGE_ROWS_MAX;
+    if (limit->given && limit->number < search->limit)
+        search->limit = (size_t)limit->number;
+    if (!limit->given && !search->brief)
+        search->limit = LIMIT_DEFAULT;
+}
+
+static enum status read_search(struct request *request, struct search *search)
+{
+    enum status status;
+
+    if ((status = search_query_read(request, &search->query)) != OK ||
+        (status = members_read_status(request, &search->status)) != OK ||
+        (status = members_read_kind(request, &search->kind)) != OK ||
+        (status = members_read_country(request, search->country)) != OK ||
+        (status = request_feed(request, ARGUMENT(request, chapter), &search->only)) != OK ||
+        (status = read_region(request, search)) != OK ||
+        (status = read_tag(request, search)) != OK ||
+        (status = read_dates(request, search)) != OK)
+        return status;
+    read_page(request, search);
+    search->by_country = ARGUMENT(request, country)->given;
+    search->revoked.named = search->only != NO_PEER;
+    search->revoked.selects =
+        search->status != MEMBER_NONE || search->days != 0 || search->expiry.wanted;
+    return search_order_read(request, search->days != 0 ? "expires" : "name", &search->order);
+}
+
+/* --- the scan ----------------------------------------------------------------------------- */
+
+static bool covers(const struct search *search, uint32_t feed)
+{
+    return (search->only == NO_PEER || search->only == feed) &&
+           (!search->by_region || is_in_region(search->request->node, feed, search->region));
+}
+
+static bool expires_soon(const struct search *search, const struct search_entry *entry)
+{
+    return entry->status == MEMBER_ACTIVE && entry->expires != SEARCH_NO_DATE &&
+           entry->expires >= search->today &&
+           (uint64_t)(entry->expires - search->today) <= search->days;
+}
+
+static bool matches(const struct search *search, const struct search_entry *entry)
+{
+    return (search->status == MEMBER_NONE || entry->status == search->status) &&
+           (search->kind == KIND_NONE || entry->kind == search->kind) &&
+           (!search->by_country ||
+            memcmp(entry->country, search->country, sizeof entry->country) == 0) &&
+           (search->days == 0 || expires_soon(search, entry)) &&
+           (!search->by_tag || search_entry_has_tag(entry, search->tag)) &&
+           search_query_matches_text(&search->query, entry->text);
+}
+
+static bool is_in_range(struct search *search, const struct node_feed *feed,
+                        const struct search_entry *entry)
+{
+    if (!search->expiry.wanted)
+        return true;
+    expiry_filter_count(&search->expiry, feed, entry->expires != SEARCH_NO_DATE);
+    return entry->expires >= search->expires_from && entry->expires <= search->expires_to;
+}
+
+static enum status scan_feed(struct search *search, uint32_t index)
+{
+    const struct node *node = search->request->node;
+    const struct node_feed *feed = node->feeds->list[index];
+    const struct search_table *table = &node->search_index->feed_indexes[index]->table;
+
+    for (size_t i = 0; i < table->count; i++) {
+        const struct search_entry *entry = search_table_at(table, i);
+
+        if (!matches(search, entry) || !is_in_range(search, feed, entry) ||
+            !revoked_filter_passes(&search->revoked, feed))
+            continue;
+        search->found++;
+        search->active +=
+            entry->status == MEMBER_ACTIVE && (search->revoked.named || !feed->replica.revoked);
+        if (search->limit != 0 && search_order_add(&search->order, feed, table, entry) != OK)
+            return NO_MEMORY;
+    }
+    return OK;
+}
+
+/* --- the reply ---------------------------------------------------------------------------- */
+
+/* Read the member from the store, because an outdated index entry may name a removed member. */
+static enum status list_member(struct node *node, struct store_txn *txn,
+                               const struct search_hit *hit, struct listing *page)
+{
+    struct record_view view;
+    struct store_row row;
+    struct change change;
+    enum status status = store_get_row(txn, hit->feed->stored.tier[TIER_FEDERATION].generation,
+                                       hit->entry->id, &row);
+
+    if (status != OK || !(row.tiers & TIERS_FEDERATION) ||
+        value_is_removal(row.value[TIER_FEDERATION]))
+        return status == NOT_FOUND ? OK : status;
+    members_row_as_change(&row, &change);
+    if ((status = record_view_init(&view, node, hit->feed, txn, &change, true)) == OK)
+        record_view_write_member(&view, listing_add(page));
+    return status;
+}
+
+/* List the ids or the members of the page.  Sets `*out_cut` if not all of them fit. */
+static enum status list_page(struct search *search, struct listing *page, bool *out_cut)
+{
+    const size_t count = search->order.count;
+    size_t at = search->offset < count ? (size_t)search->offset : count;
+    const size_t to = search->limit < count - at ? at + search->limit : count;
+    struct store_txn *txn = NULL;
+    enum status status = request_read(search->request, &txn);
+
+    if (status != OK)
+        return status;
+    search_order_sort(&search->order, at, to);
+    for (; at < to && page->items.size < CONTROL_PAGE_SIZE && status == OK; at++)
+        if (search->brief)
+            value_write_uuid(listing_add(page), search->order.hits[at].entry->id);
+        else
+            status = list_member(search->request->node, txn, &search->order.hits[at], page);
+    *out_cut = at < to;
+    return status == OK ? OK : request_store_error(search->request, status);
+}
+
+/* Hash everything besides the arguments that the list of ids depends on. */
+static void write_position(const struct search *search, struct mp_writer *writer)
+{
+    const struct node *node = search->request->node;
+    uint8_t hash[crypto_generichash_BYTES_MIN];
+    crypto_generichash_state state;
+
+    (void)crypto_generichash_init(&state, NULL, 0, sizeof hash);
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        if (!covers(search, i))
+            continue;
+        const uint64_t facts[] = { node->search_index->feed_indexes[i]->version,
+                                   node->feeds->list[i]->replica.revoked,
+                                   search->days != 0 ? (uint64_t)search->today : 0 };
+
+        (void)crypto_generichash_update(&state, (const uint8_t *)facts, sizeof facts);
+    }
+    (void)crypto_generichash_final(&state, hash, sizeof hash);
+    mp_write_text(writer, "position");
+    value_write_hex(writer, hash, sizeof hash);
+}
+
+static bool lacks_changes(const struct search *search)
+{
+    const struct node *node = search->request->node;
+
+    if (!search->by_region)
+        return in_sync_is_incomplete(node, search->only);
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
+        if (covers(search, i) && in_sync_is_incomplete(node, i))
+            return true;
+    return false;
+}
+
+static enum status write_answer(struct search *search, struct mp_writer *writer)
+{
+    CLEANUP(listing_done) struct listing page = { 0 };
+    bool cut = false;
+    enum status status;
+
+    listing_init(&page);
+    if ((status = list_page(search, &page, &cut)) != OK)
+        return status;
+    const size_t map = mp_map_begin(writer);
+    mp_write_key_uint(writer, "active", search->active);
+    mp_write_key_bool(writer, "complete", search->complete);
+    if (cut)
+        mp_write_key_bool(writer, "cut", true);
+    expiry_filter_write(&search->expiry, writer);
+    mp_write_key_uint(writer, "found", search->found);
+    if (search->brief)
+        listing_write(writer, "ids", &page);
+    if (lacks_changes(search))
+        mp_write_key_bool(writer, "incomplete", true);
+    if (!search->brief)
+        listing_write(writer, "members", &page);
+    if (search->brief && search->complete)
+        write_position(search, writer);
+    revoked_filter_write(&search->revoked, writer);
+    if (search->by_country)
+        tiers_preset_write_chapters(search->request->node, search->only, true, writer);
+    mp_map_end(writer, map);
+    return OK;
+}
+
+static enum status answer(struct search *search, struct mp_writer *writer)
+{
+    struct request *request = search->request;
+    enum status status;
+
+    if ((status = read_search(request, search)) != OK ||
+        (status = search_index_await(request, search->only, &search->complete)) != OK)
+        return status;
+    /* Clients act on the ids, so they never get a part that could pass for the whole. */
+    if (search->brief && !search->complete)
+        search->limit = 0;
+    for (uint32_t i = 0; i < request->node->feeds->replica.feed_count; i++)
+        if (covers(search, i) && (status = scan_feed(search, i)) != OK)
+            return request_error(request, status, "try again", "the daemon is out of memory");
+    return write_answer(search, writer);
+}
+
+enum status control_members_find(struct request *request, struct mp_writer *writer)
+{
+    struct search search = { .request = request, .only = NO_PEER };
+    const enum status status = answer(&search, writer);
+
+    search_order_done(&search.order);
+    return status;
+}

@@ -1,0 +1,213 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* import_candidates.c - Match members against an import's keys, which are kept in a hash
+ * table. */
+#include "daemon/control/search/import_candidates.h"
+#include "chapterd/control.h"
+#include "proto/spelling.h"
+#include "proto/text_key.h"
+
+#include <stdlib.h>
+
+enum sort {
+    SORT_EMAIL,
+    SORT_EXTERNAL_ID,
+    SORT_ID,
+    SORT_NAME,
+    SORT_PHONE,
+    SORT_SPELLING,
+    SORT_COUNT
+};
+static const char *const sort_names[SORT_COUNT] = { "email", "external_id", "id",
+                                                    "name",  "phone",       "spelling" };
+
+#define FIELD_NAMES_MAX 1024 /* names remembered; a member with any other name matches */
+#define SLOTS 16384
+_Static_assert(SLOTS > 2 * ((SORT_COUNT + 1) * CONTROL_LIKE_MAX + FIELD_NAMES_MAX), "SLOTS");
+
+struct import_candidates {
+    bool asked[SORT_COUNT];
+    size_t field_name_count;
+    uint64_t others_active;
+    uint64_t slots[SLOTS]; /* hashes of keys and of field names; 0: free */
+};
+
+/* Return the slot that holds the key, or the free slot where it belongs. */
+static uint64_t *slot_of(struct import_candidates *candidates, uint64_t key)
+{
+    size_t at = (size_t)(key % SLOTS);
+
+    while (candidates->slots[at] != 0 && candidates->slots[at] != key)
+        at = (at + 1) % SLOTS;
+    return &candidates->slots[at];
+}
+
+/* Returns SORT_COUNT if "like" has no such list. */
+static enum sort sort_of(struct slice name)
+{
+    enum sort sort = SORT_EMAIL;
+
+    if (name.size == 0)
+        return SORT_COUNT;
+    while (sort < SORT_COUNT && (name.data[0] != (uint8_t)sort_names[sort][0] ||
+                                 !slice_is_text(name, sort_names[sort])))
+        sort++;
+    return sort;
+}
+
+/* Compute a key, or 0 for a value that matches nobody.  Returns false if memory runs out. */
+static bool key_of(enum sort sort, struct slice value, uint64_t *out_key)
+{
+    if (sort == SORT_EMAIL)
+        return text_key_normalised(value, out_key);
+    if (sort == SORT_NAME)
+        return text_key_name(value, out_key);
+    if (sort == SORT_PHONE)
+        *out_key = spelling_phone_key(value);
+    else if (sort == SORT_SPELLING)
+        *out_key = spelling_name_key(value);
+    else
+        *out_key = text_key_of(sort == SORT_ID ? value : text_trim(value)).high | 1;
+    return true;
+}
+
+/* --- what is asked for -------------------------------------------------------------------- */
+
+static enum status read_keys(struct import_candidates *candidates, enum sort sort,
+                             struct mp_reader *reader)
+{
+    const size_t count = mp_read_array(reader, CONTROL_LIKE_MAX);
+
+    candidates->asked[sort] = count > 0;
+    for (size_t i = 0; i < count; i++) {
+        const struct slice text = mp_read_str(reader, CONTROL_LIKE_SIZE_MAX);
+        uint8_t id[ID_SIZE];
+        uint64_t key;
+
+        if (reader->status != OK || (sort == SORT_ID && !uuid_parse(text, id)))
+            return INVALID;
+        if (!key_of(sort, sort == SORT_ID ? slice_of(id, ID_SIZE) : text, &key))
+            return NO_MEMORY;
+        *slot_of(candidates, key) = key;
+        if (sort == SORT_SPELLING) {
+            key = spelling_unspaced_key(text);
+            *slot_of(candidates, key) = key;
+        }
+    }
+    return OK;
+}
+
+enum status import_candidates_new(struct slice argument,
+                                  struct import_candidates **out_candidates)
+{
+    struct import_candidates *candidates = calloc(1, sizeof *candidates);
+    enum status status = candidates == NULL ? NO_MEMORY : OK;
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+    size_t count;
+
+    mp_reader_init(&reader, argument);
+    count = mp_read_map(&reader, SORT_COUNT);
+    for (size_t i = 0; i < count && status == OK; i++) {
+        const enum sort sort = sort_of(mp_read_key(&reader, &last));
+
+        status = sort == SORT_COUNT ? INVALID : read_keys(candidates, sort, &reader);
+    }
+    if (status == OK && mp_reader_finish(&reader) != OK)
+        status = INVALID;
+    if (status == OK)
+        *out_candidates = candidates;
+    else
+        free(candidates);
+    return status;
+}
+
+void import_candidates_free(struct import_candidates **candidates)
+{
+    free(*candidates);
+    *candidates = NULL;
+}
+
+/* --- members ------------------------------------------------------------------------------ */
+
+static bool is_asked(struct import_candidates *candidates, enum sort sort, struct slice value)
+{
+    uint64_t key;
+
+    return candidates->asked[sort] &&
+           (!key_of(sort, value, &key) || *slot_of(candidates, key) != 0);
+}
+
+static bool is_respelled(struct import_candidates *candidates, struct slice name)
+{
+    return is_asked(candidates, SORT_SPELLING, name) ||
+           (candidates->asked[SORT_SPELLING] &&
+            *slot_of(candidates, spelling_unspaced_key(name)) != 0);
+}
+
+/* An import reuses the existing spelling of custom fields, so it must see each spelling
+ * once. */
+static bool is_new_field(struct import_candidates *candidates, struct slice name)
+{
+    const uint64_t key = text_key_of(name).low | 1;
+    uint64_t *slot = slot_of(candidates, key);
+
+    if (*slot != 0)
+        return false;
+    if (candidates->field_name_count < FIELD_NAMES_MAX) {
+        candidates->field_name_count++;
+        *slot = key;
+    }
+    return true;
+}
+
+static bool takes_value(struct import_candidates *candidates, struct slice value,
+                        struct slice *status)
+{
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+    bool taken = false;
+    size_t count;
+
+    if (value.size == 0 || value_is_removal(value))
+        return false;
+    mp_reader_init(&reader, value);
+    count = mp_read_map(&reader, RECORD_FIELDS_MAX);
+    for (size_t i = 0; i < count && reader.status == OK; i++) {
+        const struct slice name = mp_read_key(&reader, &last);
+        const enum sort sort = sort_of(name);
+        struct slice text;
+
+        if (mp_peek(&reader) != MP_STR) {
+            (void)mp_read_raw(&reader, RECORD_SIZE_MAX);
+            continue;
+        }
+        text = mp_read_str(&reader, RECORD_SIZE_MAX);
+        if (sort == SORT_NAME)
+            taken |= is_asked(candidates, sort, text) || is_respelled(candidates, text);
+        else if (sort < SORT_SPELLING)
+            taken |= is_asked(candidates, sort, text);
+        else if (status->size == 0 && slice_is_text(name, "status"))
+            *status = text;
+        else if (field_rule_of(name) == NULL)
+            taken |= is_new_field(candidates, name);
+    }
+    return taken;
+}
+
+bool import_candidates_match(struct import_candidates *candidates,
+                             const struct record_view *view)
+{
+    bool taken = is_asked(candidates, SORT_ID, slice_of(view->change->id, ID_SIZE));
+    struct slice status = SLICE_NONE;
+
+    taken |= takes_value(candidates, view->change->value[TIER_FEDERATION], &status);
+    taken |= takes_value(candidates, view->hq, &status);
+    taken |= takes_value(candidates, view->chapter, &status);
+    candidates->others_active += !taken && member_status_of(status) == MEMBER_ACTIVE;
+    return taken;
+}
+
+uint64_t import_candidates_others_active(const struct import_candidates *candidates)
+{
+    return candidates->others_active;
+}

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* import_candidates.h - Select the members that the rows of a small import file might describe.
+ *
+ * The importer sends the e-mail addresses, ids and names of its rows in the "like" argument of
+ * "members.list", so that it need not fetch every member.  member_list.c applies this filter.
+ * The filter may select too many members but never too few, and the importer makes the final
+ * match. */
+#ifndef CHAPTERD_CONTROL_SEARCH_IMPORT_CANDIDATES_H
+#define CHAPTERD_CONTROL_SEARCH_IMPORT_CANDIDATES_H
+
+#include "daemon/control/members/record.h"
+
+struct import_candidates;
+
+/* Create the filter for one page of results.  Returns INVALID if the argument does not follow
+ * proto/CONTROL.md, or NO_MEMORY. */
+enum status import_candidates_new(struct slice argument,
+                                  struct import_candidates **out_candidates) MUST_CHECK;
+void import_candidates_free(struct import_candidates **candidates);
+/* Return whether the member has one of the keys, or a custom field that no earlier member
+ * had. */
+bool import_candidates_match(struct import_candidates *candidates,
+                             const struct record_view *view);
+/* Return the number of active members that did not match. */
+uint64_t import_candidates_others_active(const struct import_candidates *candidates);
+
+#endif

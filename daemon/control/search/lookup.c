@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* lookup.c - Find a key in the search index, and read only the matches from the store. */
+#include "daemon/control/search/lookup.h"
+#include "daemon/control/members/members.h"
+#include "daemon/control/search/search_index.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/text_key.h"
+
+enum status lookup_by_id(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE],
+                         struct found_member *out)
+{
+    const struct node_feed *source = node->feeds->list[feed];
+    const uint32_t generation = source->stored.tier[TIER_FEDERATION].generation;
+    struct store_txn *txn = &node->turn->txn;
+    struct store_row row;
+    const enum status status =
+        generation == 0 ? NOT_FOUND : store_get_row(txn, generation, id, &row);
+
+    if (status != OK)
+        return status;
+    if (row.type != RECORD_MEMBER || !(row.tiers & TIERS_FEDERATION) ||
+        value_is_removal(row.value[TIER_FEDERATION]))
+        return NOT_FOUND;
+    members_row_as_change(&row, &out->change);
+    return record_view_init(&out->view, node, source, txn, &out->change, true);
+}
+
+enum status lookup_next(struct lookup *lookup, struct found_member *out)
+{
+    const struct search_table *table = search_index_for_lookup(lookup->node, lookup->feed);
+    enum status status = NOT_FOUND;
+
+    while (status == NOT_FOUND) {
+        const uint32_t place =
+            search_table_find(table, lookup->trait, lookup->key,
+                              lookup->started ? lookup->place : SEARCH_NO_PLACE);
+
+        if (place == SEARCH_NO_PLACE)
+            break;
+        lookup->started = true;
+        lookup->place = place;
+        lookup->traits = table->traits[place];
+        status = lookup_by_id(lookup->node, lookup->feed, table->list[place]->id, out);
+    }
+    return status;
+}
+
+bool lookup_same_external_id(struct slice a, struct slice b)
+{
+    return a.size != 0 && slice_equal(text_trim(a), text_trim(b));
+}
+
+bool lookup_has_external_id(const struct found_member *member, struct slice external_id)
+{
+    struct slice stored;
+
+    return record_view_text(&member->view, "external_id", &stored) &&
+           lookup_same_external_id(stored, external_id);
+}

@@ -1,0 +1,229 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* search_entry.c - Write and read the packed values and tags of an index entry. */
+#include "daemon/control/search/search_entry.h"
+#include "daemon/control/members/record.h"
+#include "daemon/control/search/search_query.h"
+#include "daemon/members/tags.h"
+
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define LABEL_STANDARD 0x80
+
+/* A value is packed as this header, the name if the field is not standard, and the key. */
+struct value_header {
+    uint8_t label; /* the size of the name, or LABEL_STANDARD plus the index of the rule */
+    uint8_t date_order;
+    uint8_t key_size;
+};
+_Static_assert(FIELD_NAME_MAX < LABEL_STANDARD && SEARCH_KEY_SIZE <= UINT8_MAX, "they fit");
+
+/* A tag is packed as its hash, its size and its text.  It takes at least two bytes of a record,
+ * with its separator. */
+#define TAG_HEADER_SIZE (sizeof(uint64_t) + sizeof(uint16_t))
+#define TAGS_SIZE_MAX ((TAG_HEADER_SIZE + 1) * TIERS_ALL * RECORD_SIZE_MAX / 2)
+#define VALUES_SIZE_MAX                                                                        \
+    (FIELD_VIEWS_MAX * (sizeof(struct value_header) + FIELD_NAME_MAX + SEARCH_KEY_SIZE))
+
+struct packing {
+    size_t size;
+    char bytes[SEARCH_TEXT_SIZE + VALUES_SIZE_MAX + TAGS_SIZE_MAX];
+};
+
+static const struct field_rule *first_rule(void)
+{
+    size_t count;
+
+    return field_rules(&count);
+}
+
+/* --- writing ------------------------------------------------------------------------------ */
+
+static void pack(struct packing *packing, const void *data, size_t size)
+{
+    ASSERT(size <= sizeof packing->bytes - packing->size);
+    memcpy(packing->bytes + packing->size, data, size);
+    packing->size += size;
+}
+
+static void pack_value(struct packing *packing, struct slice name, struct slice text)
+{
+    const struct field_rule *rule = field_rule_of(name);
+    struct search_key key;
+
+    if (rule != NULL)
+        search_key_of_text(text, &key);
+    else
+        search_key_of_own(text, &key);
+    if (key.text[0] == '\0' && !slice_is_text(name, "name"))
+        return;
+    const struct value_header header = {
+        .label = (uint8_t)(rule != NULL ? LABEL_STANDARD + (size_t)(rule - first_rule())
+                                        : name.size),
+        .date_order = (uint8_t)key.date_order,
+        .key_size = (uint8_t)key.size
+    };
+
+    pack(packing, &header, sizeof header);
+    if (rule == NULL)
+        pack(packing, name.data, name.size);
+    pack(packing, key.text, key.size);
+}
+
+static void pack_values(struct packing *packing, const struct record_view *member)
+{
+    struct slice text = SLICE_NONE;
+    char digits[sizeof "18446744073709551615"];
+    uint64_t updated;
+
+    (void)record_view_text(member, "name", &text);
+    pack_value(packing, slice_of_text("name"), text);
+    for (size_t i = 0; i < member->field_count; i++) {
+        const struct slice name = member->fields[i].name;
+
+        if (name.size != 0 && name.size <= FIELD_NAME_MAX && !slice_is_text(name, "name") &&
+            field_view_text(&member->fields[i], &text))
+            pack_value(packing, name, text);
+    }
+    if (mp_map_get_uint(member->change->value[TIER_FEDERATION], "updated", &updated)) {
+        (void)snprintf(digits, sizeof digits, "%" PRIu64, updated);
+        pack_value(packing, slice_of_text("updated"), slice_of_text(digits));
+    }
+}
+
+/* Returns false if memory runs out. */
+static bool pack_tags(struct packing *packing, const struct record_view *member)
+{
+    struct slice list;
+    struct slice tag;
+    uint64_t hash;
+
+    for (size_t i = 0; i < member->field_count; i++) {
+        if (!tags_is_field(member->fields[i].name) ||
+            !field_view_text(&member->fields[i], &list))
+            continue;
+        while (tags_next(&list, &tag)) {
+            const uint16_t size = (uint16_t)tag.size;
+
+            if (!tags_hash(tag, &hash))
+                return false;
+            pack(packing, &hash, sizeof hash);
+            pack(packing, &size, sizeof size);
+            pack(packing, tag.data, size);
+        }
+    }
+    return true;
+}
+
+static void read_facts(const struct record_view *member, struct search_entry *entry)
+{
+    struct slice text;
+
+    memcpy(entry->id, member->change->id, ID_SIZE);
+    if (record_view_text(member, "status", &text))
+        entry->status = (uint8_t)member_status_of(text);
+    if (record_view_text(member, "kind", &text))
+        entry->kind = (uint8_t)member_kind_of(text);
+    if (record_view_text(member, "country", &text) && text.size == sizeof entry->country)
+        memcpy(entry->country, text.data, text.size);
+    if (!record_view_text(member, "expires", &text) || !date_parse(text, &entry->expires))
+        entry->expires = SEARCH_NO_DATE;
+}
+
+struct search_entry *search_entry_new(struct record_view *member)
+{
+    static struct packing packing; /* too large for the stack */
+    struct search_entry *entry = NULL;
+
+    packing.size = search_text_of(member, packing.bytes) + 1; /* also gathers the fields */
+    const size_t values_at = packing.size;
+    pack_values(&packing, member);
+    const size_t tags_at = packing.size;
+    if (pack_tags(&packing, member) &&
+        (entry = calloc(1, sizeof *entry + packing.size)) != NULL) {
+        read_facts(member, entry);
+        entry->values_at = (uint32_t)values_at;
+        entry->tags_at = (uint32_t)tags_at;
+        entry->end = (uint32_t)packing.size;
+        memcpy(entry->text, packing.bytes, packing.size);
+    }
+    sodium_memzero(packing.bytes, packing.size);
+    return entry;
+}
+
+void search_entry_free(struct search_entry *entry)
+{
+    sodium_memzero(entry, sizeof *entry + entry->end);
+    free(entry);
+}
+
+/* --- reading ------------------------------------------------------------------------------ */
+
+const char *search_entry_name_key(const struct search_entry *entry)
+{
+    return entry->text + entry->values_at + sizeof(struct value_header);
+}
+
+bool search_entry_next_value(const struct search_entry *entry, size_t *at,
+                             struct search_value *out_value)
+{
+    const char *packed = entry->text + entry->values_at + *at;
+    struct value_header header;
+
+    if (packed == entry->text + entry->tags_at)
+        return false;
+    memcpy(&header, packed, sizeof header);
+    const bool standard = header.label >= LABEL_STANDARD;
+    const size_t name_size = standard ? 0 : header.label;
+
+    out_value->field.rule = standard ? first_rule() + (header.label - LABEL_STANDARD) : NULL;
+    out_value->field.name = slice_of(packed + sizeof header, name_size);
+    out_value->date_order = (enum search_date_order)header.date_order;
+    out_value->key = packed + sizeof header + name_size;
+    *at += sizeof header + name_size + header.key_size;
+    return true;
+}
+
+bool search_entry_next_tag(const struct search_entry *entry, size_t *at,
+                           struct search_tag *out_tag)
+{
+    const char *packed = entry->text + entry->tags_at + *at;
+    uint16_t size;
+
+    if (packed == entry->text + entry->end)
+        return false;
+    memcpy(&out_tag->hash, packed, sizeof out_tag->hash);
+    memcpy(&size, packed + sizeof out_tag->hash, sizeof size);
+    out_tag->text = slice_of(packed + TAG_HEADER_SIZE, size);
+    *at += TAG_HEADER_SIZE + size;
+    return true;
+}
+
+bool search_entry_value(const struct search_entry *entry, const struct search_field *field,
+                        struct search_value *out_value)
+{
+    const bool tags = tags_is_field(field->name);
+    struct search_value value;
+
+    for (size_t at = 0; search_entry_next_value(entry, &at, &value);)
+        if (value.field.rule == field->rule &&
+            (tags ? tags_is_field(value.field.name)
+                  : slice_equal(value.field.name, field->name))) {
+            *out_value = value;
+            return true;
+        }
+    return false;
+}
+
+bool search_entry_has_tag(const struct search_entry *entry, uint64_t hash)
+{
+    struct search_tag tag;
+
+    for (size_t at = 0; search_entry_next_tag(entry, &at, &tag);)
+        if (tag.hash == hash)
+            return true;
+    return false;
+}

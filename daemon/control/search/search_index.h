@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* search_index.h - Keep an in-memory index for searching members.
+ *
+ * The index is never written to disk, so no file holds a second copy of a name.  It is built at
+ * the first search, so a node on which nobody searches does not pay for it.  From then on the
+ * event loop calls search_index_turn() to follow the feeds in batches.  Removed and erased
+ * members therefore leave the index even if nobody searches again. */
+#ifndef CHAPTERD_CONTROL_SEARCH_SEARCH_INDEX_H
+#define CHAPTERD_CONTROL_SEARCH_SEARCH_INDEX_H
+
+#include "daemon/control/search/search_table.h"
+
+struct node;
+struct request;
+
+#define SEARCH_INDEX_IDLE_MS 3600000 /* the index is freed this long after the last search */
+
+/* The index of one feed, and the state of the feed that it reflects. */
+struct feed_index {
+    struct search_table table;
+    struct indexed_tier {
+        uint32_t generation;
+        uint64_t epoch;
+        uint64_t horizon;
+        uint64_t reached; /* last sequence number indexed */
+    } tier[TIERS_PUBLISHED];
+    uint64_t history; /* this node's feed only: last history entry indexed */
+    uint64_t commits_failed;
+    uint64_t version; /* starts at random, and grows with each change of the table */
+    bool looked_up;
+    uint64_t lookup_version; /* at the last lookup */
+    bool wanted;             /* an update has work left */
+};
+
+struct search_index {
+    struct feed_index *feed_indexes[ORIGINS_MAX]; /* by feed index; NULL if not indexed */
+    int64_t asked_ms;                             /* time of the last search; 0: none yet */
+};
+
+/* Update the index of one feed, or of all feeds if `only` is NO_PEER.  Returns AGAIN if the
+ * work exceeds one batch and continues in later turns.  Fails with NO_MEMORY or a store
+ * error. */
+enum status search_index_update(struct node *node, uint32_t only) MUST_CHECK;
+/* Do the same for a request.  Returns AGAIN, to park the request, until the index is up to date
+ * or the argument "wait_ms" has run out.  A failure sets the request's error. */
+enum status search_index_await(struct request *request, uint32_t only,
+                               bool *out_complete) MUST_CHECK;
+/* Return the table of an indexed feed.  This node's own then outlasts SEARCH_INDEX_IDLE_MS. */
+const struct search_table *search_index_for_lookup(struct node *node, uint32_t feed);
+/* Continue pending updates and free unused indexes.  Returns true if more work is ready. */
+bool search_index_turn(struct node *node);
+void search_index_drop_all(struct node *node);
+
+#endif
