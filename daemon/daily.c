@@ -3,8 +3,8 @@
 #include "daemon/daily.h"
 #include "daemon/days/days.h"
 #include "daemon/erasure/former_rule.h"
+#include "daemon/erasure/history_expiry.h"
 #include "daemon/erasure/purge.h"
-#include "daemon/erasure/retention.h"
 #include "daemon/hq/invitation.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/lapse.h"
@@ -70,7 +70,7 @@ void daily_turn(struct node *node)
         return;
     }
     node->daily->at_ms = now + DAILY_RETRY_MS;
-    if (purge_daily(node, today) != OK || !retention_prune(node, today_trusted_s(node)) ||
+    if (purge_daily(node, today) != OK || !history_expiry_prune(node, today_trusted_s(node)) ||
         signing_ready(node, &error, &remedy) != OK)
         return;
     if (day_start_uncounted(node) != 0 && days_await_surplus(node))

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* retention_test.c - Check that expired history is deleted, and that nothing then goes wrong
- * silently. */
+/* history_expiry_test.c - Check that expired history is deleted, and that nothing then goes
+ * wrong silently. */
 #include "tests/store/node_fixture.h"
 
 #include "daemon/days/draft.h"

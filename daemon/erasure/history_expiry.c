@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* retention.c - Delete expired history entries and author notes, one slice per turn. */
-#include "daemon/erasure/retention.h"
+/* history_expiry.c - Delete expired history entries and author notes, one slice per turn. */
+#include "daemon/erasure/history_expiry.h"
 #include "daemon/days/draft.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
@@ -134,7 +134,7 @@ static uint64_t kept_s(const struct node *node)
     return running_s < RUNNING_KEPT_S ? running_s : RUNNING_KEPT_S;
 }
 
-bool retention_prune(struct node *node, uint64_t now_s)
+bool history_expiry_prune(struct node *node, uint64_t now_s)
 {
     struct prune_job *prune;
 
