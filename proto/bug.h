@@ -76,7 +76,7 @@
     X(NEVER_RETRIED, "a failed fetch request is never retried")                                \
     X(NO_TIMEOUT, "an unanswered fetch request never times out")                               \
     X(PULLS_LEAK, "finished fetch requests still count as active")                             \
-    X(SOURCE_NEVER_OUTRUN, "a peer that trickles data keeps its fetch")                        \
+    X(FETCH_PEER_NEVER_OUTRUN, "a peer that trickles data keeps its fetch")                    \
     X(CUT_STARTS_OVER, "an interrupted fetch is not resumed")                                  \
     X(NO_RECOUNT, "a digest mismatch does not trigger a recount")                              \
     X(DAMAGE_IGNORED, "damage found by a recount is ignored")                                  \

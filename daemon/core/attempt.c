@@ -20,18 +20,19 @@ void replica_forgive(struct replica *replica, uint32_t index)
     }
 }
 
-void attempt_begin_source(struct replica *replica, struct source *source, uint32_t peer,
-                          int64_t now_ms)
+void attempt_begin_fetch_peer(struct replica *replica, struct fetch_peer *fetch_peer,
+                              uint32_t peer, int64_t now_ms)
 {
-    if (source->peer != peer + 1)
-        *source = (struct source){ .peer = peer + 1 };
-    source->counted_ms = now_ms;
-    source->counted_bytes = replica->peers[peer]->received;
+    if (fetch_peer->peer != peer + 1)
+        *fetch_peer = (struct fetch_peer){ .peer = peer + 1 };
+    fetch_peer->counted_ms = now_ms;
+    fetch_peer->counted_bytes = replica->peers[peer]->received;
 }
 
-struct source *attempt_source(struct replica_feed *feed, const struct replica_pull *pull)
+struct fetch_peer *attempt_fetch_peer(struct replica_feed *feed,
+                                      const struct replica_pull *pull)
 {
-    return &feed->tier[pull - feed->pull].source;
+    return &feed->tier[pull - feed->pull].fetch_peer;
 }
 
 void attempt_end(struct replica *replica, struct replica_pull *pull)
@@ -82,7 +83,7 @@ void attempt_fail(struct replica *replica, uint32_t index, struct replica_pull *
             target_reset(replica, index, tier);
         }
     }
-    attempt_source(feed, pull)->keeps = false;
+    attempt_fetch_peer(feed, pull)->keeps = false;
     attempt_end(replica, pull);
 }
 

@@ -8,9 +8,10 @@
 
 #include "daemon/core/replica.h"
 
-void attempt_begin_source(struct replica *replica, struct source *source, uint32_t peer,
-                          int64_t now_ms);
-struct source *attempt_source(struct replica_feed *feed, const struct replica_pull *pull);
+void attempt_begin_fetch_peer(struct replica *replica, struct fetch_peer *fetch_peer,
+                              uint32_t peer, int64_t now_ms);
+struct fetch_peer *attempt_fetch_peer(struct replica_feed *feed,
+                                      const struct replica_pull *pull);
 void attempt_end(struct replica *replica, struct replica_pull *pull);
 /* Back off from a peer. If many peers fail, the cause is probably elsewhere, so back off from
  * all of them. */

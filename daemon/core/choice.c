@@ -124,5 +124,5 @@ bool choice_has_room(const struct replica *replica, const struct replica_peer *p
         return true;
     return replica->lingering < LINGERING_MANY &&
            (peer->wants == 1 ||
-            peer->rows * SOURCE_ROW_BYTES < pace_speed(&peer->pace) * AHEAD_S);
+            peer->rows * FETCH_PEER_ROW_BYTES < pace_speed(&peer->pace) * AHEAD_S);
 }

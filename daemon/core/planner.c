@@ -52,13 +52,14 @@ static void start_pull(struct replica *replica, uint32_t index, int tier, uint32
         return;
     memset(pull, 0, sizeof *pull);
     state->attempts++;
-    attempt_begin_source(replica, &state->source, peer, now_ms);
+    attempt_begin_fetch_peer(replica, &state->fetch_peer, peer, now_ms);
     /* Staged rows can be continued only by a request for the same tiers. */
-    if (!state->source.keeps || state->source.base == 0) {
-        state->source.tiers = can_ask_for_both(feed, tier, origin) ? TIERS_BOTH : 1u << tier;
-        state->source.base = 0;
+    if (!state->fetch_peer.keeps || state->fetch_peer.base == 0) {
+        state->fetch_peer.tiers =
+            can_ask_for_both(feed, tier, origin) ? TIERS_BOTH : 1u << tier;
+        state->fetch_peer.base = 0;
     }
-    pull->tiers = state->source.tiers;
+    pull->tiers = state->fetch_peer.tiers;
     pull->active = true;
     pull->peer = peer;
     pull->request = ++replica->next_request;
@@ -100,11 +101,11 @@ static void note_time(struct replica_effects *effects, int64_t at_ms)
 /* Check whether a fetch of both tiers is in progress or about to resume. */
 static bool comes_with_federation_tier(const struct replica_feed *feed)
 {
-    const struct source *source = &feed->tier[TIER_FEDERATION].source;
+    const struct fetch_peer *fetch_peer = &feed->tier[TIER_FEDERATION].fetch_peer;
 
-    return source->tiers == TIERS_BOTH &&
+    return fetch_peer->tiers == TIERS_BOTH &&
            (feed->pull[TIER_FEDERATION].active ||
-            (source->keeps && replica_lacks(feed, TIER_FEDERATION)));
+            (fetch_peer->keeps && replica_lacks(feed, TIER_FEDERATION)));
 }
 
 /* Each tier has its own short wait for an event in flight. The hq tier must not go ahead alone,
@@ -117,24 +118,24 @@ static bool may_soon_ask_for_both(const struct replica_feed *feed, int64_t now_m
            can_ask_for_both(feed, TIER_FEDERATION, !feed->own);
 }
 
-/* R12.17: Choose the source of an interrupted fetch, or wait for it. Otherwise choose again. */
-static bool choose_source(struct replica *replica, uint32_t index, int tier, int64_t now_ms,
-                          uint32_t *out_peer, int64_t *out_at_ms)
+/* R12.17: Choose the peer of an interrupted fetch, or wait for it. Otherwise choose again. */
+static bool choose_fetch_peer(struct replica *replica, uint32_t index, int tier, int64_t now_ms,
+                              uint32_t *out_peer, int64_t *out_at_ms)
 {
-    struct source *source = &replica->feeds[index]->tier[tier].source;
+    struct fetch_peer *fetch_peer = &replica->feeds[index]->tier[tier].fetch_peer;
 
-    if (source->keeps && supervise_source_is_ready(replica, index, tier, now_ms)) {
-        *out_peer = source->peer - 1;
+    if (fetch_peer->keeps && supervise_fetch_peer_is_ready(replica, index, tier, now_ms)) {
+        *out_peer = fetch_peer->peer - 1;
         *out_at_ms = now_ms;
         return true;
     }
     if (!choice_pick(replica, index, tier, now_ms, out_peer, out_at_ms))
         return false;
-    if (!source->keeps)
+    if (!fetch_peer->keeps)
         return true;
-    source_count(source, source->counted_bytes, SOURCE_AWAY, now_ms);
+    fetch_peer_count(fetch_peer, fetch_peer->counted_bytes, FETCH_PEER_AWAY, now_ms);
     *out_at_ms = now_ms + RETRY_MS_MIN;
-    return !source_is_awaited(source);
+    return !fetch_peer_is_awaited(fetch_peer);
 }
 
 static void start_if_due(struct replica *replica, uint32_t index, int tier, int64_t now_ms,
@@ -152,7 +153,7 @@ static void start_if_due(struct replica *replica, uint32_t index, int tier, int6
         note_time(effects, feed->tier[TIER_FEDERATION].retry_at_ms);
         return;
     }
-    if (!choose_source(replica, index, tier, now_ms, &peer, &at_ms) ||
+    if (!choose_fetch_peer(replica, index, tier, now_ms, &peer, &at_ms) ||
         now_ms < state->retry_at_ms) {
         if (at_ms != INT64_MAX)
             note_time(effects, later(at_ms, state->retry_at_ms));
@@ -165,9 +166,10 @@ static void start_if_due(struct replica *replica, uint32_t index, int tier, int6
     }
     /* Waiting for a busy peer counts as its turn. It could otherwise hold up this feed by
      * being slow with others. */
-    if (state->source.peer != peer + 1)
-        attempt_begin_source(replica, &state->source, peer, now_ms);
-    source_count(&state->source, replica->peers[peer]->received, SOURCE_BUSY, now_ms);
+    if (state->fetch_peer.peer != peer + 1)
+        attempt_begin_fetch_peer(replica, &state->fetch_peer, peer, now_ms);
+    fetch_peer_count(&state->fetch_peer, replica->peers[peer]->received, FETCH_PEER_BUSY,
+                     now_ms);
     supervise_hand_over(replica, index, tier, now_ms);
 }
 
@@ -206,7 +208,7 @@ void planner_run(struct replica *replica, int64_t now_ms, struct replica_effects
                 note_time(effects, supervise_late_ms(replica, pull));
             if (pull->active && !pull->lingers)
                 note_time(effects, pull->begun_ms + SLOT_MS);
-            resuming |= replica->feeds[i]->tier[tier].source.keeps;
+            resuming |= replica->feeds[i]->tier[tier].fetch_peer.keeps;
         }
     count_run(replica, resuming, now_ms);
 }

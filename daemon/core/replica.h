@@ -15,8 +15,8 @@
 #define CHAPTERD_REPLICA_H
 
 #include "daemon/core/feed.h"
+#include "daemon/core/fetch_peer.h"
 #include "daemon/core/pause.h"
-#include "daemon/core/source.h"
 
 struct replica_claim {
     uint64_t epoch;
@@ -74,12 +74,12 @@ struct replica_tier {
     bool counted; /* a recount since the last advance found no damage */
     uint32_t mismatch_peer[MISMATCH_PEERS_MAX];
     uint32_t mismatches;
-    struct source source;  /* of the fetch in this tier's slot */
-    struct source resting; /* the source, while the peer in `source` is on trial */
-    uint32_t handovers;    /* times in this round that another peer took over, or was tried */
-    uint32_t trials;       /* in this round */
-    uint32_t tried_peer;   /* the last one that was on trial */
-    int64_t rivals_at_ms;  /* when to compare the source with the other peers again */
+    struct fetch_peer fetch_peer; /* of the fetch in this tier's slot */
+    struct fetch_peer resting;    /* the former one, while `fetch_peer` is on trial */
+    uint32_t handovers;   /* times in this round that another peer took over, or was tried */
+    uint32_t trials;      /* in this round */
+    uint32_t tried_peer;  /* the last one that was on trial */
+    int64_t rivals_at_ms; /* when to compare it with the other peers again */
     /* The last search found at most one peer worth asking. Do not look at the others before
      * this time, unless there is news. */
     int64_t search_at_ms;
@@ -181,7 +181,7 @@ struct replica_effect {
     uint64_t since;
     uint64_t request;
     uint32_t credit;
-    bool apart; /* the source has changed, so the rows of different peers must not be mixed */
+    bool apart; /* the fetch peer has changed, and different peers' rows must not be mixed */
 };
 #define REPLICA_EFFECTS_MAX 64
 struct replica_effects {

@@ -38,24 +38,24 @@ static void on_chunk(struct replica *replica, const struct replica_input *input,
 {
     uint32_t index;
     struct replica_pull *pull = replica_pull_of(replica, input->request, &index);
-    struct source *source;
+    struct fetch_peer *fetch_peer;
 
     if (pull == NULL)
         return;
-    source = attempt_source(replica->feeds[index], pull);
-    if (source->base == 0 || input->seq < source->reached)
-        source->reached = input->since;
-    if (input->seq > source->reached) {
-        source->seqs += input->seq - source->reached;
+    fetch_peer = attempt_fetch_peer(replica->feeds[index], pull);
+    if (fetch_peer->base == 0 || input->seq < fetch_peer->reached)
+        fetch_peer->reached = input->since;
+    if (input->seq > fetch_peer->reached) {
+        fetch_peer->seqs += input->seq - fetch_peer->reached;
         if (replica->feeds[index]->tier[TIER_FEDERATION].resting.peer == 0)
-            replica->run_seqs += input->seq - source->reached;
-        source->reached = input->seq;
+            replica->run_seqs += input->seq - fetch_peer->reached;
+        fetch_peer->reached = input->seq;
     }
-    source->seqs_ms += now_ms - pull->heard_ms;
-    source->since = input->since;
-    source->base = input->base;
-    source->keeps = !input->finished;
-    source->waited_ms = 0;
+    fetch_peer->seqs_ms += now_ms - pull->heard_ms;
+    fetch_peer->since = input->since;
+    fetch_peer->base = input->base;
+    fetch_peer->keeps = !input->finished;
+    fetch_peer->waited_ms = 0;
     pull->next_index++;
     pull->credit -= pull->credit > 0;
     pull->heard_ms = now_ms;
@@ -152,17 +152,17 @@ static void on_advanced(struct replica *replica, const struct replica_input *inp
         state->behind_since_ms = 0;
         state->handovers = 0;
         state->trials = 0;
-        state->resting = (struct source){ 0 };
+        state->resting = (struct fetch_peer){ 0 };
         state->search_at_ms = 0;
-        state->source.keeps = false;
-        /* A source that delivers only a little at a time stays charged with its time. */
+        state->fetch_peer.keeps = false;
+        /* A fetch peer that delivers only a little at a time stays charged with its time. */
         if (replica_claim_newer(&state->target, mark)) {
             state->behind_since_ms = now_ms;
             continue;
         }
         state->target = (struct replica_claim){ mark->epoch, mark->seq };
         if (!feed->pull[tier].active)
-            state->source = (struct source){ 0 };
+            state->fetch_peer = (struct fetch_peer){ 0 };
     }
     /* Other peers forward only the federation tier, so the hq tier may still be missing. */
     if (input->tiers & TIERS_FEDERATION)
@@ -252,12 +252,12 @@ static void on_cut(struct replica *replica, uint32_t peer, int64_t now_ms)
     for (uint32_t i = 0; i < replica->feed_count && replica->peers[peer]->wants != 0; i++)
         for (int slot = 0; slot < TIERS_PUBLISHED; slot++) {
             struct replica_pull *pull = &replica->feeds[i]->pull[slot];
-            const struct source *source = &replica->feeds[i]->tier[slot].source;
+            const struct fetch_peer *fetch_peer = &replica->feeds[i]->tier[slot].fetch_peer;
 
             if (!pull->active || pull->peer != peer)
                 continue;
-            if (source->keeps ||
-                (source->bytes != 0 && pace_seems_slow(&replica->peers[peer]->pace)))
+            if (fetch_peer->keeps ||
+                (fetch_peer->bytes != 0 && pace_seems_slow(&replica->peers[peer]->pace)))
                 attempt_interrupt(replica, i, pull);
             else
                 attempt_fail(replica, i, pull, now_ms);

@@ -36,7 +36,7 @@ static bool somebody_is_better(struct replica *replica, uint32_t index, int tier
 
     /* A peer that was handed the fetch must get its chance. */
     return replica->peers[pull->peer]->silent && pull->next_index == 0 &&
-           !replica->feeds[index]->tier[tier].source.keeps &&
+           !replica->feeds[index]->tier[tier].fetch_peer.keeps &&
            choice_pick(replica, index, tier, now_ms, &peer, &at_ms) &&
            !replica->peers[peer]->silent;
 }
@@ -52,10 +52,11 @@ static int preference_of_rival(const struct replica *replica, uint32_t index, in
                : PREFER_NOBODY;
 }
 
-/* From now on, judge a replaced source by what it delivered and not by its round trip. */
-static void remember_speed(struct replica *replica, const struct source *source)
+/* From now on, judge a replaced fetch peer by what it delivered and not by its round trip. */
+static void remember_speed(struct replica *replica, const struct fetch_peer *fetch_peer)
 {
-    pace_set(&replica->peers[source->peer - 1]->pace, source->bytes, source->spent_ms);
+    pace_set(&replica->peers[fetch_peer->peer - 1]->pace, fetch_peer->bytes,
+             fetch_peer->spent_ms);
 }
 
 static void hand_over(struct replica *replica, struct replica_feed *feed, int tier,
@@ -64,12 +65,12 @@ static void hand_over(struct replica *replica, struct replica_feed *feed, int ti
     struct replica_tier *state = &feed->tier[tier];
 
     attempt_end(replica, &feed->pull[tier]);
-    attempt_begin_source(replica, &state->source, peer, now_ms);
-    state->source.keeps = true;
+    attempt_begin_fetch_peer(replica, &state->fetch_peer, peer, now_ms);
+    state->fetch_peer.keeps = true;
     state->handovers++;
 }
 
-/* R12.21: Let the source rest, and try the best other peer. Later trials take them in turn. */
+/* R12.21: Let the fetch peer rest, and try the best rival. Later trials take them in turn. */
 static void begin_trial_if_due(struct replica *replica, uint32_t index, int tier,
                                int64_t now_ms)
 {
@@ -78,14 +79,14 @@ static void begin_trial_if_due(struct replica *replica, uint32_t index, int tier
     const size_t start = state->tried_peer + 1;
     int best = PREFER_NOBODY;
 
-    if (!feed->pull[tier].active || state->source.tiers != TIERS_FEDERATION ||
-        !source_is_due_for_trial(&state->source, state->trials))
+    if (!feed->pull[tier].active || state->fetch_peer.tiers != TIERS_FEDERATION ||
+        !fetch_peer_is_due_for_trial(&state->fetch_peer, state->trials))
         return;
     for (size_t k = 0; k < replica->peer_count; k++) {
         const uint32_t i = (uint32_t)((start + k) % replica->peer_count);
         const int sum = preference_of_rival(replica, index, tier, i, now_ms);
 
-        if (sum <= best || i + 1 == state->source.peer ||
+        if (sum <= best || i + 1 == state->fetch_peer.peer ||
             !choice_has_room(replica, replica->peers[i],
                              choice_rows_from(replica, index, tier, i)))
             continue;
@@ -97,16 +98,16 @@ static void begin_trial_if_due(struct replica *replica, uint32_t index, int tier
     if (best == PREFER_NOBODY)
         return;
     state->trials++;
-    state->resting = state->source;
+    state->resting = state->fetch_peer;
     state->resting.asked_ms = 0;
     state->resting.keeps = true;
     hand_over(replica, feed, tier, state->tried_peer, now_ms);
 }
 
-bool supervise_source_is_ready(const struct replica *replica, uint32_t index, int tier,
-                               int64_t now_ms)
+bool supervise_fetch_peer_is_ready(const struct replica *replica, uint32_t index, int tier,
+                                   int64_t now_ms)
 {
-    const uint32_t peer = replica->feeds[index]->tier[tier].source.peer - 1;
+    const uint32_t peer = replica->feeds[index]->tier[tier].fetch_peer.peer - 1;
 
     return preference_of_rival(replica, index, tier, peer, now_ms) != PREFER_NOBODY;
 }
@@ -119,17 +120,19 @@ void supervise_end_trial(struct replica *replica, uint32_t index, int tier, int6
 
     if (state->resting.peer == 0)
         return;
-    going = state->source.keeps && supervise_source_is_ready(replica, index, tier, now_ms);
-    if (going && state->source.spent_ms < SOURCE_TRIAL_MS)
+    going =
+        state->fetch_peer.keeps && supervise_fetch_peer_is_ready(replica, index, tier, now_ms);
+    if (going && state->fetch_peer.spent_ms < FETCH_PEER_TRIAL_MS)
         return;
-    if (going && source_wins_trial(&state->source, &state->resting)) {
+    if (going && fetch_peer_wins_trial(&state->fetch_peer, &state->resting)) {
         remember_speed(replica, &state->resting);
     } else {
         attempt_end(replica, &feed->pull[tier]);
-        state->source = state->resting;
-        attempt_begin_source(replica, &state->source, state->source.peer - 1, now_ms);
+        state->fetch_peer = state->resting;
+        attempt_begin_fetch_peer(replica, &state->fetch_peer, state->fetch_peer.peer - 1,
+                                 now_ms);
     }
-    state->resting = (struct source){ 0 };
+    state->resting = (struct fetch_peer){ 0 };
 }
 
 void supervise_hand_over(struct replica *replica, uint32_t index, int tier, int64_t now_ms)
@@ -137,21 +140,21 @@ void supervise_hand_over(struct replica *replica, uint32_t index, int tier, int6
     struct replica_feed *feed = replica->feeds[index];
     struct replica_tier *state = &feed->tier[tier];
 
-    if (tier == TIER_HQ || now_ms < state->rivals_at_ms || BUG(SOURCE_NEVER_OUTRUN) ||
-        !source_had_turn(&state->source, state->handovers))
+    if (tier == TIER_HQ || now_ms < state->rivals_at_ms || BUG(FETCH_PEER_NEVER_OUTRUN) ||
+        !fetch_peer_had_turn(&state->fetch_peer, state->handovers))
         return;
     state->rivals_at_ms = now_ms + RIVALS_MS;
     for (size_t k = 0; k + 1 < replica->peer_count; k++) {
-        const uint32_t i = (uint32_t)((state->source.peer + k) % replica->peer_count);
+        const uint32_t i = (uint32_t)((state->fetch_peer.peer + k) % replica->peer_count);
 
         if (preference_of_rival(replica, index, tier, i, now_ms) == PREFER_NOBODY ||
-            !source_is_outrun(&state->source, &replica->peers[i]->pace,
-                              choice_rows_from(replica, index, tier, i)))
+            !fetch_peer_is_outrun(&state->fetch_peer, &replica->peers[i]->pace,
+                                  choice_rows_from(replica, index, tier, i)))
             continue;
-        remember_speed(replica, &state->source);
+        remember_speed(replica, &state->fetch_peer);
         /* Only the origin has the hq tier, so its answer goes on for the sake of that tier. */
-        if (state->source.tiers == TIERS_BOTH)
-            feed->tier[TIER_HQ].source = state->source;
+        if (state->fetch_peer.tiers == TIERS_BOTH)
+            feed->tier[TIER_HQ].fetch_peer = state->fetch_peer;
         hand_over(replica, feed, tier, i, now_ms);
         return;
     }
@@ -178,7 +181,7 @@ void supervise_request(struct replica *replica, uint32_t index, int tier, int64_
     struct replica_pull *pull = &feed->pull[tier];
     const struct replica_peer *peer = replica->peers[pull->peer];
 
-    source_count(&feed->tier[tier].source, peer->received, SOURCE_ASKED, now_ms);
+    fetch_peer_count(&feed->tier[tier].fetch_peer, peer->received, FETCH_PEER_ASKED, now_ms);
     if (now_ms >= supervise_late_ms(replica, pull) && !BUG(NO_TIMEOUT))
         time_out(replica, index, pull, now_ms);
     else if (somebody_is_better(replica, index, tier, now_ms))

@@ -331,7 +331,7 @@ static bool is_spared(struct node *node, const struct store_staging *staging)
     bool news = false;
 
     if (feed == NULL || feed->replica.ended || feed->replica.own ||
-        !(feed->replica.tier[0].source.keeps || feed->replica.tier[1].source.keeps))
+        !(feed->replica.tier[0].fetch_peer.keeps || feed->replica.tier[1].fetch_peer.keeps))
         return false;
     return !state_of_feed(node, feed, &now) ||
            (is_news(&node->turn->txn, &now, &news) == OK && !news);

@@ -51,7 +51,7 @@ static void watch_fetches(struct node *node)
         const struct replica_feed *feed = &node->feeds->list[i]->replica;
         const uint64_t from =
             feed->feed.tier[TIER_FEDERATION].seq + feed->feed.tier[TIER_HQ].seq;
-        const struct source *source = &feed->tier[TIER_FEDERATION].source;
+        const struct fetch_peer *fetch_peer = &feed->tier[TIER_FEDERATION].fetch_peer;
         struct high_water *mark = &headway->fetch[i];
         struct progress progress;
 
@@ -59,10 +59,11 @@ static void watch_fetches(struct node *node)
             if (progress_of_fetch(node, i, &progress) &&
                 raise_mark(node, mark, from, &progress))
                 headway->any_fetch = *mark;
-        } else if (mark->from != from && source->base == feed->feed.tier[TIER_FEDERATION].seq &&
-                   source->base != 0) {
+        } else if (mark->from != from &&
+                   fetch_peer->base == feed->feed.tier[TIER_FEDERATION].seq &&
+                   fetch_peer->base != 0) {
             /* R12.20: An answer has advanced the feed, and another is to follow. */
-            *mark = (struct high_water){ from, 0, turn_now(node), source->peer - 1 };
+            *mark = (struct high_water){ from, 0, turn_now(node), fetch_peer->peer - 1 };
             headway->any_fetch = *mark;
         }
     }

@@ -52,18 +52,19 @@ static bool of_tier(const struct replica_feed *feed, int tier, struct progress *
 {
     const struct replica_tier *state = &feed->tier[tier];
     /* The rows of a peer on trial will probably be discarded. */
-    const struct source *source = state->resting.peer != 0 ? &state->resting : &state->source;
+    const struct fetch_peer *fetch_peer =
+        state->resting.peer != 0 ? &state->resting : &state->fetch_peer;
     const bool active = feed->pull[tier].active;
 
-    if (!active && !(source->keeps && source->base != 0))
+    if (!active && !(fetch_peer->keeps && fetch_peer->base != 0))
         return false;
-    *out = (struct progress){ .peer = source->peer - 1, .interrupted = !active };
+    *out = (struct progress){ .peer = fetch_peer->peer - 1, .interrupted = !active };
     /* Only the first chunk shows whether the answer is a snapshot, and where it ends. */
-    if (source->base != 0) {
-        out->done = distance(source->since, source->reached);
-        out->total = distance(source->since, source->base);
+    if (fetch_peer->base != 0) {
+        out->done = distance(fetch_peer->since, fetch_peer->reached);
+        out->total = distance(fetch_peer->since, fetch_peer->base);
     }
-    estimate(out, source->seqs, source->seqs_ms);
+    estimate(out, fetch_peer->seqs, fetch_peer->seqs_ms);
     return true;
 }
 

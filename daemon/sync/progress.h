@@ -36,7 +36,7 @@ bool progress_of_fetch(const struct node *node, uint32_t feed, struct progress *
 bool progress_of_answer(const struct node *node, uint32_t peer, uint32_t feed,
                         struct progress *out);
 /* Describe all that this node lacks and connected peers hold, including feeds that it has not
- * asked for yet. `peer` is the source of the largest fetch. Return false if nothing is being
+ * asked for yet. `peer` answers the largest fetch. Return false if nothing is being
  * fetched. */
 bool progress_of_all_fetches(const struct node *node, struct progress *out);
 

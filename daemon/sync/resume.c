@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-/* Only the federation tier has several sources. */
+/* Only the federation tier can be fetched from several peers. */
 #define ASIDE (TIERS_FEDERATION | STAGING_ASIDE)
 
 static bool find(struct node *node, const char *origin, unsigned tiers,

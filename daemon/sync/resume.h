@@ -2,7 +2,7 @@
 /* resume.h - Continue a fetch from the rows that an earlier request staged (R12.14).
  *
  * sync/pull.c calls this before it sends a fetch request. When a fetch is handed to another
- * peer (R12.18), the former source's rows are set aside, in case it is asked again. */
+ * peer (R12.18), the former peer's rows are set aside, in case it is asked again. */
 #ifndef CHAPTERD_SYNC_RESUME_H
 #define CHAPTERD_SYNC_RESUME_H
 

@@ -199,7 +199,7 @@ static const uint64_t likely_seeds[BUG_COUNT] = {
 
 /* Saved plans for the mistakes that too few seeds meet. */
 static const char *const likely_cases[BUG_COUNT] = {
-    [BUG_SOURCE_NEVER_OUTRUN] = SIM_CASES "/a-peer-trickles.plan",
+    [BUG_FETCH_PEER_NEVER_OUTRUN] = SIM_CASES "/a-peer-trickles.plan",
     [BUG_CUT_STARTS_OVER] = SIM_CASES "/cuts-on-a-slow-line.plan",
     [BUG_FORGOTTEN_EPOCH_REUSED] = SIM_CASES "/rekeyed-in-an-epoch-that-hq-forgot.plan",
     [BUG_HELD_TIER_HQ_UNPROVEN] = SIM_CASES "/tier-hq-by-a-key-replaced-twice.plan",

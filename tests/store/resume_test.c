@@ -77,7 +77,7 @@ static void test_only_trusted_rows_are_continued_by_others(void **state)
     assert_int_equal(asked_since(hq, liar, true, 0, 0), 0);
 }
 
-static void test_an_outrun_source_keeps_its_rows(void **state)
+static void test_an_outrun_fetch_peer_keeps_its_rows(void **state)
 {
     struct hq *hq = *state;
 
@@ -88,7 +88,7 @@ static void test_an_outrun_source_keeps_its_rows(void **state)
     assert_int_equal(asked_since(hq, honest, true, 0, 0), 500);
     assert_int_equal(asked_since(hq, liar, true, 0, 0), 7);
     assert_int_equal(asked_since(hq, honest, true, 0, 0), 500);
-    /* A second trial must not cost the source its rows, nor must a restart during it. */
+    /* A second trial must not cost the fetch peer its rows, nor must a restart during it. */
     assert_int_equal(asked_since(hq, third, true, 0, 0), 0);
     stage(hq, third, 1, 0, 9);
     assert_int_equal(asked_since(hq, honest, false, 0, 0), 500);
@@ -103,7 +103,8 @@ static void test_a_purge_spares_an_interrupted_fetch(void **state)
     struct node_feed *feed = hq->node->feeds->list[feeds_make(hq->node, "fr")];
 
     stage(hq, honest, 1, 0, 500);
-    feed->replica.tier[TIER_FEDERATION].source = (struct source){ .peer = 1, .keeps = true };
+    feed->replica.tier[TIER_FEDERATION].fetch_peer =
+        (struct fetch_peer){ .peer = 1, .keeps = true };
     purge_compact_now(hq->node);
     turns(hq, 3);
     assert_int_equal(asked_since(hq, honest, false, 0, 0), 500);
@@ -123,7 +124,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_every_kind_of_answer_resumes),
         TEST(test_only_trusted_rows_are_continued_by_others),
-        TEST(test_an_outrun_source_keeps_its_rows),
+        TEST(test_an_outrun_fetch_peer_keeps_its_rows),
         TEST(test_a_purge_spares_an_interrupted_fetch),
     };
 

@@ -344,7 +344,7 @@ static void test_an_abandoned_answer_is_resumed_at_once(void **state)
     assert_false(w->peers[HQ].silent);
 }
 
-static void test_a_source_is_awaited_for_a_while(void **state)
+static void test_a_fetch_peer_is_awaited_for_a_while(void **state)
 {
     struct world *w = *state;
 
@@ -362,7 +362,7 @@ static void test_a_source_is_awaited_for_a_while(void **state)
     pass(w, STEP_MS);
     assert_true(is_asked(w, 2, 1));
     cut(w, 2);
-    pass(w, SOURCE_WAIT_MS_MAX);
+    pass(w, FETCH_PEER_WAIT_MS_MAX);
     assert_true(is_asked(w, HQ, 1));
 }
 
@@ -382,7 +382,7 @@ static int64_t time_until_asked(struct world *w, uint32_t peer)
     return w->now - began;
 }
 
-static void test_the_only_source_is_never_dropped(void **state)
+static void test_the_only_fetch_peer_is_never_dropped(void **state)
 {
     struct world *w = *state;
 
@@ -402,18 +402,18 @@ static void test_peers_on_one_slow_line_are_only_tried(void **state)
         connect_peer(w, peer, SLOW_MS, 1000);
         claim(w, peer, 1, ROWS);
     }
-    pass(w, SOURCE_UNTRIED_MS);
+    pass(w, FETCH_PEER_UNTRIED_MS);
     assert_int_equal(w->wants, 1);
     while (w->now < 1500000) {
         pass(w, STEP_MS);
         tried_ms += is_asked(w, HQ, 1) ? 0 : STEP_MS;
     }
-    assert_int_equal(tried_ms, 2 * SOURCE_TRIAL_MS);
+    assert_int_equal(tried_ms, 2 * FETCH_PEER_TRIAL_MS);
     assert_int_equal(w->wants, 5);
     assert_true(w->last.apart);
 }
 
-/* Let peer 2 become the source of feed 1 before HQ offers it too. */
+/* Let peer 2 become the fetch peer of feed 1 before HQ offers it too. */
 static void begin_with_a_chapter(struct world *w, uint64_t speed, uint64_t speed_of_hq)
 {
     connect_peer(w, 2, SLOW_MS, speed);
@@ -423,15 +423,16 @@ static void begin_with_a_chapter(struct world *w, uint64_t speed, uint64_t speed
     claim(w, HQ, 1, ROWS);
 }
 
-static void test_a_source_that_leaves_the_line_idle_is_replaced(void **state)
+static void test_a_fetch_peer_that_leaves_the_line_idle_is_replaced(void **state)
 {
     struct world *w = *state;
 
     begin_with_a_chapter(w, 3500, 8000);
     connect_peer(w, 3, SLOW_MS, 3500); /* an accomplice */
     claim(w, 3, 1, ROWS);
-    assert_in_range(time_until_asked(w, HQ), SOURCE_UNTRIED_MS, SOURCE_UNTRIED_MS + 2000);
-    pass(w, 3 * SOURCE_UNTRIED_MS);
+    assert_in_range(time_until_asked(w, HQ), FETCH_PEER_UNTRIED_MS,
+                    FETCH_PEER_UNTRIED_MS + 2000);
+    pass(w, 3 * FETCH_PEER_UNTRIED_MS);
     assert_true(is_asked(w, HQ, 1));
     assert_int_equal(w->wants, 2);
 }
@@ -446,7 +447,7 @@ static void test_a_trial_ends_when_its_peer_fails(void **state)
     cut(w, HQ);
     pass(w, STEP_MS);
     assert_true(is_asked(w, 2, 1));
-    assert_true(w->feeds[1].tier[TIER_FEDERATION].source.reached > 5);
+    assert_true(w->feeds[1].tier[TIER_FEDERATION].fetch_peer.reached > 5);
     connect_peer(w, HQ, SLOW_MS, 8000);
     claim(w, HQ, 1, ROWS);
     (void)time_until_asked(w, HQ);
@@ -464,11 +465,11 @@ static void test_a_feed_that_waited_its_turn_is_not_tried_at_once(void **state)
     for (uint32_t feed = 3; feed < 6; feed++)
         claim(w, HQ, feed, ROWS);
     claim(w, 2, 5, ROWS);
-    pass(w, 2 * SOURCE_UNTRIED_MS);
+    pass(w, 2 * FETCH_PEER_UNTRIED_MS);
     chunk(w, 3, ROWS, true);
     feed_advance(&w->feeds[3].feed, TIERS_FEDERATION,
                  &(struct head){ .epoch = 1, .seq = ROWS });
-    pass(w, SOURCE_UNTRIED_MS / 2);
+    pass(w, FETCH_PEER_UNTRIED_MS / 2);
     assert_true(is_asked(w, HQ, 5));
     assert_int_equal(w->wants, 3);
 }
@@ -483,10 +484,10 @@ static void test_tricklers_hand_over(void **state)
     claim(w, 1, 1, ROWS);
     claim(w, 2, 1, ROWS);
     claim(w, HQ, 1, ROWS);
-    assert_in_range(time_until_asked(w, 2), SOURCE_TURN_MS, SOURCE_TURN_MS + 2000);
+    assert_in_range(time_until_asked(w, 2), FETCH_PEER_TURN_MS, FETCH_PEER_TURN_MS + 2000);
     assert_true(w->last.apart);
     /* The second is not much slower than the link to HQ seems, so it takes a trial. */
-    assert_true(time_until_asked(w, HQ) <= SOURCE_UNTRIED_MS + 2000);
+    assert_true(time_until_asked(w, HQ) <= FETCH_PEER_UNTRIED_MS + 2000);
     assert_int_equal(w->wants, 3);
 }
 
@@ -498,7 +499,7 @@ static void test_padding_does_not_pass_for_speed(void **state)
     connect_peer(w, HQ, 10, 0);
     claim(w, 1, 1, UINT64_MAX);
     claim(w, HQ, 1, ROWS);
-    assert_in_range(time_until_asked(w, HQ), SOURCE_TURN_MS, 120000);
+    assert_in_range(time_until_asked(w, HQ), FETCH_PEER_TURN_MS, 120000);
 }
 
 static void test_a_trickler_gains_nothing_by_cuts(void **state)
@@ -508,7 +509,7 @@ static void test_a_trickler_gains_nothing_by_cuts(void **state)
     connect_peer(w, HQ, FAST_MS, 0);
     claim(w, HQ, 1, ROWS);
     while (!is_asked(w, HQ, 1)) {
-        assert_true(w->now < 2 * SOURCE_TURN_MS);
+        assert_true(w->now < 2 * FETCH_PEER_TURN_MS);
         connect_peer(w, 1, FAST_MS, 0);
         claim(w, 1, 1, ROWS);
         pass(w, 2000);
@@ -529,7 +530,7 @@ static void test_a_trickler_cannot_hold_feeds_that_wait_for_it(void **state)
         claim(w, HQ, feed, ROWS);
     claim(w, HQ, NODES - 1, ROWS);
     claim(w, 1, NODES - 1, ROWS);
-    pass(w, SOURCE_TURN_MS + 2 * WANT_TIMEOUT_MS);
+    pass(w, FETCH_PEER_TURN_MS + 2 * WANT_TIMEOUT_MS);
     assert_true(is_asked(w, 1, NODES - 1));
 }
 
@@ -565,10 +566,10 @@ int main(void)
         TEST(test_news_of_nothing_needs_no_plan),
         TEST(test_cuts_are_no_failures),
         TEST(test_an_abandoned_answer_is_resumed_at_once),
-        TEST(test_a_source_is_awaited_for_a_while),
-        TEST(test_the_only_source_is_never_dropped),
+        TEST(test_a_fetch_peer_is_awaited_for_a_while),
+        TEST(test_the_only_fetch_peer_is_never_dropped),
         TEST(test_peers_on_one_slow_line_are_only_tried),
-        TEST(test_a_source_that_leaves_the_line_idle_is_replaced),
+        TEST(test_a_fetch_peer_that_leaves_the_line_idle_is_replaced),
         TEST(test_a_trial_ends_when_its_peer_fails),
         TEST(test_a_feed_that_waited_its_turn_is_not_tried_at_once),
         TEST(test_tricklers_hand_over),
