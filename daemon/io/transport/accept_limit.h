@@ -2,7 +2,7 @@
 /* accept_limit.h - Keep unauthenticated connections from using up the file descriptors.
  *
  * Those that do not begin a handshake are closed after a few seconds. When they hold more than
- * half of the descriptors, the oldest are closed. sources.c passes on the accepted connections
+ * half of the descriptors, the oldest are closed. poll_set.c passes on the accepted connections
  * and runs the timer. accept_limit.c also overrides accept4(), so that a failed accept cannot
  * make libzmq abort. */
 #ifndef CHAPTERD_TRANSPORT_ACCEPT_LIMIT_H

@@ -66,7 +66,7 @@ void dial_close(struct transport *transport, struct dial *dial, int linger_ms)
     dial->connected = false;
     dial->up = false;
     dial->ended = false;
-    transport->sources_old = true;
+    transport->poll_set_old = true;
 }
 
 enum status dial_open(struct transport *transport, struct dial *dial,
@@ -76,7 +76,7 @@ enum status dial_open(struct transport *transport, struct dial *dial,
     int error;
 
     socket_endpoint(endpoint, address, dial->port);
-    transport->sources_old = true;
+    transport->poll_set_old = true;
     dial->opened_ms = zclock_mono();
     dial->socket = dial_socket(transport, dial, key);
     if (dial->socket != NULL)

@@ -240,7 +240,7 @@ static void use_answer(struct transport *transport, struct dialled *dialled, str
     if (dialled->proxied && answer->trouble == TROUBLE_NONE)
         tunnel_offer(&dial->tunnel, reach_take_tunnel(dial->search), placeholder);
     reach_forget(&dial->search);
-    transport->sources_old = true;
+    transport->poll_set_old = true;
     if (answer->trouble != TROUBLE_NONE) {
         dial->trouble = answer->trouble;
         memcpy(dial->trouble_at, answer->address, sizeof dial->trouble_at);
@@ -269,7 +269,7 @@ static void search(struct transport *transport, struct dialled *dialled, struct 
 
     dial->search = dial->patient ? reach_ask_within(host, dial->port, turn, DIAL_PATIENT_MS)
                                  : reach_ask(host, dial->port, turn);
-    transport->sources_old = true;
+    transport->poll_set_old = true;
     if (dial->search == NULL)
         dial_pause(dial, BACKOFF_OFFLINE);
 }

@@ -2,7 +2,7 @@
 /* dialled.h - Maintain the connections that this node opens to its peers (dialled links).
  *
  * Each link has a DEALER socket for direct messages and a SUB socket for broadcasts, both
- * connected to the same host. sources.c runs the timers that reconnect them. receive.c reports
+ * connected to the same host. poll_set.c runs the timers that reconnect them. receive.c reports
  * changes in a link's state to the node. */
 #ifndef CHAPTERD_TRANSPORT_DIALLED_H
 #define CHAPTERD_TRANSPORT_DIALLED_H

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* guard.h - Track subscribers, and temporarily ban peers that misbehave.
  *
- * sources.c calls guard_subscriptions() when subscriptions arrive on the XPUB socket. A peer
+ * poll_set.c calls guard_subscriptions() when subscriptions arrive on the XPUB socket. A peer
  * that sends too many is disconnected and banned for a minute. */
 #ifndef CHAPTERD_TRANSPORT_GUARD_H
 #define CHAPTERD_TRANSPORT_GUARD_H

@@ -100,7 +100,7 @@ enum status listen_open(struct transport *transport)
 {
     enum status status;
 
-    transport->sources_old = true;
+    transport->poll_set_old = true;
     if ((status = open_router(transport)) != OK || (status = open_xpub(transport)) != OK)
         listen_close(transport, 0);
     return status;
@@ -112,7 +112,7 @@ void listen_close(struct transport *transport, int linger_ms)
     socket_close_monitored(&transport->xpub, &transport->accepted[PORT_XPUB], linger_ms);
     peers_forget_all(&transport->peers);
     guard_forget_all(transport);
-    transport->sources_old = true;
+    transport->poll_set_old = true;
 }
 
 enum status transport_cut_all(struct transport *transport)

@@ -30,7 +30,7 @@ static enum status set_up(struct transport *transport, const struct transport_co
     transport->admit_context = config->context;
     memcpy(transport->curve_public, config->curve_public, KEY_SIZE);
     memcpy(transport->curve_secret, config->curve_secret, KEY_SIZE);
-    transport->sources_old = true;
+    transport->poll_set_old = true;
     if (zmq_has("curve") == 0)
         return UNSUPPORTED;
     if ((transport->context = zmq_ctx_new()) == NULL)
@@ -97,8 +97,8 @@ void transport_close(struct transport **transport_pointer)
         while (zmq_ctx_term(transport->context) != 0 && errno == EINTR)
             continue;
     free(transport->accept_limit);
-    free(transport->sources.item);
-    free(transport->sources.source);
+    free(transport->poll_set.item);
+    free(transport->poll_set.entry);
     free(transport->listen_host);
     (void)sodium_munlock(transport->curve_secret, sizeof transport->curve_secret);
     free(transport);

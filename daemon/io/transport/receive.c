@@ -70,39 +70,39 @@ static enum taken take_routed(struct transport *transport, struct transport_mess
     return taken;
 }
 
-static enum taken take_dialled(struct transport *transport, const struct source *source,
+static enum taken take_dialled(struct transport *transport, const struct poll_entry *entry,
                                struct transport_message *out)
 {
-    void *socket = source->dial->socket;
+    void *socket = entry->dial->socket;
     bool well_formed = true;
 
     if (receive_frame(socket, &transport->held) != TAKEN)
         return TAKEN_NOTHING;
-    if (source->kind == SOURCE_SUB) /* the first frame is the topic */
+    if (entry->kind == POLLED_SUB) /* the first frame is the topic */
         well_formed = zmq_msg_more(&transport->held) != 0 &&
                       receive_frame(socket, &transport->held) == TAKEN;
     else
-        watchdog_carried(&source->dialled->watchdog, zmq_msg_size(&transport->held));
-    out->kind = source->kind == SOURCE_SUB ? TRANSPORT_PUBLISHED : TRANSPORT_PEER;
-    out->link = source->dialled->link;
+        watchdog_carried(&entry->dialled->watchdog, zmq_msg_size(&transport->held));
+    out->kind = entry->kind == POLLED_SUB ? TRANSPORT_PUBLISHED : TRANSPORT_PEER;
+    out->link = entry->dialled->link;
     out->dialled = true;
-    memcpy(out->key, source->dialled->key, KEY_SIZE);
+    memcpy(out->key, entry->dialled->key, KEY_SIZE);
     return finish(transport, socket, well_formed);
 }
 
-static enum taken take(struct transport *transport, const struct source *source,
+static enum taken take(struct transport *transport, const struct poll_entry *entry,
                        struct transport_message *out)
 {
     enum taken taken;
 
     memset(out, 0, sizeof *out);
     out->uid = -1;
-    if (source->kind == SOURCE_ROUTER)
+    if (entry->kind == POLLED_ROUTER)
         taken = take_routed(transport, out);
-    else if (source->kind == SOURCE_CONTROL)
+    else if (entry->kind == POLLED_CONTROL)
         taken = control_take(transport, out) ? TAKEN : TAKEN_NOTHING;
     else
-        taken = take_dialled(transport, source, out);
+        taken = take_dialled(transport, entry, out);
     if (taken == TAKEN) {
         out->data = slice_of(zmq_msg_data(&transport->held), zmq_msg_size(&transport->held));
         transport->counters.received_messages++;
@@ -114,20 +114,20 @@ static enum taken take(struct transport *transport, const struct source *source,
 /* Receive from the next socket that is marked as ready. */
 static bool take_next(struct transport *transport, struct transport_message *out)
 {
-    for (size_t tried = 0; tried < transport->sources.count; tried++) {
+    for (size_t tried = 0; tried < transport->poll_set.count; tried++) {
         size_t i;
         enum taken taken;
 
-        if (transport->sources.cursor >= transport->sources.count)
-            transport->sources.cursor = 0;
-        i = transport->sources.cursor++;
-        if (transport->sources.source[i].kind >= SOURCE_INNER ||
-            !transport->sources.source[i].ready)
+        if (transport->poll_set.cursor >= transport->poll_set.count)
+            transport->poll_set.cursor = 0;
+        i = transport->poll_set.cursor++;
+        if (transport->poll_set.entry[i].kind >= POLLED_INNER ||
+            !transport->poll_set.entry[i].ready)
             continue;
-        if ((taken = take(transport, &transport->sources.source[i], out)) == TAKEN)
+        if ((taken = take(transport, &transport->poll_set.entry[i], out)) == TAKEN)
             return true;
         if (taken == TAKEN_NOTHING)
-            transport->sources.source[i].ready = false;
+            transport->poll_set.entry[i].ready = false;
     }
     return false;
 }
@@ -147,12 +147,12 @@ enum status transport_receive(struct transport *transport, struct transport_mess
         return OK;
     }
     if (!dialled_tell(transport, &message) &&
-        (transport->sources_old || !take_next(transport, &message))) {
-        if ((status = sources_poll(transport, 0)) != OK)
+        (transport->poll_set_old || !take_next(transport, &message))) {
+        if ((status = poll_set_wait(transport, 0)) != OK)
             return status;
         message = (struct transport_message){ .uid = -1, .dialled = true };
         if (!dialled_tell(transport, &message) &&
-            (sources_list(transport) != OK || !take_next(transport, &message)))
+            (poll_set_rebuild(transport) != OK || !take_next(transport, &message)))
             return AGAIN;
     }
     *out = message;

@@ -121,9 +121,9 @@ void socket_close_monitored(void **socket, void **monitor, int linger_ms)
 
 void socket_mark_dirty(struct transport *transport, const void *socket)
 {
-    for (size_t i = 0; i < transport->sources.count; i++)
-        if (transport->sources.source[i].socket == socket)
-            transport->sources.source[i].dirty = true;
+    for (size_t i = 0; i < transport->poll_set.count; i++)
+        if (transport->poll_set.entry[i].socket == socket)
+            transport->poll_set.entry[i].dirty = true;
 }
 
 /* An interrupted call has had no effect, so it is safe to repeat. */

@@ -6,7 +6,7 @@
  *   1. link, status, bans, socket, backoff, queue
  *   2. connection, keepalive, accept_limit
  *   3. peers, dialled, watchdog, guard, zap, listen, control
- *   4. sources
+ *   4. poll_set
  *   5. open, receive, send */
 #ifndef CHAPTERD_TRANSPORT_STATE_H
 #define CHAPTERD_TRANSPORT_STATE_H
@@ -15,7 +15,7 @@
 #include "daemon/io/transport/dialled.h"
 #include "daemon/io/transport/guard.h"
 #include "daemon/io/transport/peers.h"
-#include "daemon/io/transport/sources.h"
+#include "daemon/io/transport/poll_set.h"
 
 struct transport {
     void *context;
@@ -38,9 +38,9 @@ struct transport {
     struct accept_limit *accept_limit; /* NULL if the node does not listen */
     struct dialled *dialled[LINKS_MAX];
     size_t dialled_count;
-    struct sources sources;
-    bool sources_old; /* sockets were opened or closed, so rebuild `sources` */
-    zmq_msg_t held;   /* holds the data of the last message received */
+    struct poll_set poll_set;
+    bool poll_set_old; /* sockets were opened or closed, so rebuild `poll_set` */
+    zmq_msg_t held;    /* holds the data of the last message received */
     struct transport_counters counters;
 };
 

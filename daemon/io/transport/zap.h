@@ -2,7 +2,7 @@
 /* zap.h - Authorize incoming connections through ZeroMQ's authentication protocol (ZAP, RFC
  * 27).
  *
- * libzmq sends this handler the peer's public key at each handshake. sources.c calls
+ * libzmq sends this handler the peer's public key at each handshake. poll_set.c calls
  * zap_answer(), which checks the temporary bans and then asks the node's `admit` callback. */
 #ifndef CHAPTERD_TRANSPORT_ZAP_H
 #define CHAPTERD_TRANSPORT_ZAP_H
