@@ -48,7 +48,7 @@
 #include "daemon/sync/compress.h"
 #include "daemon/sync/delivery.h"
 #include "daemon/sync/dial.h"
-#include "daemon/sync/headway.h"
+#include "daemon/sync/fetch_progress.h"
 #include "daemon/sync/hello.h"
 #include "daemon/sync/hints.h"
 #include "daemon/sync/link_log.h"
@@ -285,8 +285,8 @@ static void set_limits(struct node_config *config)
     X(day_start) X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits)            \
     X(reach_probe) X(broadcast_tree) X(hints) X(tier_config) X(announcement) X(horizon)        \
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(offers) X(transfers)     \
-    X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(headway)          \
-    X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) \
+    X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(fetch_progress)    \
+    X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch)               \
     X(dissolution) X(list_source) X(list_reports) X(lapse_survey) X(history_index)             \
     X(tag_example)
 /* clang-format on */
@@ -631,7 +631,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         hello_turn(node);
         summary_turn(node);
         delivery_turn(node);
-        headway_turn(node);
+        fetch_progress_turn(node);
         link_log_turn(node);
         reach_probe_turn(node);
         server_turn(node);

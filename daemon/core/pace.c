@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* pace.c - Average the samples of a connection's speed, and size transfers to match. */
+/* pace.c - Average the samples of a connection's speed, and size fetches to match. */
 #include "daemon/core/pace.h"
 
 #include "chapterd/limits.h"

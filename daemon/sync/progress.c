@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* progress.c - Derive speeds, progress and remaining times from the state of the transfers. */
+/* progress.c - Derive speeds, progress and remaining times from the state of the fetches. */
 #include "daemon/sync/progress.h"
 #include "daemon/sync/serve.h"
 #include "daemon/turn/feeds.h"
@@ -34,7 +34,7 @@ static void estimate(struct progress *progress, uint64_t seqs, int64_t spent_ms)
     progress->remaining_ms = -1;
     if (progress->total == 0)
         return;
-    if (progress->done > progress->total) /* rows that were written during the transfer */
+    if (progress->done > progress->total) /* rows that were written during the fetch */
         progress->total = progress->done;
     if (seqs == 0 || spent_ms < ESTIMATE_AFTER_MS)
         return;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* progress.h - Report the speed of each peer's connection and the progress of transfers.
+/* progress.h - Report the speed of each peer's connection and the progress of fetches.
  *
  * The figures come from fetch requests, both this node's and those that it answers. The
  * diagnosis shows them to users. Nothing here changes any state. */
@@ -13,18 +13,18 @@ struct node;
 
 enum progress_way { PROGRESS_FROM_PEER, PROGRESS_TO_PEER };
 
-/* Return the measured speed in bytes per second, or 0 if it is unknown. Only a transfer that
+/* Return the measured speed in bytes per second, or 0 if it is unknown. Only a fetch that
  * takes some seconds is measured, so the speed of a fast connection is usually unknown. */
 uint64_t progress_speed(const struct node *node, uint32_t peer, enum progress_way way);
 /* Check whether the connection was measured to be slow in either direction. */
 bool progress_is_slow(const struct node *node, uint32_t peer);
 
-/* One transfer of a feed. `done` and `total` count sequence numbers. A record that changed
+/* One fetch of a feed. `done` and `total` count sequence numbers. A record that changed
  * several times takes several of them but is sent once, so `total` is an upper bound on the
  * records, and the time is an estimate. */
 struct progress {
     uint32_t peer;
-    bool interrupted; /* the connection was cut, and the transfer will resume */
+    bool interrupted; /* the connection was cut, and the fetch will resume */
     uint64_t done;
     uint64_t total;       /* 0 if unknown */
     int64_t remaining_ms; /* -1 if unknown */

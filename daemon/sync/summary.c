@@ -3,7 +3,7 @@
 #include "daemon/sync/summary.h"
 #include "daemon/io/clock.h"
 #include "daemon/sync/beats.h"
-#include "daemon/sync/headway.h"
+#include "daemon/sync/fetch_progress.h"
 #include "daemon/sync/list_reports.h"
 #include "daemon/sync/patience.h"
 #include "daemon/sync/peer_limits.h"
@@ -107,7 +107,7 @@ static void list_current(struct node *node, uint8_t bits[WIRE_GROUPS_MAX][WIRE_B
 static bool is_fetching(const struct node *node)
 {
     return node->feeds->replica.pulls + node->feeds->replica.lingering != 0 ||
-           headway_hq_goes_first(node);
+           fetch_progress_hq_goes_first(node);
 }
 
 static unsigned flags_for(const struct node *node, const struct link *link)

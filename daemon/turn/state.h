@@ -25,7 +25,7 @@ struct search_index;
 struct history_index;
 struct tag_example;
 struct grants;
-struct headway;
+struct fetch_progress;
 struct hints;
 struct horizon;
 struct hq_closure;
@@ -94,7 +94,7 @@ struct node {
     struct hints *hints;
     struct push *push;
     struct delivery *delivery;
-    struct headway *headway;
+    struct fetch_progress *fetch_progress;
     struct link_log *link_log;
     struct walks *walks;
     struct watch *watch;

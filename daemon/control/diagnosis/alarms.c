@@ -25,7 +25,7 @@
 #include "daemon/records/today.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/reissue.h"
-#include "daemon/sync/headway.h"
+#include "daemon/sync/fetch_progress.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/trust/standing.h"
@@ -644,7 +644,7 @@ static void about_feed(const struct node *node, uint32_t index, struct alarms *a
                   "this node's copy of the data of %s is damaged", code);
     if (freshness_state(&feed->replica, &node->feeds->hq_beats, node->self->is_hq,
                         turn_now(node)) == STATE_BEHIND &&
-        !somebody_has_more(node, index) && !headway_is_arriving(node, index))
+        !somebody_has_more(node, index) && !fetch_progress_is_arriving(node, index))
         alarm_add_as(alarms, ALARM_PASSING, of_chapter(node, code, ALARM("chapter-ahead")),
                      in_sync_explain_command(code, remedy),
                      "%s has newer changes, but no connected node has them yet", code);

@@ -7,7 +7,7 @@
 #include "daemon/control/values.h"
 #include "daemon/io/clock.h"
 #include "daemon/sync/delivery.h"
-#include "daemon/sync/headway.h"
+#include "daemon/sync/fetch_progress.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -116,7 +116,7 @@ static void say_why(const struct node *node, struct finding *out)
         finding_remedy(out, "chapterctl status   (check again in a minute)");
         under_way_name_slow(node, hq.peer, PROGRESS_TO_PEER, out);
         (void)finding_is(out, CAUSE_SLOW, ", so HQ's confirmation takes longer.");
-    } else if (now - node->delivery->moved_ms < LATE_MS || headway_is_uploading(node)) {
+    } else if (now - node->delivery->moved_ms < LATE_MS || fetch_progress_is_uploading(node)) {
         finding_remedy(out, "chapterctl status   (check again in a minute)");
         (void)finding_is(out, CAUSE_BEHIND, " HQ is catching up.");
     } else if (node->links->contacts[hq.peer].seen_ms < stuck_since(node) + REPLY_MS) {
@@ -142,7 +142,8 @@ static void say_why(const struct node *node, struct finding *out)
 
 static bool is_slow_upload(const struct node *node)
 {
-    return headway_is_uploading(node) && progress_is_slow(node, feeds_find_peer(node, "hq"));
+    return fetch_progress_is_uploading(node) &&
+           progress_is_slow(node, feeds_find_peer(node, "hq"));
 }
 
 bool at_hq_find(const struct node *node, struct finding *out)
@@ -169,7 +170,7 @@ void at_hq_write(struct mp_writer *writer, const struct node *node)
     }
     (void)at_hq_find(node, &finding);
     const size_t map = mp_map_begin(writer);
-    mp_write_key_bool(writer, "arriving", headway_is_uploading(node));
+    mp_write_key_bool(writer, "arriving", fetch_progress_is_uploading(node));
     mp_write_text(writer, "behind_changes");
     if (since_ms != 0 && count_missing(node) == 0)
         mp_write_nil(writer);

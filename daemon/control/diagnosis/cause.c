@@ -10,7 +10,7 @@
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/diagnosis/under_way.h"
 #include "daemon/core/freshness.h"
-#include "daemon/sync/headway.h"
+#include "daemon/sync/fetch_progress.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -243,7 +243,8 @@ static bool by_transfer(const struct subject *subject, struct finding *out)
     const struct under_way fetch = under_way_of_feed(node, subject->index);
     const struct under_way all = fetch.exists ? fetch : under_way_of_all(node);
 
-    if (!all.exists || !headway_is_arriving(node, subject->index) || subject->feed->building)
+    if (!all.exists || !fetch_progress_is_arriving(node, subject->index) ||
+        subject->feed->building)
         return false;
     finding_remedy(out, "chapterctl wait --chapter %s", subject->code);
     if (replica_claim_newer(&subject->feed->replica.tier[TIER_FEDERATION].target,

@@ -13,7 +13,7 @@
 #include "daemon/control/values.h"
 #include "daemon/core/freshness.h"
 #include "daemon/records/census.h"
-#include "daemon/sync/headway.h"
+#include "daemon/sync/fetch_progress.h"
 #include "daemon/trust/counted.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -184,7 +184,7 @@ static void write_feed(struct mp_writer *writer, struct node *node, uint32_t ind
 
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "active", census_members(node, feed, MEMBER_ACTIVE));
-    mp_write_key_bool(writer, "arriving", headway_is_arriving(node, index));
+    mp_write_key_bool(writer, "arriving", fetch_progress_is_arriving(node, index));
     in_sync_write_behind(writer, node, feed);
     mp_write_key_text(writer, "chapter", feed->replica.feed.origin);
     mp_write_key_bool(writer, "custody", place != NULL && place->entry.custody);

@@ -5,7 +5,7 @@
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/listing.h"
-#include "daemon/sync/headway.h"
+#include "daemon/sync/fetch_progress.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -20,8 +20,8 @@ struct under_way under_way_of_feed(const struct node *node, uint32_t index)
 {
     struct under_way out = { .way = PROGRESS_FROM_PEER };
 
-    out.exists =
-        headway_is_arriving(node, index) && progress_of_fetch(node, index, &out.progress);
+    out.exists = fetch_progress_is_arriving(node, index) &&
+                 progress_of_fetch(node, index, &out.progress);
     return out;
 }
 
@@ -30,7 +30,7 @@ struct under_way under_way_of_all(const struct node *node)
     struct under_way out = { .way = PROGRESS_FROM_PEER };
 
     for (uint32_t i = 0; i < node->feeds->replica.feed_count && !out.exists; i++)
-        out.exists = headway_is_arriving(node, i);
+        out.exists = fetch_progress_is_arriving(node, i);
     out.exists = out.exists && progress_of_all_fetches(node, &out.progress);
     return out;
 }
@@ -39,7 +39,8 @@ struct under_way under_way_to_hq(const struct node *node)
 {
     struct under_way out = { .way = PROGRESS_TO_PEER };
 
-    out.exists = headway_is_uploading(node) && headway_upload(node, &out.progress);
+    out.exists =
+        fetch_progress_is_uploading(node) && fetch_progress_upload(node, &out.progress);
     return out;
 }
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* under_way.h - Describe long transfers of changes: their speed, progress and remaining time.
  *
- * "status" and "explain" use this module. It describes only a transfer that is making headway
- * (sync/headway.h), and leaves out any figure that is not known. */
+ * "status" and "explain" use this module. It describes only a transfer that is making progress
+ * (sync/fetch_progress.h), and leaves out any figure that is not known. */
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_UNDER_WAY_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_UNDER_WAY_H
 

@@ -4,7 +4,7 @@
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/request.h"
-#include "daemon/sync/headway.h"
+#include "daemon/sync/fetch_progress.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -13,7 +13,7 @@
 
 #include <string.h>
 
-#define LOOK_AGAIN_MS 1000 /* a transfer can get stuck without any message */
+#define LOOK_AGAIN_MS 1000 /* a fetch can get stuck without any message */
 
 /* What still keeps this node from being in sync. */
 struct outlook {
@@ -46,7 +46,7 @@ static bool is_reached(const struct node *node, const struct node_feed *feed, ui
 static bool is_on_its_way(const struct node *node, uint32_t index)
 {
     return node->feeds->list[index]->replica.pull[TIER_FEDERATION].active ||
-           headway_is_arriving(node, index);
+           fetch_progress_is_arriving(node, index);
 }
 
 static void look(const struct request *request, uint32_t only, struct outlook *out)

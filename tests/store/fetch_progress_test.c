@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* headway_test.c - Test that a transfer excuses a lag only while it gets further. */
+/* fetch_progress_test.c - Test that a fetch excuses a lag only while it gets further. */
 #include "tests/store/known_fixture.h"
 
-#include "daemon/sync/headway.h"
+#include "daemon/sync/fetch_progress.h"
 #include "daemon/turn/feeds.h"
 
 #define ROWS 1000
@@ -29,7 +29,7 @@ static void receive_until_cut(struct hq *hq, uint64_t seq)
                                               .base = ROWS,
                                               .seq = seq });
     node->turn->counters.chunks_received++;
-    headway_turn(node);
+    fetch_progress_turn(node);
     node->feeds->peers[peer]->up = false;
     feeds_tell(node, &(struct replica_input){ .kind = INPUT_PEER_DOWN, .peer = peer });
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* headway.c - Record when each transfer last got further than before. */
-#include "daemon/sync/headway.h"
+/* fetch_progress.c - Record when each fetch last got further than before. */
+#include "daemon/sync/fetch_progress.h"
 #include "daemon/sync/delivery.h"
 #include "daemon/sync/progress.h"
 #include "daemon/sync/serve.h"
@@ -9,13 +9,13 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
-#define STUCK_MS 20000       /* without headway, on a connection that is not slow */
+#define STUCK_MS 20000       /* without progress, on a connection that is not slow */
 #define STUCK_SLOW_MS 150000 /* allows for noticing a cut and connecting again */
 #define HQ_ASKS_MS 5000      /* HQ's first request and credit come within this time */
 #define FEW_CHANGES 32       /* these are cheap enough to send to everyone */
 #define QUEUED_FAILURES_MAX 3
 
-/* Return when the transfer counts as stuck, unless it gets further. */
+/* Return when the fetch counts as stuck, unless it gets further. */
 static int64_t stuck_at_ms(const struct node *node, const struct high_water *mark)
 {
     if (mark->at_ms == 0)
@@ -28,7 +28,7 @@ static bool is_recent(const struct node *node, const struct high_water *mark)
     return turn_now(node) < stuck_at_ms(node, mark);
 }
 
-/* Return true if the transfer has got further than before. */
+/* Return true if the fetch has got further than before. */
 static bool raise_mark(const struct node *node, struct high_water *mark, uint64_t from,
                        const struct progress *progress)
 {
@@ -45,33 +45,33 @@ static bool raise_mark(const struct node *node, struct high_water *mark, uint64_
 
 static void watch_fetches(struct node *node)
 {
-    struct headway *headway = node->headway;
+    struct fetch_progress *marks = node->fetch_progress;
 
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
         const struct replica_feed *feed = &node->feeds->list[i]->replica;
         const uint64_t from =
             feed->feed.tier[TIER_FEDERATION].seq + feed->feed.tier[TIER_HQ].seq;
         const struct fetch_peer *fetch_peer = &feed->tier[TIER_FEDERATION].fetch_peer;
-        struct high_water *mark = &headway->fetch[i];
+        struct high_water *mark = &marks->fetch[i];
         struct progress progress;
 
         if (feed->pull[TIER_FEDERATION].active || feed->pull[TIER_HQ].active) {
             if (progress_of_fetch(node, i, &progress) &&
                 raise_mark(node, mark, from, &progress))
-                headway->any_fetch = *mark;
+                marks->any_fetch = *mark;
         } else if (mark->from != from &&
                    fetch_peer->base == feed->feed.tier[TIER_FEDERATION].seq &&
                    fetch_peer->base != 0) {
             /* R12.20: An answer has advanced the feed, and another is to follow. */
             *mark = (struct high_water){ from, 0, turn_now(node), fetch_peer->peer - 1 };
-            headway->any_fetch = *mark;
+            marks->any_fetch = *mark;
         }
     }
 }
 
 /* An answer may have resumed an earlier one, and it also carries the changes that are made
  * while it runs. So count from HQ's position to the newest change. */
-bool headway_upload(const struct node *node, struct progress *out)
+bool fetch_progress_upload(const struct node *node, struct progress *out)
 {
     const uint32_t hq = feeds_find_peer(node, "hq");
     const uint64_t stored = node->delivery->stored.seq;
@@ -103,7 +103,7 @@ static void let_hq_go_first(struct node *node)
     const int64_t late_ms = delivery_late_ms(node);
     const uint32_t hq = late_ms != 0 ? feeds_find_peer(node, "hq") : NO_PEER;
     const uint64_t seq = feeds_own_mark(node)->seq;
-    const int64_t stuck_ms = stuck_at_ms(node, &node->headway->to_hq);
+    const int64_t stuck_ms = stuck_at_ms(node, &node->fetch_progress->to_hq);
 
     if (hq == NO_PEER || !node->feeds->peers[hq]->up ||
         seq <= node->delivery->stored.seq + FEW_CHANGES)
@@ -113,18 +113,18 @@ static void let_hq_go_first(struct node *node)
                         stuck_ms > late_ms + HQ_ASKS_MS ? stuck_ms : late_ms + HQ_ASKS_MS);
 }
 
-void headway_turn(struct node *node)
+void fetch_progress_turn(struct node *node)
 {
-    struct headway *headway = node->headway;
+    struct fetch_progress *marks = node->fetch_progress;
     struct progress progress;
 
-    if (headway->chunks != node->turn->counters.chunks_received)
+    if (marks->chunks != node->turn->counters.chunks_received)
         watch_fetches(node);
-    headway->chunks = node->turn->counters.chunks_received;
+    marks->chunks = node->turn->counters.chunks_received;
     if (delivery_late_ms(node) == 0)
-        headway->to_hq.at_ms = 0;
-    else if (headway_upload(node, &progress))
-        (void)raise_mark(node, &headway->to_hq, node->delivery->stored.seq, &progress);
+        marks->to_hq.at_ms = 0;
+    else if (fetch_progress_upload(node, &progress))
+        (void)raise_mark(node, &marks->to_hq, node->delivery->stored.seq, &progress);
     let_hq_go_first(node);
 }
 
@@ -141,12 +141,12 @@ static bool is_held_by_peer(const struct node *node, uint32_t index, enum tier t
 /* While all links are cut, nobody's claim is known, but the fetches will resume. */
 static bool is_queued(const struct node *node, uint32_t index, enum tier tier)
 {
-    return is_recent(node, &node->headway->any_fetch) &&
+    return is_recent(node, &node->fetch_progress->any_fetch) &&
            node->feeds->list[index]->replica.tier[tier].failures < QUEUED_FAILURES_MAX &&
            (is_held_by_peer(node, index, tier) || !links_any_up(node));
 }
 
-bool headway_is_arriving(const struct node *node, uint32_t index)
+bool fetch_progress_is_arriving(const struct node *node, uint32_t index)
 {
     const struct node_feed *feed = node->feeds->list[index];
 
@@ -157,18 +157,18 @@ bool headway_is_arriving(const struct node *node, uint32_t index)
         if (replica_claim_newer(&feed->replica.tier[tier].target,
                                 feeds_mark(node, index, tier)) &&
             feed->replica.tier[tier].mismatches == 0 &&
-            (feed->building || is_recent(node, &node->headway->fetch[index]) ||
+            (feed->building || is_recent(node, &node->fetch_progress->fetch[index]) ||
              is_queued(node, index, tier)))
             return true;
     return false;
 }
 
-bool headway_is_uploading(const struct node *node)
+bool fetch_progress_is_uploading(const struct node *node)
 {
-    return is_recent(node, &node->headway->to_hq);
+    return is_recent(node, &node->fetch_progress->to_hq);
 }
 
-bool headway_hq_goes_first(const struct node *node)
+bool fetch_progress_hq_goes_first(const struct node *node)
 {
-    return headway_is_uploading(node) && node->walks->deferred_until_ms != 0;
+    return fetch_progress_is_uploading(node) && node->walks->deferred_until_ms != 0;
 }
