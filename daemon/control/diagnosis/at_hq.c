@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* at_hq.c - Report the changes of this chapter that HQ has not received, and why. */
 #include "daemon/control/diagnosis/at_hq.h"
+#include "daemon/control/diagnosis/fetch_report.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/path.h"
-#include "daemon/control/diagnosis/under_way.h"
 #include "daemon/control/values.h"
 #include "daemon/io/clock.h"
 #include "daemon/sync/delivery.h"
@@ -87,7 +87,7 @@ static int64_t stuck_since(const struct node *node)
 static void say_why(const struct node *node, struct finding *out)
 {
     const int64_t now = turn_now(node);
-    const struct under_way upload = under_way_to_hq(node);
+    const struct fetch_report upload = fetch_report_to_hq(node);
     struct direct_path hq;
     char span[SPAN_SIZE];
 
@@ -111,10 +111,10 @@ static void say_why(const struct node *node, struct finding *out)
     } else if (upload.exists) {
         finding_remedy(out,
                        "chapterctl status   (shows the progress; keep the daemon running)");
-        under_way_describe(node, &upload, out);
+        fetch_report_describe(node, &upload, out);
     } else if (progress_is_slow(node, hq.peer) && now - stuck_since(node) < LATE_SLOW_MS) {
         finding_remedy(out, "chapterctl status   (check again in a minute)");
-        under_way_name_slow(node, hq.peer, PROGRESS_TO_PEER, out);
+        fetch_report_name_slow(node, hq.peer, PROGRESS_TO_PEER, out);
         (void)finding_is(out, CAUSE_SLOW, ", so HQ's confirmation takes longer.");
     } else if (now - node->delivery->moved_ms < LATE_MS || fetch_progress_is_uploading(node)) {
         finding_remedy(out, "chapterctl status   (check again in a minute)");
@@ -161,7 +161,7 @@ void at_hq_write(struct mp_writer *writer, const struct node *node)
 {
     const int64_t since_ms = delivery_late_ms(node);
     const int64_t age_ms = turn_now(node) - since_ms;
-    const struct under_way upload = under_way_to_hq(node);
+    const struct fetch_report upload = fetch_report_to_hq(node);
     struct finding finding = { .cause = CAUSE_NONE };
 
     if (node->self->is_hq) {
@@ -178,7 +178,7 @@ void at_hq_write(struct mp_writer *writer, const struct node *node)
         mp_write_uint(writer, count_missing(node));
     mp_write_key_uint(writer, "behind_seconds", since_ms != 0 ? (uint64_t)age_ms / 1000 : 0);
     mp_write_key_text(writer, "cause", finding_general_word(finding.cause));
-    under_way_write(writer, node, &upload);
+    fetch_report_write(writer, node, &upload);
     mp_write_key_uint(writer, "seq", node->delivery->stored.seq);
     mp_write_text(writer, "since");
     if (since_ms != 0)

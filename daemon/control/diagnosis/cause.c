@@ -5,10 +5,10 @@
  * checks for this node itself are in cause_own.c. */
 #include "daemon/control/diagnosis/cause.h"
 #include "daemon/control/diagnosis/cause_own.h"
+#include "daemon/control/diagnosis/fetch_report.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/path.h"
-#include "daemon/control/diagnosis/under_way.h"
 #include "daemon/core/freshness.h"
 #include "daemon/sync/fetch_progress.h"
 #include "daemon/trust/roster.h"
@@ -237,11 +237,11 @@ static void add_missing(const struct subject *subject, struct finding *out)
 
 /* Check for missing changes that are on their way, in any tier. The feed may not count as
  * behind yet, because a peer can offer it before any heartbeat has arrived. */
-static bool by_transfer(const struct subject *subject, struct finding *out)
+static bool by_fetch(const struct subject *subject, struct finding *out)
 {
     const struct node *node = subject->node;
-    const struct under_way fetch = under_way_of_feed(node, subject->index);
-    const struct under_way all = fetch.exists ? fetch : under_way_of_all(node);
+    const struct fetch_report fetch = fetch_report_of_feed(node, subject->index);
+    const struct fetch_report all = fetch.exists ? fetch : fetch_report_of_all(node);
 
     if (!all.exists || !fetch_progress_is_arriving(node, subject->index) ||
         subject->feed->building)
@@ -255,7 +255,7 @@ static bool by_transfer(const struct subject *subject, struct finding *out)
                      subject->code);
     finding_adds(out,
                  fetch.exists ? "." : ". It is fetching the data of other chapters first.");
-    under_way_describe(node, &all, out);
+    fetch_report_describe(node, &all, out);
     return true;
 }
 
@@ -322,11 +322,11 @@ static bool by_never(const struct subject *subject, struct finding *out)
                       subject->code);
 }
 
-/* Check for a stale feed whose heartbeats may be waiting behind a transfer. */
+/* Check for a stale feed whose heartbeats may be waiting behind a fetch. */
 static bool by_slow_news(const struct subject *subject, struct finding *out)
 {
     const struct node *node = subject->node;
-    const struct under_way all = under_way_of_all(node);
+    const struct fetch_report all = fetch_report_of_all(node);
 
     if (node->self->is_hq || subject->state != STATE_STALE || !all.exists ||
         !progress_is_slow(node, all.progress.peer))
@@ -336,7 +336,7 @@ static bool by_slow_news(const struct subject *subject, struct finding *out)
                  "no recent heartbeat from %s has arrived. Either it is offline, or a transfer "
                  "is delaying the heartbeat.",
                  subject->code);
-    under_way_describe(node, &all, out);
+    fetch_report_describe(node, &all, out);
     return true;
 }
 
@@ -481,9 +481,9 @@ static void add_slow_connection(const struct subject *subject, struct finding *o
     const bool receiving = progress_speed(node, peer, PROGRESS_FROM_PEER) != 0;
 
     finding_adds(out, ".");
-    if (under_way_describe_serving(node, peer, out))
+    if (fetch_report_describe_serving(node, peer, out))
         return;
-    under_way_name_slow(node, peer, receiving ? PROGRESS_FROM_PEER : PROGRESS_TO_PEER, out);
+    fetch_report_name_slow(node, peer, receiving ? PROGRESS_FROM_PEER : PROGRESS_TO_PEER, out);
     finding_adds(out, ": large changes take longer.");
 }
 
@@ -525,7 +525,7 @@ enum status cause_find(struct node *node, uint32_t index, struct finding *out)
 {
     static finding_question *const questions[] = {
         by_roster,  by_freeze,    by_new_epoch,  by_full_disk, by_quota,
-        by_damage,  by_refusal,   by_loneliness, by_transfer,  by_lag,
+        by_damage,  by_refusal,   by_loneliness, by_fetch,     by_lag,
         by_never,   by_slow_news, by_start,      by_silence,   by_delay,
         by_hq_tier, by_absent_hq, by_clock,      by_one_port,  by_nothing
     };

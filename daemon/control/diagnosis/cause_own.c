@@ -2,9 +2,9 @@
 /* cause_own.c - Diagnose this node's own directory, disk, connections and clock. */
 #include "daemon/control/diagnosis/cause_own.h"
 #include "daemon/control/diagnosis/at_hq.h"
+#include "daemon/control/diagnosis/fetch_report.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/path.h"
-#include "daemon/control/diagnosis/under_way.h"
 #include "daemon/io/clock.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/reissue.h"
@@ -295,7 +295,7 @@ static bool by_own_freeze(const struct subject *subject, struct finding *out)
 static bool by_recovery(const struct subject *subject, struct finding *out)
 {
     const struct node *node = subject->node;
-    const struct under_way fetch = under_way_of_feed(node, subject->index);
+    const struct fetch_report fetch = fetch_report_of_feed(node, subject->index);
     const char *error;
     const char *remedy;
 
@@ -315,7 +315,7 @@ static bool by_recovery(const struct subject *subject, struct finding *out)
                      (unsigned long long)subject->place->entry.epoch,
                      (unsigned long long)subject->place->entry.closed_seq);
     if (fetch.exists) {
-        under_way_describe(node, &fetch, out);
+        fetch_report_describe(node, &fetch, out);
         out->cause = CAUSE_RECOVERING;
     }
     if (epoch_waits(subject->node, &error, &remedy)) {

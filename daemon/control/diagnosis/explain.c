@@ -2,11 +2,11 @@
 /* explain.c - Handle "explain": report a feed's last head, its paths, and any problem. */
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/cause.h"
+#include "daemon/control/diagnosis/fetch_report.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/diagnosis/sources.h"
-#include "daemon/control/diagnosis/under_way.h"
 #include "daemon/control/request.h"
 #include "daemon/core/freshness.h"
 #include "daemon/hq/invitation.h"
@@ -109,7 +109,7 @@ enum status control_explain(struct request *request, struct mp_writer *writer)
     const uint32_t index = feeds_find(node, code);
     const struct node_feed *feed;
     struct finding finding;
-    struct under_way transfer;
+    struct fetch_report fetch;
     enum status status;
 
     if (index == NO_PEER)
@@ -118,9 +118,9 @@ enum status control_explain(struct request *request, struct mp_writer *writer)
         return request_store_error(request, status);
     sources_explain(node, index, &finding);
     feed = node->feeds->list[index];
-    transfer = feed->replica.own && !feed->replica.feed.recovering
-                   ? under_way_to_hq(node)
-                   : under_way_of_feed(node, index);
+    fetch = feed->replica.own && !feed->replica.feed.recovering
+                ? fetch_report_to_hq(node)
+                : fetch_report_of_feed(node, index);
     const size_t map = mp_map_begin(writer);
     in_sync_write_behind(writer, node, feed);
     mp_write_key_text(writer, "cause", finding_general_word(finding.cause));
@@ -135,7 +135,7 @@ enum status control_explain(struct request *request, struct mp_writer *writer)
     mp_write_key_bool(writer, "own", feed->replica.own);
     mp_write_text(writer, "path");
     path_write(writer, node, index);
-    under_way_write(writer, node, &transfer);
+    fetch_report_write(writer, node, &fetch);
     mp_write_key_text(writer, "remedy", finding.remedy);
     mp_write_key_text(writer, "state", freshness_state_name(in_sync_state(node, feed)));
     mp_write_key_text(writer, "text", finding.text);

@@ -3,9 +3,9 @@
 #include "daemon/control/diagnosis/notices.h"
 #include "daemon/control/diagnosis/alarm_code.h"
 #include "daemon/control/diagnosis/backups.h"
+#include "daemon/control/diagnosis/fetch_report.h"
 #include "daemon/control/diagnosis/losses.h"
 #include "daemon/control/diagnosis/sources.h"
-#include "daemon/control/diagnosis/under_way.h"
 #include "daemon/control/federation/dissolve_report.h"
 #include "daemon/control/listing.h"
 #include "daemon/erasure/former_rule.h"
@@ -187,7 +187,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
     enum status status;
 
     listing_init(&notices);
-    under_way_add_notices(node, &notices);
+    fetch_report_add_notices(node, &notices);
     while (transfer_walk_next(&walk, &view))
         count_transfer(&counts, &view);
     about_transfers(ALARM("transfers-waiting", .count = counts.waiting),

@@ -5,10 +5,10 @@
 #include "daemon/control/diagnosis/alarms.h"
 #include "daemon/control/diagnosis/at_hq.h"
 #include "daemon/control/diagnosis/backups.h"
+#include "daemon/control/diagnosis/fetch_report.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/notices.h"
 #include "daemon/control/diagnosis/sources.h"
-#include "daemon/control/diagnosis/under_way.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/core/freshness.h"
@@ -82,7 +82,7 @@ static const char *node_state_detail(const struct node *node)
 
 static void write_node(struct mp_writer *writer, struct node *node)
 {
-    const struct under_way fetches = under_way_of_all(node);
+    const struct fetch_report fetches = fetch_report_of_all(node);
 
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "at_hq");
@@ -95,7 +95,7 @@ static void write_node(struct mp_writer *writer, struct node *node)
     value_write_hex(writer, node->self->federation, HASH_SIZE);
     mp_write_key_text(writer, "federation_name", node->self->genesis.name);
     mp_write_key_text(writer, "name", roster_name_of(node, node->self->code));
-    under_way_write(writer, node, &fetches);
+    fetch_report_write(writer, node, &fetches);
     mp_write_key_text(writer, "role", node->self->is_hq ? "hq" : "chapter");
     mp_write_key_text(writer, "sandbox",
                       node->self->config.sandbox != NULL ? node->self->config.sandbox : "off");
@@ -175,7 +175,7 @@ static void write_hash_or_empty(struct mp_writer *writer, const char *key, bool 
 static void write_feed(struct mp_writer *writer, struct node *node, uint32_t index)
 {
     const struct node_feed *feed = node->feeds->list[index];
-    const struct under_way fetch = under_way_of_feed(node, index);
+    const struct fetch_report fetch = fetch_report_of_feed(node, index);
     const struct feed_mark *mine = feed->replica.feed.tier;
     const struct roster_node *place = roster_find(node, feed->replica.feed.origin);
     struct head head = { .seq = 0 };
@@ -203,7 +203,7 @@ static void write_feed(struct mp_writer *writer, struct node *node, uint32_t ind
     write_or_nil(writer, counted_as_name(counted_as(node, index)));
     mp_write_key_uint(writer, "members", census_members(node, feed, MEMBER_NONE));
     mp_write_key_text(writer, "name", roster_name_of(node, feed->replica.feed.origin));
-    under_way_write(writer, node, &fetch);
+    fetch_report_write(writer, node, &fetch);
     mp_write_key_uint(writer, "refused", feed->refused);
     mp_write_key_uint(writer, "seq", mine[TIER_FEDERATION].seq);
     sources_write(node, index, writer);

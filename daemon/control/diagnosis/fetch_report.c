@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* under_way.c - Put the progress of transfers into words and into replies. */
-#include "daemon/control/diagnosis/under_way.h"
+/* fetch_report.c - Put the progress of fetches into words and into replies. */
+#include "daemon/control/diagnosis/fetch_report.h"
 #include "daemon/control/diagnosis/alarm_code.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
@@ -13,21 +13,21 @@
 
 #include <string.h>
 
-#define LONG_MS 10000 /* a shorter transfer over a fast connection gets no notice */
+#define LONG_MS 10000 /* a shorter fetch over a fast connection gets no notice */
 #define PEERS_TOLD_MAX 5
 
-struct under_way under_way_of_feed(const struct node *node, uint32_t index)
+struct fetch_report fetch_report_of_feed(const struct node *node, uint32_t index)
 {
-    struct under_way out = { .way = PROGRESS_FROM_PEER };
+    struct fetch_report out = { .way = PROGRESS_FROM_PEER };
 
     out.exists = fetch_progress_is_arriving(node, index) &&
                  progress_of_fetch(node, index, &out.progress);
     return out;
 }
 
-struct under_way under_way_of_all(const struct node *node)
+struct fetch_report fetch_report_of_all(const struct node *node)
 {
-    struct under_way out = { .way = PROGRESS_FROM_PEER };
+    struct fetch_report out = { .way = PROGRESS_FROM_PEER };
 
     for (uint32_t i = 0; i < node->feeds->replica.feed_count && !out.exists; i++)
         out.exists = fetch_progress_is_arriving(node, i);
@@ -35,9 +35,9 @@ struct under_way under_way_of_all(const struct node *node)
     return out;
 }
 
-struct under_way under_way_to_hq(const struct node *node)
+struct fetch_report fetch_report_to_hq(const struct node *node)
 {
-    struct under_way out = { .way = PROGRESS_TO_PEER };
+    struct fetch_report out = { .way = PROGRESS_TO_PEER };
 
     out.exists =
         fetch_progress_is_uploading(node) && fetch_progress_upload(node, &out.progress);
@@ -61,17 +61,17 @@ static void write_if_known(struct mp_writer *writer, const char *key, bool known
         mp_write_nil(writer);
 }
 
-void under_way_write(struct mp_writer *writer, const struct node *node,
-                     const struct under_way *transfer)
+void fetch_report_write(struct mp_writer *writer, const struct node *node,
+                        const struct fetch_report *fetch)
 {
-    const struct progress *progress = &transfer->progress;
+    const struct progress *progress = &fetch->progress;
 
     mp_write_text(writer, "progress");
-    if (!transfer->exists) {
+    if (!fetch->exists) {
         mp_write_nil(writer);
         return;
     }
-    const uint64_t speed = progress_speed(node, progress->peer, transfer->way);
+    const uint64_t speed = progress_speed(node, progress->peer, fetch->way);
     const size_t map = mp_map_begin(writer);
     write_if_known(writer, "bytes_per_second", speed != 0, speed);
     mp_write_key_uint(writer, "done", progress->done);
@@ -91,8 +91,8 @@ static const char *name_of(const char *code)
     return strcmp(code, "hq") == 0 ? "HQ" : code;
 }
 
-void under_way_name_slow(const struct node *node, uint32_t peer, enum progress_way way,
-                         struct finding *out)
+void fetch_report_name_slow(const struct node *node, uint32_t peer, enum progress_way way,
+                            struct finding *out)
 {
     const uint64_t speed = progress_speed(node, peer, way);
 
@@ -102,10 +102,10 @@ void under_way_name_slow(const struct node *node, uint32_t peer, enum progress_w
         finding_adds(out, " (about %llu kbit/s)", (unsigned long long)(speed + 124) / 125);
 }
 
-static void add_figures(const struct under_way *transfer, struct finding *out)
+static void add_figures(const struct fetch_report *fetch, struct finding *out)
 {
-    const struct progress *progress = &transfer->progress;
-    const char *verb = transfer->way == PROGRESS_FROM_PEER ? "received" : "sent";
+    const struct progress *progress = &fetch->progress;
+    const char *verb = fetch->way == PROGRESS_FROM_PEER ? "received" : "sent";
     char span[SPAN_SIZE];
 
     if (progress->total == 0)
@@ -122,25 +122,25 @@ static void add_figures(const struct under_way *transfer, struct finding *out)
         finding_adds(out, " The transfer was interrupted and will continue where it stopped.");
 }
 
-void under_way_describe(const struct node *node, const struct under_way *transfer,
-                        struct finding *out)
+void fetch_report_describe(const struct node *node, const struct fetch_report *fetch,
+                           struct finding *out)
 {
-    const uint32_t peer = transfer->progress.peer;
+    const uint32_t peer = fetch->progress.peer;
     const bool slow = progress_is_slow(node, peer);
 
     if (slow)
-        under_way_name_slow(node, peer, transfer->way, out);
+        fetch_report_name_slow(node, peer, fetch->way, out);
     else
         finding_adds(out, "%syncing with %s", out->text[0] == '\0' ? "s" : " S",
                      name_of(node->feeds->peers[peer]->code));
     (void)finding_is(out, slow ? CAUSE_SLOW : CAUSE_BEHIND, ": ");
-    add_figures(transfer, out);
+    add_figures(fetch, out);
 }
 
 /* Describe the largest answer only, because the peer may have more to ask for. */
-bool under_way_describe_serving(const struct node *node, uint32_t peer, struct finding *out)
+bool fetch_report_describe_serving(const struct node *node, uint32_t peer, struct finding *out)
 {
-    struct under_way largest = { .way = PROGRESS_TO_PEER };
+    struct fetch_report largest = { .way = PROGRESS_TO_PEER };
     const char *origin = NULL;
 
     if (!progress_is_slow(node, peer) || !node->feeds->peers[peer]->up)
@@ -156,7 +156,7 @@ bool under_way_describe_serving(const struct node *node, uint32_t peer, struct f
     }
     if (origin == NULL)
         return false;
-    under_way_name_slow(node, peer, PROGRESS_TO_PEER, out);
+    fetch_report_name_slow(node, peer, PROGRESS_TO_PEER, out);
     finding_adds(out, ", which is fetching the data of %s: ", name_of(origin));
     add_figures(&largest, out);
     return true;
@@ -177,16 +177,16 @@ static void add_notice(const struct node *node, struct listing *notices,
                      code != NULL ? in_sync_explain_command(code, remedy) : "chapterctl wait");
 }
 
-/* Return whether the transfer got a notice. */
-static bool tell(const struct node *node, struct under_way transfer, const char *effect,
+/* Return whether the fetch got a notice. */
+static bool tell(const struct node *node, struct fetch_report fetch, const char *effect,
                  const char *code, struct listing *notices)
 {
     struct finding finding = { .cause = CAUSE_NONE };
 
-    if (!transfer.exists || (!progress_is_slow(node, transfer.progress.peer) &&
-                             transfer.progress.remaining_ms < LONG_MS))
+    if (!fetch.exists ||
+        (!progress_is_slow(node, fetch.progress.peer) && fetch.progress.remaining_ms < LONG_MS))
         return false;
-    under_way_describe(node, &transfer, &finding);
+    fetch_report_describe(node, &fetch, &finding);
     finding_adds(&finding, " %s", effect);
     add_notice(node, notices, &finding, code);
     return true;
@@ -198,27 +198,27 @@ static void tell_at_hq(const struct node *node, struct listing *notices)
     size_t told = 0;
 
     for (uint32_t i = 0; i < node->feeds->replica.feed_count && told < PEERS_TOLD_MAX; i++)
-        told += tell(node, under_way_of_feed(node, i),
+        told += tell(node, fetch_report_of_feed(node, i),
                      "Counts and lists here lack these changes until all have arrived.",
                      node->feeds->list[i]->replica.feed.origin, notices);
     for (uint32_t i = 0; i < node->feeds->replica.peer_count && told < PEERS_TOLD_MAX; i++) {
         struct finding finding = { .cause = CAUSE_NONE };
 
-        if (!under_way_describe_serving(node, i, &finding))
+        if (!fetch_report_describe_serving(node, i, &finding))
             continue;
         add_notice(node, notices, &finding, node->feeds->peers[i]->code);
         told++;
     }
 }
 
-void under_way_add_notices(const struct node *node, struct listing *notices)
+void fetch_report_add_notices(const struct node *node, struct listing *notices)
 {
     if (node->self->is_hq) {
         tell_at_hq(node, notices);
         return;
     }
-    (void)tell(node, under_way_of_all(node),
+    (void)tell(node, fetch_report_of_all(node),
                "Counts and lists here are incomplete until all have arrived.", NULL, notices);
-    (void)tell(node, under_way_to_hq(node), "They are saved here, and you can keep working.",
+    (void)tell(node, fetch_report_to_hq(node), "They are saved here, and you can keep working.",
                node->self->code, notices);
 }
