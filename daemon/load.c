@@ -16,7 +16,7 @@
 #include "daemon/records/retained.h"
 #include "daemon/records/today.h"
 #include "daemon/recovery/epoch.h"
-#include "daemon/recovery/offers.h"
+#include "daemon/recovery/retained_offers.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -142,7 +142,7 @@ enum status load_node(struct node *node)
         (status = list_source_load(node, &txn)) != OK ||
         (status = removals_load(node, &txn)) != OK)
         return status;
-    offers_forget(node);
+    retained_offers_forget(node);
     days_forget(node);
     store_abort(&txn);
     if (node->self->is_hq && (status = enrol_load(node)) != OK)

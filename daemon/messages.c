@@ -7,7 +7,7 @@
 #include "daemon/hq/epochs.h"
 #include "daemon/own/keys.h"
 #include "daemon/recovery/epoch.h"
-#include "daemon/recovery/offers.h"
+#include "daemon/recovery/retained_offers.h"
 #include "daemon/recovery/surplus.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/compress.h"
@@ -49,7 +49,7 @@ static void on_changes(struct node *node, struct link *link, struct slice messag
 
     if (wire_read_changes(message, &chunk) != OK)
         node->turn->counters.messages_malformed++;
-    else if (!offers_take(node, link, &chunk))
+    else if (!retained_offers_take(node, link, &chunk))
         pull_take(node, link, &chunk, message.size);
 }
 
@@ -73,7 +73,7 @@ static void on_refusal(struct node *node, struct link *link, struct slice messag
         node->turn->counters.messages_malformed++;
         return;
     }
-    offers_refused(node, refusal.request);
+    retained_offers_refused(node, refusal.request);
     pull_refused(node, link->peer, &refusal);
 }
 
@@ -110,7 +110,7 @@ static const struct {
     { WIRE_AWAITED, purge_on_awaited, LINK_ONLY },
     { WIRE_EPOCH_REQUEST, epochs_on_request, RARE },
     { WIRE_EPOCH_REPLY, epoch_on_reply, LINK_ONLY },
-    { WIRE_OFFER, offers_on_message, RARE },
+    { WIRE_OFFER, retained_offers_on_message, RARE },
     { WIRE_SETTLED, surplus_on_settled, LINK_ONLY },
     { WIRE_ADDRESS, chapters_on_address, LINK_ONLY },
     { WIRE_TRIAL, reach_probe_on_request, LINK_ONLY },

@@ -42,7 +42,7 @@
 #include "daemon/records/today.h"
 #include "daemon/records/verify.h"
 #include "daemon/recovery/epoch.h"
-#include "daemon/recovery/offers.h"
+#include "daemon/recovery/retained_offers.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/broadcast_tree.h"
 #include "daemon/sync/compress.h"
@@ -284,11 +284,11 @@ static void set_limits(struct node_config *config)
     X(hq_keys) X(signing) X(census) X(persons) X(removals) X(erased) X(retained) X(calendar)   \
     X(day_start) X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits)            \
     X(reach_probe) X(broadcast_tree) X(hints) X(tier_config) X(announcement) X(horizon)        \
-    X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(offers) X(transfers)     \
+    X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(retained_offers)         \
     X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(fetch_progress)    \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch)               \
     X(dissolution) X(list_source) X(list_reports) X(lapse_survey) X(history_index)             \
-    X(tag_example)
+    X(tag_example) X(transfers)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;
@@ -623,7 +623,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
          * planned last, when all news about the peers is in. */
         epoch_turn(node);
         chapters_turn(node);
-        offers_turn(node);
+        retained_offers_turn(node);
         batch_begin_feed(node);
         hints_turn(node);
         quiet_turn(node);

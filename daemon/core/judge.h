@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* judge.h - Validate a list of changes against the checksum that their author signed.
  *
- * records/apply.c, sync/staging.c and recovery/offers.c call this before they accept changes
- * from a peer. The checksum of a chapter's records is a sum of one hash per record
+ * records/apply.c, sync/staging.c and recovery/retained_offers.c call this before they accept
+ * changes from a peer. The checksum of a chapter's records is a sum of one hash per record
  * (proto/digest.h). The caller supplies the current sum for each group of fields with the same
  * visibility (tier), and the stored version of each changed record. This module subtracts the
  * old versions, adds the new ones and compares the result with the signed checksum (R13.8). The

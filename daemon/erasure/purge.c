@@ -12,7 +12,7 @@
 #include "daemon/own/horizon.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/horizon_age.h"
-#include "daemon/recovery/offers.h"
+#include "daemon/recovery/retained_offers.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/backup.h"
 #include "daemon/turn/feeds.h"
@@ -315,7 +315,7 @@ static bool is_fetching(const struct node *node, const struct store_staging *sta
     const uint32_t index = feeds_find(node, staging->origin);
     const struct node_feed *feed = index == NO_PEER ? NULL : node->feeds->list[index];
 
-    if (offers_fetch_under(node, staging->generation))
+    if (retained_offers_fetch_under(node, staging->generation))
         return true;
     return feed != NULL &&
            (feed->building || feed->replica.pull[0].active || feed->replica.pull[1].active);
@@ -603,7 +603,7 @@ enum status purge_turn(struct node *node)
     enum status status = OK;
 
     /* An offered state may bring back rows of erased members, so start over after it. */
-    if (compaction->copy != NULL && node->offers->fetch.active) {
+    if (compaction->copy != NULL && node->retained_offers->fetch.active) {
         store_compact_close(&compaction->copy);
         pending_work_compact(node);
     }

@@ -2,7 +2,7 @@
 /* write.c - Validate, merge, number and store this node's own changes, one at a time.
  *
  * write_put() creates the rows of this node's feed.  Rows are also written by records/apply.c,
- * sync/staging.c, recovery/offers.c and recovery/rejoin.c. */
+ * sync/staging.c, recovery/retained_offers.c and recovery/rejoin.c. */
 #include "daemon/own/write.h"
 #include "daemon/core/census.h"
 #include "daemon/io/clock.h"

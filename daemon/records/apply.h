@@ -4,7 +4,8 @@
  * sync/events.c and sync/staging.c call this for each list of changes that arrives. Nothing is
  * stored unless the result matches the checksum that the author of the changes signed.
  * own/batch.c calls apply_advance() for this node's own changes. Rows are also written outside
- * this module, by own/write.c, sync/staging.c, recovery/offers.c and recovery/rejoin.c. */
+ * this module, by own/write.c, sync/staging.c, recovery/retained_offers.c and
+ * recovery/rejoin.c. */
 #ifndef CHAPTERD_RECORDS_APPLY_H
 #define CHAPTERD_RECORDS_APPLY_H
 

@@ -2,8 +2,8 @@
 /* reissue.h - Write again the changes that this chapter lost in a recovery.
  *
  * A recovery, for example from a backup, can leave out changes that survive in an older copy of
- * the data, here or at a peer.  offers.c calls this module to re-apply them from that copy.
- * Unclear cases wait for the operator, who decides them with `chapterctl surplus`. */
+ * the data, here or at a peer.  retained_offers.c calls this module to re-apply them from
+ * there. Unclear cases wait for the operator, who decides them with `chapterctl surplus`. */
 #ifndef CHAPTERD_RECOVERY_REISSUE_H
 #define CHAPTERD_RECOVERY_REISSUE_H
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* surplus.c - Offer retained states of closed epochs to their origin (R21.20 to R21.22).
  *
- * An offer is repeated until the origin settles it.  offers.c and reissue.c are the origin's
- * side. */
+ * An offer is repeated until the origin settles it.  retained_offers.c and reissue.c are the
+ * origin's side. */
 #include "daemon/recovery/surplus.h"
 #include "daemon/records/retained.h"
 #include "daemon/trust/roster.h"

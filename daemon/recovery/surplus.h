@@ -4,7 +4,7 @@
  * This node may hold a copy of a peer's data with changes that the peer lost when it was
  * restored.  This module offers the copy to that peer until the peer has dealt with it.
  * messages.c calls it when a peer sends its opening message (hello) or answers an offer, and
- * offers.c repeats the offers periodically. */
+ * retained_offers.c repeats the offers periodically. */
 #ifndef CHAPTERD_RECOVERY_SURPLUS_H
 #define CHAPTERD_RECOVERY_SURPLUS_H
 

@@ -43,7 +43,7 @@ struct dissolution;
 struct follow_up;
 struct new_backup;
 struct last_backup;
-struct offers;
+struct retained_offers;
 struct own_batch;
 struct broadcast_tree;
 struct persons;
@@ -114,7 +114,7 @@ struct node {
     struct enrolment *enrolment;
     struct grants *grants;
     struct recovery *recovery;
-    struct offers *offers;
+    struct retained_offers *retained_offers;
     struct transfers *transfers;
     struct dissolution *dissolution;
     struct follow_up *follow_up;

@@ -9,7 +9,7 @@
 #include "daemon/own/keys.h"
 #include "daemon/own/tiers.h"
 #include "daemon/records/retained.h"
-#include "daemon/recovery/offers.h"
+#include "daemon/recovery/retained_offers.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -284,7 +284,7 @@ static void check_fetched_offer(const struct sim_node *sim)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
     const struct node *node = sim->node;
-    const struct offer_fetch *fetch = &node->offers->fetch;
+    const struct offer_fetch *fetch = &node->retained_offers->fetch;
     struct store_staging staging;
 
     if (!fetch->active || store_begin_read(node->turn->store, &txn) != OK)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* offers.h - Get back changes that a chapter lost in a recovery, from a peer that has them.
+/* retained_offers.h - Get back from a peer the changes that a chapter lost in a recovery.
  *
  * When a chapter recovers, for example from a backup, it continues from the last change that
  * headquarters holds.  A peer that holds later changes offers its copy of the chapter's data.
@@ -7,8 +7,8 @@
  * reissue.h, and at headquarters it keeps the copy for the chapter.  messages.c passes in the
  * offers and the data, and node_turn() calls the module in every iteration of the event
  * loop. */
-#ifndef CHAPTERD_RECOVERY_OFFERS_H
-#define CHAPTERD_RECOVERY_OFFERS_H
+#ifndef CHAPTERD_RECOVERY_RETAINED_OFFERS_H
+#define CHAPTERD_RECOVERY_RETAINED_OFFERS_H
 
 #include "daemon/io/store.h"
 #include "daemon/io/transport.h"
@@ -49,7 +49,7 @@ struct offerer {
     int64_t not_before_ms; /* when the peer's offers are accepted again */
 };
 
-struct offers {
+struct retained_offers {
     bool swept; /* the remains of an interrupted fetch have been removed */
     int64_t offer_at_ms;
     struct {
@@ -61,17 +61,18 @@ struct offers {
     struct offerer offerer[ORIGINS_MAX]; /* indexed by peer */
 };
 
-void offers_on_message(struct node *node, struct link *link, struct slice message);
+void retained_offers_on_message(struct node *node, struct link *link, struct slice message);
 /* Handle a chunk and return true if it belongs to the offered state.  Otherwise return
  * false. */
-bool offers_take(struct node *node, const struct link *link, const struct wire_changes *chunk);
+bool retained_offers_take(struct node *node, const struct link *link,
+                          const struct wire_changes *chunk);
 /* Note that the peer has refused the given fetch request. */
-void offers_refused(struct node *node, uint64_t request);
+void retained_offers_refused(struct node *node, uint64_t request);
 /* Return true if an offered state is being fetched into `generation`.  Its staging area must
  * then be kept. */
-bool offers_fetch_under(const struct node *node, uint32_t generation);
-/* Forget the running fetch after a failed turn.  offers_turn() later removes what it stored. */
-void offers_forget(struct node *node);
-void offers_turn(struct node *node);
+bool retained_offers_fetch_under(const struct node *node, uint32_t generation);
+/* Forget the running fetch after a failed turn.  A later turn removes what it stored. */
+void retained_offers_forget(struct node *node);
+void retained_offers_turn(struct node *node);
 
 #endif

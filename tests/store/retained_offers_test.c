@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* offers_test.c - states of closed epochs are fetched one at a time: who offers one and does
- * not deliver it keeps nobody else's from being fetched. */
+/* retained_offers_test.c - states of closed epochs are fetched one at a time: who offers one
+ * and does not deliver it keeps nobody else's from being fetched. */
 #include "daemon/messages.h"
-#include "daemon/recovery/offers.h"
+#include "daemon/recovery/retained_offers.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -26,7 +26,7 @@ static struct link *link_of_peer(struct hq *hq, const struct enrolled_peer *offe
 
 static const struct offer_fetch *fetch_of(const struct hq *hq)
 {
-    return &hq->node->offers->fetch;
+    return &hq->node->retained_offers->fetch;
 }
 
 /* Is the state fetched that it offers? */
@@ -43,7 +43,7 @@ static bool offer(struct hq *hq, const struct enrolled_peer *offerer)
     head_sign(&head, &offerer->key, &envelope);
     mp_writer_init(&writer, bytes, sizeof bytes);
     wire_write_offer(&writer, TIERS_FEDERATION, signed_head_bytes(&envelope));
-    offers_on_message(hq->node, link_of_peer(hq, offerer), mp_writer_bytes(&writer));
+    retained_offers_on_message(hq->node, link_of_peer(hq, offerer), mp_writer_bytes(&writer));
     fake_clear();
     turns(hq, 1);
     return fetch_of(hq)->active &&
@@ -71,9 +71,10 @@ static void test_who_stalls_waits(void **state)
         assert_false(fetch_of(hq)->active);
         assert_false(offer(hq, &fr));
         assert_true(offer(hq, &lu));
-        offers_refused(hq->node, fetch_of(hq)->request); /* at once: that costs nobody */
+        retained_offers_refused(hq->node,
+                                fetch_of(hq)->request); /* at once: that costs nobody */
         assert_true(offer(hq, &lu));
-        offers_refused(hq->node, fetch_of(hq)->request);
+        retained_offers_refused(hq->node, fetch_of(hq)->request);
         pass(hq, pauses_ms[i] - 1);
         assert_false(offer(hq, &fr));
         pass(hq, 1);
@@ -98,7 +99,7 @@ static void send_chunk(struct hq *hq, const struct enrolled_peer *offerer)
     wire_write_changes_begin(&writer, &chunk, 0);
     wire_write_changes_end(&writer, SLICE_NONE);
     assert_ok(wire_read_changes(mp_writer_bytes(&writer), &chunk));
-    assert_true(offers_take(hq->node, link_of_peer(hq, offerer), &chunk));
+    assert_true(retained_offers_take(hq->node, link_of_peer(hq, offerer), &chunk));
     turns(hq, 1);
 }
 
@@ -129,7 +130,7 @@ static void test_who_is_gone_waits_for_nothing(void **state)
     turns(hq, 1);
     assert_false(fetch_of(hq)->active);
     assert_true(offer(hq, &lu));
-    offers_refused(hq->node, fetch_of(hq)->request);
+    retained_offers_refused(hq->node, fetch_of(hq)->request);
     assert_true(offer(hq, &fr));
     hq->node->links->list[0].dialled = true;
     hq->node->links->list[0].up = false;

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* offers.c - Fetch the state of a closed epoch that a peer has offered.
+/* retained_offers.c - Fetch the state of a closed epoch that a peer has offered.
  *
  * The feed's origin reissues whatever its feed lacks of that state.  HQ fetches such a state
  * from a locked-out node and retains it for the origin.  One state is fetched at a time, and it
  * is verified against the digest in its head before it is used.  This file writes the fetched
  * rows directly, under their own generation, without going through records/apply.c. */
-#include "daemon/recovery/offers.h"
+#include "daemon/recovery/retained_offers.h"
 #include "daemon/core/judge.h"
 #include "daemon/records/retained.h"
 #include "daemon/recovery/reissue.h"
@@ -27,7 +27,7 @@
 #define SLOW_AFTER_MS 60000  /* a fetch that takes longer than this ... */
 #define SLOW_BYTES_PER_MS 1u /* ... is abandoned if it is slower than this (8 kbit/s) */
 
-static bool was_settled(const struct offers *offers, unsigned tiers,
+static bool was_settled(const struct retained_offers *offers, unsigned tiers,
                         const uint8_t hash[HASH_SIZE])
 {
     for (size_t i = 0; i < offers->settled_count; i++)
@@ -37,7 +37,8 @@ static bool was_settled(const struct offers *offers, unsigned tiers,
     return false;
 }
 
-static void note_settled(struct offers *offers, unsigned tiers, const uint8_t hash[HASH_SIZE])
+static void note_settled(struct retained_offers *offers, unsigned tiers,
+                         const uint8_t hash[HASH_SIZE])
 {
     memcpy(offers->settled[offers->settled_next].hash, hash, HASH_SIZE);
     offers->settled[offers->settled_next].tiers = tiers;
@@ -67,15 +68,15 @@ static enum status discard_staging(struct node *node, const char *origin, unsign
     return status == NOT_FOUND ? OK : status;
 }
 
-void offers_forget(struct node *node)
+void retained_offers_forget(struct node *node)
 {
-    node->offers->swept = false;
-    node->offers->fetch.active = false;
+    node->retained_offers->swept = false;
+    node->retained_offers->fetch.active = false;
 }
 
-static void offers_drop(struct node *node)
+static void drop_fetch(struct node *node)
 {
-    struct offer_fetch *fetch = &node->offers->fetch;
+    struct offer_fetch *fetch = &node->retained_offers->fetch;
 
     if (!fetch->active)
         return;
@@ -88,8 +89,8 @@ static void offers_drop(struct node *node)
  * for a while. */
 static void fetch_failed(struct node *node, bool mismatch)
 {
-    const struct offer_fetch *fetch = &node->offers->fetch;
-    struct offerer *offerer = &node->offers->offerer[fetch->peer];
+    const struct offer_fetch *fetch = &node->retained_offers->fetch;
+    struct offerer *offerer = &node->retained_offers->offerer[fetch->peer];
     const int64_t now = turn_now(node);
 
     if (mismatch || now - fetch->begun_ms >= WANT_TIMEOUT_MS) {
@@ -98,7 +99,7 @@ static void fetch_failed(struct node *node, bool mismatch)
             offerer->pause_ms = PAUSE_MS_MAX;
         offerer->not_before_ms = now + offerer->pause_ms;
     }
-    offers_drop(node);
+    drop_fetch(node);
 }
 
 static bool is_too_slow(const struct offer_fetch *fetch, int64_t now_ms)
@@ -113,7 +114,7 @@ static bool is_too_slow(const struct offer_fetch *fetch, int64_t now_ms)
 static enum status begin_fetch(struct node *node, const struct link *link, uint32_t index,
                                unsigned tiers, const struct head *head, struct slice envelope)
 {
-    struct offer_fetch *fetch = &node->offers->fetch;
+    struct offer_fetch *fetch = &node->retained_offers->fetch;
     struct store_staging staging = { .tiers = tiers | STAGING_OF_OFFER, .epoch = head->epoch };
     const char *origin = node->feeds->list[index]->stored.origin;
     enum status status = discard_staging(node, origin, tiers);
@@ -143,7 +144,7 @@ static enum status begin_fetch(struct node *node, const struct link *link, uint3
 
 static void send_want(struct node *node)
 {
-    const struct offer_fetch *fetch = &node->offers->fetch;
+    const struct offer_fetch *fetch = &node->retained_offers->fetch;
     struct wire_want want = { .request = fetch->request,
                               .epoch = fetch->head.epoch,
                               .tiers = fetch->tiers,
@@ -177,7 +178,7 @@ static bool is_worth_a_look(struct node *node, uint32_t index, unsigned tiers,
 }
 
 /* R21.22, R21.23 */
-void offers_on_message(struct node *node, struct link *link, struct slice message)
+void retained_offers_on_message(struct node *node, struct link *link, struct slice message)
 {
     struct wire_offer offer;
     struct head head;
@@ -190,7 +191,7 @@ void offers_on_message(struct node *node, struct link *link, struct slice messag
     }
     index = feeds_find(node, head.origin);
     roster_term_of(node, head.origin, &term);
-    if (index == NO_PEER || node->offers->fetch.active ||
+    if (index == NO_PEER || node->retained_offers->fetch.active ||
         memcmp(head.federation, node->self->federation, HASH_SIZE) != 0 ||
         head.epoch >= term.epoch)
         return;
@@ -203,12 +204,12 @@ void offers_on_message(struct node *node, struct link *link, struct slice messag
         return;
     if (node->feeds->list[index]->replica.own)
         signing_note_used(node, &head);
-    if (was_settled(node->offers, offer.tiers, head.hash) ||
+    if (was_settled(node->retained_offers, offer.tiers, head.hash) ||
         !is_worth_a_look(node, index, offer.tiers, &head)) {
         surplus_settle(node, link, head.hash);
         return;
     }
-    if (turn_now(node) < node->offers->offerer[link->peer].not_before_ms)
+    if (turn_now(node) < node->retained_offers->offerer[link->peer].not_before_ms)
         return;
     if (turn_check(node, begin_fetch(node, link, index, offer.tiers, &head, offer.head)) == OK)
         send_want(node);
@@ -228,7 +229,7 @@ static bool too_large(const struct node *node, const struct offer_fetch *fetch)
 
 static enum status take_rows(struct node *node, const struct wire_changes *chunk)
 {
-    struct offer_fetch *fetch = &node->offers->fetch;
+    struct offer_fetch *fetch = &node->retained_offers->fetch;
     struct wire_list list = chunk->changes;
     struct change change;
     struct store_row known;
@@ -266,7 +267,7 @@ static bool is_proven(const struct offer_fetch *fetch, const struct wire_changes
  * operator has decided. */
 static enum status keep_for_origin(struct node *node)
 {
-    const struct offer_fetch *fetch = &node->offers->fetch;
+    const struct offer_fetch *fetch = &node->retained_offers->fetch;
     const char *origin = node->feeds->list[fetch->feed]->stored.origin;
     struct store_retained former;
     struct store_retained retained = { .epoch = fetch->head.epoch,
@@ -291,7 +292,7 @@ static enum status keep_for_origin(struct node *node)
 
 static enum status reissue(struct node *node)
 {
-    const struct offer_fetch *fetch = &node->offers->fetch;
+    const struct offer_fetch *fetch = &node->retained_offers->fetch;
     bool manual = false;
     enum status status =
         reissue_state(node, fetch->generation, fetch->tiers, &fetch->head, &manual);
@@ -303,22 +304,23 @@ static enum status reissue(struct node *node)
 
 static void end_fetch(struct node *node)
 {
-    struct offer_fetch *fetch = &node->offers->fetch;
+    struct offer_fetch *fetch = &node->retained_offers->fetch;
     const bool own = node->feeds->list[fetch->feed]->replica.own;
     const struct link *link = links_find(node, fetch->link);
 
     if (turn_check(node, own ? reissue(node) : keep_for_origin(node)) != OK)
         return;
     fetch->active = false;
-    node->offers->offerer[fetch->peer].pause_ms = 0;
-    note_settled(node->offers, fetch->tiers, fetch->head.hash);
+    node->retained_offers->offerer[fetch->peer].pause_ms = 0;
+    note_settled(node->retained_offers, fetch->tiers, fetch->head.hash);
     if (link != NULL)
         surplus_settle(node, link, fetch->head.hash);
 }
 
-bool offers_take(struct node *node, const struct link *link, const struct wire_changes *chunk)
+bool retained_offers_take(struct node *node, const struct link *link,
+                          const struct wire_changes *chunk)
 {
-    struct offer_fetch *fetch = &node->offers->fetch;
+    struct offer_fetch *fetch = &node->retained_offers->fetch;
     const struct wire_credit credit = { chunk->request, 1 };
     struct mp_writer *writer;
     enum status status;
@@ -330,7 +332,7 @@ bool offers_take(struct node *node, const struct link *link, const struct wire_c
         strcmp(chunk->origin, node->feeds->list[fetch->feed]->stored.origin) != 0)
         return true;
     if (node->feeds->list[fetch->feed]->replica.own && node->signing->phase != EPOCH_SIGNING) {
-        offers_drop(node);
+        drop_fetch(node);
         return true;
     }
     if (turn_write(node) == NULL)
@@ -357,15 +359,16 @@ bool offers_take(struct node *node, const struct link *link, const struct wire_c
     return true;
 }
 
-void offers_refused(struct node *node, uint64_t request)
+void retained_offers_refused(struct node *node, uint64_t request)
 {
-    if (node->offers->fetch.active && node->offers->fetch.request == request)
+    if (node->retained_offers->fetch.active && node->retained_offers->fetch.request == request)
         fetch_failed(node, false);
 }
 
-bool offers_fetch_under(const struct node *node, uint32_t generation)
+bool retained_offers_fetch_under(const struct node *node, uint32_t generation)
 {
-    return node->offers->fetch.active && node->offers->fetch.generation == generation;
+    return node->retained_offers->fetch.active &&
+           node->retained_offers->fetch.generation == generation;
 }
 
 /* Drop the remains of a fetch that a shutdown or a failed turn interrupted.  The peer will
@@ -376,12 +379,12 @@ static void sweep(struct node *node)
     struct store_staging staging = { .origin = "" };
     enum status status = OK;
 
-    node->offers->swept = true;
+    node->retained_offers->swept = true;
     if (txn == NULL)
         return;
     while ((status = store_next_staging(txn, staging.origin, staging.tiers, &staging)) == OK)
         if ((staging.tiers & STAGING_OF_OFFER) &&
-            !offers_fetch_under(node, staging.generation)) {
+            !retained_offers_fetch_under(node, staging.generation)) {
             status = discard_staging(node, staging.origin, staging.tiers & TIERS_BOTH);
             txn = &node->turn->txn;
             if (status != OK)
@@ -393,22 +396,22 @@ static void sweep(struct node *node)
 
 static void fetch_turn(struct node *node)
 {
-    const struct offer_fetch *fetch = &node->offers->fetch;
+    const struct offer_fetch *fetch = &node->retained_offers->fetch;
     const struct link *link;
 
-    if (!node->offers->swept)
+    if (!node->retained_offers->swept)
         sweep(node);
     if (!fetch->active)
         return;
     link = links_find(node, fetch->link);
     /* the peer repeats its offer when it reconnects */
     if (link == NULL || (link->dialled && !link->up))
-        offers_drop(node);
+        drop_fetch(node);
     else if (turn_now(node) >= fetch->deadline_ms || is_too_slow(fetch, turn_now(node)))
         fetch_failed(node, false);
 }
 
-void offers_turn(struct node *node)
+void retained_offers_turn(struct node *node)
 {
     const int64_t now = turn_now(node);
 
@@ -417,9 +420,9 @@ void offers_turn(struct node *node)
         return;
     if (node->signing->phase == EPOCH_SIGNING && node->signing->own_epoch.wanted == 0)
         reissue_own(node);
-    if (now < node->offers->offer_at_ms)
+    if (now < node->retained_offers->offer_at_ms)
         return;
-    node->offers->offer_at_ms = now + OFFER_INTERVAL_MS;
+    node->retained_offers->offer_at_ms = now + OFFER_INTERVAL_MS;
     for (size_t i = 0; i < node->links->count; i++)
         if (node->links->list[i].greeted && node->links->list[i].peer != NO_PEER)
             surplus_offer(node, &node->links->list[i]);
