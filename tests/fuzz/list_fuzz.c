@@ -9,8 +9,8 @@
 
 #include "client/csv/guess.h"
 #include "client/csv/reader.h"
+#include "client/import/interpret/row_status.h"
 #include "client/import/interpret/sections.h"
-#include "client/import/interpret/standing.h"
 #include "client/import/interpret/values.h"
 #include "client/import/read/garbled.h"
 #include "client/import/read/rows.h"
@@ -31,7 +31,7 @@ static void convert_row(struct values *values, const struct csv_row *row)
 
     ASSERT(read->count >= values_header(values)->count && read->line == row->line);
     for (size_t i = 0; i < row->count && row->broken[0] == '\0'; i++)
-        (void)standing_of_cell(values_standing(values), i, columns_cell(row, i));
+        (void)row_status_of_cell(values_status_columns(values), i, columns_cell(row, i));
 }
 
 static void read_rows(struct csv_reader *reader, struct values *values, struct notices *notices)

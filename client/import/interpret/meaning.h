@@ -2,8 +2,8 @@
 /* meaning.h - Tell what one value says about membership and about consent to mail.
  *
  * The same word means different things in different columns: "yes" ends the mail under "Do not
- * email" and the membership under "Deceased".  standing.c calls this module for each different
- * value of such a column, and asks about the values that are not understood. */
+ * email" and the membership under "Deceased".  row_status.c calls this module for each
+ * different value of such a column, and asks about the values that are not understood. */
 #ifndef CHAPTERCTL_MEANING_H
 #define CHAPTERCTL_MEANING_H
 

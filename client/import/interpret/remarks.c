@@ -180,13 +180,13 @@ void remarks_look(struct remarks *remarks, const struct csv_row *row)
 /* --- rows --------------------------------------------------------------------------------- */
 
 static bool is_counted(const struct reading *reading, const struct date_columns *dates,
-                       const struct csv_row *row, const struct standing_row *standing)
+                       const struct csv_row *row, const struct row_status *status)
 {
     const size_t at = survey_find(reading->survey, HOLDS_EXPIRES);
     struct date_rules rules;
     int32_t days;
 
-    if (standing->status > MEMBER_ACTIVE || standing->leaves ||
+    if (status->status > MEMBER_ACTIVE || status->leaves ||
         sections_status(&reading->survey->sections, row->line) > MEMBER_ACTIVE)
         return false;
     if (at == COLUMN_NONE)
@@ -197,11 +197,11 @@ static bool is_counted(const struct reading *reading, const struct date_columns 
 }
 
 static bool is_mailed(const struct reading *reading, const struct csv_row *row,
-                      const struct standing_row *standing)
+                      const struct row_status *status)
 {
     const size_t at = survey_find(reading->survey, HOLDS_EMAIL);
 
-    return !standing->no_mail && (at == COLUMN_NONE || columns_cell(row, at).size > 0);
+    return !status->no_mail && (at == COLUMN_NONE || columns_cell(row, at).size > 0);
 }
 
 static void ask_about(struct remarks *remarks, const struct csv_row *row, size_t at,
@@ -237,7 +237,7 @@ static void ask_about(struct remarks *remarks, const struct csv_row *row, size_t
 }
 
 void remarks_read(struct remarks *remarks, const struct date_columns *dates,
-                  const struct csv_row *row, bool ask, struct standing_row *standing)
+                  const struct csv_row *row, bool ask, struct row_status *status)
 {
     const struct reading *reading = remarks->reading;
 
@@ -252,12 +252,12 @@ void remarks_read(struct remarks *remarks, const struct date_columns *dates,
             (suggested = read_cell(remarks, i, columns_cell(row, i))) == 0)
             continue;
         meaning = explained(reading, i, columns_cell(row, i));
-        standing->no_mail |= meaning.no_mail;
-        if (meaning.status != MEMBER_NONE && standing->status != MEMBER_LEFT)
-            standing->status = meaning.status;
-        if (ask && !meaning.understood && standing->status != MEMBER_LEFT &&
-            (((suggested & REMARK_LEFT) != 0 && is_counted(reading, dates, row, standing)) ||
-             ((suggested & REMARK_NO_MAIL) != 0 && is_mailed(reading, row, standing))))
+        status->no_mail |= meaning.no_mail;
+        if (meaning.status != MEMBER_NONE && status->status != MEMBER_LEFT)
+            status->status = meaning.status;
+        if (ask && !meaning.understood && status->status != MEMBER_LEFT &&
+            (((suggested & REMARK_LEFT) != 0 && is_counted(reading, dates, row, status)) ||
+             ((suggested & REMARK_NO_MAIL) != 0 && is_mailed(reading, row, status))))
             ask_about(remarks, row, i, suggested);
     }
 }

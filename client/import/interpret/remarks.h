@@ -7,7 +7,7 @@
 #ifndef CHAPTERCTL_REMARKS_H
 #define CHAPTERCTL_REMARKS_H
 
-#include "client/import/interpret/standing.h"
+#include "client/import/interpret/row_status.h"
 
 #define REMARKS_CACHE_SIZE 4096
 
@@ -35,9 +35,9 @@ struct remarks {
 void remarks_begin(struct remarks *remarks, const struct reading *reading);
 /* Find the columns that have such remarks. */
 void remarks_look(struct remarks *remarks, const struct csv_row *row);
-/* Add what the map says about a row's remarks to its standing.  If `ask` is set, ask about the
+/* Add what the map says about a row's remarks to its status.  If `ask` is set, ask about the
  * other remarks, unless the row's columns already say the same. */
 void remarks_read(struct remarks *remarks, const struct date_columns *dates,
-                  const struct csv_row *row, bool ask, struct standing_row *standing);
+                  const struct csv_row *row, bool ask, struct row_status *status);
 
 #endif

@@ -123,17 +123,18 @@ enum status values_decide(struct values *values, struct values_question *out_que
     if (status != OK)
         return status;
     values->reading.exported = values->rules.exported;
-    standing_settle_on_hold(&values->survey);
+    row_status_settle_on_hold(&values->survey);
     date_columns_decide(values->dates);
-    standing_decide(&values->standing, &values->reading, values->dates);
-    values->standing.sets_mail |= values->remarks.sets_mail;
-    values->standing.sets_status |= values->remarks.sets_status;
-    values->standing.status_for_new &= !values->remarks.sets_status;
+    row_status_decide(&values->status_columns, &values->reading, values->dates);
+    values->status_columns.sets_mail |= values->remarks.sets_mail;
+    values->status_columns.sets_status |= values->remarks.sets_status;
+    values->status_columns.status_for_new &= !values->remarks.sets_status;
     countries_check_states(&values->reading);
-    if (!derive(&values->layout, values->standing.sets_mail, HOLDS_MAIL) ||
-        !derive(&values->layout, values->standing.sets_status || survey->sections.set_status,
+    if (!derive(&values->layout, values->status_columns.sets_mail, HOLDS_MAIL) ||
+        !derive(&values->layout,
+                values->status_columns.sets_status || survey->sections.set_status,
                 HOLDS_STATUS) ||
-        !derive(&values->layout, values->standing.sets_expires, HOLDS_EXPIRES)) {
+        !derive(&values->layout, values->status_columns.sets_expires, HOLDS_EXPIRES)) {
         (void)snprintf(out_question->text, sizeof out_question->text,
                        _("the file has too many columns"));
         return INVALID;
@@ -170,9 +171,9 @@ bool values_exported(const struct values *values)
     return values->rules.exported;
 }
 
-const struct standing *values_standing(const struct values *values)
+const struct status_columns *values_status_columns(const struct values *values)
 {
-    return &values->standing;
+    return &values->status_columns;
 }
 
 const struct layout *values_layout(const struct values *values)
@@ -205,6 +206,6 @@ size_t values_place(const struct values *values, size_t column)
 
 bool values_for_new(const struct values *values, size_t place)
 {
-    return values->standing.status_for_new &&
+    return values->status_columns.status_for_new &&
            values->layout.column[place].holds == HOLDS_STATUS;
 }

@@ -17,7 +17,7 @@
 #include "client/import/questions/map.h"
 #include "client/import/questions/questions.h"
 
-struct standing;
+struct status_columns;
 struct values;
 
 /* Create a converter.  header and map must stay valid and unchanged.  map may be NULL.  May
@@ -43,7 +43,7 @@ struct values_question {
 enum status values_decide(struct values *values,
                           struct values_question *out_question) MUST_CHECK;
 
-const struct standing *values_standing(const struct values *values);
+const struct status_columns *values_status_columns(const struct values *values);
 const struct layout *values_layout(const struct values *values);
 /* Return the canonical header row. */
 const struct csv_row *values_header(const struct values *values);

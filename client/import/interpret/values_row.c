@@ -346,17 +346,17 @@ static struct slice join_name(struct values *values, const struct csv_row *row)
 
 static struct slice make_status(struct values *values, const struct csv_row *row, size_t column)
 {
-    const struct standing_row *standing = &values->row_standing;
+    const struct row_status *row_status = &values->row_status;
     const size_t from = values->layout.column[column].from;
     const enum member_status section = sections_status(&values->survey.sections, row->line);
 
     if (section != MEMBER_NONE && columns_cell(row, from).size == 0 &&
-        standing->status != MEMBER_LEFT)
+        row_status->status != MEMBER_LEFT)
         return slice_of_text(member_status_name(section));
-    if (standing->status_unknown)
+    if (row_status->status_unknown)
         return row->cells[from]; /* so that the row is rejected */
-    if (standing->status != MEMBER_NONE)
-        return slice_of_text(member_status_name(standing->status));
+    if (row_status->status != MEMBER_NONE)
+        return slice_of_text(member_status_name(row_status->status));
     if (cell_loss(columns_cell(row, from)) != CELL_WHOLE)
         (void)is_lost(values, column, columns_cell(row, from));
     return SLICE_NONE;
@@ -366,16 +366,16 @@ static struct slice make_status(struct values *values, const struct csv_row *row
 static struct slice make_expires(struct values *values, const struct csv_row *row,
                                  size_t column)
 {
-    const struct standing_row *standing = &values->row_standing;
+    const struct row_status *row_status = &values->row_status;
     const struct slice cell = values->layout.column[column].from == COLUMN_NONE
                                   ? SLICE_NONE
                                   : read_cell(values, row, column);
     char date[DATE_TEXT_SIZE];
     int32_t days;
 
-    if (standing->leaves &&
-        (text_trim(cell).size == 0 || (date_parse(cell, &days) && days > standing->last_day)))
-        return keep(values, slice_of_text(date_format(standing->last_day, date)));
+    if (row_status->leaves &&
+        (text_trim(cell).size == 0 || (date_parse(cell, &days) && days > row_status->last_day)))
+        return keep(values, slice_of_text(date_format(row_status->last_day, date)));
     return cell;
 }
 
@@ -390,7 +390,7 @@ static struct slice make_cell(struct values *values, const struct csv_row *row, 
         return row->cells[known->from];
     if (known->holds == HOLDS_NAME && columns_cell(row, known->from).size == 0)
         return join_name(values, row);
-    if (known->holds == HOLDS_MAIL && values->row_standing.no_mail)
+    if (known->holds == HOLDS_MAIL && values->row_status.no_mail)
         return slice_of_text("no");
     if (known->holds == HOLDS_STATUS)
         return make_status(values, row, column);
@@ -401,15 +401,15 @@ static struct slice make_cell(struct values *values, const struct csv_row *row, 
     return known->from == COLUMN_NONE ? SLICE_NONE : read_cell(values, row, column);
 }
 
-static void read_standing(struct values *values, const struct csv_row *row)
+static void read_row_status(struct values *values, const struct csv_row *row)
 {
-    values->row_standing = (struct standing_row){ .invalid_date = COLUMN_NONE };
+    values->row_status = (struct row_status){ .invalid_date = COLUMN_NONE };
     if (values->stray == STRAY_NONE && row->broken[0] == '\0') {
-        values->row_standing = standing_of_row(&values->standing, row);
+        values->row_status = row_status_read(&values->status_columns, row);
         remarks_read(&values->remarks, values->dates, row, values->telling,
-                     &values->row_standing);
+                     &values->row_status);
     }
-    if (values->row_standing.invalid_date != COLUMN_NONE)
+    if (values->row_status.invalid_date != COLUMN_NONE)
         (void)snprintf(values->row.broken, sizeof values->row.broken,
                        _("the date of leaving is not a valid date"));
 }
@@ -430,7 +430,7 @@ const struct csv_row *values_row(struct values *values, const struct csv_row *ro
     if (values->stray == STRAY_HEADER && values->telling)
         notices_add(values->notices, row->line, NULL, "row-is-header",
                     "this row repeats the header row and was skipped");
-    read_standing(values, row);
+    read_row_status(values, row);
     for (size_t i = 0; i < out->count; i++) {
         out->cells[i] = make_cell(values, row, i);
         size += out->cells[i].size;
@@ -453,13 +453,13 @@ void values_end_pass(struct values *values)
 void values_keep_consent(struct values *values, const struct csv_row *row,
                          const struct slice *stored)
 {
-    if (!values->row_standing.no_mail)
+    if (!values->row_status.no_mail)
         return;
-    for (size_t i = 0; i < values->standing.count; i++) {
-        const struct standing_column *column = &values->standing.column[i];
+    for (size_t i = 0; i < values->status_columns.count; i++) {
+        const struct status_column *column = &values->status_columns.column[i];
         const size_t place = values_place(values, column->at);
 
-        if (standing_ends_mail(column, row) &&
+        if (row_status_ends_mail(column, row) &&
             (place == COLUMN_NONE || stored[place].size == 0 ||
              !slice_equal(columns_cell(row, column->at), stored[place])))
             return;

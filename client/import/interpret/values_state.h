@@ -7,7 +7,7 @@
 
 #include "client/import/interpret/cell.h"
 #include "client/import/interpret/remarks.h"
-#include "client/import/interpret/standing.h"
+#include "client/import/interpret/row_status.h"
 #include "client/import/interpret/values.h"
 
 /* A cache for cells that repeat, such as countries and end dates. */
@@ -33,9 +33,9 @@ struct values {
     struct cell_rules rules; /* common to all columns */
     struct reading reading;
     struct date_columns *dates;
-    struct standing standing;
+    struct status_columns status_columns;
     struct remarks remarks;
-    struct standing_row row_standing; /* of the current row */
+    struct row_status row_status; /* of the current row */
     struct distinct asked_countries;
     uint64_t told;     /* notices were added up to this line */
     bool telling;      /* add notices for the current row */

@@ -2,7 +2,7 @@
 /* preview_columns.c - Collect the values of each column, and find out what they bring about.
  *
  * This file has no rule about values.  A field's value is taken from a planned row, and
- * standing.h says whether a cell sets the status or ends the mail. */
+ * row_status.h says whether a cell sets the status or ends the mail. */
 #include "client/import/plan/preview_columns.h"
 
 #include <stdlib.h>
@@ -10,7 +10,7 @@
 
 #include "client/base/language.h"
 #include "client/csv/reader.h"
-#include "client/import/interpret/standing.h"
+#include "client/import/interpret/row_status.h"
 #include "client/import/state.h"
 #include "client/import/text.h"
 #include "proto/words.h"
@@ -330,8 +330,8 @@ static void explain_value(const struct preview_columns *columns, const struct im
     const struct column *column = &columns->column[at];
     const struct import_column *field = field_of(import, column);
     const struct slice cell = columns_text(bytes_of(&value->cell));
-    const struct standing_row says =
-        standing_of_cell(values_standing(import->row_values), at, cell);
+    const struct row_status says =
+        row_status_of_cell(values_status_columns(import->row_values), at, cell);
     const bool is_status = field != NULL && column->place == import->columns.status;
     const bool is_mail = field != NULL && column->place == columns->mail;
     const bool no_mail = says.no_mail || (is_mail && slice_is_text(cell, "no"));

@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* standing.h - Derive each row's membership status and consent to mail from all its columns.
+/* row_status.h - Derive each row's membership status and consent to mail from all its columns.
  *
  * Several columns can bear on them: a status, a date of leaving, "Paid", "Newsletter" and
  * others.  Every value of such a column is understood, explained by the map, or asked about.
  * values.c calls this module after the columns are identified, and then for each row. */
-#ifndef CHAPTERCTL_STANDING_H
-#define CHAPTERCTL_STANDING_H
+#ifndef CHAPTERCTL_ROW_STATUS_H
+#define CHAPTERCTL_ROW_STATUS_H
 
 #include "client/import/interpret/claims.h"
 #include "client/import/interpret/date_columns.h"
 #include "client/import/interpret/meaning.h"
 
-struct standing_column {
+struct status_column {
     size_t at;
     char label[CLAIMS_LABEL_SIZE]; /* the column's name in a map line */
     struct meaning_column kind;
@@ -22,8 +22,8 @@ struct standing_column {
     bool asked;  /* a question was raised while the rows were converted */
 };
 
-/* A zeroed struct is ready for standing_decide(). */
-struct standing {
+/* A zeroed struct is ready for row_status_decide(). */
+struct status_columns {
     const struct reading *reading;
     const struct date_columns *dates;
     bool no_mail_for_all;
@@ -34,16 +34,16 @@ struct standing {
     bool sets_expires;
     bool status_for_new; /* the status is a guess and applies only to new members */
     size_t count;
-    struct standing_column column[CSV_COLUMNS_MAX];
+    struct status_column column[CSV_COLUMNS_MAX];
 };
 
 /* Decide from the other columns whether "On Hold" is about bounces. */
-void standing_settle_on_hold(struct survey *survey);
+void row_status_settle_on_hold(struct survey *survey);
 /* Judge the values of the columns.  reading and dates must stay valid. */
-void standing_decide(struct standing *standing, const struct reading *reading,
-                     const struct date_columns *dates);
+void row_status_decide(struct status_columns *columns, const struct reading *reading,
+                       const struct date_columns *dates);
 
-struct standing_row {
+struct row_status {
     enum member_status status; /* MEMBER_NONE: the row does not set one */
     bool status_unknown;       /* the status column has a value that is not understood */
     bool no_mail;
@@ -53,11 +53,11 @@ struct standing_row {
         invalid_date; /* the column of a date of leaving that does not exist, or COLUMN_NONE */
 };
 /* Read a member's row.  This can raise further questions, such as about an empty cell. */
-struct standing_row standing_of_row(struct standing *standing, const struct csv_row *row);
+struct row_status row_status_read(struct status_columns *columns, const struct csv_row *row);
 /* Return what one cell says by itself, without raising a question. */
-struct standing_row standing_of_cell(const struct standing *standing, size_t at,
+struct row_status row_status_of_cell(const struct status_columns *columns, size_t at,
                                      struct slice text);
 /* Check whether the row's cell in this column ends the mail. */
-bool standing_ends_mail(const struct standing_column *column, const struct csv_row *row);
+bool row_status_ends_mail(const struct status_column *column, const struct csv_row *row);
 
 #endif

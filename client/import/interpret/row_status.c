@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* standing.c - Ask about unclear values, and combine the columns of a row.
+/* row_status.c - Ask about unclear values, and combine the columns of a row.
  *
  * Any column can end the mail.  For the status, having left outweighs being suspended, which
  * outweighs the status column, which outweighs "Active" and "Paid". */
-#include "client/import/interpret/standing.h"
+#include "client/import/interpret/row_status.h"
 
 #include <string.h>
 
@@ -13,40 +13,40 @@
 #include "client/import/languages/vocabulary.h"
 #include "proto/date.h"
 
-static bool has_column(const struct standing *standing, enum column_holds holds)
+static bool has_column(const struct status_columns *columns, enum column_holds holds)
 {
-    return survey_find(standing->reading->survey, holds) != COLUMN_NONE;
+    return survey_find(columns->reading->survey, holds) != COLUMN_NONE;
 }
 
-static bool is_chosen(const struct standing *standing, size_t at)
+static bool is_chosen(const struct status_columns *columns, size_t at)
 {
-    return standing->reading->survey->column[at].chosen;
+    return columns->reading->survey->column[at].chosen;
 }
 
 /* --- questions ---------------------------------------------------------------------------- */
 
 /* Check whether another column of such a list could have the same value with another
  * meaning. */
-static bool is_common(const struct standing *standing, const struct standing_column *column,
+static bool is_common(const struct status_columns *columns, const struct status_column *column,
                       struct slice value)
 {
     if (value.size == 0 || choice_answer(value) != ANSWER_UNKNOWN)
         return true;
-    for (size_t i = 0; i < standing->count; i++)
-        if (standing->column[i].at != column->at &&
+    for (size_t i = 0; i < columns->count; i++)
+        if (columns->column[i].at != column->at &&
             (value.size <= 3 ||
              (meaning_is_consent(column->kind.holds) &&
-              standing->column[i].kind.holds != HOLDS_STATUS) ||
-             meaning_is_consent(standing->column[i].kind.holds) ==
+              columns->column[i].kind.holds != HOLDS_STATUS) ||
+             meaning_is_consent(columns->column[i].kind.holds) ==
                  meaning_is_consent(column->kind.holds) ||
-             distinct_find(&standing->reading->values[standing->column[i].at], value) <
+             distinct_find(&columns->reading->values[columns->column[i].at], value) <
                  DISTINCT_MAX))
             return true;
     return false;
 }
 
-static void offer_meanings(const struct standing *standing,
-                           const struct standing_column *column, struct slice value)
+static void offer_meanings(const struct status_columns *columns,
+                           const struct status_column *column, struct slice value)
 {
     static const char *const statuses[MEMBER_STATUS_COUNT] = {
         [MEMBER_ACTIVE] = N_("Active: a member who is counted"),
@@ -55,16 +55,16 @@ static void offer_meanings(const struct standing *standing,
         [MEMBER_SUSPENDED] = N_("Suspended: not counted for the time being"),
         [MEMBER_LEFT] = N_("Left: no longer a member"),
     };
-    struct questions *questions = standing->reading->questions;
+    struct questions *questions = columns->reading->questions;
     const enum column_holds holds = column->kind.holds;
     const bool yes = meaning_expects_yes(holds);
     char buffer[MEANING_PHRASE_SIZE];
     const struct slice phrase = meaning_phrase(&column->kind, value, buffer);
     /* "empty" and "no_mail" would also hold in a later file's other columns. */
     const struct slice narrow =
-        standing->count > 1 || is_common(standing, column, value) ? phrase : value;
+        columns->count > 1 || is_common(columns, column, value) ? phrase : value;
 
-    if (is_common(standing, column, value))
+    if (is_common(columns, column, value))
         value = phrase;
     if (meaning_is_consent(holds)) {
         questions_choice(questions, yes ? "no" : "yes", value, "The member wants no mail");
@@ -81,16 +81,16 @@ static void offer_meanings(const struct standing *standing,
                      "Keep the column as text in a custom field");
 }
 
-static const char *stake_of(const struct standing_column *column)
+static const char *stake_of(const struct status_column *column)
 {
     return meaning_is_consent(column->kind.holds) ? _("who gets mail")
                                                   : _("who is counted as a member");
 }
 
-static void ask_value(const struct standing *standing, const struct standing_column *column,
+static void ask_value(const struct status_columns *columns, const struct status_column *column,
                       struct slice value)
 {
-    struct questions *questions = standing->reading->questions;
+    struct questions *questions = columns->reading->questions;
     const struct slice name = column->kind.name;
 
     questions_add(questions, "unknown-value", name,
@@ -98,33 +98,33 @@ static void ask_value(const struct standing *standing, const struct standing_col
                   "value mean?",
                   READING_TEXT(name), stake_of(column), READING_TEXT(value));
     questions_sample(questions, value);
-    offer_meanings(standing, column, value);
+    offer_meanings(columns, column, value);
 }
 
-static void sample_values(const struct standing *standing, size_t at)
+static void sample_values(const struct status_columns *columns, size_t at)
 {
-    const struct distinct *values = &standing->reading->values[at];
+    const struct distinct *values = &columns->reading->values[at];
 
     for (size_t i = 0; i < values->count; i++)
-        questions_sample(standing->reading->questions, distinct_text(values, i));
+        questions_sample(columns->reading->questions, distinct_text(values, i));
 }
 
-static void ask_blank(const struct standing *standing, const struct standing_column *column)
+static void ask_blank(const struct status_columns *columns, const struct status_column *column)
 {
     const struct slice name = column->kind.name;
 
-    questions_add(standing->reading->questions, "empty-cells", name,
+    questions_add(columns->reading->questions, "empty-cells", name,
                   "Column \"%.*s\" decides %s. Some of its cells say yes, and the others are "
                   "empty. What does an empty cell mean?",
                   READING_TEXT(name), stake_of(column));
-    sample_values(standing, column->at);
-    offer_meanings(standing, column, SLICE_NONE);
+    sample_values(columns, column->at);
+    offer_meanings(columns, column, SLICE_NONE);
 }
 
-static void ask_conflict(const struct standing *standing, const struct standing_column *column,
-                         const struct csv_row *row)
+static void ask_conflict(const struct status_columns *columns,
+                         const struct status_column *column, const struct csv_row *row)
 {
-    const struct reading *reading = standing->reading;
+    const struct reading *reading = columns->reading;
     const size_t status = survey_find(reading->survey, HOLDS_STATUS);
     const struct slice first = columns_cell(reading->header, status);
     const struct slice name = column->kind.name;
@@ -165,32 +165,33 @@ static bool is_from_program(const struct survey *survey)
     return false;
 }
 
-void standing_settle_on_hold(struct survey *survey)
+void row_status_settle_on_hold(struct survey *survey)
 {
     for (size_t i = 0; i < survey->count; i++)
         if (is_on_hold(survey, i))
             survey->column[i].holds = is_from_program(survey) ? HOLDS_CLEANED : HOLDS_PAUSED;
 }
 
-static void ask_on_hold(const struct standing *standing, const struct standing_column *column)
+static void ask_on_hold(const struct status_columns *columns,
+                        const struct status_column *column)
 {
-    struct questions *questions = standing->reading->questions;
+    struct questions *questions = columns->reading->questions;
     const struct slice name = column->kind.name;
 
     questions_add(questions, "on-hold", name,
                   "Column \"%.*s\" may be about the membership or about the e-mail address. "
                   "What does it mean if a person is marked there?",
                   READING_TEXT(name));
-    sample_values(standing, column->at);
+    sample_values(columns, column->at);
     questions_choice(questions, "cleaned", name, "Mail to the address bounces, as in CiviCRM");
     questions_choice(questions, "paused", name, "The membership is suspended");
     questions_choice(questions, "own", name, "Keep the column as text in a custom field");
 }
 
 /* Newsletter programs export one file for each state, and only its name tells which. */
-static void check_file_name(struct standing *standing)
+static void check_file_name(struct status_columns *columns)
 {
-    const struct reading *reading = standing->reading;
+    const struct reading *reading = columns->reading;
     const char *slash = strrchr(reading->path, '/');
     const char *file = slash == NULL ? reading->path : slash + 1;
     const struct slice name = slice_of_text(file);
@@ -200,7 +201,7 @@ static void check_file_name(struct standing *standing)
     if (state == MAIL_UNKNOWN || state == MAIL_SUBSCRIBED)
         return;
     if (given == NULL && strstr(file, "_export") == NULL) {
-        if (standing->sets_mail)
+        if (columns->sets_mail)
             return;
         questions_add(reading->questions, "file-of-unsubscribed", SLICE_NONE,
                       "The name of the file %.*s suggests that its people must get no mail. Is "
@@ -209,7 +210,7 @@ static void check_file_name(struct standing *standing)
         questions_choice(reading->questions, "no_mail", name, "Nobody in this file gets mail");
         questions_choice(reading->questions, "empty", name, "The name means nothing");
     } else if (given == NULL || strcmp(given, "no_mail") == 0) {
-        standing->sets_mail = standing->no_mail_for_all = true;
+        columns->sets_mail = columns->no_mail_for_all = true;
         notices_add(
             reading->notices, 0, NULL, "no-mail-for-all",
             "everyone in this file gets mail=no, because the file's name says that they "
@@ -221,17 +222,17 @@ static void check_file_name(struct standing *standing)
 
 /* Check whether the column bears on status or consent.  An export already has their results, so
  * the history in its custom fields does not count. */
-static bool is_decisive(const struct standing *standing, size_t at)
+static bool is_decisive(const struct status_columns *columns, size_t at)
 {
-    const struct survey_column *column = &standing->reading->survey->column[at];
-    const bool counts = column->chosen || !standing->reading->exported;
+    const struct survey_column *column = &columns->reading->survey->column[at];
+    const bool counts = column->chosen || !columns->reading->exported;
 
     switch (column->holds) {
     case HOLDS_OWN:
         return column->spare == HOLDS_STATUS && !column->chosen && counts;
     case HOLDS_PAID:
-        return column->chosen || (counts && !has_column(standing, HOLDS_STATUS) &&
-                                  !has_column(standing, HOLDS_EXPIRES));
+        return column->chosen || (counts && !has_column(columns, HOLDS_STATUS) &&
+                                  !has_column(columns, HOLDS_EXPIRES));
     case HOLDS_LEFT_ON:
     case HOLDS_CLEANED:
     case HOLDS_MAIL:
@@ -249,18 +250,18 @@ static bool is_decisive(const struct standing *standing, size_t at)
     }
 }
 
-static bool may_ask(const struct standing *standing, const struct standing_column *column)
+static bool may_ask(const struct status_columns *columns, const struct status_column *column)
 {
     if (column->second && !column->kind.of_newsletter)
         return false; /* it may hold anything, such as a marital status */
-    return !standing->reading->exported || column->kind.holds == HOLDS_STATUS;
+    return !columns->reading->exported || column->kind.holds == HOLDS_STATUS;
 }
 
 /* Check whether the cell is a date of leaving, which each row reads by the column's rules. */
-static bool is_leaving_date(const struct standing *standing,
-                            const struct standing_column *column, struct slice text)
+static bool is_leaving_date(const struct status_columns *columns,
+                            const struct status_column *column, struct slice text)
 {
-    const struct date_rules rules = date_columns_rules(standing->dates, column->at);
+    const struct date_rules rules = date_columns_rules(columns->dates, column->at);
     struct date_parts parts;
     int32_t days;
 
@@ -272,9 +273,9 @@ static bool is_leaving_date(const struct standing *standing,
 
 /* Decide whether empty cells are harmless.  They are not if every other cell says yes, because
  * leaving a cell empty is then the only way to say no. */
-static void judge_blank(const struct standing *standing, struct standing_column *column)
+static void judge_blank(const struct status_columns *columns, struct status_column *column)
 {
-    const struct distinct *values = &standing->reading->values[column->at];
+    const struct distinct *values = &columns->reading->values[column->at];
     const bool status = column->kind.holds == HOLDS_STATUS;
     bool only_yes = values->count > 0 && (status || meaning_expects_yes(column->kind.holds));
 
@@ -286,14 +287,14 @@ static void judge_blank(const struct standing *standing, struct standing_column 
                     (meaning->answer == ANSWER_YES && !meaning->no_mail);
     }
     /* In the standard format, an empty status is documented to change nothing. */
-    if (!only_yes || !may_ask(standing, column) || standing->reading->exported ||
+    if (!only_yes || !may_ask(columns, column) || columns->reading->exported ||
         (status && slice_is_text(column->kind.name, "status")))
         column->of_blank.understood = true;
 }
 
-static void judge_values(const struct standing *standing, struct standing_column *column)
+static void judge_values(const struct status_columns *columns, struct status_column *column)
 {
-    const struct distinct *values = &standing->reading->values[column->at];
+    const struct distinct *values = &columns->reading->values[column->at];
     uint64_t unknown_rows = 0;
     uint64_t rows = 0;
 
@@ -301,25 +302,25 @@ static void judge_values(const struct standing *standing, struct standing_column
         const struct slice text = distinct_text(values, i);
 
         column->meanings[i] = meaning_of(&column->kind, text);
-        column->meanings[i].understood |= is_leaving_date(standing, column, text);
+        column->meanings[i].understood |= is_leaving_date(columns, column, text);
         unknown_rows += column->meanings[i].understood ? 0 : values->rows[i];
         rows += values->rows[i];
     }
-    for (size_t i = 0; i < values->count && may_ask(standing, column); i++) {
+    for (size_t i = 0; i < values->count && may_ask(columns, column); i++) {
         if (column->meanings[i].understood)
             continue;
-        ask_value(standing, column, distinct_text(values, i));
+        ask_value(columns, column, distinct_text(values, i));
         if (column->kind.holds == HOLDS_STATUS && !column->second &&
             !column->kind.of_newsletter && (unknown_rows * 2 <= rows || unknown_rows == 1))
-            questions_only_rejects(standing->reading->questions);
+            questions_only_rejects(columns->reading->questions);
     }
-    judge_blank(standing, column);
+    judge_blank(columns, column);
 }
 
 /* Note which fields the column can set.  Return whether it states a membership status. */
-static bool note_effects(struct standing *standing, const struct standing_column *column)
+static bool note_effects(struct status_columns *columns, const struct status_column *column)
 {
-    const struct distinct *values = &standing->reading->values[column->at];
+    const struct distinct *values = &columns->reading->values[column->at];
     const enum column_holds holds = column->kind.holds;
     bool no_mail = column->of_blank.no_mail || (holds == HOLDS_STATUS && values->incomplete);
     bool status = column->of_blank.status != MEMBER_NONE;
@@ -330,35 +331,35 @@ static bool note_effects(struct standing *standing, const struct standing_column
         removed |= column->meanings[i].removed;
         status |= column->meanings[i].status != MEMBER_NONE;
     }
-    if (holds == HOLDS_PAUSED && status && !standing->reading->exported &&
-        is_on_hold(standing->reading->survey, column->at))
-        ask_on_hold(standing, column);
-    standing->sets_mail |= no_mail || meaning_is_consent(holds) || column->kind.of_newsletter;
-    standing->sets_expires |=
-        holds == HOLDS_LEFT_ON && date_years_reach_today(standing->dates, column->at);
-    standing->status_for_new |= holds == HOLDS_CLEANED ? removed : column->kind.of_newsletter;
+    if (holds == HOLDS_PAUSED && status && !columns->reading->exported &&
+        is_on_hold(columns->reading->survey, column->at))
+        ask_on_hold(columns, column);
+    columns->sets_mail |= no_mail || meaning_is_consent(holds) || column->kind.of_newsletter;
+    columns->sets_expires |=
+        holds == HOLDS_LEFT_ON && date_years_reach_today(columns->dates, column->at);
+    columns->status_for_new |= holds == HOLDS_CLEANED ? removed : column->kind.of_newsletter;
     if (column->second || meaning_is_consent(holds))
         return false;
     return status || (holds != HOLDS_PAID && !column->kind.of_newsletter);
 }
 
-void standing_decide(struct standing *standing, const struct reading *reading,
-                     const struct date_columns *dates)
+void row_status_decide(struct status_columns *columns, const struct reading *reading,
+                       const struct date_columns *dates)
 {
     bool states_status = false;
 
-    standing->reading = reading;
-    standing->dates = dates;
+    columns->reading = reading;
+    columns->dates = dates;
     for (size_t at = 0; at < reading->survey->count; at++) {
-        struct standing_column *column = &standing->column[standing->count];
+        struct status_column *column = &columns->column[columns->count];
         const enum column_holds holds = reading->survey->column[at].holds;
         const struct slice header = columns_cell(reading->header, at);
         struct slice label;
 
-        if (!is_decisive(standing, at))
+        if (!is_decisive(columns, at))
             continue;
         label = claims_label(reading->survey, at, column->label);
-        standing->count++;
+        columns->count++;
         column->at = at;
         column->second = holds == HOLDS_OWN;
         column->weak = holds == HOLDS_ENROLLED && !reading->survey->column[at].canonical &&
@@ -371,46 +372,46 @@ void standing_decide(struct standing *standing, const struct reading *reading,
         column->kind.any_text |=
             holds == HOLDS_CLEANED && survey_find(reading->survey, HOLDS_CLEANED) != at;
     }
-    for (size_t i = 0; i < standing->count; i++) {
-        judge_values(standing, &standing->column[i]);
-        states_status |= note_effects(standing, &standing->column[i]);
+    for (size_t i = 0; i < columns->count; i++) {
+        judge_values(columns, &columns->column[i]);
+        states_status |= note_effects(columns, &columns->column[i]);
     }
-    standing->status_for_new &= !states_status;
-    standing->sets_status =
-        states_status || standing->status_for_new || has_column(standing, HOLDS_EXPIRES);
+    columns->status_for_new &= !states_status;
+    columns->sets_status =
+        states_status || columns->status_for_new || has_column(columns, HOLDS_EXPIRES);
     if (reading->path != NULL && !reading->exported)
-        check_file_name(standing);
+        check_file_name(columns);
 }
 
 /* --- rows --------------------------------------------------------------------------------- */
 
-static bool read_day(const struct standing *standing, const struct csv_row *row, size_t at,
+static bool read_day(const struct status_columns *columns, const struct csv_row *row, size_t at,
                      int32_t *out_days)
 {
     struct date_rules rules;
 
     if (at == COLUMN_NONE)
         return false;
-    rules = date_columns_rules(standing->dates, at);
+    rules = date_columns_rules(columns->dates, at);
     return date_days(columns_cell(row, at), &rules, out_days) ||
            date_period(columns_cell(row, at), &rules, out_days);
 }
 
 /* Read a date of leaving.  A later join date shows that the member came back. */
-static struct meaning read_leaving(const struct standing *standing, size_t at,
-                                   const struct csv_row *row, struct standing_row *result)
+static struct meaning read_leaving(const struct status_columns *columns, size_t at,
+                                   const struct csv_row *row, struct row_status *result)
 {
     struct meaning meaning = { .understood = true };
     int32_t joined;
     int32_t left;
 
-    if (!read_day(standing, row, at, &left))
+    if (!read_day(columns, row, at, &left))
         result->invalid_date = at;
-    else if (read_day(standing, row, survey_find(standing->reading->survey, HOLDS_JOINED),
+    else if (read_day(columns, row, survey_find(columns->reading->survey, HOLDS_JOINED),
                       &joined) &&
              joined > left)
         return meaning;
-    else if (left < standing->reading->today)
+    else if (left < columns->reading->today)
         meaning.status = MEMBER_LEFT;
     else if (date_month(left) / 12 < 2200) { /* a later date means "never" */
         result->leaves = true;
@@ -421,62 +422,63 @@ static struct meaning read_leaving(const struct standing *standing, size_t at,
 
 /* Check whether an end date or a status tells about a row whose cell in this column is
  * empty. */
-static bool is_stated_elsewhere(const struct standing *standing,
-                                const struct standing_column *column, const struct csv_row *row)
+static bool is_stated_elsewhere(const struct status_columns *columns,
+                                const struct status_column *column, const struct csv_row *row)
 {
     static const enum column_holds others[] = { HOLDS_EXPIRES, HOLDS_STATUS, HOLDS_LEFT_ON };
 
     if (meaning_is_consent(column->kind.holds) || column->kind.of_newsletter)
         return false;
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++)
-        if (columns_cell(row, survey_find(standing->reading->survey, others[i])).size > 0)
+        if (columns_cell(row, survey_find(columns->reading->survey, others[i])).size > 0)
             return true;
     return false;
 }
 
-static struct meaning read_cell(const struct standing *standing, struct standing_column *column,
-                                const struct csv_row *row, struct standing_row *result)
+static struct meaning read_cell(const struct status_columns *columns,
+                                struct status_column *column, const struct csv_row *row,
+                                struct row_status *result)
 {
     const struct slice text = columns_cell(row, column->at);
     struct meaning meaning;
     size_t index;
 
     if (text.size == 0) {
-        if (is_stated_elsewhere(standing, column, row))
+        if (is_stated_elsewhere(columns, column, row))
             return (struct meaning){ .understood = true };
         if (!column->of_blank.understood)
-            ask_blank(standing, column);
+            ask_blank(columns, column);
         column->of_blank.understood = true;
         return column->of_blank;
     }
-    if (column->kind.holds == HOLDS_LEFT_ON && is_leaving_date(standing, column, text))
-        return read_leaving(standing, column->at, row, result);
-    if ((index = distinct_find(&standing->reading->values[column->at], text)) < DISTINCT_MAX)
+    if (column->kind.holds == HOLDS_LEFT_ON && is_leaving_date(columns, column, text))
+        return read_leaving(columns, column->at, row, result);
+    if ((index = distinct_find(&columns->reading->values[column->at], text)) < DISTINCT_MAX)
         return column->meanings[index];
     meaning = meaning_of(&column->kind, text);
-    if (!meaning.understood && !column->asked && may_ask(standing, column)) {
+    if (!meaning.understood && !column->asked && may_ask(columns, column)) {
         column->asked = true;
-        ask_value(standing, column, text);
+        ask_value(columns, column, text);
     }
     return meaning;
 }
 
 /* A "no" under "Active" may only repeat what the status or the end date says. */
-static enum member_status weaken(const struct standing *standing,
-                                 const struct standing_column *column,
-                                 const struct csv_row *row, enum member_status status)
+static enum member_status weaken(const struct status_columns *columns,
+                                 const struct status_column *column, const struct csv_row *row,
+                                 enum member_status status)
 {
     int32_t expires;
 
     return column->weak && status == MEMBER_LEFT &&
-                   read_day(standing, row,
-                            survey_find(standing->reading->survey, HOLDS_EXPIRES), &expires) &&
-                   expires < standing->reading->today
+                   read_day(columns, row, survey_find(columns->reading->survey, HOLDS_EXPIRES),
+                            &expires) &&
+                   expires < columns->reading->today
                ? MEMBER_LAPSED
                : status;
 }
 
-static int weight_of(const struct standing_column *column, enum member_status status)
+static int weight_of(const struct status_column *column, enum member_status status)
 {
     if (status == MEMBER_NONE || column->second)
         return 0;
@@ -490,16 +492,16 @@ static int weight_of(const struct standing_column *column, enum member_status st
 }
 
 /* Check whether the column denies a membership, and the user has not said that it may. */
-static bool may_conflict(const struct standing *standing, const struct standing_column *column,
-                         enum member_status status)
+static bool may_conflict(const struct status_columns *columns,
+                         const struct status_column *column, enum member_status status)
 {
-    if (column->asked || is_chosen(standing, column->at))
+    if (column->asked || is_chosen(columns, column->at))
         return false;
     return column->weak ? status > MEMBER_ACTIVE
                         : column->kind.holds == HOLDS_LEFT_ON && status == MEMBER_LEFT;
 }
 
-bool standing_ends_mail(const struct standing_column *column, const struct csv_row *row)
+bool row_status_ends_mail(const struct status_column *column, const struct csv_row *row)
 {
     const struct slice text = columns_cell(row, column->at);
 
@@ -507,45 +509,45 @@ bool standing_ends_mail(const struct standing_column *column, const struct csv_r
 }
 
 /* Tell once that a row has no status although the list has a column for it. */
-static void note_blank(struct standing *standing, const struct standing_column *column,
+static void note_blank(struct status_columns *columns, const struct status_column *column,
                        const struct csv_row *row)
 {
-    if (standing->blank_told || column->kind.of_newsletter ||
+    if (columns->blank_told || column->kind.of_newsletter ||
         columns_cell(row, column->at).size > 0 ||
-        standing->reading->values[column->at].count == 0 ||
-        is_stated_elsewhere(standing, column, row) ||
+        columns->reading->values[column->at].count == 0 ||
+        is_stated_elsewhere(columns, column, row) ||
         meaning_in_map(&column->kind, SLICE_NONE).understood)
         return;
-    standing->blank_told = true;
-    notices_add(standing->reading->notices, 0, "status", "status-empty",
+    columns->blank_told = true;
+    notices_add(columns->reading->notices, 0, "status", "status-empty",
                 "column %.*s is empty in some rows, first in line %llu. A new member without a "
                 "status is active, and an existing member keeps the status",
                 READING_TEXT(column->kind.name), (unsigned long long)row->line);
 }
 
-struct standing_row standing_of_row(struct standing *standing, const struct csv_row *row)
+struct row_status row_status_read(struct status_columns *columns, const struct csv_row *row)
 {
-    struct standing_row result = { .no_mail = standing->no_mail_for_all,
-                                   .invalid_date = COLUMN_NONE };
-    struct standing_column *denying = NULL;
+    struct row_status result = { .no_mail = columns->no_mail_for_all,
+                                 .invalid_date = COLUMN_NONE };
+    struct status_column *denying = NULL;
     bool says_active = false;
     bool removed = false;
     int weight = 0;
 
-    for (size_t i = 0; i < standing->count; i++) {
-        struct standing_column *column = &standing->column[i];
-        struct meaning meaning = read_cell(standing, column, row, &result);
+    for (size_t i = 0; i < columns->count; i++) {
+        struct status_column *column = &columns->column[i];
+        struct meaning meaning = read_cell(columns, column, row, &result);
 
-        meaning.status = weaken(standing, column, row, meaning.status);
+        meaning.status = weaken(columns, column, row, meaning.status);
         result.no_mail |= meaning.no_mail;
         removed |= meaning.removed;
         if (column->kind.holds == HOLDS_STATUS && !column->second) {
             result.status_unknown = !meaning.understood;
             says_active = meaning.status == MEMBER_ACTIVE;
             if (meaning.status == MEMBER_NONE)
-                note_blank(standing, column, row);
+                note_blank(columns, column, row);
         }
-        if (may_conflict(standing, column, meaning.status))
+        if (may_conflict(columns, column, meaning.status))
             denying = column;
         if (weight_of(column, meaning.status) > weight) {
             weight = weight_of(column, meaning.status);
@@ -554,39 +556,39 @@ struct standing_row standing_of_row(struct standing *standing, const struct csv_
     }
     if (says_active && denying != NULL) {
         denying->asked = true;
-        ask_conflict(standing, denying, row);
+        ask_conflict(columns, denying, row);
     }
-    if (standing->status_for_new && removed)
+    if (columns->status_for_new && removed)
         result.status = MEMBER_LAPSED;
     return result;
 }
 
-struct standing_row standing_of_cell(const struct standing *standing, size_t at,
+struct row_status row_status_of_cell(const struct status_columns *columns, size_t at,
                                      struct slice text)
 {
-    struct standing_row result = { .invalid_date = COLUMN_NONE };
-    const struct standing_column *column = standing->column;
+    struct row_status result = { .invalid_date = COLUMN_NONE };
+    const struct status_column *column = columns->column;
     struct csv_row row = { .count = at + 1 };
     struct meaning meaning;
     size_t index;
 
-    while (column < standing->column + standing->count && column->at != at)
+    while (column < columns->column + columns->count && column->at != at)
         column++;
-    if (column == standing->column + standing->count)
+    if (column == columns->column + columns->count)
         return result;
     row.cells[at] = text;
     if (text.size == 0)
         meaning = column->of_blank;
-    else if (column->kind.holds == HOLDS_LEFT_ON && is_leaving_date(standing, column, text))
-        meaning = read_leaving(standing, at, &row, &result);
-    else if ((index = distinct_find(&standing->reading->values[at], text)) < DISTINCT_MAX)
+    else if (column->kind.holds == HOLDS_LEFT_ON && is_leaving_date(columns, column, text))
+        meaning = read_leaving(columns, at, &row, &result);
+    else if ((index = distinct_find(&columns->reading->values[at], text)) < DISTINCT_MAX)
         meaning = column->meanings[index];
     else
         meaning = meaning_of(&column->kind, text);
     result.no_mail = meaning.no_mail;
     if (weight_of(column, meaning.status) > 0)
         result.status = meaning.status;
-    if (standing->status_for_new && meaning.removed)
+    if (columns->status_for_new && meaning.removed)
         result.status = MEMBER_LAPSED;
     return result;
 }
