@@ -8,9 +8,9 @@
 
 #include "client/base/interrupt.h"
 #include "client/csv/reader.h"
+#include "client/import/apply/precheck.h"
 #include "client/import/apply/rejects.h"
 #include "client/import/apply/reviews.h"
-#include "client/import/apply/screen.h"
 #include "client/import/apply/send.h"
 #include "client/import/interpret/notes.h"
 #include "client/import/match/load.h"
@@ -59,7 +59,7 @@ static enum exit_code match_and_plan(struct import *import)
 
     note_columns(import);
     if ((exit_code = note_followed(import)) != EXIT_OK ||
-        (exit_code = screen_ask(import)) != EXIT_OK)
+        (exit_code = precheck_ask(import)) != EXIT_OK)
         return exit_code;
     if (preview_new(import, &import->preview) != OK)
         return state_no_memory(import);

@@ -13,9 +13,9 @@
 
 #include "client/base/interrupt.h"
 #include "client/base/language.h"
+#include "client/import/apply/precheck.h"
 #include "client/import/apply/refusals.h"
 #include "client/import/apply/rejects.h"
-#include "client/import/apply/screen.h"
 #include "client/import/match/own.h"
 #include "client/import/plan/preview.h"
 #include "client/import/read/rows.h"
@@ -338,10 +338,10 @@ enum exit_code send_planned(struct import *import)
     enum exit_code exit_code;
     enum status status;
 
-    import->counts.added = import->requests.screened[REQUEST_ADD];
-    import->counts.changed = import->requests.screened[REQUEST_CHANGE];
-    import->counts.lapsed = import->requests.screened[REQUEST_LAPSE];
-    screen_note_unchecked(import);
+    import->counts.added = import->requests.prechecked[REQUEST_ADD];
+    import->counts.changed = import->requests.prechecked[REQUEST_CHANGE];
+    import->counts.lapsed = import->requests.prechecked[REQUEST_LAPSE];
+    precheck_note_unchecked(import);
     if (requests_total(&import->requests) == 0)
         return EXIT_OK;
     if ((status = requests_order(&import->requests)) != OK)

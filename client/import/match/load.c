@@ -2,7 +2,7 @@
 /* load.c - Pass each member that the daemon lists to the modules that need it. */
 #include "client/import/match/load.h"
 
-#include "client/import/apply/screen.h"
+#include "client/import/apply/precheck.h"
 #include "client/import/match/own.h"
 #include "client/import/match/wanted.h"
 #include "client/import/plan/row_dates.h"
@@ -22,7 +22,7 @@ static enum exit_code take_member(void *context, struct slice member)
     if (status != OK)
         return state_spool_failed(import, status);
     columns_keep(&import->columns, member);
-    screen_note_member(&import->requests.screen, member);
+    precheck_note_member(&import->requests.precheck, member);
     return EXIT_OK;
 }
 

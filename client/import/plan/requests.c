@@ -91,24 +91,24 @@ static void write_fields(struct mp_writer *writer, const struct import_columns *
 enum need { NEED_NOTHING, NEED_SCREENING, NEED_IDENTITY, NEED_EVERYTHING };
 
 /* Decide how much of a request the daemon must see.  plan is NULL for a lapse. */
-static enum need need_of(const struct request_screen *screen, enum request_sort sort,
-                         bool has_id, const struct plan *plan)
+static enum need need_of(const struct precheck *precheck, enum request_sort sort, bool has_id,
+                         const struct plan *plan)
 {
     const size_t count = plan == NULL ? 0 : plan->change_count;
-    const uint64_t fields = sort == REQUEST_ADD ? 0 : screen->member_fields;
-    uint64_t size = sort == REQUEST_ADD ? 0 : screen->member_size;
-    const bool plain_addition = sort == REQUEST_ADD && !has_id && screen->additions_fit;
+    const uint64_t fields = sort == REQUEST_ADD ? 0 : precheck->member_fields;
+    uint64_t size = sort == REQUEST_ADD ? 0 : precheck->member_size;
+    const bool plain_addition = sort == REQUEST_ADD && !has_id && precheck->additions_fit;
     bool watched = sort == REQUEST_ADD && !plain_addition;
 
-    if (screen->all)
+    if (precheck->all)
         return NEED_NOTHING;
-    if (!screen->on)
+    if (!precheck->on)
         return NEED_EVERYTHING;
     for (size_t i = 0; i < count; i++) {
-        watched |= screen->watched[plan->changes[i].column];
+        watched |= precheck->watched[plan->changes[i].column];
         size += plan->changes[i].text.size + FIELD_NAME_MAX + 5;
     }
-    if (size > screen->size_max || fields + count > screen->fields_max)
+    if (size > precheck->size_max || fields + count > precheck->fields_max)
         return NEED_EVERYTHING;
     return !watched ? NEED_NOTHING : plain_addition ? NEED_SCREENING : NEED_IDENTITY;
 }
@@ -117,22 +117,22 @@ enum status requests_add(struct import_requests *requests, uint64_t line,
                          enum request_sort sort, const uint8_t *id,
                          const struct import_columns *columns, const struct plan *plan)
 {
-    const enum need need = need_of(&requests->screen, sort, id != NULL, plan);
+    const enum need need = need_of(&requests->precheck, sort, id != NULL, plan);
     struct mp_writer *writer;
 
-    /* Screened requests count here too, so that a dry run has the order of the import. */
+    /* Prechecked requests count here too, so that a dry run has the order of the import. */
     if (id != NULL) {
         requests->unordered |= memcmp(id, requests->last_id, ID_SIZE) < 0;
         memcpy(requests->last_id, id, ID_SIZE);
         requests->id_count++;
     }
     if (need == NEED_NOTHING) {
-        requests->screened[sort]++;
+        requests->prechecked[sort]++;
         return OK;
     }
     writer = begin(requests, id == NULL ? 2 : 3);
     write_fields(writer, columns, plan,
-                 need == NEED_EVERYTHING ? NULL : requests->screen.watched);
+                 need == NEED_EVERYTHING ? NULL : requests->precheck.watched);
     end(writer, id, need == NEED_SCREENING ? "screen" : "put");
     return keep(requests, line, sort, id);
 }
@@ -158,8 +158,8 @@ enum status requests_add_lapse(struct import_requests *requests, const uint8_t i
 {
     struct mp_writer *writer;
 
-    if (need_of(&requests->screen, REQUEST_LAPSE, true, NULL) == NEED_NOTHING) {
-        requests->screened[REQUEST_LAPSE]++;
+    if (need_of(&requests->precheck, REQUEST_LAPSE, true, NULL) == NEED_NOTHING) {
+        requests->prechecked[REQUEST_LAPSE]++;
         return OK;
     }
     writer = begin(requests, 3);

@@ -15,9 +15,9 @@
 
 enum request_sort { REQUEST_ADD, REQUEST_CHANGE, REQUEST_LAPSE, REQUEST_SORTS };
 
-/* The requests that a dry run need not send, because the daemon cannot refuse them.  screen.h
+/* The requests that a dry run need not send, because the daemon cannot refuse them.  precheck.h
  * fills this in.  A zeroed struct lets every request through. */
-struct request_screen {
+struct precheck {
     bool on;
     bool all;           /* no request can be checked, so none is kept */
     bool additions_fit; /* the chapter has room for as many members as there are rows */
@@ -30,8 +30,8 @@ struct request_screen {
 
 /* A zeroed struct is empty. */
 struct import_requests {
-    struct request_screen screen;
-    uint64_t screened[REQUEST_SORTS]; /* counted, but not queued */
+    struct precheck precheck;
+    uint64_t prechecked[REQUEST_SORTS]; /* counted, but not queued */
     struct spool spool;
     struct mp_writer writer;
     uint64_t count[REQUEST_SORTS];

@@ -1,23 +1,23 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* screen.c - Compare the reply to "import.limits" with the most that the file can add. */
-#include "client/import/apply/screen.h"
+/* precheck.c - Compare the reply to "import.limits" with the most that the file can add. */
+#include "client/import/apply/precheck.h"
 
 #include <string.h>
 
 #define RECORD_OVERHEAD 160 /* bytes of a new member that come from no column */
 #define FIELD_OVERHEAD 16   /* bytes of a field besides its name and its cell */
 
-void screen_note_member(struct request_screen *screen, struct slice member)
+void precheck_note_member(struct precheck *precheck, struct slice member)
 {
     struct mp_reader reader;
     size_t fields;
 
     mp_reader_init_validated(&reader, member);
     fields = mp_read_map(&reader, SIZE_MAX);
-    if (fields > screen->member_fields)
-        screen->member_fields = fields;
-    if (member.size > screen->member_size)
-        screen->member_size = member.size;
+    if (fields > precheck->member_fields)
+        precheck->member_fields = fields;
+    if (member.size > precheck->member_size)
+        precheck->member_size = member.size;
 }
 
 /* Return an upper bound for the bytes by which the chapter grows.  A value may be longer than
@@ -42,36 +42,36 @@ static bool read_watched(struct import *import, struct slice list)
         const struct slice field = mp_read_str(&reader, FIELD_NAME_MAX);
 
         for (size_t at = 0; at < import->columns.count; at++)
-            import->requests.screen.watched[at] |=
+            import->requests.precheck.watched[at] |=
                 slice_is_text(field, import->columns.column[at].name);
     }
     return reader.status == OK;
 }
 
-/* If a limit is missing, the screen stays off and every request is checked. */
+/* If a limit is missing, the precheck stays off and every request is checked. */
 static void read_limits(struct import *import, struct slice reply)
 {
-    struct request_screen *screen = &import->requests.screen;
+    struct precheck *precheck = &import->requests.precheck;
     const uint64_t rows = values_row_count(import->row_values);
     uint64_t additions = 0;
     uint64_t bytes = 0;
 
-    screen->on = mp_map_get_uint(reply, "additions", &additions) &&
-                 mp_map_get_uint(reply, "bytes", &bytes) &&
-                 mp_map_get_uint(reply, "member_bytes", &screen->size_max) &&
-                 mp_map_get_uint(reply, "member_fields", &screen->fields_max) &&
-                 read_watched(import, mp_map_get(reply, "watched")) &&
-                 growth_max(import, rows) <= bytes;
-    screen->additions_fit = rows <= additions;
+    precheck->on = mp_map_get_uint(reply, "additions", &additions) &&
+                   mp_map_get_uint(reply, "bytes", &bytes) &&
+                   mp_map_get_uint(reply, "member_bytes", &precheck->size_max) &&
+                   mp_map_get_uint(reply, "member_fields", &precheck->fields_max) &&
+                   read_watched(import, mp_map_get(reply, "watched")) &&
+                   growth_max(import, rows) <= bytes;
+    precheck->additions_fit = rows <= additions;
 }
 
-enum exit_code screen_ask(struct import *import)
+enum exit_code precheck_ask(struct import *import)
 {
     static const uint8_t no_arguments[] = { 0x80 };
     struct slice reply = SLICE_NONE;
     enum exit_code exit_code;
 
-    import->requests.screen.all = !import->apply && import->read_only;
+    import->requests.precheck.all = !import->apply && import->read_only;
     if (import->apply || import->read_only)
         return EXIT_OK;
     exit_code = session_send_raw(import->session, "import.limits",
@@ -80,13 +80,13 @@ enum exit_code screen_ask(struct import *import)
         exit_code = session_receive_if_known(import->session, &reply);
     if (exit_code == EXIT_OK)
         read_limits(import, reply);
-    import->requests.screen.all = exit_code == EXIT_USAGE;
+    import->requests.precheck.all = exit_code == EXIT_USAGE;
     return exit_code == EXIT_USAGE ? EXIT_OK : exit_code;
 }
 
-void screen_note_unchecked(struct import *import)
+void precheck_note_unchecked(struct import *import)
 {
-    if (!import->requests.screen.all || import->counts.added + import->counts.changed == 0)
+    if (!import->requests.precheck.all || import->counts.added + import->counts.changed == 0)
         return;
     if (import->read_only)
         notices_add(
