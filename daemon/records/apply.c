@@ -2,8 +2,8 @@
 /* apply.c - Validate a list of changes from a peer, store it, and advance the feed. */
 #include "daemon/records/apply.h"
 #include "daemon/core/census.h"
-#include "daemon/core/judge.h"
 #include "daemon/core/quota.h"
+#include "daemon/core/validate.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/erased.h"
@@ -87,9 +87,9 @@ static bool list_has(struct node *node, const struct change_source *source,
 
 /* R13.8, step 5: Subtract the tombstones that the head's horizon has passed, unless the list
  * replaces them. */
-static enum status judge_horizon(struct node *node, const struct node_feed *feed, int tier,
-                                 const struct head *head, const struct change_source *source,
-                                 struct judge *judge)
+static enum status validate_horizon(struct node *node, const struct node_feed *feed, int tier,
+                                    const struct head *head, const struct change_source *source,
+                                    struct validation *validation)
 {
     const struct store_feed_tier *held = &feed->stored.tier[tier];
     uint8_t ids[HORIZON_BATCH][ID_SIZE];
@@ -113,7 +113,7 @@ static enum status judge_horizon(struct node *node, const struct node_feed *feed
                 return status;
             after = old.seq[tier];
             if (!list_has(node, source, ids[i]))
-                judge_drop(judge, 1u << tier, ids[i], &old);
+                validate_drop(validation, 1u << tier, ids[i], &old);
         }
     }
     return OK;
@@ -155,14 +155,14 @@ static enum status is_taken(struct node *node, uint32_t generation, const struct
 /* R13.8, step 1. The tiers share their rows. An origin that signs two records with one sequence
  * number therefore contradicts itself, even if they are in different tiers. */
 static enum status seq_is_taken(struct node *node, const struct node_feed *feed,
-                                const struct judge *judge, const struct change *change,
-                                bool *out_taken)
+                                const struct validation *validation,
+                                const struct change *change, bool *out_taken)
 {
     enum status status = OK;
 
     for (int tier = 0; tier < TIERS_PUBLISHED && status == OK && !*out_taken; tier++)
-        if ((judge->tiers & change->tiers & (1u << tier)) && change->seq > judge->from[tier] &&
-            feed->stored.tier[tier].generation != 0)
+        if ((validation->tiers & change->tiers & (1u << tier)) &&
+            change->seq > validation->from[tier] && feed->stored.tier[tier].generation != 0)
             status = is_taken(node, feed->stored.tier[tier].generation, change, out_taken);
     return status;
 }
@@ -186,9 +186,9 @@ static bool is_forgotten(const struct change *change, const struct head *head)
 }
 
 /* R13.8 */
-static enum status judge_list(struct node *node, struct node_feed *feed, unsigned tiers,
-                              const struct head *head, struct change_source *source,
-                              struct judge *judge)
+static enum status validate_list(struct node *node, struct node_feed *feed, unsigned tiers,
+                                 const struct head *head, struct change_source *source,
+                                 struct validation *validation)
 {
     const bool other_history = crosses_epochs(feed, head) || generations_apart(feed);
     struct change change;
@@ -198,7 +198,7 @@ static enum status judge_list(struct node *node, struct node_feed *feed, unsigne
 
     FOR_TIERS (tier, tiers) {
         status = store_get_sum(&node->turn->txn, feed->stored.tier[tier].generation,
-                               (enum tier)tier, &judge->sum[tier]);
+                               (enum tier)tier, &validation->sum[tier]);
         if (status != OK)
             return status;
     }
@@ -210,7 +210,7 @@ static enum status judge_list(struct node *node, struct node_feed *feed, unsigne
 
         /* Reject duplicate ids in a message. The index already makes staged rows unique. */
         if (count++ < EVENT_CHANGES_MAX && !id_set_add(node->turn->id_set, change.id)) {
-            judge->contradiction = true;
+            validation->contradiction = true;
             return OK;
         }
         if (is_forgotten(&change, head))
@@ -218,17 +218,17 @@ static enum status judge_list(struct node *node, struct node_feed *feed, unsigne
         if ((status = get_versions(node, feed, change.id, &old)) != OK)
             return status;
         if ((tiers_apart(feed) || other_history) &&
-            (status = seq_is_taken(node, feed, judge, &change, &taken)) != OK)
+            (status = seq_is_taken(node, feed, validation, &change, &taken)) != OK)
             return status;
         if (taken) {
-            judge->contradiction = true;
+            validation->contradiction = true;
             feed->met_other_history = other_history;
             return OK;
         }
-        judge_change(judge, &change, &old);
+        validate_change(validation, &change, &old);
     }
     FOR_TIERS (tier, tiers) {
-        status = judge_horizon(node, feed, tier, head, source, judge);
+        status = validate_horizon(node, feed, tier, head, source, validation);
         if (status != OK)
             return status;
     }
@@ -238,15 +238,15 @@ static enum status judge_list(struct node *node, struct node_feed *feed, unsigne
 /* --- storing ------------------------------------------------------------------------------ */
 
 /* Return the tiers in which the change is newer than the stored version. */
-static unsigned news_of(const struct judge *judge, unsigned tiers, const struct change *change,
-                        const struct row_version *old)
+static unsigned news_of(const struct validation *validation, unsigned tiers,
+                        const struct change *change, const struct row_version *old)
 {
     unsigned news = 0;
 
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
         const unsigned bit = 1u << tier;
 
-        if ((tiers & change->tiers & bit) && change->seq > judge->from[tier] &&
+        if ((tiers & change->tiers & bit) && change->seq > validation->from[tier] &&
             !((old->tiers & bit) && old->seq[tier] >= change->seq))
             news |= bit;
     }
@@ -397,7 +397,7 @@ static enum status give_generations(struct node *node, struct node_feed *feed, u
 
 static enum status put_list(struct node *node, uint32_t index, unsigned tiers,
                             const struct head *head, struct change_source *source,
-                            const struct judge *judge)
+                            const struct validation *validation)
 {
     struct node_feed *feed = node->feeds->list[index];
     struct change change;
@@ -416,7 +416,7 @@ static enum status put_list(struct node *node, uint32_t index, unsigned tiers,
             continue;
         if ((status = get_versions(node, feed, change.id, &old)) != OK)
             return status;
-        if ((news = news_of(judge, tiers, &change, &old)) == 0)
+        if ((news = news_of(validation, tiers, &change, &old)) == 0)
             continue;
         if (news & TIERS_FEDERATION)
             removed += removals_of_change(
@@ -430,14 +430,14 @@ static enum status put_list(struct node *node, uint32_t index, unsigned tiers,
     if (removed != 0)
         removals_note(node, index, removed);
     if (removes && (status = removal_times_note(&node->turn->txn, head,
-                                                judge->from[TIER_FEDERATION])) != OK)
+                                                validation->from[TIER_FEDERATION])) != OK)
         return status;
     if ((status = drop_behind_horizon(node, feed, tiers, head)) != OK)
         return status;
     FOR_TIERS (tier, tiers)
         if (!BUG(SUM_NOT_STORED)) {
             status = store_put_sum(&node->turn->txn, feed->stored.tier[tier].generation,
-                                   (enum tier)tier, &judge->sum[tier]);
+                                   (enum tier)tier, &validation->sum[tier]);
             if (status != OK)
                 return status;
         }
@@ -509,7 +509,7 @@ enum status apply_list(struct node *node, uint32_t index, unsigned tiers,
 {
     struct node_feed *feed = node->feeds->list[index];
     uint64_t from[TIERS_PUBLISHED];
-    struct judge judge;
+    struct validation validation;
     unsigned good;
     enum status status;
 
@@ -525,16 +525,16 @@ enum status apply_list(struct node *node, uint32_t index, unsigned tiers,
     }
     if (turn_write(node) == NULL)
         return node->turn->error;
-    judge_init(&judge, feed->replica.feed.origin, tiers, from, head->seq);
-    if ((status = judge_list(node, feed, tiers, head, source, &judge)) != OK)
+    validate_init(&validation, feed->replica.feed.origin, tiers, from, head->seq);
+    if ((status = validate_list(node, feed, tiers, head, source, &validation)) != OK)
         return turn_check(node, status);
-    good = BUG(DIGEST_NOT_COMPARED) ? tiers : judge_verdict(&judge, head);
+    good = BUG(DIGEST_NOT_COMPARED) ? tiers : validate_verdict(&validation, head);
     if (BUG(LOWER_HEAD_TAKEN) && head->seq < from[TIER_FEDERATION])
         good = tiers;
-    *out_paused = quota_over_bytes(&feed->quota, good, judge.sum);
+    *out_paused = quota_over_bytes(&feed->quota, good, validation.sum);
     good &= ~*out_paused;
     if (good != 0) {
-        if ((status = put_list(node, index, good, head, source, &judge)) != OK ||
+        if ((status = put_list(node, index, good, head, source, &validation)) != OK ||
             (status = apply_advance(node, index, good, head, envelope)) != OK)
             return turn_check(node, status);
     }

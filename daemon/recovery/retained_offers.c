@@ -6,7 +6,7 @@
  * is verified against the digest in its head before it is used.  This file writes the fetched
  * rows directly, under their own generation, without going through records/apply.c. */
 #include "daemon/recovery/retained_offers.h"
-#include "daemon/core/judge.h"
+#include "daemon/core/validate.h"
 #include "daemon/records/retained.h"
 #include "daemon/recovery/reissue.h"
 #include "daemon/recovery/surplus.h"
@@ -256,11 +256,11 @@ static enum status take_rows(struct node *node, const struct wire_changes *chunk
 
 static bool is_proven(const struct offer_fetch *fetch, const struct wire_changes *chunk)
 {
-    struct judge judge = { .tiers = fetch->tiers };
+    struct validation validation = { .tiers = fetch->tiers };
 
-    memcpy(judge.sum, fetch->sum, sizeof judge.sum);
+    memcpy(validation.sum, fetch->sum, sizeof validation.sum);
     return slice_equal(chunk->head, signed_head_bytes(&fetch->envelope)) &&
-           judge_verdict(&judge, &fetch->head) == fetch->tiers;
+           validate_verdict(&validation, &fetch->head) == fetch->tiers;
 }
 
 /* Retain the fetched state.  HQ retains it for the origin, and the origin retains it until the

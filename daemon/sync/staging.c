@@ -5,8 +5,8 @@
  * to them, or the feed switches to the new generation. */
 #include "daemon/sync/staging.h"
 #include "daemon/core/census.h"
-#include "daemon/core/judge.h"
 #include "daemon/core/quota.h"
+#include "daemon/core/validate.h"
 #include "daemon/io/leaves.h"
 #include "daemon/records/apply.h"
 #include "daemon/records/census.h"
@@ -199,11 +199,11 @@ static enum status apply_staging(struct node *node, uint32_t index, unsigned tie
 static unsigned staging_verdict(struct node *node, const struct store_staging *staging,
                                 const struct head *head)
 {
-    struct judge judge = { .tiers = staging->tiers };
+    struct validation validation = { .tiers = staging->tiers };
 
-    if (load_sums(node, staging, judge.sum) != OK)
+    if (load_sums(node, staging, validation.sum) != OK)
         return 0;
-    return judge_verdict(&judge, head);
+    return validate_verdict(&validation, head);
 }
 
 /* R13.7: Return the valid tiers that exceed the roster's limits. */
@@ -268,8 +268,8 @@ static void prove_divergence(struct node *node, uint32_t index, unsigned tiers,
 static enum status drop_forgotten(struct node *node, const struct store_staging *staging,
                                   const struct head *head)
 {
-    struct judge judge = { .origin = staging->origin, .tiers = staging->tiers };
-    enum status status = load_sums(node, staging, judge.sum);
+    struct validation validation = { .origin = staging->origin, .tiers = staging->tiers };
+    enum status status = load_sums(node, staging, validation.sum);
 
     FOR_TIERS (tier, staging->tiers) {
         uint8_t ids[HORIZON_BATCH][ID_SIZE];
@@ -285,13 +285,13 @@ static enum status drop_forgotten(struct node *node, const struct store_staging 
                     apply_get_version(&node->turn->txn, staging->generation, ids[i], &gone);
                 if (status != OK)
                     break;
-                judge_drop(&judge, 1u << tier, ids[i], &gone);
+                validate_drop(&validation, 1u << tier, ids[i], &gone);
                 status =
                     store_drop_row(&node->turn->txn, staging->generation, 1u << tier, ids[i]);
             }
         }
     }
-    return status == OK ? save_sums(node, staging, judge.sum) : status;
+    return status == OK ? save_sums(node, staging, validation.sum) : status;
 }
 
 static void switch_generation(struct node *node, uint32_t index, unsigned tiers,

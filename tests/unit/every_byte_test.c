@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* every_byte_test.c - one wrong byte anywhere in an event or a chunk: it is refused, or it led
- * to exactly the signed state.  The whole way that a node goes: form, signature, judge. */
+ * to exactly the signed state.  The whole way that a node goes: form, signature, validation. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "daemon/core/feed.h"
-#include "daemon/core/judge.h"
+#include "daemon/core/validate.h"
 #include "proto/wire.h"
 
 #define CHANGES 3
@@ -66,15 +66,15 @@ static int make_event(void **state)
 }
 
 /* What a node at nothing would come to: the tiers that it would put. */
-static unsigned judge_changes(struct slice head_bytes, uint64_t since, unsigned tiers,
-                              struct wire_list list, struct change out_changes[CHANGES])
+static unsigned validate_changes(struct slice head_bytes, uint64_t since, unsigned tiers,
+                                 struct wire_list list, struct change out_changes[CHANGES])
 {
     static const struct feed_term term = { .epoch = 1, .instance = 1, .closed_seq = 0 };
     static const uint64_t from[TIERS_PUBLISHED] = { 0, 0 };
     const struct row_version none = { 0 };
     const struct feed_mark *other = NULL;
     struct change change;
-    struct judge judge;
+    struct validation validation;
     struct feed feed;
     struct head head;
     size_t count = 0;
@@ -85,14 +85,14 @@ static unsigned judge_changes(struct slice head_bytes, uint64_t since, unsigned 
     feed_init(&feed, "fr");
     if (feed_judge(&feed, TIER_FEDERATION, &term, &head, since, &other) != FEED_EXTENDS)
         return 0;
-    judge_init(&judge, "fr", tiers, from, head.seq);
+    validate_init(&validation, "fr", tiers, from, head.seq);
     while (wire_next_change(&list, tiers, &change)) {
-        judge_change(&judge, &change, &none);
+        validate_change(&validation, &change, &none);
         if (count < CHANGES)
             out_changes[count] = change;
         count++;
     }
-    return count == CHANGES ? judge_verdict(&judge, &head) : 0;
+    return count == CHANGES ? validate_verdict(&validation, &head) : 0;
 }
 
 static void assert_originals(const struct change changes[CHANGES], unsigned tiers)
@@ -116,7 +116,7 @@ static unsigned take_event(struct change changes[CHANGES])
 
     if (wire_read_event(slice_of(message, message_size), &event) != OK)
         return 0;
-    return judge_changes(event.head, event.since, event.tiers, event.changes, changes);
+    return validate_changes(event.head, event.since, event.tiers, event.changes, changes);
 }
 
 static unsigned take_chunk(struct change changes[CHANGES])
@@ -127,7 +127,7 @@ static unsigned take_chunk(struct change changes[CHANGES])
         chunk.request != 77 || chunk.index != 0 || strcmp(chunk.origin, "fr") != 0 ||
         chunk.tiers != TIERS_BOTH || chunk.head.size == 0)
         return 0;
-    return judge_changes(chunk.head, chunk.since, chunk.tiers, chunk.changes, changes);
+    return validate_changes(chunk.head, chunk.since, chunk.tiers, chunk.changes, changes);
 }
 
 static void flip_every_bit(unsigned take(struct change changes[CHANGES]), size_t harmless_max)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* judge.h - Validate a list of changes against the checksum that their author signed.
+/* validate.h - Validate a list of changes against the checksum that their author signed.
  *
  * records/apply.c, sync/staging.c and recovery/retained_offers.c call this before they accept
  * changes from a peer. The checksum of a chapter's records is a sum of one hash per record
@@ -10,8 +10,8 @@
  *
  * A match proves that the changes are authentic, regardless of which peer delivered them (Lewi
  * et al. 2019). */
-#ifndef CHAPTERD_JUDGE_H
-#define CHAPTERD_JUDGE_H
+#ifndef CHAPTERD_VALIDATE_H
+#define CHAPTERD_VALIDATE_H
 
 #include "proto/digest.h"
 #include "proto/head.h"
@@ -25,7 +25,7 @@ struct row_version {
     struct slice value[TIERS_PUBLISHED];
 };
 
-struct judge {
+struct validation {
     const char *origin;
     unsigned tiers; /* the tiers to validate */
     /* The current sequence number of each tier. Changes up to it are skipped. */
@@ -36,17 +36,17 @@ struct judge {
 };
 
 /* Start a validation. The caller must fill in sum[] for the tiers before the first change. */
-void judge_init(struct judge *judge, const char *origin, unsigned tiers,
-                const uint64_t from[TIERS_PUBLISHED], uint64_t up_to);
+void validate_init(struct validation *validation, const char *origin, unsigned tiers,
+                   const uint64_t from[TIERS_PUBLISHED], uint64_t up_to);
 /* Add one change to the sums. Return the tiers in which it is newer than the stored version.
  * The caller stores it in those tiers if the verdict is good. */
-unsigned judge_change(struct judge *judge, const struct change *change,
-                      const struct row_version *old);
+unsigned validate_change(struct validation *validation, const struct change *change,
+                         const struct row_version *old);
 /* Subtract a tombstone that has expired because the head's horizon passed it (R13.8, step
  * 5). */
-void judge_drop(struct judge *judge, unsigned tiers, const uint8_t id[ID_SIZE],
-                const struct row_version *old);
+void validate_drop(struct validation *validation, unsigned tiers, const uint8_t id[ID_SIZE],
+                   const struct row_version *old);
 /* Return the tiers whose digest and record count match the head. */
-unsigned judge_verdict(const struct judge *judge, const struct head *head);
+unsigned validate_verdict(const struct validation *validation, const struct head *head);
 
 #endif

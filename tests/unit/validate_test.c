@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* judge_test.c - which lists lead to which heads, per tier. */
+/* validate_test.c - which lists lead to which heads, per tier. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "daemon/core/judge.h"
+#include "daemon/core/validate.h"
 
 static const uint8_t nil[] = { 0xc0 };
 static const uint8_t one[] = { 0x81, 0xa1, 'a', 0x01 };
@@ -53,15 +53,15 @@ static struct head head_over(const struct digest_sum sums[TIERS_PUBLISHED], uint
     return head;
 }
 
-static struct judge begin(const struct digest_sum sums[TIERS_PUBLISHED], uint64_t from,
-                          uint64_t up_to)
+static struct validation begin(const struct digest_sum sums[TIERS_PUBLISHED], uint64_t from,
+                               uint64_t up_to)
 {
     const uint64_t both[TIERS_PUBLISHED] = { from, from };
-    struct judge judge;
+    struct validation validation;
 
-    judge_init(&judge, "fr", TIERS_BOTH, both, up_to);
-    memcpy(judge.sum, sums, sizeof judge.sum);
-    return judge;
+    validate_init(&validation, "fr", TIERS_BOTH, both, up_to);
+    memcpy(validation.sum, sums, sizeof validation.sum);
+    return validation;
 }
 
 static void test_a_delta_leads_to_its_head(void **state)
@@ -75,7 +75,7 @@ static void test_a_delta_leads_to_its_head(void **state)
     const struct row_version old_b = version_of(&b2);
     struct digest_sum mine[TIERS_PUBLISHED] = { 0 };
     struct digest_sum theirs[TIERS_PUBLISHED] = { 0 };
-    struct judge judge;
+    struct validation validation;
     struct head head;
 
     (void)state;
@@ -85,17 +85,17 @@ static void test_a_delta_leads_to_its_head(void **state)
     sum_into(theirs, &b4);
     head = head_over(theirs, 4);
     assert_int_equal(head.count[0], 1); /* a removal is summed, not counted */
-    judge = begin(mine, 2, 4);
-    assert_int_equal(judge_change(&judge, &b2, &old_b), 0); /* known: skipped */
-    assert_int_equal(judge_change(&judge, &a3, &old_a), TIERS_BOTH);
-    assert_int_equal(judge_verdict(&judge, &head), 0); /* one is still missing */
-    assert_int_equal(judge_change(&judge, &b4, &old_b), TIERS_BOTH);
-    assert_int_equal(judge_verdict(&judge, &head), TIERS_BOTH);
+    validation = begin(mine, 2, 4);
+    assert_int_equal(validate_change(&validation, &b2, &old_b), 0); /* known: skipped */
+    assert_int_equal(validate_change(&validation, &a3, &old_a), TIERS_BOTH);
+    assert_int_equal(validate_verdict(&validation, &head), 0); /* one is still missing */
+    assert_int_equal(validate_change(&validation, &b4, &old_b), TIERS_BOTH);
+    assert_int_equal(validate_verdict(&validation, &head), TIERS_BOTH);
     /* the same as a snapshot onto nothing */
-    judge = begin((struct digest_sum[2]){ { .count = 0 }, { .count = 0 } }, 0, 4);
-    judge_change(&judge, &a3, &none);
-    judge_change(&judge, &b4, &none);
-    assert_int_equal(judge_verdict(&judge, &head), TIERS_BOTH);
+    validation = begin((struct digest_sum[2]){ { .count = 0 }, { .count = 0 } }, 0, 4);
+    validate_change(&validation, &a3, &none);
+    validate_change(&validation, &b4, &none);
+    assert_int_equal(validate_verdict(&validation, &head), TIERS_BOTH);
 }
 
 static void test_one_tier_may_be_wrong(void **state)
@@ -104,21 +104,21 @@ static void test_one_tier_may_be_wrong(void **state)
     struct change forged = good;
     struct digest_sum sums[TIERS_PUBLISHED] = { 0 };
     const struct row_version none = { 0 };
-    struct judge judge;
+    struct validation validation;
     struct head head;
 
     (void)state;
     sum_into(sums, &good);
     head = head_over(sums, 1);
     forged.value[TIER_HQ] = slice_of(two, 4);
-    judge = begin((struct digest_sum[2]){ { .count = 0 }, { .count = 0 } }, 0, 1);
-    judge_change(&judge, &forged, &none);
-    assert_int_equal(judge_verdict(&judge, &head), TIERS_FEDERATION);
+    validation = begin((struct digest_sum[2]){ { .count = 0 }, { .count = 0 } }, 0, 1);
+    validate_change(&validation, &forged, &none);
+    assert_int_equal(validate_verdict(&validation, &head), TIERS_FEDERATION);
     forged = good;
     forged.salt[5] = 1; /* the salt is part of the leaf of tier hq */
-    judge = begin((struct digest_sum[2]){ { .count = 0 }, { .count = 0 } }, 0, 1);
-    judge_change(&judge, &forged, &none);
-    assert_int_equal(judge_verdict(&judge, &head), TIERS_FEDERATION);
+    validation = begin((struct digest_sum[2]){ { .count = 0 }, { .count = 0 } }, 0, 1);
+    validate_change(&validation, &forged, &none);
+    assert_int_equal(validate_verdict(&validation, &head), TIERS_FEDERATION);
 }
 
 static void test_every_part_of_a_change_is_proven(void **state)
@@ -133,7 +133,7 @@ static void test_every_part_of_a_change_is_proven(void **state)
     head = head_over(sums, 9);
     for (int what = 0; what < 4; what++) {
         struct change forged = good;
-        struct judge judge =
+        struct validation validation =
             begin((struct digest_sum[2]){ { .count = 0 }, { .count = 0 } }, 0, 9);
 
         if (what == 0)
@@ -144,8 +144,8 @@ static void test_every_part_of_a_change_is_proven(void **state)
             forged.type = RECORD_OFFICE;
         else
             forged.value[0] = forged.value[1] = slice_of(nil, 1);
-        judge_change(&judge, &forged, &none);
-        assert_int_equal(judge_verdict(&judge, &head), 0);
+        validate_change(&validation, &forged, &none);
+        assert_int_equal(validate_verdict(&validation, &head), 0);
     }
 }
 
@@ -154,15 +154,15 @@ static void test_an_entry_beyond_the_head_is_a_contradiction(void **state)
     const struct change late = change_of(1, 10, slice_of(one, 4), slice_of(one, 4));
     struct digest_sum sums[TIERS_PUBLISHED] = { 0 };
     const struct row_version none = { 0 };
-    struct judge judge;
+    struct validation validation;
     struct head head;
 
     (void)state;
     sum_into(sums, &late);
     head = head_over(sums, 9); /* signed over it, yet it says seq 9 */
-    judge = begin((struct digest_sum[2]){ { .count = 0 }, { .count = 0 } }, 0, 9);
-    judge_change(&judge, &late, &none);
-    assert_int_equal(judge_verdict(&judge, &head), 0);
+    validation = begin((struct digest_sum[2]){ { .count = 0 }, { .count = 0 } }, 0, 9);
+    validate_change(&validation, &late, &none);
+    assert_int_equal(validate_verdict(&validation, &head), 0);
 }
 
 static void test_removals_behind_the_horizon_go(void **state)
@@ -172,7 +172,7 @@ static void test_removals_behind_the_horizon_go(void **state)
     const struct row_version old = version_of(&gone);
     struct digest_sum mine[TIERS_PUBLISHED] = { 0 };
     struct digest_sum theirs[TIERS_PUBLISHED] = { 0 };
-    struct judge judge;
+    struct validation validation;
     struct head head;
 
     (void)state;
@@ -180,10 +180,10 @@ static void test_removals_behind_the_horizon_go(void **state)
     sum_into(mine, &kept);
     sum_into(theirs, &kept);
     head = head_over(theirs, 3);
-    judge = begin(mine, 2, 3);
-    assert_int_equal(judge_verdict(&judge, &head), 0);
-    judge_drop(&judge, TIERS_BOTH, gone.id, &old);
-    assert_int_equal(judge_verdict(&judge, &head), TIERS_BOTH);
+    validation = begin(mine, 2, 3);
+    assert_int_equal(validate_verdict(&validation, &head), 0);
+    validate_drop(&validation, TIERS_BOTH, gone.id, &old);
+    assert_int_equal(validate_verdict(&validation, &head), TIERS_BOTH);
 }
 
 /* A list of several sources has some rows that are older than mine: they are passed over. */
@@ -193,16 +193,16 @@ static void test_newer_rows_stay(void **state)
     const struct change mine = change_of(1, 4, slice_of(two, 4), slice_of(two, 4));
     const struct row_version old = version_of(&mine);
     struct digest_sum sums[TIERS_PUBLISHED] = { 0 };
-    struct judge judge;
+    struct validation validation;
     struct head head;
 
     (void)state;
     sum_into(sums, &mine);
     head = head_over(sums, 4);
-    judge = begin(sums, 0, 4);
-    assert_int_equal(judge_change(&judge, &older, &old), 0);
-    assert_int_equal(judge_change(&judge, &mine, &old), 0);
-    assert_int_equal(judge_verdict(&judge, &head), TIERS_BOTH);
+    validation = begin(sums, 0, 4);
+    assert_int_equal(validate_change(&validation, &older, &old), 0);
+    assert_int_equal(validate_change(&validation, &mine, &old), 0);
+    assert_int_equal(validate_verdict(&validation, &head), TIERS_BOTH);
 }
 
 /* Of a list for one tier, or a row that holds one, the other is left alone. */
@@ -213,24 +213,26 @@ static void test_one_tier_alone(void **state)
     struct row_version old = version_of(&change);
     struct digest_sum sums[TIERS_PUBLISHED] = { 0 };
     const struct row_version none = { 0 };
-    struct judge judge;
+    struct validation validation;
     struct head head;
 
     (void)state;
     sum_into(sums, &change);
     head = head_over(sums, 1);
-    judge_init(&judge, "fr", TIERS_HQ, from, 1);
-    assert_int_equal(judge_change(&judge, &change, &none), TIERS_HQ);
-    assert_int_equal(judge_verdict(&judge, &head), TIERS_HQ);
-    judge_init(&judge, "fr", TIERS_BOTH, from, 1);
+    validate_init(&validation, "fr", TIERS_HQ, from, 1);
+    assert_int_equal(validate_change(&validation, &change, &none), TIERS_HQ);
+    assert_int_equal(validate_verdict(&validation, &head), TIERS_HQ);
+    validate_init(&validation, "fr", TIERS_BOTH, from, 1);
     change.tiers = TIERS_FEDERATION;
-    assert_int_equal(judge_change(&judge, &change, &none), TIERS_FEDERATION);
-    assert_int_equal(judge_verdict(&judge, &head), TIERS_FEDERATION);
+    assert_int_equal(validate_change(&validation, &change, &none), TIERS_FEDERATION);
+    assert_int_equal(validate_verdict(&validation, &head), TIERS_FEDERATION);
     old.tiers = TIERS_HQ;
-    judge_drop(&judge, TIERS_BOTH, change.id, &old); /* of tier federation there is none */
-    assert_int_equal(judge_verdict(&judge, &head), TIERS_FEDERATION);
-    judge_drop(&judge, TIERS_HQ, change.id, &(struct row_version){ .tiers = TIERS_FEDERATION });
-    assert_int_equal(judge_verdict(&judge, &head), TIERS_FEDERATION);
+    validate_drop(&validation, TIERS_BOTH, change.id,
+                  &old); /* of tier federation there is none */
+    assert_int_equal(validate_verdict(&validation, &head), TIERS_FEDERATION);
+    validate_drop(&validation, TIERS_HQ, change.id,
+                  &(struct row_version){ .tiers = TIERS_FEDERATION });
+    assert_int_equal(validate_verdict(&validation, &head), TIERS_FEDERATION);
 }
 
 int main(void)
