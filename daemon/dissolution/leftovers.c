@@ -7,7 +7,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
-#include "proto/seats.h"
+#include "proto/governance.h"
 
 #include <string.h>
 

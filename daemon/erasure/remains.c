@@ -16,7 +16,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/date.h"
-#include "proto/seats.h"
+#include "proto/governance.h"
 #include "proto/words.h"
 
 #include <stdio.h>

@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_GOVERNANCE_OFFICES_H
 #define CHAPTERD_GOVERNANCE_OFFICES_H
 
-#include "proto/seats.h"
+#include "proto/governance.h"
 
 struct node;
 

@@ -5,7 +5,7 @@
 
 #include "proto/custody.h"
 #include "tests/unit/vector_forms.h"
-#include "tests/unit/vector_seats.h"
+#include "tests/unit/vector_governance.h"
 
 static inline void make_dissolved_entry(struct vector *vector)
 {

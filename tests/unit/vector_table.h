@@ -256,30 +256,33 @@ FORM(
     "# its head, here that of head.hex.",
     make_feeds_file, check_feeds_file, NULL, 0)
 
-FORM("office", "seats", "# An officer of fr who left on the last day; the name is in tier hq.",
-     make_office, check_office, LABELS(CHANGE_BOTH_LABELS))
+FORM("office", "governance",
+     "# An officer of fr who left on the last day; the name is in tier hq.", make_office,
+     check_office, LABELS(CHANGE_BOTH_LABELS))
 
-FORM("income", "seats", "# 950.50 euros of HQ's income.", make_income, check_income,
+FORM("income", "governance", "# 950.50 euros of HQ's income.", make_income, check_income,
      LABELS(CHANGE_BOTH_LABELS))
 
-FORM("move-offered", "seats",
+FORM("move-offered", "governance",
      "# fr offers a member to lu.  The federation is that of genesis.hex.",
      make_transfer_offered, check_transfer_offered, LABELS(CHANGE_BOTH_LABELS))
 
-FORM("move-without", "seats", "# As move-offered.hex, but the field \"notes\" is left out.",
-     make_transfer_without, check_transfer_without, LABELS(CHANGE_BOTH_LABELS))
+FORM("move-without", "governance",
+     "# As move-offered.hex, but the field \"notes\" is left out.", make_transfer_without,
+     check_transfer_without, LABELS(CHANGE_BOTH_LABELS))
 
-FORM("move-taken", "seats", "# lu accepts move-offered.hex, in its own feed.",
+FORM("move-taken", "governance", "# lu accepts move-offered.hex, in its own feed.",
      make_transfer_taken, check_transfer_taken, LABELS(CHANGE_BOTH_LABELS))
 
-FORM("move-dissolved", "seats", "# HQ offers a member of the dissolved chapter fr to lu.",
+FORM("move-dissolved", "governance", "# HQ offers a member of the dissolved chapter fr to lu.",
      make_transfer_dissolved, check_transfer_dissolved, LABELS(CHANGE_BOTH_LABELS))
 
-FORM("rules", "seats", "# Each chapter is to have 25 members, a chair and a treasurer.",
+FORM("rules", "governance", "# Each chapter is to have 25 members, a chair and a treasurer.",
      make_rules, check_rules, LABELS(CHANGE_BOTH_LABELS))
 
-FORM("privacy", "seats", "# The chapter shares with other chapters only what counting needs.",
-     make_privacy, check_privacy, LABELS(CHANGE_BOTH_LABELS))
+FORM("privacy", "governance",
+     "# The chapter shares with other chapters only what counting needs.", make_privacy,
+     check_privacy, LABELS(CHANGE_BOTH_LABELS))
 
 FORM("tally", "day",
      "# fr's tally of 2027-07-01: three active individuals, two of them of FR, and a lapsed\n"

@@ -5,7 +5,7 @@
 #include "tests/unit/vector_custody.h"
 #include "tests/unit/vector_days.h"
 #include "tests/unit/vector_forms.h"
-#include "tests/unit/vector_seats.h"
+#include "tests/unit/vector_governance.h"
 
 #include <dirent.h>
 #include <errno.h>

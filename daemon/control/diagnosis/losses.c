@@ -10,7 +10,7 @@
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
-#include "proto/seats.h"
+#include "proto/governance.h"
 #include "proto/words.h"
 
 #include <stdio.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* seats_fuzz.c - any change as an office, an income, the rules and a move; any bytes as what a
- * box holds. */
+/* governance_fuzz.c - any change as an office, an income, the rules and a move; any bytes as
+ * what a box holds. */
 #include <sodium.h>
 
-#include "proto/seats.h"
+#include "proto/governance.h"
 #include "proto/transfer.h"
 #include "tests/fuzz/fuzz.h"
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* seats.h - Encode the governance records: terms of office, income, and rules for chapters.
+/* governance.h - Encode the records for terms of office, income, and rules for chapters.
  *
  * daemon/governance/ and the handlers for offices, funding and health use these functions.  The
  * read functions require values that were validated as MessagePack, and the slices that they
  * return point into those values. */
-#ifndef CHAPTERD_PROTO_SEATS_H
-#define CHAPTERD_PROTO_SEATS_H
+#ifndef CHAPTERD_PROTO_GOVERNANCE_H
+#define CHAPTERD_PROTO_GOVERNANCE_H
 
 #include "proto/date.h"
 #include "proto/record.h"

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* vector_seats.h - Build and check the protocol examples for governance and transfers.
+/* vector_governance.h - Build and check the protocol examples for governance and transfers.
  *
  * These are an office, an income record, the rules for chapters and a member's transfer.
  * vectors_test.c compares them with the files in proto/vectors. */
-#ifndef CHAPTERD_TESTS_UNIT_VECTOR_SEATS_H
-#define CHAPTERD_TESTS_UNIT_VECTOR_SEATS_H
+#ifndef CHAPTERD_TESTS_UNIT_VECTOR_GOVERNANCE_H
+#define CHAPTERD_TESTS_UNIT_VECTOR_GOVERNANCE_H
 
-#include "proto/seats.h"
+#include "proto/governance.h"
 #include "proto/transfer.h"
 #include "proto/typed_records.h"
 #include "tests/unit/vector_forms.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* seats.c - Encode and decode offices, income and the rules for chapters. */
-#include "proto/seats.h"
+/* governance.c - Encode and decode offices, income and the rules for chapters. */
+#include "proto/governance.h"
 
 static bool get_text(struct slice map, const char *key, size_t size_max, struct slice *out)
 {
