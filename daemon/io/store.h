@@ -50,7 +50,7 @@ void store_on_broken(store_broken *broken);
 enum full_cause store_full_cause(const struct store *store);
 /* Check whether there is space for new data after a write failed with NO_SPACE. A successful
  * commit does not prove that, because a small one may fit into pages that are already free. */
-bool store_has_room(struct store *store);
+bool store_has_space(struct store *store);
 /* Make the pages that the last commit freed available. LMDB reuses them only after another
  * commit, which never comes while a full store refuses every write. No write may be open. */
 enum status store_release_freed(struct store *store) MUST_CHECK;

@@ -14,7 +14,7 @@ static void check_cause(struct node *node)
 {
     struct turn *turn = node->turn;
 
-    turn->full_persists = turn->full_damaged || !store_has_room(turn->store);
+    turn->full_persists = turn->full_damaged || !store_has_space(turn->store);
     turn->full_checked_ms = turn_now(node);
 }
 
@@ -45,7 +45,7 @@ void full_note_commit(struct node *node)
         turn_now(node) - node->turn->full_last_failure_ms < FULL_OVER_MS)
         return;
     node->turn->full_last_failure_ms = 0;
-    log_event(LOG_NOTICE, "event=store_has_room used=%llu",
+    log_event(LOG_NOTICE, "event=store_has_space used=%llu",
               (unsigned long long)store_used_bytes(node->turn->store));
 }
 

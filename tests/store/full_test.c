@@ -123,7 +123,7 @@ static void the_pages_of_one_large_deletion_are_released(void **state)
     const uint64_t last = write_until_full(place, 1, 1);
 
     assert_ok(store_release_freed(place->store));
-    assert_false(store_has_room(place->store));
+    assert_false(store_has_space(place->store));
     assert_ok(store_begin_write(place->store, &place->txn));
     for (uint64_t i = 1; i <= last / 2; i++) {
         uint8_t id[ID_SIZE];
@@ -132,9 +132,9 @@ static void the_pages_of_one_large_deletion_are_released(void **state)
         assert_ok(store_drop_row(&place->txn, NUMBER, TIERS_BOTH, id));
     }
     assert_ok(store_commit_turn(&place->txn));
-    assert_false(store_has_room(place->store));
+    assert_false(store_has_space(place->store));
     assert_ok(store_release_freed(place->store));
-    assert_true(store_has_room(place->store));
+    assert_true(store_has_space(place->store));
 }
 
 static void members_are_erased_in_a_full_store(void **state)

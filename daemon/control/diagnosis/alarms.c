@@ -42,7 +42,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define STORE_FULL_PERCENT 85 /* a small store is full at 87.5 % (io/store/room.c) */
+#define STORE_FULL_PERCENT 85 /* a small store is full at 87.5 % (io/store/space.c) */
 #define HQ_AWAY_TOLD_MS 5000  /* longer than a restart of HQ takes */
 #define RECOVERED_TOLD_S (7 * 24 * 3600)
 

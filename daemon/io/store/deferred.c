@@ -13,7 +13,7 @@
 
 #include "daemon/io/store/meta.h"
 #include "daemon/io/store/pack.h"
-#include "daemon/io/store/room.h"
+#include "daemon/io/store/space.h"
 #include "daemon/io/store/state.h"
 #include "daemon/io/store/status.h"
 #include "proto/bug.h"
@@ -451,14 +451,14 @@ static int end_merge(struct store *store)
 enum status deferred_merge(struct store *store, size_t max)
 {
     MDB_txn *txn = NULL;
-    uint64_t room = 0;
-    const enum status status = room_left(store, &room);
+    uint64_t space = 0;
+    const enum status status = space_left(store, &space);
     int code;
 
     if (status != OK)
         return status;
-    if (max > room / PAGES_PER_WRITE)
-        max = (size_t)(room / PAGES_PER_WRITE) + 1;
+    if (max > space / PAGES_PER_WRITE)
+        max = (size_t)(space / PAGES_PER_WRITE) + 1;
     if ((code = mdb_txn_begin(store->env, NULL, 0, &txn)) == 0 &&
         (code = merge_slice(store, txn, max)) == 0 &&
         store->deferred.merged == store->deferred.count)

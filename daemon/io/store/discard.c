@@ -162,8 +162,8 @@ enum status store_sweep(struct store_txn *txn, size_t max, store_sweep_visit *vi
     size_t left = max;
     enum status status = OK;
 
-    if (left > txn->store->writer.room / PAGES_A_ROW)
-        left = txn->store->writer.room / PAGES_A_ROW;
+    if (left > txn->store->writer.space / PAGES_A_ROW)
+        left = txn->store->writer.space / PAGES_A_ROW;
     if (left == 0 && max > 0)
         left = 1;
     while (left > 0 && (status = first_discard(txn, &discard)) == OK) {

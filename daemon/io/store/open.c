@@ -8,7 +8,7 @@
 #include "daemon/io/store/meta.h"
 #include "daemon/io/store/pack.h"
 #include "daemon/io/store/redo_open.h"
-#include "daemon/io/store/room.h"
+#include "daemon/io/store/space.h"
 #include "daemon/io/store/status.h"
 #include "daemon/io/store/table.h"
 
@@ -125,7 +125,7 @@ static enum status open_parts(struct store *store, const char *path, uint64_t ma
         (status = status_of_lmdb(mdb_reader_check(store->env, &dead))) != OK ||
         (status = open_format(store)) != OK)
         return status;
-    room_reserve(store);
+    space_reserve(store);
     return redo_open(store, path);
 }
 
@@ -162,7 +162,7 @@ enum status open_again(struct store *store, const char *path)
                     open_format(store) != OK;
     if (store->failed)
         return IO;
-    room_reserve(store);
+    space_reserve(store);
     return OK;
 }
 

@@ -9,7 +9,7 @@
  * invites: the secret's hash 32 -> the caller's value. */
 #include "daemon/io/store.h"
 
-#include "daemon/io/store/room.h"
+#include "daemon/io/store/space.h"
 #include "daemon/io/store/table.h"
 
 #include <string.h>
@@ -29,7 +29,7 @@ enum status store_put_private(struct store_txn *txn, const uint8_t id[ID_SIZE],
 
     if (map.size == 0)
         return table_delete(txn, TABLE_PRIVATE, key);
-    if (room_check_growth(txn->store) != OK)
+    if (space_check_growth(txn->store) != OK)
         return NO_SPACE;
     return table_put(txn, TABLE_PRIVATE, key, map);
 }

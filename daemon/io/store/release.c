@@ -2,7 +2,7 @@
 /* release.c - Make the pages of a large deletion available in a full store. */
 #include "daemon/io/store.h"
 
-#include "daemon/io/store/room.h"
+#include "daemon/io/store/space.h"
 #include "daemon/io/store/state.h"
 
 #define SMALL_COMMIT_PAGES 32 /* more than store_release_freed() itself frees */
@@ -14,7 +14,7 @@ enum status store_release_freed(struct store *store)
     uint64_t usable;
     enum status status;
 
-    if ((status = room_left(store, &usable)) != OK || usable >= store->reserve_pages ||
+    if ((status = space_left(store, &usable)) != OK || usable >= store->reserve_pages ||
         store->map_pages <
             store_used_bytes(store) / store->page_size + usable + SMALL_COMMIT_PAGES)
         return status;

@@ -26,7 +26,7 @@
 
 #include "daemon/io/store/index.h"
 #include "daemon/io/store/pack.h"
-#include "daemon/io/store/room.h"
+#include "daemon/io/store/space.h"
 #include "daemon/io/store/table.h"
 
 #include <string.h>
@@ -326,7 +326,7 @@ static enum status check_change(const struct store_txn *txn, const struct change
         if (change->value[tier].size > RECORD_SIZE_MAX)
             return TOO_LARGE;
     /* Only tombstones may use the reserve, because they eventually free pages. */
-    return tiers_nil(change) == change->tiers ? OK : room_check_growth(txn->store);
+    return tiers_nil(change) == change->tiers ? OK : space_check_growth(txn->store);
 }
 
 size_t store_rows_put(const struct store_txn *txn)

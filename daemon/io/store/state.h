@@ -112,7 +112,7 @@ struct store {
     MDB_dbi tables[TABLE_COUNT];
     uint64_t page_size;
     uint64_t map_pages;
-    uint64_t reserve_pages; /* reserved for deletions (room.h) */
+    uint64_t reserve_pages; /* reserved for deletions (space.h) */
     int watch_fd;           /* a second descriptor of the data file; see status_of_write() */
     int full_errno;         /* why the last write ran out of space; 0: the map was full */
     bool failed;            /* a commit hit a disk error, which LMDB would not remember */
@@ -127,7 +127,7 @@ struct store {
         MDB_txn *handle;    /* stays open between turns only while the log has records */
         unsigned readers;   /* open reads that use this transaction */
         bool open;          /* a turn is writing */
-        uint64_t room;      /* the approximate number of pages that it may use */
+        uint64_t space;     /* the approximate number of pages that it may use */
         enum status status; /* the first failure, after which LMDB's transaction is unusable */
         MDB_cursor *cursors[TABLE_COUNT];
         MDB_cursor *tail;

@@ -4,7 +4,7 @@
 
 #include "daemon/io/fault.h"
 #include "daemon/io/store/history.h"
-#include "daemon/io/store/room.h"
+#include "daemon/io/store/space.h"
 #include "daemon/io/store/state.h"
 #include "daemon/io/store/status.h"
 #include "proto/bug.h"
@@ -92,7 +92,7 @@ enum status store_begin_write(struct store *store, struct store_txn *out_txn)
     ASSERT(!store->writer.open && store->writer.readers == 0);
     if (store->failed)
         return IO;
-    if ((status = room_left(store, &store->writer.room)) != OK ||
+    if ((status = space_left(store, &store->writer.space)) != OK ||
         (status = acquire(store)) != OK)
         return status;
     store->writer.open = true;

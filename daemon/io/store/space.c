@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* room.c - Measure the used and free space in the store. */
-#include "daemon/io/store/room.h"
+/* space.c - Measure the used and free space in the store. */
+#include "daemon/io/store/space.h"
 
 #include "daemon/io/store/state.h"
 #include "daemon/io/store/status.h"
@@ -11,7 +11,7 @@
 #define RESERVE_PAGES_MIN 64
 #define RESERVE_SIZE_MAX (1024ull * 1024 * 1024)
 
-void room_reserve(struct store *store)
+void space_reserve(struct store *store)
 {
     MDB_envinfo info = { 0 };
     MDB_stat stat = { 0 };
@@ -82,7 +82,7 @@ uint64_t store_file_bytes(struct store *store)
 
 /* The next transaction cannot reuse the pages that the last one freed. The free list is read
  * only when the file has nearly reached the end of the map. */
-enum status room_left(struct store *store, uint64_t *out_pages)
+enum status space_left(struct store *store, uint64_t *out_pages)
 {
     MDB_envinfo info = { 0 };
     uint64_t used;
@@ -102,18 +102,18 @@ enum status room_left(struct store *store, uint64_t *out_pages)
     return OK;
 }
 
-enum status room_check_growth(struct store *store)
+enum status space_check_growth(struct store *store)
 {
-    if (store->writer.room >= store->reserve_pages)
+    if (store->writer.space >= store->reserve_pages)
         return OK;
     return status_of_write(store, MDB_MAP_FULL);
 }
 
-bool store_has_room(struct store *store)
+bool store_has_space(struct store *store)
 {
     uint64_t pages;
 
-    if (room_left(store, &pages) != OK || pages < store->reserve_pages)
+    if (space_left(store, &pages) != OK || pages < store->reserve_pages)
         return false;
     return store_full_cause(store) == FULL_STORE || status_file_can_grow(store);
 }
