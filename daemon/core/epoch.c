@@ -48,9 +48,9 @@ static bool was_closed_at_nothing(const struct epoch_own *own, const struct feed
 }
 
 /* The letters refer to the cases of R21.2. */
-enum epoch_reason epoch_shaken(const struct epoch_own *own, const struct feed_term *term,
-                               const struct feed *feed, uint64_t proven_epoch,
-                               uint64_t proven_seq)
+enum epoch_reason epoch_recovery_reason(const struct epoch_own *own,
+                                        const struct feed_term *term, const struct feed *feed,
+                                        uint64_t proven_epoch, uint64_t proven_seq)
 {
     const struct feed_mark *mine = &feed->tier[TIER_FEDERATION];
 

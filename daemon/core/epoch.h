@@ -10,7 +10,7 @@
  * The functions here are pure. trust/signing.c, recovery/ and hq/epochs.c call them and act on
  * the result. A node whose state may be out of date recovers as a new instance (R21.6):
  *
- *   SIGNING ──(epoch_shaken: copied, behind, forked, diverged, ...)──► ASKING
+ *   SIGNING ──(epoch_recovery_reason: copied, behind, forked, ...)──► ASKING
  *   ASKING     The node signs nothing, serves reads and fetches its feed back.  It sends HQ the
  *              new instance and its newest signed state (head), and asks for a new epoch.
  *              HQ (epoch_answer) closes the old epoch at the head that HQ holds.
@@ -65,9 +65,9 @@ enum epoch_phase {
 /* Return why this node must start or restart recovery (R21.2), or EPOCH_SOUND if it need not.
  * proven_epoch and proven_seq are the newest position in this node's feed that a verified head
  * or heartbeat names, or 0 and 0. */
-enum epoch_reason epoch_shaken(const struct epoch_own *own, const struct feed_term *term,
-                               const struct feed *feed, uint64_t proven_epoch,
-                               uint64_t proven_seq);
+enum epoch_reason epoch_recovery_reason(const struct epoch_own *own,
+                                        const struct feed_term *term, const struct feed *feed,
+                                        uint64_t proven_epoch, uint64_t proven_seq);
 enum epoch_phase epoch_phase_of(const struct epoch_own *own, const struct feed_term *term,
                                 const struct feed *feed);
 

@@ -361,7 +361,7 @@ static void forget_void_proof(struct node *node, const struct feed_term *term)
 static enum epoch_reason reason_to_recover(const struct node *node,
                                            const struct feed_term *term)
 {
-    const enum epoch_reason reason = signing_shaken(node, term);
+    const enum epoch_reason reason = signing_recovery_reason(node, term);
 
     if (node->signing->own_epoch.wanted != 0) /* already recovering */
         return reason;

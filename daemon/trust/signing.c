@@ -23,7 +23,7 @@ static bool signing_sound(const struct node *node)
 {
     const struct feed_term term = signing_term(node);
 
-    return !node->signing->fork_seen && signing_shaken(node, &term) == EPOCH_SOUND &&
+    return !node->signing->fork_seen && signing_recovery_reason(node, &term) == EPOCH_SOUND &&
            signing_phase(node, &term) == EPOCH_SIGNING;
 }
 
@@ -182,10 +182,11 @@ enum status signing_signed(struct node *node, uint64_t epoch, uint64_t instance,
 }
 
 /* R21.2 */
-enum epoch_reason signing_shaken(const struct node *node, const struct feed_term *term)
+enum epoch_reason signing_recovery_reason(const struct node *node, const struct feed_term *term)
 {
-    return epoch_shaken(&node->signing->own_epoch, term, &feeds_own(node)->replica.feed,
-                        node->signing->proven_epoch, node->signing->proven_seq);
+    return epoch_recovery_reason(&node->signing->own_epoch, term,
+                                 &feeds_own(node)->replica.feed, node->signing->proven_epoch,
+                                 node->signing->proven_seq);
 }
 
 /* R21.6 */

@@ -85,7 +85,8 @@ struct feed_term signing_term(const struct node *node);
 /* Save the directory's recovery state, in the store and in memory. */
 enum status signing_put(struct node *node, const struct epoch_own *own) MUST_CHECK;
 /* Return why this node must start or restart recovery, or EPOCH_SOUND if it need not. */
-enum epoch_reason signing_shaken(const struct node *node, const struct feed_term *term);
+enum epoch_reason signing_recovery_reason(const struct node *node,
+                                          const struct feed_term *term);
 enum epoch_phase signing_phase(const struct node *node, const struct feed_term *term);
 
 #endif

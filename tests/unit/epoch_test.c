@@ -95,8 +95,8 @@ static void test_what_shakes(void **state)
             term_of(rows[i].term_epoch, rows[i].term_instance, rows[i].closed_seq);
         const struct feed feed = feed_at(rows[i].epoch, rows[i].seq, 0, rows[i].freeze);
 
-        if (epoch_shaken(&own, &term, &feed, rows[i].proven_epoch, rows[i].proven_seq) !=
-            rows[i].reason)
+        if (epoch_recovery_reason(&own, &term, &feed, rows[i].proven_epoch,
+                                  rows[i].proven_seq) != rows[i].reason)
             fail_msg("row %zu: not %s", i, epoch_reason_name(rows[i].reason));
     }
 }
