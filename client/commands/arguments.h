@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* arguments.h - Parse and validate a command's options and arguments.
  *
- * Each command describes its options in an array of struct argument_rule and calls
- * arguments_parse() first.  The options become a JSON object, ready to send to the daemon.
- * Invalid values are reported before anything is sent. */
+ * Each command describes its options with rules, which command_run() passes to
+ * arguments_parse().  The options become a JSON object, ready to send to the daemon.  Invalid
+ * values are reported before anything is sent. */
 #ifndef CHAPTERCTL_ARGUMENTS_H
 #define CHAPTERCTL_ARGUMENTS_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* command.c - Find a command in the table of command.h and run it. */
+/* command.c - Find a command in the list of command.h, parse its arguments and run it. */
 #include "client/commands/command.h"
 
 #include <stdio.h>
@@ -8,16 +8,17 @@
 #include "client/output/report.h"
 #include "proto/words.h"
 
-#define COMMAND_ROW(group, function, noun, verb, arguments, summary, flags, details)           \
-    { COMMAND_GROUP_##group, function, noun, verb, arguments, summary, flags, details },
-static const struct command commands[] = { COMMAND_TABLE(COMMAND_ROW) };
+#define COMMAND_ROW(name) &command_##name,
+#define OLD_ROW(...) COMMAND_OLD(__VA_ARGS__),
+static const struct command *const commands[] = { COMMAND_LIST(COMMAND_SKIP, COMMAND_ROW,
+                                                               OLD_ROW) };
 #define COMMAND_COUNT (sizeof commands / sizeof commands[0])
 
 #define OPTION_ROW(usage, summary) { usage, summary },
 static const struct command_option global_options[] = { COMMAND_OPTION_TABLE(OPTION_ROW) };
 #define OPTION_COUNT (sizeof global_options / sizeof global_options[0])
 
-const struct command *command_list(size_t *out_count)
+const struct command *const *command_list(size_t *out_count)
 {
     *out_count = COMMAND_COUNT;
     return commands;
@@ -32,7 +33,7 @@ const struct command_option *command_options(size_t *out_count)
 bool command_is_noun(const char *noun)
 {
     for (size_t i = 0; i < COMMAND_COUNT; i++)
-        if (strcmp(commands[i].noun, noun) == 0)
+        if (strcmp(commands[i]->noun, noun) == 0)
             return true;
     return false;
 }
@@ -41,8 +42,8 @@ bool command_is_noun(const char *noun)
 static bool has_verb(const char *noun, const char *verb)
 {
     for (size_t i = 0; i < COMMAND_COUNT; i++)
-        if (verb[0] != '\0' && strcmp(commands[i].noun, noun) == 0 &&
-            strcmp(commands[i].verb, verb) == 0)
+        if (verb[0] != '\0' && strcmp(commands[i]->noun, noun) == 0 &&
+            strcmp(commands[i]->verb, verb) == 0)
             return true;
     return false;
 }
@@ -52,7 +53,7 @@ static void report_noun(const struct options *options, const char *noun)
     struct suggestion suggestion = words_suggest(noun);
 
     for (size_t i = 0; i < COMMAND_COUNT; i++)
-        words_offer(&suggestion, commands[i].noun);
+        words_offer(&suggestion, commands[i]->noun);
     if (suggestion.best != NULL)
         report_error(options, "chapterctl help", "unknown command \"%s\"; did you mean %s?",
                      noun, suggestion.best);
@@ -67,9 +68,9 @@ static const char *list_verbs(const char *noun, char *out, size_t out_size)
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
         const size_t used = strlen(out);
 
-        if (strcmp(commands[i].noun, noun) == 0)
+        if (strcmp(commands[i]->noun, noun) == 0)
             (void)snprintf(out + used, out_size - used, "%s%s", used == 0 ? "" : ", ",
-                           commands[i].verb);
+                           commands[i]->verb);
     }
     return out;
 }
@@ -81,8 +82,8 @@ static void report_verb(const struct options *options, const char *noun, const c
     char verbs[256];
 
     for (size_t i = 0; i < COMMAND_COUNT; i++)
-        if (strcmp(commands[i].noun, noun) == 0)
-            words_offer(&suggestion, commands[i].verb);
+        if (strcmp(commands[i]->noun, noun) == 0)
+            words_offer(&suggestion, commands[i]->verb);
     (void)snprintf(remedy, sizeof remedy, "chapterctl help %s", noun);
     if (verb[0] == '\0')
         report_error(options, remedy, "%s needs a subcommand: %s", noun,
@@ -101,7 +102,7 @@ const struct command *command_find(const struct options *options, int argc, char
     const char *verb = argc > 1 && argv[1][0] != '-' ? argv[1] : "";
 
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
-        const struct command *command = &commands[i];
+        const struct command *command = commands[i];
 
         if (strcmp(command->noun, noun) == 0 &&
             (strcmp(command->verb, verb) == 0 ||
@@ -117,25 +118,35 @@ const struct command *command_find(const struct options *options, int argc, char
     return NULL;
 }
 
+bool command_parse(const struct options *options, const struct command *command, int argc,
+                   char **argv, struct arguments *out)
+{
+    return arguments_parse(options, argc, argv, command->rules, command->rule_count,
+                           command->words_min, command->words_max, out);
+}
+
 enum exit_code command_run(const struct options *options, const struct command *command,
                            int argc, char **argv)
 {
     CLEANUP(session_close) struct session *session = NULL;
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, argc, argv };
+    const enum status status = session_open(options, &session);
 
-    switch (session_open(options, &session)) {
-    case OK:
-        return command->function(session, argc, argv);
-    case USAGE:
-        return command_usage_code(command->noun);
-    default:
-        return EXIT_FAILED;
-    }
+    if (status != OK)
+        return status == USAGE ? command_usage_code(command->noun) : EXIT_FAILED;
+    if (command->old != NULL)
+        return command->old(session, argc, argv);
+    if ((command->flags & COMMAND_UNPARSED) == 0 &&
+        !command_parse(options, command, argc, argv, &arguments))
+        return EXIT_USAGE;
+    return command->run(session, arguments);
 }
 
 enum exit_code command_usage_code(const char *noun)
 {
     for (size_t i = 0; noun != NULL && i < COMMAND_COUNT; i++)
-        if (strcmp(commands[i].noun, noun) == 0 && (commands[i].flags & COMMAND_MONITORS) != 0)
+        if (strcmp(commands[i]->noun, noun) == 0 &&
+            (commands[i]->flags & COMMAND_MONITORS) != 0)
             return EXIT_UNKNOWN;
     return EXIT_USAGE;
 }

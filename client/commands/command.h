@@ -1,973 +1,960 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* command.h - Define every chapterctl command in one table, and find and run a command.
+/* command.h - List chapterctl's commands, and find and run a command.
  *
  * main.c calls command_find() and command_run() for the command that the user typed.  Help,
- * shell completion and "did you mean" read the same table.  To add a command, add a row here
- * and write its function in the folder of its group. */
+ * shell completion and "did you mean" read the same definitions.  To add a command, define it
+ * with COMMAND() in the folder of its heading, and add its name to COMMAND_LIST. */
 #ifndef CHAPTERCTL_COMMAND_H
 #define CHAPTERCTL_COMMAND_H
 
 #include "client/base/language.h"
 #include "client/base/options.h"
+#include "client/commands/arguments.h"
 #include "client/session/session.h"
 
-#define COMMAND_READS 1u    /* changes nothing, so -w may repeat it */
-#define COMMAND_MONITORS 2u /* uses the exit codes of monitoring systems */
-
-/* The sections of `chapterctl help`, in order.  X(group, heading) */
-#define COMMAND_GROUP_TABLE(X)                                                                 \
-    X(MEMBERS, "Members")                                                                      \
-    X(FILES, "Import and export")                                                              \
-    X(WEB, "Web UI")                                                                           \
-    X(STATUS, "Status and counts")                                                             \
-    X(DAYS, "Count dates, dues and elections")                                                 \
-    X(CHAPTERS, "Chapters and invitations")                                                    \
-    X(GOVERNANCE, "Offices, income and rules")                                                 \
-    X(RECOVERY, "Backup and recovery")                                                         \
-    X(MONITORING, "Monitoring and configuration")                                              \
-    X(HELP, "Help")
-
-/* X(group, function, noun, verb or "", arguments, summary, flags, details)
- *
- * Help lists the commands of a group in the order of their rows, so put common commands first.
- * A summary starts with a verb and has at most 58 characters.  A line of the details has at
- * most 80.  Shell completion parses the arguments (see usage.h). */
-#define COMMAND_TABLE(X)                                                                       \
-    X(MEMBERS, command_members_list, "members", "list",                                        \
-      "[--chapter C] [--country CC] [--kind K] [--status S] [--search TEXT] "                  \
-      "[--expires-before DATE] [--limit N] [--removed]",                                       \
-      "list or search members", COMMAND_READS,                                                 \
-      "Lists the members of all chapters, with the fields that this node may see. At\n"        \
-      "a chapter, its own members come first.\n"                                               \
-      "\n"                                                                                     \
-      "  --chapter C    list only the members of chapter C, such as fr\n"                      \
-      "  --country CC   list only members in this country, such as FR\n"                       \
-      "  --kind K       list only this kind: individual, organization or affiliate\n"          \
-      "  --status S     list only this status: active, pending, lapsed, suspended or\n"        \
-      "                 left\n"                                                                \
-      "  --search TEXT  find members that match every word of TEXT, in any order,\n"           \
-      "                 ignoring case and accents. The search covers name, e-mail,\n"          \
-      "                 city, phone, external id, notes and the chapter's own\n"               \
-      "                 fields. A member's id also works.\n"                                   \
-      "  --expires-before DATE\n"                                                              \
-      "                 list only members whose expiry date is before DATE\n"                  \
-      "  --removed      list this chapter's removed and transferred members instead,\n"        \
-      "                 with the time of removal\n"                                            \
-      "  --limit N      list at most N members (default: 100, or all with --json)\n"           \
-      "\n"                                                                                     \
-      "Examples:\n"                                                                            \
-      "  chapterctl members list --search 'durand lyon'\n"                                     \
-      "  chapterctl members list --chapter fr --status lapsed\n")                              \
-    X(MEMBERS, command_members_show, "members", "show", "ID",                                  \
-      "show the details of one member", COMMAND_READS,                                         \
-      "Fields that this node may not see are left out. To find a member's ID, run\n"           \
-      "chapterctl members list --search TEXT.\n"                                               \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl members show 01890a5d-ac96-774b-bcce-b302099a8057\n")                      \
-    X(MEMBERS, command_members_history, "members", "history", "ID",                            \
-      "show everything that this node holds about a person", COMMAND_READS,                    \
-      "Answers a data-access request. The report has the current fields, the former\n"         \
-      "values with time and author, transfers, offices, election rolls and imported\n"         \
-      "rows that wait for review. It also works for removed and transferred members.\n"        \
-      "To find their ID, run chapterctl members list --removed --search TEXT.\n"               \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl members history ID > report.txt\n")                                        \
-    X(MEMBERS, command_members_add, "members", "add", "[--again] FIELD=VALUE...",              \
-      "add a member to this chapter", 0,                                                       \
-      "Prints the new member's id. The standard fields are name, email, kind, status,\n"       \
-      "country, city, language, phone, joined, expires, external_id and notes. Only\n"         \
-      "name is required. Fields with other names stay in this chapter.\n"                      \
-      "\n"                                                                                     \
-      "The command warns if this chapter has a member with the same e-mail address,\n"         \
-      "external id or name, or if the join date is in the future.\n"                           \
-      "\n"                                                                                     \
-      "  --again  add the person even if this chapter erased them earlier\n"                   \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl members add name='Zoé Durand' country=FR email=zoe@example.fr\n")          \
-    X(MEMBERS, command_members_edit, "members", "edit",                                        \
-      "ID FIELD=VALUE... [--expect FIELD=VALUE]", "change a member's details", 0,              \
-      "Changes the fields that you name and keeps the others. To delete a field, give\n"       \
-      "it no value (FIELD=). You can edit only the members of this chapter.\n"                 \
-      "\n"                                                                                     \
-      "The status follows a new expiry date, unless you also name a status. A lapsed\n"        \
-      "member becomes active if the date has not passed, and an active member lapses if\n"     \
-      "it has.\n"                                                                              \
-      "\n"                                                                                     \
-      "  --expect FIELD=VALUE  change nothing unless the field still has this value.\n"        \
-      "                        FIELD= expects an empty field. You can repeat --expect.\n"      \
-      "\n"                                                                                     \
-      "Examples:\n"                                                                            \
-      "  chapterctl members edit ID country=LU phone=\n"                                       \
-      "  chapterctl members edit ID city=Lyon --expect city=Paris\n")                          \
-    X(MEMBERS, command_members_renew, "members", "renew",                                      \
-      "ID... [--until DATE] [--years N] [--amount SUM] [--paid DATE] [--again]",               \
-      "extend memberships and reactivate lapsed members", 0,                                   \
-      "Extends each membership by one year, counted from its expiry date. If the\n"            \
-      "membership has ended or has no expiry date, the year starts today. A lapsed\n"          \
-      "member becomes active. A renewal never shortens a membership, so it refuses an\n"       \
-      "active member who never expires.\n"                                                     \
-      "\n"                                                                                     \
-      "  --until DATE  renew until this date instead\n"                                        \
-      "  --years N     renew by N years instead\n"                                             \
-      "  --amount SUM  note the amount paid, in the field renewal_note_amount\n"               \
-      "  --paid DATE   note the date of the payment, in the field renewal_note_date\n"         \
-      "  --again       renew even if the member got the same renewal within the last\n"        \
-      "                24 hours. Without this option, repeating the command is safe.\n"        \
-      "\n"                                                                                     \
-      "Examples:\n"                                                                            \
-      "  chapterctl members renew ID\n"                                                        \
-      "  chapterctl members renew ID ID --until 2027-12-31\n")                                 \
-    X(MEMBERS, command_members_remove, "members", "remove", "ID [--confirm]",                  \
-      "remove a member (can be undone for 30 days)", 0,                                        \
-      "Removes a member of this chapter. To undo this, use members restore. To delete\n"       \
-      "a person's data permanently, use members erase.\n"                                      \
-      "\n"                                                                                     \
-      "  --confirm  go ahead even if this removes more than 10% of the members within\n"       \
-      "             one day\n"                                                                 \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl members remove ID\n")                                                      \
-    X(MEMBERS, command_members_restore, "members", "restore", "ID",                            \
-      "bring back a member removed in the last 30 days", 0,                                    \
-      "Restores every field, including those that only this chapter can see. Erased\n"         \
-      "members cannot be restored. The setting history_days can shorten the 30 days.\n"        \
-      "To find the ID, run chapterctl members list --removed --search TEXT.\n"                 \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl members restore ID\n")                                                     \
-    X(MEMBERS, command_members_erase, "members", "erase", "ID [--wait S]",                     \
-      "permanently delete a person's data everywhere", 0,                                      \
-      "Deletes the member and their history from the files of every node. This cannot\n"       \
-      "be undone. The id is never used again. To add someone with the same e-mail\n"           \
-      "address or external id later, use members add --again.\n"                               \
-      "\n"                                                                                     \
-      "Run this at the member's chapter, or at HQ if that chapter is revoked.\n"               \
-      "\n"                                                                                     \
-      "The exit code is 4 until every node has confirmed the erasure. Run the command\n"       \
-      "again to see which nodes have confirmed, and what remains of the person.\n"             \
-      "\n"                                                                                     \
-      "  --wait S  wait up to S seconds for every node to confirm\n"                           \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl members erase ID --wait 60\n")                                             \
-    X(MEMBERS, command_members_lapse, "members", "lapse", "[--confirm]",                       \
-      "mark expired memberships as lapsed", 0,                                                 \
-      "Sets the status of active members whose expiry date has passed to lapsed.\n"            \
-      "With lapse_after_days in chapterd.conf, members stay active for that many\n"            \
-      "days and then lapse without confirmation.\n"                                            \
-      "\n"                                                                                     \
-      "  --confirm  go ahead even if this affects more than five members and more\n"           \
-      "             than 10% of the active members\n")                                         \
-    X(MEMBERS, command_members_transfer, "members", "transfer",                                \
-      "ID...|--all --to CHAPTER [--without FIELD]... [--dry-run]",                             \
-      "offer to transfer members to another chapter", 0,                                       \
-      "The other chapter answers with members transfers. It receives every field\n"            \
-      "except external_id, including the notes. The command first shows which private\n"       \
-      "fields go along, and asks if it runs at a terminal. The fields are encrypted so\n"      \
-      "that only that chapter can read them. A member is counted here until the other\n"       \
-      "chapter has accepted and the two nodes have heard from each other. If the\n"            \
-      "command is interrupted, run it again.\n"                                                \
-      "\n"                                                                                     \
-      "  --to CHAPTER     offer the members to this chapter\n"                                 \
-      "  --all            offer all members, also those who have lapsed or left\n"             \
-      "  --without FIELD  leave this field out (may be repeated)\n"                            \
-      "  --dry-run        only show what would be sent\n"                                      \
-      "\n"                                                                                     \
-      "Examples:\n"                                                                            \
-      "  chapterctl members transfer ID --to lu\n"                                             \
-      "  chapterctl members transfer --all --to lu --without notes\n")                         \
-    X(MEMBERS, command_members_transfers, "members", "transfers",                              \
-      "[accept|refuse|withdraw ID|all] [--from CHAPTER] [--to CHAPTER] [--again] [--confirm]", \
-      "list, accept, refuse or withdraw transfers", 0,                                         \
-      "Without arguments, lists the transfers from and to this chapter. The new\n"             \
-      "chapter can accept or refuse a transfer. The old chapter can withdraw it. ID\n"         \
-      "is the id of the transfer, or the member's id at the old chapter. With all, the\n"      \
-      "command names the members that it had to skip, and then exits with 1.\n"                \
-      "\n"                                                                                     \
-      "  --from CHAPTER  list or answer only the transfers from this chapter\n"                \
-      "  --to CHAPTER    list or answer only the transfers to this chapter\n"                  \
-      "  --again         accept the member even if this chapter erased them earlier,\n"        \
-      "                  or already has a member with the same e-mail address\n"               \
-      "  --confirm       withdraw the transfer even if the member has left this\n"             \
-      "                  chapter and has not yet arrived at the new one\n"                     \
-      "\n"                                                                                     \
-      "Examples:\n"                                                                            \
-      "  chapterctl members transfers accept ID\n"                                             \
-      "  chapterctl members transfers accept all --from be\n")                                 \
-    X(MEMBERS, command_members_dupes, "members", "dupes", "[keep ID] [--all]",                 \
-      "find people who belong to several chapters (HQ)", 0,                                    \
-      "Lists active individuals who have the same e-mail address in more than one\n"           \
-      "chapter. The command does not transfer or remove anyone.\n"                             \
-      "\n"                                                                                     \
-      "  keep ID  note that this person belongs to these chapters on purpose, and\n"           \
-      "           stop listing them\n"                                                         \
-      "  --all    also list the people marked with keep\n")                                    \
-    X(MEMBERS, command_members_apply, "members", "apply", "- [--confirm]",                     \
-      "apply changes given as JSON, one per line (for scripts)", 0,                            \
-      "Reads one change per line from standard input:\n"                                       \
-      "  {\"op\":\"put\",\"id\":ID,\"fields\":{NAME:VALUE}}\n"                                 \
-      "  {\"op\":\"remove\",\"id\":ID}\n"                                                      \
-      "\n"                                                                                     \
-      "With \"expect\":{NAME:VALUE}, a change fails unless the member has these values.\n"     \
-      "\n"                                                                                     \
-      "A put without an id adds a member. A null value deletes the field. The command\n"       \
-      "prints one result per line, in order, once that change is safely on disk. The\n"        \
-      "exit code is 4 if any change failed.\n"                                                 \
-      "\n"                                                                                     \
-      "  --confirm  go ahead even if this removes more than 10% of the members within\n"       \
-      "             one day\n"                                                                 \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl members apply - < changes.jsonl\n")                                        \
-    X(MEMBERS, command_who_sees, "who-sees", "", "ID",                                         \
-      "show who can see each of a member's details", COMMAND_READS,                            \
-      "Lists each field of the member and who receives it. To change who receives a\n"         \
-      "field, use tiers set.\n"                                                                \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl who-sees ID\n")                                                            \
-    X(MEMBERS, command_log, "log", "", "[--member ID] [--chapter C] [--since T] [-n N] [-f]",  \
-      "show the history of changes", 0,                                                        \
-      "  --member ID  show only changes to this member\n"                                      \
-      "  --chapter C  show only changes made by chapter C\n"                                   \
-      "  --since T    start at a date (2026-01-31), at a time (2026-01-31T12:00:00Z)\n"        \
-      "               or some time ago (24h)\n"                                                \
-      "  -n N         show the newest N changes of each chapter (at most 1000)\n"              \
-      "  -f           show the newest 10 changes of each chapter, then keep showing\n"         \
-      "               new changes as they arrive\n"                                            \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl log --chapter fr --since 7d\n")                                            \
-    X(MEMBERS, command_tiers_list, "tiers", "list", "",                                        \
-      "show each member field's visibility level (tier)", COMMAND_READS,                       \
-      "Each field has a tier, which says who can see it:\n"                                    \
-      "  federation  HQ and every chapter\n"                                                   \
-      "  hq          HQ and this chapter\n"                                                    \
-      "  chapter     this chapter only\n")                                                     \
-    X(MEMBERS, command_tiers_set, "tiers", "set", "FIELD=TIER...",                             \
-      "choose who can see a field of this chapter's members", 0,                               \
-      "TIER is federation (HQ and every chapter), hq (HQ and this chapter) or chapter\n"       \
-      "(this chapter only). To go back to the default, give no tier (FIELD=). The\n"           \
-      "change also applies to existing members. The fields id, kind and status are\n"          \
-      "always shared with the whole federation.\n"                                             \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl tiers set country=hq joined=chapter\n")                                    \
-    X(MEMBERS, command_tiers_preset, "tiers", "preset", "minimal|default [--dry-run]",         \
-      "share with other chapters only what counting needs", 0,                                 \
-      "With minimal, other chapters get only each member's id, kind, status and time\n"        \
-      "of the last change. Countries, dates and organizations' names go to HQ only.\n"         \
-      "With default, that limit ends. Neither undoes a restriction from tiers set.\n"          \
-      "The command shows what will change and asks first.\n"                                   \
-      "\n"                                                                                     \
-      "  --dry-run  only show what would change\n"                                             \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl tiers preset minimal\n")                                                   \
-    X(MEMBERS, command_members_count, "members", "count", "--chapter C --by country|month",    \
-      "count a chapter's members by a field that it withholds", COMMAND_READS,                 \
-      "Counts one chapter's active members by country or by month of joining. Unlike\n"        \
-      "counts, it also uses the fields that only HQ or the chapter itself can see.\n"          \
-      "\n"                                                                                     \
-      "  --chapter C  count the members of chapter C, such as fr\n"                            \
-      "  --by KEY     group by country or month\n"                                             \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl members count --chapter fr --by country\n")                                \
-    X(MEMBERS, command_retention_show, "retention", "show", "[--years N] [--all]",             \
-      "show which former members are due to be erased", COMMAND_READS,                         \
-      "Shows the rule that erases former members, who is due today, and when the\n"            \
-      "next ones are due. It changes nothing.\n"                                               \
-      "\n"                                                                                     \
-      "  --years N  preview a rule of N years\n"                                               \
-      "  --all      also list the former members who are due later\n"                          \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl retention show --years 3\n")                                               \
-    X(MEMBERS, command_retention_set, "retention", "set", "YEARS",                             \
-      "erase former members after a number of years", 0,                                       \
-      "Erases lapsed members and members who have left, YEARS years after their expiry\n"      \
-      "date or their last change, whichever is later. A member who was entered as a\n"         \
-      "former member counts from the expiry date. The command shows who is due and\n"          \
-      "asks first. The daemon then applies the rule every day. An erasure cannot be\n"         \
-      "undone.\n"                                                                              \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl retention set 3\n")                                                        \
-    X(MEMBERS, command_retention_off, "retention", "off", "", "stop erasing former members",   \
-      0, "")                                                                                   \
-    X(FILES, command_import, "import", "",                                                     \
-      "FILE [--apply] [--answer LINE] [--map FILE] [--dates dmy|mdy] [--encoding NAME]"        \
-      " [--mode update|fill|skip] [--absent keep|lapse] [--force]",                            \
-      N_("import members from a spreadsheet or CSV file"), 0,                                  \
-      N_("Reads an .xlsx, .ods, CSV or vCard file and shows what would change. Nothing\n"      \
-         "changes until you add --apply.\n"                                                    \
-         "\n"                                                                                  \
-         "The standard columns are id, external_id, kind, name, email, country, city,\n"       \
-         "language, phone, joined, expires, status and notes. Only name is required.\n"        \
-         "Common names for them in over 20 languages also work. So do the column names of\n"   \
-         "CiviCRM, Mailchimp, Salesforce, Fonteva, Wild Apricot, Google Contacts and\n"        \
-         "Outlook. Other columns are kept as custom fields.\n"                                 \
-         "\n"                                                                                  \
-         "If the import is unsure, it asks. Without a terminal, it stops and shows each\n"     \
-         "choice as an --answer option. Answers are remembered for the next file with the\n"   \
-         "same columns.\n"                                                                     \
-         "\n"                                                                                  \
-         "Rejected rows are saved in NAME.rejects.csv. Fix them there, then import that\n"     \
-         "file. Ctrl-C stops an import safely. Run it again to import the rest.\n"             \
-         "\n"                                                                                  \
-         "  --apply          make the changes\n"                                               \
-         "  --answer LINE    answer a question, or change an earlier answer. LINE is a\n"      \
-         "                   line of a map, such as 'active = aktiv'. May be repeated.\n"      \
-         "  --map FILE       say which column holds which field, if the column names are\n"    \
-         "                   not recognized. FILE has one line per column, such as\n"          \
-         "                   \"first_name = Given names\".\n"                                  \
-         "  --dates ORDER    read 03/04/2024 as day first (dmy) or month first (mdy)\n"        \
-         "  --encoding NAME  set the file's character encoding if it is not detected,\n"       \
-         "                   such as Windows-1250 or IBM850\n"                                 \
-         "  --mode MODE      choose what happens to existing members: update their\n"          \
-         "                   fields (the default), fill only their empty fields, or skip\n"    \
-         "                   them\n"                                                           \
-         "  --absent ACTION  choose what happens to members who are not in the file:\n"        \
-         "                   keep them as they are (the default) or lapse them\n"              \
-         "  --force          allow --absent lapse to affect more than 10% of the members\n"    \
-         "\n"                                                                                  \
-         "Examples:\n"                                                                         \
-         "  chapterctl import members.xlsx\n"                                                  \
-         "  chapterctl import members.xlsx --apply\n"))                                        \
-    X(FILES, command_export, "export", "",                                                     \
-      "[--for plain|excel|civicrm|civicrm-individuals|civicrm-organizations|mailchimp|"        \
-      "mailchimp-unsubscribed] [--chapter CODE] [-o FILE] | --diff FILE [--answer LINE]"       \
-      " [--map FILE] [--dates dmy|mdy] [--encoding NAME]",                                     \
-      N_("export this chapter's members, or compare with a file"), 0,                          \
-      N_("  --for FORMAT  choose the format: plain (CSV, the default), excel (.xlsx with\n"    \
-         "                every cell as text), or CSV for another program:\n"                  \
-         "                civicrm-individuals, civicrm-organizations, civicrm (both),\n"       \
-         "                mailchimp, or mailchimp-unsubscribed (the addresses to\n"            \
-         "                unsubscribe there)\n"                                                \
-         "  --chapter CODE\n"                                                                  \
-         "                at HQ, export another chapter, such as a revoked one\n"              \
-         "  -o FILE       write to FILE instead of standard output\n"                          \
-         "  --diff FILE   show the differences between the list in FILE and this\n"            \
-         "                chapter's members. The exit code is 4 if there are any.\n"           \
-         "\n"                                                                                  \
-         "With --diff, these options work as they do for import:\n"                            \
-         "  --answer LINE    answer a question\n"                                              \
-         "  --map FILE       say which column holds which field\n"                             \
-         "  --dates ORDER    read dates as day first (dmy) or month first (mdy)\n"             \
-         "  --encoding NAME  set the file's character encoding\n"                              \
-         "\n"                                                                                  \
-         "Examples:\n"                                                                         \
-         "  chapterctl export --for excel -o members.xlsx\n"                                   \
-         "  chapterctl export --diff members.xlsx\n"))                                         \
-    X(FILES, command_import_review, "import", "review", "[ID|all same|new|skip]",              \
-      N_("decide whether imported rows match existing members"), 0,                            \
-      N_("An import holds back a row if it might describe an existing member. Without\n"       \
-         "arguments, this command shows each such row next to that member. To decide,\n"       \
-         "give the row's ID (or all) and one of these answers:\n"                              \
-         "  same  update the existing member with the row's fields\n"                          \
-         "  new   add the row as a new member\n"                                               \
-         "  skip  change nothing, and do not ask about this row again\n"                       \
-         "\n"                                                                                  \
-         "Example:\n"                                                                          \
-         "  chapterctl import review ID same\n"))                                              \
-    X(FILES, command_import_list, "import", "list", "",                                        \
-      N_("list the imports of the last 30 days"), COMMAND_READS,                               \
-      N_("Shows the number of each import, which import undo needs. An undo is listed as\n"    \
-         "an import too, and can itself be undone.\n"))                                        \
-    X(FILES, command_import_undo, "import", "undo", "N", N_("undo an import"), 0,              \
-      N_("Reverts the changes of import number N and removes the members that it added.\n"     \
-         "To find N, run chapterctl import list.\n"                                            \
-         "\n"                                                                                  \
-         "Anything that was edited after the import is left as it is and listed. The\n"        \
-         "exit code is then 4.\n"                                                              \
-         "\n"                                                                                  \
-         "Example:\n"                                                                          \
-         "  chapterctl import undo 3\n"))                                                      \
-    X(FILES, command_source_set, "source", "set",                                              \
-      "URL|FILE [--every TIME] [--credentials FILE] [--absent keep|lapse] "                    \
-      "[--mode update|fill|skip] [--answer LINE] [--timeout TIME]",                            \
-      "import a link or a file on a schedule", 0,                                              \
-      "Sets the source, which is the list that a timer imports again and again. It\n"          \
-      "replaces the earlier source and all its options. To keep a secret link out of\n"        \
-      "the shell's history, give - and type the link on standard input.\n"                     \
-      "\n"                                                                                     \
-      "  --every TIME        read the list this often, from 5m to 30d (default: 1h)\n"         \
-      "  --credentials FILE  log in with the line USER:PASSWORD from this file, or with\n"     \
-      "                      HTTP headers such as Authorization: Bearer TOKEN\n"               \
-      "  --absent keep|lapse\n"                                                                \
-      "                      keep members who are not in the list (default), or mark\n"        \
-      "                      them as lapsed\n"                                                 \
-      "  --mode MODE         update existing members (default), only fill their empty\n"       \
-      "                      fields, or skip them\n"                                           \
-      "  --answer LINE       give this answer in every run; can be repeated\n"                 \
-      "  --timeout TIME      allow this long for a download, up to 1h (default: 5m)\n"         \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl source set https://cloud.example.org/members.csv --every 1h\n")            \
-    X(FILES, command_source_show, "source", "show", "", "show the source and its last run",    \
-      COMMAND_READS,                                                                           \
-      "Shows the settings of the scheduled import, when the list was last read, and why\n"     \
-      "the import has stopped, if it has. The output includes the whole link.\n")              \
-    X(FILES, command_source_run, "source", "run",                                              \
-      "[--dry-run] [--accept header|missing|question|rejects|restored|undone] "                \
-      "[--answer LINE] [--again] [--due]",                                                     \
-      "import the source now", 0,                                                              \
-      "Fetches the list, and imports it if it has changed. The import stops and raises\n"      \
-      "an alarm if the list looks wrong. The exit status is then 1, or 4 if only some\n"       \
-      "rows were rejected.\n"                                                                  \
-      "\n"                                                                                     \
-      "  --dry-run       show what would change, and change nothing\n"                         \
-      "  --accept CAUSE  go on despite this reason to stop; can be repeated\n"                 \
-      "  --answer LINE   answer a question, as for import; can be repeated\n"                  \
-      "  --again         import an unchanged list too, replacing edits made here\n"            \
-      "  --due           for timers: run only if the interval has passed, and print no\n"      \
-      "                  personal data\n"                                                      \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl source run --accept header\n")                                             \
-    X(FILES, command_source_remove, "source", "remove", "", "end the scheduled imports", 0,    \
-      "Removes the source and its alarms. The members stay as they are.\n")                    \
-    X(WEB, command_web, "web", "", "[--listen HOST:PORT] [--origin URL] [--read-only]",        \
-      "start the web UI, to manage members in a browser", 0,                                   \
-      "Prints an address to open in your browser, and runs until you press Ctrl-C.\n"          \
-      "Anyone who opens that address has access while the command runs, so keep it\n"          \
-      "private.\n"                                                                             \
-      "\n"                                                                                     \
-      "  --listen HOST:PORT  listen at this address (default: 127.0.0.1:7450, which\n"         \
-      "                      only this computer can reach)\n"                                  \
-      "  --origin URL        set the address that browsers use if the web UI is\n"             \
-      "                      behind an HTTPS proxy, such as\n"                                 \
-      "                      https://members.example.org\n"                                    \
-      "  --read-only         allow viewing and exporting, but no changes\n"                    \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl web\n")                                                                    \
-    X(WEB, command_web_invite, "web", "invite", "NAME [--read-only] [--origin URL]",           \
-      "give a person their own link to the web UI", 0,                                         \
-      "The link is printed once and works until you revoke it. The log command shows\n"        \
-      "NAME next to each change made through the link.\n"                                      \
-      "\n"                                                                                     \
-      "  --read-only   allow viewing and exporting, but no changes\n"                          \
-      "  --origin URL  set the address that the link points to (default: where the\n"          \
-      "                web UI was last served)\n"                                              \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl web invite Ana --read-only\n")                                             \
-    X(WEB, command_web_list, "web", "list", "",                                                \
-      "list the people who have a link to the web UI", COMMAND_READS, "")                      \
-    X(WEB, command_web_revoke, "web", "revoke", "NAME",                                        \
-      "cancel a person's link to the web UI", 0,                                               \
-      "The link stops working at once, even in a browser that already has it open.\n"          \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl web revoke Ana\n")                                                         \
-    X(WEB, command_web_token, "web", "token",                                                  \
-      "add|list|revoke [NAME] [--scope read|write|check]",                                     \
-      "give a program access to the HTTP API, or take it away", 0,                             \
-      "chapterctl web also serves an API for other programs, under /api/v1.\n"                 \
-      "\n"                                                                                     \
-      "  add NAME     create a token and print it once. The log command shows NAME\n"          \
-      "               next to each change made with the token.\n"                              \
-      "  list         list the names and scopes of the tokens\n"                               \
-      "  revoke NAME  make a token stop working at once\n"                                     \
-      "\n"                                                                                     \
-      "A new token needs one of these scopes:\n"                                               \
-      "  --scope check  only ask whether somebody is an active member\n"                       \
-      "  --scope read   also read members, changes, counts and the status\n"                   \
-      "  --scope write  also import, add, change and remove members\n"                         \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl web token add website --scope check\n")                                    \
-    X(STATUS, command_status, "status", "", "[CHAPTER] [-v]",                                  \
-      "show whether this node is working and up to date", COMMAND_READS,                       \
-      "Shows the state of this node and any alarms. Two tables follow. The first\n"            \
-      "shows how current this node's copy of each chapter's data is. The second shows\n"       \
-      "the connections to other nodes. Give a CHAPTER to see only that chapter.\n"             \
-      "\n"                                                                                     \
-      "  -v  explain the columns, and show more columns and the counters\n"                    \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl status\n")                                                                 \
-    X(STATUS, command_counts, "counts", "",                                                    \
-      "[--by chapter|region|country|kind|status|month] [--at DATE] [--trend]",                 \
-      "count members, in total or broken down", COMMAND_READS,                                 \
-      "Counts active members only, except with --by status. Interest groups and\n"             \
-      "revoked chapters are shown separately, and are in no total.\n"                          \
-      "\n"                                                                                     \
-      "  --by KEY    show one row for each chapter, region, country, kind, status or\n"        \
-      "              month of joining\n"                                                       \
-      "  --at DATE   show the figures that the chapters signed for that count date\n"          \
-      "              (see chapterctl days list)\n"                                             \
-      "  --trend     show growth by month and year. This also works with --by\n"               \
-      "              chapter, region, country or kind.\n"                                      \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl counts --by country\n")                                                    \
-    X(STATUS, command_explain, "explain", "", "CHAPTER",                                       \
-      "explain why this node's copy of a chapter is out of date", COMMAND_READS,               \
-      "Says why this node's copy of a chapter's data is out of date, and what to do\n"         \
-      "about it. CHAPTER is the code of any chapter, including this one, or hq.\n"             \
-      "\n"                                                                                     \
-      "  -v  explain the columns and list all possible causes\n"                               \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl explain fr\n")                                                             \
-    X(STATUS, command_doctor, "doctor", "", "",                                                \
-      "look for problems on this computer and suggest fixes", COMMAND_READS,                   \
-      "Checks the clock, file permissions, disk space, host names, ports (also from\n"         \
-      "outside), other programs that read the database, and software versions. The\n"          \
-      "exit code is 4 if something needs fixing.\n")                                           \
-    X(STATUS, command_clock_confirm, "clock", "confirm", "DATE",                               \
-      "confirm that this computer's clock is right", 0,                                        \
-      "Use this when chapterctl status doubts the clock and no other node can confirm\n"       \
-      "it. DATE is today's date in UTC, and must match the clock. Take it from a\n"            \
-      "calendar. A wrong date can lapse members, and that is not undone.\n"                    \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl clock confirm 2027-03-10\n")                                               \
-    X(STATUS, command_wait, "wait", "", "[--lag N] [--chapter C] [--timeout S]",               \
-      "wait until this node has the other nodes' latest changes", 0,                           \
-      "Waits until this node has the latest changes of every chapter. A chapter that\n"        \
-      "has been silent for 35 seconds is reported and not waited for. The exit code\n"         \
-      "is 1 if the time runs out.\n"                                                           \
-      "\n"                                                                                     \
-      "  --lag N      accept being up to N changes behind\n"                                   \
-      "  --chapter C  wait only for the changes of chapter C\n"                                \
-      "  --timeout S  give up after S seconds (default: 60)\n"                                 \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl wait --timeout 30 && chapterctl counts\n")                                 \
-    X(STATUS, command_verify, "verify", "", "[--deep] [--against hq|CHAPTER]",                 \
-      "check that this node's data is complete and unaltered", COMMAND_READS,                  \
-      "Compares this node's copy of each chapter's data with the checksum that the\n"          \
-      "chapter signed. If any copy differs, the command names the chapter and the\n"           \
-      "exit code is 4.\n"                                                                      \
-      "\n"                                                                                     \
-      "  --deep          recompute the checksums from the stored records\n"                    \
-      "  --against NODE  also compare with another node (hq or a chapter's code)\n"            \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl verify --deep\n")                                                          \
-    X(DAYS, command_days_list, "days", "list", "",                                             \
-      "list the dates on which members are officially counted", COMMAND_READS,                 \
-      "On a count date, every chapter counts its active members at 00:00 UTC and\n"            \
-      "signs the result. Dues, elections and reports use these figures. The first day\n"       \
-      "of each month is a count date, and HQ can declare others.\n")                           \
-    X(DAYS, command_days_show, "days", "show", "DATE [--by region]",                           \
-      "show each chapter's figures for a count date", COMMAND_READS,                           \
-      "Also lists the chapters whose figures are still missing.\n"                             \
-      "\n"                                                                                     \
-      "  --by region  show only the subtotal of each region\n"                                 \
-      "  -v           explain the columns and show more of them\n"                             \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl days show 2027-07-01\n")                                                   \
-    X(DAYS, command_days_declare, "days", "declare",                                           \
-      "DATE [--for dues|election|report] [--currency CODE] [--rate KIND=AMOUNT...]",           \
-      "schedule a count for dues, an election or a report (HQ)", 0,                            \
-      "A new date or an election must be at least 7 days from now. If you declare the\n"       \
-      "same date again, the options that you leave out keep their values. You can\n"           \
-      "change the rates until the date is closed. Chapters see the former rates too.\n"        \
-      "\n"                                                                                     \
-      "  --for PURPOSE       set the purpose: dues, election or report. For an\n"              \
-      "                      election, each chapter saves the list of its active\n"            \
-      "                      members on that date (the voter roll).\n"                         \
-      "  --currency CODE     set the currency of the rates, such as EUR\n"                     \
-      "  --rate KIND=AMOUNT  set what a chapter owes for each active member of this\n"         \
-      "                      kind (individual, organization or affiliate). A negative\n"       \
-      "                      amount is owed to the chapter. Repeat the option for\n"           \
-      "                      each kind.\n"                                                     \
-      "\n"                                                                                     \
-      "Examples:\n"                                                                            \
-      "  chapterctl days declare 2027-07-01 --currency EUR --rate individual=12.50\n"          \
-      "  chapterctl days declare 2027-09-15 --for election\n")                                 \
-    X(DAYS, command_days_withdraw, "days", "withdraw", "DATE",                                 \
-      "cancel a count date that has not begun (HQ)", 0,                                        \
-      "The first of a month remains a count date and loses only its purpose and its\n"         \
-      "rates. You can declare DATE again until 7 days before it.\n"                            \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl days withdraw 2027-09-15\n")                                               \
-    X(DAYS, command_days_close, "days", "close", "DATE [--without CODES]",                     \
-      "make the figures of a count date final (HQ)", 0,                                        \
-      "Signs the federation's totals for that date. This cannot be undone.\n"                  \
-      "\n"                                                                                     \
-      "  --without CODES  close the date without the figures of these chapters, such\n"        \
-      "                   as fr,lu. HQ's own count of their members is used instead.\n"        \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl days close 2027-07-01\n")                                                  \
-    X(DAYS, command_days_open, "days", "open", "DATE",                                         \
-      "start a count delayed because HQ's clock looked wrong (HQ)", 0,                         \
-      "Count dates normally open automatically. If HQ's clock looks wrong, HQ waits\n"         \
-      "for you to confirm that the date has begun, and chapterctl status tells you\n"          \
-      "so. This command opens every count date up to DATE.\n")                                 \
-    X(DAYS, command_dues, "dues", "", "DATE [CHAPTER] [--by region]",                          \
-      "show what each chapter owes for a count date", COMMAND_READS,                           \
-      "Shows what each chapter owes or is owed. HQ must have closed the date. Give a\n"        \
-      "CHAPTER to print its statement, which is the same on every node.\n"                     \
-      "\n"                                                                                     \
-      "  --by region  show only the subtotal of each region\n"                                 \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl dues 2027-07-01 fr\n")                                                     \
-    X(DAYS, command_counts_certificate, "counts", "certificate", "DATE -o FILE",               \
-      "save a count date's final figures as a signed file", 0,                                 \
-      "HQ must have closed the date. The certificate names no people and no\n"                 \
-      "countries. Anyone can check it with chapterctl certificate FILE.\n"                     \
-      "\n"                                                                                     \
-      "  -o FILE  write the certificate to FILE\n"                                             \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl counts certificate 2027-07-01 -o july.cert\n")                             \
-    X(DAYS, command_certificate, "certificate", "", "FILE [--federation FINGERPRINT]",         \
-      "verify a file made by counts certificate", 0,                                           \
-      "Checks a file made by counts certificate. This needs no daemon and no network.\n"       \
-      "If the file is not valid, the command says why and the exit code is 1.\n"               \
-      "\n"                                                                                     \
-      "  --federation FINGERPRINT  require that the file comes from this federation.\n"        \
-      "                            chapterctl status prints the fingerprint.\n"                \
-      "  -v                        show each chapter's figures\n"                              \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl certificate july.cert\n")                                                  \
-    X(DAYS, command_roll_export, "roll", "export",                                             \
-      "DATE [--for plain|belenios] [--kind K...]",                                             \
-      "list this chapter's eligible voters for an election", 0,                                \
-      "Lists the members who were active on the election's count date (the voter\n"            \
-      "roll), with their current names and e-mail addresses. Warnings say how the list\n"      \
-      "differs from the members that the quorum counts.\n"                                     \
-      "\n"                                                                                     \
-      "  --for FORMAT  choose the format: plain (CSV, the default) or belenios (one\n"         \
-      "                e-mail address per line, for the Belenios voting system)\n"             \
-      "  --kind K      list the members of this kind. Repeat the option for each\n"            \
-      "                kind. By default, belenios lists individuals and plain lists\n"         \
-      "                all kinds.\n"                                                           \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl roll export 2027-09-15 > voters.csv\n")                                    \
-    X(DAYS, command_roll_quorum, "roll", "quorum", "DATE SHARE [--kind K...]",                 \
-      "compute the quorum for an election", COMMAND_READS,                                     \
-      "Computes SHARE of the individual members on a count date, rounded up. SHARE is a\n"     \
-      "percentage such as 10% or a fraction such as 2/3. HQ must have closed the date.\n"      \
-      "\n"                                                                                     \
-      "  --kind K  count the members of this kind instead. Repeat the option for each\n"       \
-      "            kind that may vote.\n"                                                      \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl roll quorum 2027-09-15 1/3\n")                                             \
-    X(DAYS, command_roll_prove, "roll", "prove", "DATE ID",                                    \
-      "create a member's proof of the right to vote", 0,                                       \
-      "Prints one line of text, which proves that its holder is on the voter roll.\n"          \
-      "Anyone who holds a proof can use it, so give it only to that member.\n"                 \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl roll prove 2027-09-15 ID\n")                                               \
-    X(DAYS, command_roll_check, "roll", "check",                                               \
-      "LINE [--certificate FILE] [--federation FINGERPRINT]",                                  \
-      "check a member's proof of the right to vote", 0,                                        \
-      "LINE is a proof made by roll prove. If it is not on the voter roll that the\n"          \
-      "chapter signed, the command says why and the exit code is 1. Record the number\n"       \
-      "of each valid proof so that you accept it only once.\n"                                 \
-      "\n"                                                                                     \
-      "  --certificate FILE        check against the count date's certificate, which\n"        \
-      "                            needs no daemon\n"                                          \
-      "  --federation FINGERPRINT  require that the certificate comes from this\n"             \
-      "                            federation\n")                                              \
-    X(CHAPTERS, command_chapters_list, "chapters", "list", "",                                 \
-      "list the chapters of the federation", COMMAND_READS,                                    \
-      "  -v  also show each chapter's keys\n")                                                 \
-    X(CHAPTERS, command_chapters_show, "chapters", "show", "CHAPTER",                          \
-      "show the details of one chapter", COMMAND_READS,                                        \
-      "Example:\n"                                                                             \
-      "  chapterctl chapters show fr\n")                                                       \
-    X(CHAPTERS, command_invite, "invite", "",                                                  \
-      "CHAPTER [--name N] [--country CC] [--region NAME] [--type group] [--ttl 72h]"           \
-      " [--records-max N] [--bytes-max SIZE] [--approve]",                                     \
-      "invite a new chapter to join the federation (HQ)", 0,                                   \
-      "Prints a token, which the new chapter uses once with chapterd join. CHAPTER is\n"       \
-      "the short code that the chapter will have, such as fr.\n"                               \
-      "\n"                                                                                     \
-      "  --name N          set the chapter's full name\n"                                      \
-      "  --country CC      set the chapter's country, such as FR\n"                            \
-      "  --region NAME     put the chapter in a region, such as Europe\n"                      \
-      "  --type group      invite an interest group (see chapters edit)\n"                     \
-      "  --ttl TIME        set how long the token is valid (default: 72h)\n"                   \
-      "  --records-max N   limit the number of records that the chapter may have\n"            \
-      "                    (default: 200000)\n"                                                \
-      "  --bytes-max SIZE  limit the space that the chapter's data may take on each\n"         \
-      "                    node (default: 256M)\n"                                             \
-      "  --approve         make the chapter wait until you have compared its key and\n"        \
-      "                    run invite approve\n"                                               \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl invite fr --name 'Chapter France' --country FR\n")                         \
-    X(CHAPTERS, command_invite_list, "invite", "list", "",                                     \
-      "list invitations and chapters awaiting approval (HQ)", COMMAND_READS,                   \
-      "Before you approve a chapter, compare the KEY column with the key that\n"               \
-      "chapterd join printed at that chapter.\n")                                              \
-    X(CHAPTERS, command_invite_approve, "invite", "approve", "ID",                             \
-      "admit a chapter that is awaiting approval (HQ)", 0,                                     \
-      "First compare the KEY that invite list shows with the key that the chapter\n"           \
-      "sees, for example by phone. invite list also shows the ID.\n")                          \
-    X(CHAPTERS, command_invite_revoke, "invite", "revoke", "ID",                               \
-      "cancel an unused invitation (HQ)", 0,                                                   \
-      "The invitation's token stops working. To find the ID, run chapterctl invite\n"          \
-      "list.\n")                                                                               \
-    X(CHAPTERS, command_chapters_edit, "chapters", "edit",                                     \
-      "CHAPTER [--name N] [--country CC] [--region NAME] [--type group|chapter]"               \
-      " [--records-max N] [--bytes-max N]",                                                    \
-      "change a chapter's name, region, type or limits (HQ)", 0,                               \
-      "  --name N         set the chapter's full name\n"                                       \
-      "  --country CC     set the chapter's country, such as FR\n"                             \
-      "  --region NAME    put the chapter in a region, or in none with --region ''\n"          \
-      "  --type group     mark an interest group, whose members also belong to a\n"            \
-      "                   chapter. From the next count date, it is reported separately\n"      \
-      "                   and left out of dues and elections. To undo: --type chapter\n"       \
-      "  --records-max N  limit the number of records that the chapter may have (0:\n"         \
-      "                   no limit)\n"                                                         \
-      "  --bytes-max N    limit the space that the chapter's data may take on each\n"          \
-      "                   node (0: no limit)\n"                                                \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl chapters edit fr --region Europe\n")                                       \
-    X(CHAPTERS, command_chapters_suspend, "chapters", "suspend", "CHAPTER",                    \
-      "temporarily stop accepting a chapter's changes (HQ)", 0,                                \
-      "Disconnects the chapter from all other nodes. Its members stay on record and\n"         \
-      "are still counted. To end the suspension, use chapters resume.\n")                      \
-    X(CHAPTERS, command_chapters_resume, "chapters", "resume", "CHAPTER",                      \
-      "end a chapter's suspension (HQ)", 0, "")                                                \
-    X(CHAPTERS, command_chapters_rekey, "chapters", "rekey",                                   \
-      "CHAPTER [--ttl 72h] [--approve]", "let a chapter rejoin after losing its keys (HQ)", 0, \
-      "Prints a token for a chapter whose keys were lost or stolen. The chapter then\n"        \
-      "runs chapterd join TOKEN --dir DIR with a new directory. From then on, its old\n"       \
-      "keys no longer work.\n"                                                                 \
-      "\n"                                                                                     \
-      "  --ttl TIME  set how long the token is valid (default: 72h)\n"                         \
-      "  --approve   make the chapter wait until you have compared its key and run\n"          \
-      "              invite approve\n")                                                        \
-    X(CHAPTERS, command_chapters_revoke, "chapters", "revoke", "CHAPTER",                      \
-      "permanently exclude a chapter from the federation (HQ)", 0,                             \
-      "Disconnects the chapter from all other nodes. This cannot be undone. Every\n"           \
-      "node keeps the chapter's members as HQ has them now, and accepts no later\n"            \
-      "changes. The chapter is no longer included in the number of chapters.\n")               \
-    X(CHAPTERS, command_chapters_dissolve, "chapters", "dissolve",                             \
-      "CHAPTER [--into CHAPTER] [--dry-run] [--wait S] [--again] [--purge]",                   \
-      "close a chapter, and pass on or delete its members (HQ)", 0,                            \
-      "Revokes the chapter and deletes its members from every node. With --into, the\n"        \
-      "members are first offered to another chapter. The chapter's own node need not\n"        \
-      "be running. This cannot be undone. Run the command again to see the progress.\n"        \
-      "\n"                                                                                     \
-      "  --into CHAPTER  offer the members to CHAPTER; hq makes them direct members\n"         \
-      "  --dry-run       only show what would happen\n"                                        \
-      "  --wait S        wait up to S seconds for the end, or else exit with code 4\n"         \
-      "  --again         offer the members who were refused again\n"                           \
-      "  --purge         delete the members whom no chapter has accepted\n"                    \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl chapters dissolve be --into lu\n")                                         \
-    X(GOVERNANCE, command_offices_list, "offices", "list",                                     \
-      "[--body B] [--chapter C] [--expiring YEAR] [--all]",                                    \
-      "list trustees and officers and their terms", COMMAND_READS,                             \
-      "Lists current and future terms of office. The terms that end soonest come\n"            \
-      "first.\n"                                                                               \
-      "\n"                                                                                     \
-      "  --body B         list only this body, such as board or officers\n"                    \
-      "  --chapter C      list only the offices of chapter C, or of hq\n"                      \
-      "  --expiring YEAR  list the terms that end in that year, and who appoints to\n"         \
-      "                   those seats\n"                                                       \
-      "  --all            also list terms that have ended, which include all those\n"          \
-      "                   of revoked chapters\n"                                               \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl offices list --expiring 2027\n")                                           \
-    X(GOVERNANCE, command_offices_add, "offices", "add", "FIELD=VALUE...",                     \
-      "record a trustee's or officer's term of office", 0,                                     \
-      "The fields seat and holder are required.\n"                                             \
-      "  seat          the position, such as chair\n"                                          \
-      "  holder        the name of the person who holds it\n"                                  \
-      "  body          the body (default: board at HQ, officers at a chapter)\n"               \
-      "  appointed_by  who appoints to this seat\n"                                            \
-      "  begins        the first day of the term (default: today)\n"                           \
-      "  ends          the last day of the term\n"                                             \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl offices add seat=chair holder='Ana Lima' ends=2029-06-30\n")               \
-    X(GOVERNANCE, command_offices_end, "offices", "end", "ID [--on DATE]",                     \
-      "end a term of office, or change its last day", 0,                                       \
-      "Ends the term now. To find the ID, run chapterctl offices list.\n"                      \
-      "\n"                                                                                     \
-      "  --on DATE  make DATE the last day instead. This can shorten or extend the\n"          \
-      "             term.\n")                                                                  \
-    X(GOVERNANCE, command_offices_remove, "offices", "remove", "ID",                           \
-      "permanently delete a term of office", 0,                                                \
-      "Deletes the term and its holder's name from the files of every node. To keep\n"         \
-      "the term on record, use offices end instead.\n")                                        \
-    X(GOVERNANCE, command_funding, "funding", "", "[--by source|year]",                        \
-      "summarize the federation's income", COMMAND_READS,                                      \
-      "Only HQ can see the amounts. Chapters see the sources and years.\n"                     \
-      "\n"                                                                                     \
-      "  --by GROUP  show one row for each source or each year\n")                             \
-    X(GOVERNANCE, command_funding_list, "funding", "list", "",                                 \
-      "list the individual income entries", COMMAND_READS, "Only HQ can see the amounts.\n")   \
-    X(GOVERNANCE, command_funding_add, "funding", "add", "FIELD=VALUE...",                     \
-      "record income (HQ)", 0,                                                                 \
-      "Give the fields source, year, amount and currency.\n"                                   \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl funding add source=meetings year=2026 amount=950.50 currency=EUR\n")       \
-    X(GOVERNANCE, command_funding_remove, "funding", "remove", "ID",                           \
-      "delete an income entry (HQ)", 0, "To find the ID, run chapterctl funding list.\n")      \
-    X(GOVERNANCE, command_health, "health", "", "[CHAPTER] [--by region]",                     \
-      "check chapters against rules such as a minimum size", COMMAND_READS,                    \
-      "Give a CHAPTER to see its result for each rule. A chapter has one of these\n"           \
-      "states:\n"                                                                              \
-      "  good     it meets every rule\n"                                                       \
-      "  at-risk  it breaks a rule\n"                                                          \
-      "  failing  it has broken a rule for grace_days or longer (see health rules)\n"          \
-      "\n"                                                                                     \
-      "  --by region  show only how many chapters of each region are in each state\n")         \
-    X(GOVERNANCE, command_health_rules, "health", "rules", "[set RULE=VALUE...]",              \
-      "show the rules that chapters must meet, or set them at HQ", 0,                          \
-      "These are the rules, with example values. To drop a rule, give it no value\n"           \
-      "(RULE=).\n"                                                                             \
-      "\n"                                                                                     \
-      "  members_min=25           require at least this many active members\n"                 \
-      "  offices=chair,treasurer  require that these seats are filled\n"                       \
-      "  days_missed_max=2        allow a chapter to miss at most this many of the\n"          \
-      "                           latest count dates in a row\n"                               \
-      "  grace_days=90            mark a chapter as failing after it has been at risk\n"       \
-      "                           for this many days\n"                                        \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl health rules set members_min=25 offices=chair,treasurer\n")                \
-    X(RECOVERY, command_backup, "backup", "", "[FILE]",                                        \
-      "save data and keys to a file, for \"chapterd restore\"", 0,                             \
-      "FILE must not exist yet. The daemon writes the file and keeps working\n"                \
-      "meanwhile. A backup contains this node's secret keys, so keep it where no one\n"        \
-      "else can read it. To restore it, run chapterd restore FILE --dir DIR.\n"                \
-      "\n"                                                                                     \
-      "Without FILE, the daemon chooses the directory and the name. It keeps one such\n"       \
-      "backup per day, and deletes all but the newest three.\n"                                \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl backup /var/backups/chapterd/2027-07-01.backup\n")                         \
-    X(RECOVERY, command_surplus_list, "surplus", "list", "",                                   \
-      "list edits that a restore left for you to keep or drop", COMMAND_READS,                 \
-      "After a recovery, for example from a backup, the daemon may find earlier\n"             \
-      "changes that it cannot safely apply by itself. Decide on each with surplus\n"           \
-      "adopt or surplus discard.\n"                                                            \
-      "\n"                                                                                     \
-      "The THERE column shows the change that was left out:\n"                                 \
-      "  put      the member was added or edited\n"                                            \
-      "  remove   the member was removed\n"                                                    \
-      "\n"                                                                                     \
-      "The HERE column shows the member's present state:\n"                                    \
-      "  gone     no node has the member (erased since, or never sent to any node)\n"          \
-      "  removed  the member has been removed\n"                                               \
-      "  other    the member has been changed\n")                                              \
-    X(RECOVERY, command_surplus_adopt, "surplus", "adopt", "ID|all",                           \
-      "re-apply an edit that surplus list shows", 0,                                           \
-      "Give an ID from surplus list, or all.\n")                                               \
-    X(RECOVERY, command_surplus_discard, "surplus", "discard", "ID|all",                       \
-      "drop an edit that surplus list shows", 0,                                               \
-      "Give an ID from surplus list, or all. The member stays as it is now. If the\n"          \
-      "member is listed as gone, this node deletes what it still has about them.\n")           \
-    X(RECOVERY, command_keys_show, "keys", "show", "", "show this node's public keys",         \
-      COMMAND_READS, "")                                                                       \
-    X(RECOVERY, command_keys_rotate, "keys", "rotate", "[--recovery]",                         \
-      "replace the key with which this node signs its changes", 0,                             \
-      "A chapter's new key takes effect once HQ has accepted it. If that has not\n"            \
-      "happened yet, the exit code is 4. Make a new backup afterward, because older\n"         \
-      "backups contain the old key.\n"                                                         \
-      "\n"                                                                                     \
-      "  --recovery  replace HQ's key after it was stolen. Run this at HQ, and supply\n"       \
-      "              the recovery key on standard input.\n")                                   \
-    X(RECOVERY, command_hq, "hq", "", "HOST:PORT",                                             \
-      "set the network address at which this node reaches HQ", 0,                              \
-      "Use this if HQ changed its address while this chapter was offline, and no\n"            \
-      "other chapter can pass the new address on. The address is saved only if HQ\n"           \
-      "answers there and proves its identity. An address that HQ announces later\n"            \
-      "replaces it.\n"                                                                         \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl hq hq.example.org:7440\n")                                                 \
-    X(RECOVERY, command_feeds_export, "feeds", "export", "FILE",                               \
-      "save chapters' data to a file, to sync without a network", 0,                           \
-      "Writes a file to carry on a USB stick or send by e-mail when a chapter is\n"            \
-      "offline. The other node reads it with feeds import.\n"                                  \
-      "\n"                                                                                     \
-      "The file contains the data that every node may see. It also contains the names\n"       \
-      "and e-mail addresses of this chapter's members, encrypted so that only HQ can\n"        \
-      "read them.\n"                                                                           \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl feeds export fr.feeds\n")                                                  \
-    X(RECOVERY, command_feeds_import, "feeds", "import", "FILE",                               \
-      "load a file that another node made with feeds export", 0,                               \
-      "The data is verified in the same way as data from the network. Only data that\n"        \
-      "is newer than this node's copy is used. The exit code is 4 if part of the file\n"       \
-      "was not accepted.\n")                                                                   \
-    X(RECOVERY, command_compact, "compact", "", "",                                            \
-      "shrink the database and wipe deleted data from it", 0,                                  \
-      "Rewrites the database without the space that deleted data took up. The disk\n"          \
-      "needs enough free space for a second copy. The daemon keeps answering\n"                \
-      "meanwhile.\n")                                                                          \
-    X(MONITORING, command_check, "check", "", "[-w TIME] [-c TIME]",                           \
-      "print a one-line status for Nagios or a similar monitor", COMMAND_MONITORS,             \
-      "The exit code is 0 for OK, 1 for a warning, 2 for critical and 3 for unknown.\n"        \
-      "It is also 2 if the daemon does not answer.\n"                                          \
-      "\n"                                                                                     \
-      "  -w TIME  warn when changes are delayed or HQ is unreachable for over TIME\n"          \
-      "           (default: 60s)\n"                                                            \
-      "  -c TIME  report the same problems as critical after TIME (default: 10m)\n"            \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl check -w 5m -c 1h\n")                                                      \
-    X(MONITORING, command_metrics, "metrics", "", "[--listen HOST:PORT]",                      \
-      "print or serve metrics for Prometheus", 0,                                              \
-      "  --listen HOST:PORT  serve the metrics at http://HOST:PORT/metrics until the\n"        \
-      "                      command is stopped. Only this computer can reach them.\n"         \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl metrics --listen 127.0.0.1:7449\n")                                        \
-    X(MONITORING, command_report, "report", "", "FILE",                                        \
-      "write a troubleshooting report without personal data", 0,                               \
-      "The report contains versions, settings, the status, the causes of any delays,\n"        \
-      "and the last lines of the log. It contains no keys, and no names, e-mail\n"             \
-      "addresses or ids of members. It is plain text, so you can read it before you\n"         \
-      "send it.\n"                                                                             \
-      "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl report report.txt\n")                                                      \
-    X(MONITORING, command_config_show, "config", "show", "",                                   \
-      "show the daemon's current settings", COMMAND_READS, "")                                 \
-    X(MONITORING, command_config_check, "config", "check", "[FILE]",                           \
-      "check a configuration file without applying it", COMMAND_READS,                         \
-      "Shows which settings would change and which of them need a restart. If the\n"           \
-      "file has errors, the command shows how to fix each one and the exit code is 1.\n"       \
-      "Without FILE, it checks the file that the daemon uses.\n")                              \
-    X(MONITORING, command_config_reload, "config", "reload", "",                               \
-      "make the daemon reload its configuration file", 0,                                      \
-      "Applies the settings that can change without a restart, and lists the others.\n"        \
-      "If the file has an error, nothing changes. Sending SIGHUP to the daemon has\n"          \
-      "the same effect.\n")                                                                    \
-    X(HELP, command_help, "help", "", "[COMMAND]",                                             \
-      "list the commands, or explain one of them", 0,                                          \
-      "Examples:\n"                                                                            \
-      "  chapterctl help members\n"                                                            \
-      "  chapterctl help members list\n")                                                      \
-    X(HELP, command_version, "version", "", "",                                                \
-      "show the versions of chapterctl and the daemon", COMMAND_READS, "")                     \
-    X(HELP, command_completion, "completion", "", "bash|zsh|fish",                             \
-      "print a script that adds Tab completion to your shell", 0,                              \
-      "The script completes commands, options and chapter codes. The chapterd package\n"       \
-      "installs it for you. To load it by hand in bash, run:\n"                                \
-      "  source <(chapterctl completion bash)\n")
+/* The headings and commands of `chapterctl help`, in order.  Put common commands first. */
+#define COMMAND_LIST(HEADING, X, OLD)                                                          \
+    HEADING("Members")                                                                         \
+    OLD(command_members_list, "members", "list",                                               \
+        "[--chapter C] [--country CC] [--kind K] [--status S] [--search TEXT] "                \
+        "[--expires-before DATE] [--limit N] [--removed]",                                     \
+        "list or search members", COMMAND_READS,                                               \
+        "Lists the members of all chapters, with the fields that this node may see. At\n"      \
+        "a chapter, its own members come first.\n"                                             \
+        "\n"                                                                                   \
+        "  --chapter C    list only the members of chapter C, such as fr\n"                    \
+        "  --country CC   list only members in this country, such as FR\n"                     \
+        "  --kind K       list only this kind: individual, organization or affiliate\n"        \
+        "  --status S     list only this status: active, pending, lapsed, suspended or\n"      \
+        "                 left\n"                                                              \
+        "  --search TEXT  find members that match every word of TEXT, in any order,\n"         \
+        "                 ignoring case and accents. The search covers name, e-mail,\n"        \
+        "                 city, phone, external id, notes and the chapter's own\n"             \
+        "                 fields. A member's id also works.\n"                                 \
+        "  --expires-before DATE\n"                                                            \
+        "                 list only members whose expiry date is before DATE\n"                \
+        "  --removed      list this chapter's removed and transferred members instead,\n"      \
+        "                 with the time of removal\n"                                          \
+        "  --limit N      list at most N members (default: 100, or all with --json)\n"         \
+        "\n"                                                                                   \
+        "Examples:\n"                                                                          \
+        "  chapterctl members list --search 'durand lyon'\n"                                   \
+        "  chapterctl members list --chapter fr --status lapsed\n")                            \
+    OLD(command_members_show, "members", "show", "ID", "show the details of one member",       \
+        COMMAND_READS,                                                                         \
+        "Fields that this node may not see are left out. To find a member's ID, run\n"         \
+        "chapterctl members list --search TEXT.\n"                                             \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl members show 01890a5d-ac96-774b-bcce-b302099a8057\n")                    \
+    OLD(command_members_history, "members", "history", "ID",                                   \
+        "show everything that this node holds about a person", COMMAND_READS,                  \
+        "Answers a data-access request. The report has the current fields, the former\n"       \
+        "values with time and author, transfers, offices, election rolls and imported\n"       \
+        "rows that wait for review. It also works for removed and transferred members.\n"      \
+        "To find their ID, run chapterctl members list --removed --search TEXT.\n"             \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl members history ID > report.txt\n")                                      \
+    OLD(command_members_add, "members", "add", "[--again] FIELD=VALUE...",                     \
+        "add a member to this chapter", 0,                                                     \
+        "Prints the new member's id. The standard fields are name, email, kind, status,\n"     \
+        "country, city, language, phone, joined, expires, external_id and notes. Only\n"       \
+        "name is required. Fields with other names stay in this chapter.\n"                    \
+        "\n"                                                                                   \
+        "The command warns if this chapter has a member with the same e-mail address,\n"       \
+        "external id or name, or if the join date is in the future.\n"                         \
+        "\n"                                                                                   \
+        "  --again  add the person even if this chapter erased them earlier\n"                 \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl members add name='Zoé Durand' country=FR email=zoe@example.fr\n")        \
+    OLD(command_members_edit, "members", "edit", "ID FIELD=VALUE... [--expect FIELD=VALUE]",   \
+        "change a member's details", 0,                                                        \
+        "Changes the fields that you name and keeps the others. To delete a field, give\n"     \
+        "it no value (FIELD=). You can edit only the members of this chapter.\n"               \
+        "\n"                                                                                   \
+        "The status follows a new expiry date, unless you also name a status. A lapsed\n"      \
+        "member becomes active if the date has not passed, and an active member lapses if\n"   \
+        "it has.\n"                                                                            \
+        "\n"                                                                                   \
+        "  --expect FIELD=VALUE  change nothing unless the field still has this value.\n"      \
+        "                        FIELD= expects an empty field. You can repeat --expect.\n"    \
+        "\n"                                                                                   \
+        "Examples:\n"                                                                          \
+        "  chapterctl members edit ID country=LU phone=\n"                                     \
+        "  chapterctl members edit ID city=Lyon --expect city=Paris\n")                        \
+    OLD(command_members_renew, "members", "renew",                                             \
+        "ID... [--until DATE] [--years N] [--amount SUM] [--paid DATE] [--again]",             \
+        "extend memberships and reactivate lapsed members", 0,                                 \
+        "Extends each membership by one year, counted from its expiry date. If the\n"          \
+        "membership has ended or has no expiry date, the year starts today. A lapsed\n"        \
+        "member becomes active. A renewal never shortens a membership, so it refuses an\n"     \
+        "active member who never expires.\n"                                                   \
+        "\n"                                                                                   \
+        "  --until DATE  renew until this date instead\n"                                      \
+        "  --years N     renew by N years instead\n"                                           \
+        "  --amount SUM  note the amount paid, in the field renewal_note_amount\n"             \
+        "  --paid DATE   note the date of the payment, in the field renewal_note_date\n"       \
+        "  --again       renew even if the member got the same renewal within the last\n"      \
+        "                24 hours. Without this option, repeating the command is safe.\n"      \
+        "\n"                                                                                   \
+        "Examples:\n"                                                                          \
+        "  chapterctl members renew ID\n"                                                      \
+        "  chapterctl members renew ID ID --until 2027-12-31\n")                               \
+    OLD(command_members_remove, "members", "remove", "ID [--confirm]",                         \
+        "remove a member (can be undone for 30 days)", 0,                                      \
+        "Removes a member of this chapter. To undo this, use members restore. To delete\n"     \
+        "a person's data permanently, use members erase.\n"                                    \
+        "\n"                                                                                   \
+        "  --confirm  go ahead even if this removes more than 10% of the members within\n"     \
+        "             one day\n"                                                               \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl members remove ID\n")                                                    \
+    OLD(command_members_restore, "members", "restore", "ID",                                   \
+        "bring back a member removed in the last 30 days", 0,                                  \
+        "Restores every field, including those that only this chapter can see. Erased\n"       \
+        "members cannot be restored. The setting history_days can shorten the 30 days.\n"      \
+        "To find the ID, run chapterctl members list --removed --search TEXT.\n"               \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl members restore ID\n")                                                   \
+    OLD(command_members_erase, "members", "erase", "ID [--wait S]",                            \
+        "permanently delete a person's data everywhere", 0,                                    \
+        "Deletes the member and their history from the files of every node. This cannot\n"     \
+        "be undone. The id is never used again. To add someone with the same e-mail\n"         \
+        "address or external id later, use members add --again.\n"                             \
+        "\n"                                                                                   \
+        "Run this at the member's chapter, or at HQ if that chapter is revoked.\n"             \
+        "\n"                                                                                   \
+        "The exit code is 4 until every node has confirmed the erasure. Run the command\n"     \
+        "again to see which nodes have confirmed, and what remains of the person.\n"           \
+        "\n"                                                                                   \
+        "  --wait S  wait up to S seconds for every node to confirm\n"                         \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl members erase ID --wait 60\n")                                           \
+    OLD(command_members_lapse, "members", "lapse", "[--confirm]",                              \
+        "mark expired memberships as lapsed", 0,                                               \
+        "Sets the status of active members whose expiry date has passed to lapsed.\n"          \
+        "With lapse_after_days in chapterd.conf, members stay active for that many\n"          \
+        "days and then lapse without confirmation.\n"                                          \
+        "\n"                                                                                   \
+        "  --confirm  go ahead even if this affects more than five members and more\n"         \
+        "             than 10% of the active members\n")                                       \
+    OLD(command_members_transfer, "members", "transfer",                                       \
+        "ID...|--all --to CHAPTER [--without FIELD]... [--dry-run]",                           \
+        "offer to transfer members to another chapter", 0,                                     \
+        "The other chapter answers with members transfers. It receives every field\n"          \
+        "except external_id, including the notes. The command first shows which private\n"     \
+        "fields go along, and asks if it runs at a terminal. The fields are encrypted so\n"    \
+        "that only that chapter can read them. A member is counted here until the other\n"     \
+        "chapter has accepted and the two nodes have heard from each other. If the\n"          \
+        "command is interrupted, run it again.\n"                                              \
+        "\n"                                                                                   \
+        "  --to CHAPTER     offer the members to this chapter\n"                               \
+        "  --all            offer all members, also those who have lapsed or left\n"           \
+        "  --without FIELD  leave this field out (may be repeated)\n"                          \
+        "  --dry-run        only show what would be sent\n"                                    \
+        "\n"                                                                                   \
+        "Examples:\n"                                                                          \
+        "  chapterctl members transfer ID --to lu\n"                                           \
+        "  chapterctl members transfer --all --to lu --without notes\n")                       \
+    OLD(command_members_transfers, "members", "transfers",                                     \
+        "[accept|refuse|withdraw ID|all] [--from CHAPTER] [--to CHAPTER] [--again] "           \
+        "[--confirm]",                                                                         \
+        "list, accept, refuse or withdraw transfers", 0,                                       \
+        "Without arguments, lists the transfers from and to this chapter. The new\n"           \
+        "chapter can accept or refuse a transfer. The old chapter can withdraw it. ID\n"       \
+        "is the id of the transfer, or the member's id at the old chapter. With all, the\n"    \
+        "command names the members that it had to skip, and then exits with 1.\n"              \
+        "\n"                                                                                   \
+        "  --from CHAPTER  list or answer only the transfers from this chapter\n"              \
+        "  --to CHAPTER    list or answer only the transfers to this chapter\n"                \
+        "  --again         accept the member even if this chapter erased them earlier,\n"      \
+        "                  or already has a member with the same e-mail address\n"             \
+        "  --confirm       withdraw the transfer even if the member has left this\n"           \
+        "                  chapter and has not yet arrived at the new one\n"                   \
+        "\n"                                                                                   \
+        "Examples:\n"                                                                          \
+        "  chapterctl members transfers accept ID\n"                                           \
+        "  chapterctl members transfers accept all --from be\n")                               \
+    OLD(command_members_dupes, "members", "dupes", "[keep ID] [--all]",                        \
+        "find people who belong to several chapters (HQ)", 0,                                  \
+        "Lists active individuals who have the same e-mail address in more than one\n"         \
+        "chapter. The command does not transfer or remove anyone.\n"                           \
+        "\n"                                                                                   \
+        "  keep ID  note that this person belongs to these chapters on purpose, and\n"         \
+        "           stop listing them\n"                                                       \
+        "  --all    also list the people marked with keep\n")                                  \
+    OLD(command_members_apply, "members", "apply", "- [--confirm]",                            \
+        "apply changes given as JSON, one per line (for scripts)", 0,                          \
+        "Reads one change per line from standard input:\n"                                     \
+        "  {\"op\":\"put\",\"id\":ID,\"fields\":{NAME:VALUE}}\n"                               \
+        "  {\"op\":\"remove\",\"id\":ID}\n"                                                    \
+        "\n"                                                                                   \
+        "With \"expect\":{NAME:VALUE}, a change fails unless the member has these values.\n"   \
+        "\n"                                                                                   \
+        "A put without an id adds a member. A null value deletes the field. The command\n"     \
+        "prints one result per line, in order, once that change is safely on disk. The\n"      \
+        "exit code is 4 if any change failed.\n"                                               \
+        "\n"                                                                                   \
+        "  --confirm  go ahead even if this removes more than 10% of the members within\n"     \
+        "             one day\n"                                                               \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl members apply - < changes.jsonl\n")                                      \
+    OLD(command_who_sees, "who-sees", "", "ID", "show who can see each of a member's details", \
+        COMMAND_READS,                                                                         \
+        "Lists each field of the member and who receives it. To change who receives a\n"       \
+        "field, use tiers set.\n"                                                              \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl who-sees ID\n")                                                          \
+    OLD(command_log, "log", "", "[--member ID] [--chapter C] [--since T] [-n N] [-f]",         \
+        "show the history of changes", 0,                                                      \
+        "  --member ID  show only changes to this member\n"                                    \
+        "  --chapter C  show only changes made by chapter C\n"                                 \
+        "  --since T    start at a date (2026-01-31), at a time (2026-01-31T12:00:00Z)\n"      \
+        "               or some time ago (24h)\n"                                              \
+        "  -n N         show the newest N changes of each chapter (at most 1000)\n"            \
+        "  -f           show the newest 10 changes of each chapter, then keep showing\n"       \
+        "               new changes as they arrive\n"                                          \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl log --chapter fr --since 7d\n")                                          \
+    OLD(command_tiers_list, "tiers", "list", "",                                               \
+        "show each member field's visibility level (tier)", COMMAND_READS,                     \
+        "Each field has a tier, which says who can see it:\n"                                  \
+        "  federation  HQ and every chapter\n"                                                 \
+        "  hq          HQ and this chapter\n"                                                  \
+        "  chapter     this chapter only\n")                                                   \
+    OLD(command_tiers_set, "tiers", "set", "FIELD=TIER...",                                    \
+        "choose who can see a field of this chapter's members", 0,                             \
+        "TIER is federation (HQ and every chapter), hq (HQ and this chapter) or chapter\n"     \
+        "(this chapter only). To go back to the default, give no tier (FIELD=). The\n"         \
+        "change also applies to existing members. The fields id, kind and status are\n"        \
+        "always shared with the whole federation.\n"                                           \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl tiers set country=hq joined=chapter\n")                                  \
+    OLD(command_tiers_preset, "tiers", "preset", "minimal|default [--dry-run]",                \
+        "share with other chapters only what counting needs", 0,                               \
+        "With minimal, other chapters get only each member's id, kind, status and time\n"      \
+        "of the last change. Countries, dates and organizations' names go to HQ only.\n"       \
+        "With default, that limit ends. Neither undoes a restriction from tiers set.\n"        \
+        "The command shows what will change and asks first.\n"                                 \
+        "\n"                                                                                   \
+        "  --dry-run  only show what would change\n"                                           \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl tiers preset minimal\n")                                                 \
+    OLD(command_members_count, "members", "count", "--chapter C --by country|month",           \
+        "count a chapter's members by a field that it withholds", COMMAND_READS,               \
+        "Counts one chapter's active members by country or by month of joining. Unlike\n"      \
+        "counts, it also uses the fields that only HQ or the chapter itself can see.\n"        \
+        "\n"                                                                                   \
+        "  --chapter C  count the members of chapter C, such as fr\n"                          \
+        "  --by KEY     group by country or month\n"                                           \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl members count --chapter fr --by country\n")                              \
+    OLD(command_retention_show, "retention", "show", "[--years N] [--all]",                    \
+        "show which former members are due to be erased", COMMAND_READS,                       \
+        "Shows the rule that erases former members, who is due today, and when the\n"          \
+        "next ones are due. It changes nothing.\n"                                             \
+        "\n"                                                                                   \
+        "  --years N  preview a rule of N years\n"                                             \
+        "  --all      also list the former members who are due later\n"                        \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl retention show --years 3\n")                                             \
+    OLD(command_retention_set, "retention", "set", "YEARS",                                    \
+        "erase former members after a number of years", 0,                                     \
+        "Erases lapsed members and members who have left, YEARS years after their expiry\n"    \
+        "date or their last change, whichever is later. A member who was entered as a\n"       \
+        "former member counts from the expiry date. The command shows who is due and\n"        \
+        "asks first. The daemon then applies the rule every day. An erasure cannot be\n"       \
+        "undone.\n"                                                                            \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl retention set 3\n")                                                      \
+    OLD(command_retention_off, "retention", "off", "", "stop erasing former members", 0, "")   \
+    HEADING("Import and export")                                                               \
+    OLD(command_import, "import", "",                                                          \
+        "FILE [--apply] [--answer LINE] [--map FILE] [--dates dmy|mdy] [--encoding NAME]"      \
+        " [--mode update|fill|skip] [--absent keep|lapse] [--force]",                          \
+        N_("import members from a spreadsheet or CSV file"), 0,                                \
+        N_("Reads an .xlsx, .ods, CSV or vCard file and shows what would change. Nothing\n"    \
+           "changes until you add --apply.\n"                                                  \
+           "\n"                                                                                \
+           "The standard columns are id, external_id, kind, name, email, country, city,\n"     \
+           "language, phone, joined, expires, status and notes. Only name is required.\n"      \
+           "Common names for them in over 20 languages also work. So do the column names of\n" \
+           "CiviCRM, Mailchimp, Salesforce, Fonteva, Wild Apricot, Google Contacts and\n"      \
+           "Outlook. Other columns are kept as custom fields.\n"                               \
+           "\n"                                                                                \
+           "If the import is unsure, it asks. Without a terminal, it stops and shows each\n"   \
+           "choice as an --answer option. Answers are remembered for the next file with the\n" \
+           "same columns.\n"                                                                   \
+           "\n"                                                                                \
+           "Rejected rows are saved in NAME.rejects.csv. Fix them there, then import that\n"   \
+           "file. Ctrl-C stops an import safely. Run it again to import the rest.\n"           \
+           "\n"                                                                                \
+           "  --apply          make the changes\n"                                             \
+           "  --answer LINE    answer a question, or change an earlier answer. LINE is a\n"    \
+           "                   line of a map, such as 'active = aktiv'. May be repeated.\n"    \
+           "  --map FILE       say which column holds which field, if the column names are\n"  \
+           "                   not recognized. FILE has one line per column, such as\n"        \
+           "                   \"first_name = Given names\".\n"                                \
+           "  --dates ORDER    read 03/04/2024 as day first (dmy) or month first (mdy)\n"      \
+           "  --encoding NAME  set the file's character encoding if it is not detected,\n"     \
+           "                   such as Windows-1250 or IBM850\n"                               \
+           "  --mode MODE      choose what happens to existing members: update their\n"        \
+           "                   fields (the default), fill only their empty fields, or skip\n"  \
+           "                   them\n"                                                         \
+           "  --absent ACTION  choose what happens to members who are not in the file:\n"      \
+           "                   keep them as they are (the default) or lapse them\n"            \
+           "  --force          allow --absent lapse to affect more than 10% of the members\n"  \
+           "\n"                                                                                \
+           "Examples:\n"                                                                       \
+           "  chapterctl import members.xlsx\n"                                                \
+           "  chapterctl import members.xlsx --apply\n"))                                      \
+    OLD(command_export, "export", "",                                                          \
+        "[--for plain|excel|civicrm|civicrm-individuals|civicrm-organizations|mailchimp|"      \
+        "mailchimp-unsubscribed] [--chapter CODE] [-o FILE] | --diff FILE [--answer LINE]"     \
+        " [--map FILE] [--dates dmy|mdy] [--encoding NAME]",                                   \
+        N_("export this chapter's members, or compare with a file"), 0,                        \
+        N_("  --for FORMAT  choose the format: plain (CSV, the default), excel (.xlsx with\n"  \
+           "                every cell as text), or CSV for another program:\n"                \
+           "                civicrm-individuals, civicrm-organizations, civicrm (both),\n"     \
+           "                mailchimp, or mailchimp-unsubscribed (the addresses to\n"          \
+           "                unsubscribe there)\n"                                              \
+           "  --chapter CODE\n"                                                                \
+           "                at HQ, export another chapter, such as a revoked one\n"            \
+           "  -o FILE       write to FILE instead of standard output\n"                        \
+           "  --diff FILE   show the differences between the list in FILE and this\n"          \
+           "                chapter's members. The exit code is 4 if there are any.\n"         \
+           "\n"                                                                                \
+           "With --diff, these options work as they do for import:\n"                          \
+           "  --answer LINE    answer a question\n"                                            \
+           "  --map FILE       say which column holds which field\n"                           \
+           "  --dates ORDER    read dates as day first (dmy) or month first (mdy)\n"           \
+           "  --encoding NAME  set the file's character encoding\n"                            \
+           "\n"                                                                                \
+           "Examples:\n"                                                                       \
+           "  chapterctl export --for excel -o members.xlsx\n"                                 \
+           "  chapterctl export --diff members.xlsx\n"))                                       \
+    OLD(command_import_review, "import", "review", "[ID|all same|new|skip]",                   \
+        N_("decide whether imported rows match existing members"), 0,                          \
+        N_("An import holds back a row if it might describe an existing member. Without\n"     \
+           "arguments, this command shows each such row next to that member. To decide,\n"     \
+           "give the row's ID (or all) and one of these answers:\n"                            \
+           "  same  update the existing member with the row's fields\n"                        \
+           "  new   add the row as a new member\n"                                             \
+           "  skip  change nothing, and do not ask about this row again\n"                     \
+           "\n"                                                                                \
+           "Example:\n"                                                                        \
+           "  chapterctl import review ID same\n"))                                            \
+    OLD(command_import_list, "import", "list", "", N_("list the imports of the last 30 days"), \
+        COMMAND_READS,                                                                         \
+        N_("Shows the number of each import, which import undo needs. An undo is listed as\n"  \
+           "an import too, and can itself be undone.\n"))                                      \
+    OLD(command_import_undo, "import", "undo", "N", N_("undo an import"), 0,                   \
+        N_("Reverts the changes of import number N and removes the members that it added.\n"   \
+           "To find N, run chapterctl import list.\n"                                          \
+           "\n"                                                                                \
+           "Anything that was edited after the import is left as it is and listed. The\n"      \
+           "exit code is then 4.\n"                                                            \
+           "\n"                                                                                \
+           "Example:\n"                                                                        \
+           "  chapterctl import undo 3\n"))                                                    \
+    OLD(command_source_set, "source", "set",                                                   \
+        "URL|FILE [--every TIME] [--credentials FILE] [--absent keep|lapse] "                  \
+        "[--mode update|fill|skip] [--answer LINE] [--timeout TIME]",                          \
+        "import a link or a file on a schedule", 0,                                            \
+        "Sets the source, which is the list that a timer imports again and again. It\n"        \
+        "replaces the earlier source and all its options. To keep a secret link out of\n"      \
+        "the shell's history, give - and type the link on standard input.\n"                   \
+        "\n"                                                                                   \
+        "  --every TIME        read the list this often, from 5m to 30d (default: 1h)\n"       \
+        "  --credentials FILE  log in with the line USER:PASSWORD from this file, or with\n"   \
+        "                      HTTP headers such as Authorization: Bearer TOKEN\n"             \
+        "  --absent keep|lapse\n"                                                              \
+        "                      keep members who are not in the list (default), or mark\n"      \
+        "                      them as lapsed\n"                                               \
+        "  --mode MODE         update existing members (default), only fill their empty\n"     \
+        "                      fields, or skip them\n"                                         \
+        "  --answer LINE       give this answer in every run; can be repeated\n"               \
+        "  --timeout TIME      allow this long for a download, up to 1h (default: 5m)\n"       \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl source set https://cloud.example.org/members.csv --every 1h\n")          \
+    OLD(command_source_show, "source", "show", "", "show the source and its last run",         \
+        COMMAND_READS,                                                                         \
+        "Shows the settings of the scheduled import, when the list was last read, and why\n"   \
+        "the import has stopped, if it has. The output includes the whole link.\n")            \
+    OLD(command_source_run, "source", "run",                                                   \
+        "[--dry-run] [--accept header|missing|question|rejects|restored|undone] "              \
+        "[--answer LINE] [--again] [--due]",                                                   \
+        "import the source now", 0,                                                            \
+        "Fetches the list, and imports it if it has changed. The import stops and raises\n"    \
+        "an alarm if the list looks wrong. The exit status is then 1, or 4 if only some\n"     \
+        "rows were rejected.\n"                                                                \
+        "\n"                                                                                   \
+        "  --dry-run       show what would change, and change nothing\n"                       \
+        "  --accept CAUSE  go on despite this reason to stop; can be repeated\n"               \
+        "  --answer LINE   answer a question, as for import; can be repeated\n"                \
+        "  --again         import an unchanged list too, replacing edits made here\n"          \
+        "  --due           for timers: run only if the interval has passed, and print no\n"    \
+        "                  personal data\n"                                                    \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl source run --accept header\n")                                           \
+    OLD(command_source_remove, "source", "remove", "", "end the scheduled imports", 0,         \
+        "Removes the source and its alarms. The members stay as they are.\n")                  \
+    HEADING("Web UI")                                                                          \
+    OLD(command_web, "web", "", "[--listen HOST:PORT] [--origin URL] [--read-only]",           \
+        "start the web UI, to manage members in a browser", 0,                                 \
+        "Prints an address to open in your browser, and runs until you press Ctrl-C.\n"        \
+        "Anyone who opens that address has access while the command runs, so keep it\n"        \
+        "private.\n"                                                                           \
+        "\n"                                                                                   \
+        "  --listen HOST:PORT  listen at this address (default: 127.0.0.1:7450, which\n"       \
+        "                      only this computer can reach)\n"                                \
+        "  --origin URL        set the address that browsers use if the web UI is\n"           \
+        "                      behind an HTTPS proxy, such as\n"                               \
+        "                      https://members.example.org\n"                                  \
+        "  --read-only         allow viewing and exporting, but no changes\n"                  \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl web\n")                                                                  \
+    OLD(command_web_invite, "web", "invite", "NAME [--read-only] [--origin URL]",              \
+        "give a person their own link to the web UI", 0,                                       \
+        "The link is printed once and works until you revoke it. The log command shows\n"      \
+        "NAME next to each change made through the link.\n"                                    \
+        "\n"                                                                                   \
+        "  --read-only   allow viewing and exporting, but no changes\n"                        \
+        "  --origin URL  set the address that the link points to (default: where the\n"        \
+        "                web UI was last served)\n"                                            \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl web invite Ana --read-only\n")                                           \
+    OLD(command_web_list, "web", "list", "", "list the people who have a link to the web UI",  \
+        COMMAND_READS, "")                                                                     \
+    OLD(command_web_revoke, "web", "revoke", "NAME", "cancel a person's link to the web UI",   \
+        0,                                                                                     \
+        "The link stops working at once, even in a browser that already has it open.\n"        \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl web revoke Ana\n")                                                       \
+    OLD(command_web_token, "web", "token",                                                     \
+        "add|list|revoke [NAME] [--scope read|write|check]",                                   \
+        "give a program access to the HTTP API, or take it away", 0,                           \
+        "chapterctl web also serves an API for other programs, under /api/v1.\n"               \
+        "\n"                                                                                   \
+        "  add NAME     create a token and print it once. The log command shows NAME\n"        \
+        "               next to each change made with the token.\n"                            \
+        "  list         list the names and scopes of the tokens\n"                             \
+        "  revoke NAME  make a token stop working at once\n"                                   \
+        "\n"                                                                                   \
+        "A new token needs one of these scopes:\n"                                             \
+        "  --scope check  only ask whether somebody is an active member\n"                     \
+        "  --scope read   also read members, changes, counts and the status\n"                 \
+        "  --scope write  also import, add, change and remove members\n"                       \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl web token add website --scope check\n")                                  \
+    HEADING("Status and counts")                                                               \
+    OLD(command_status, "status", "", "[CHAPTER] [-v]",                                        \
+        "show whether this node is working and up to date", COMMAND_READS,                     \
+        "Shows the state of this node and any alarms. Two tables follow. The first\n"          \
+        "shows how current this node's copy of each chapter's data is. The second shows\n"     \
+        "the connections to other nodes. Give a CHAPTER to see only that chapter.\n"           \
+        "\n"                                                                                   \
+        "  -v  explain the columns, and show more columns and the counters\n"                  \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl status\n")                                                               \
+    OLD(command_counts, "counts", "",                                                          \
+        "[--by chapter|region|country|kind|status|month] [--at DATE] [--trend]",               \
+        "count members, in total or broken down", COMMAND_READS,                               \
+        "Counts active members only, except with --by status. Interest groups and\n"           \
+        "revoked chapters are shown separately, and are in no total.\n"                        \
+        "\n"                                                                                   \
+        "  --by KEY    show one row for each chapter, region, country, kind, status or\n"      \
+        "              month of joining\n"                                                     \
+        "  --at DATE   show the figures that the chapters signed for that count date\n"        \
+        "              (see chapterctl days list)\n"                                           \
+        "  --trend     show growth by month and year. This also works with --by\n"             \
+        "              chapter, region, country or kind.\n"                                    \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl counts --by country\n")                                                  \
+    OLD(command_explain, "explain", "", "CHAPTER",                                             \
+        "explain why this node's copy of a chapter is out of date", COMMAND_READS,             \
+        "Says why this node's copy of a chapter's data is out of date, and what to do\n"       \
+        "about it. CHAPTER is the code of any chapter, including this one, or hq.\n"           \
+        "\n"                                                                                   \
+        "  -v  explain the columns and list all possible causes\n"                             \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl explain fr\n")                                                           \
+    OLD(command_doctor, "doctor", "", "",                                                      \
+        "look for problems on this computer and suggest fixes", COMMAND_READS,                 \
+        "Checks the clock, file permissions, disk space, host names, ports (also from\n"       \
+        "outside), other programs that read the database, and software versions. The\n"        \
+        "exit code is 4 if something needs fixing.\n")                                         \
+    OLD(command_clock_confirm, "clock", "confirm", "DATE",                                     \
+        "confirm that this computer's clock is right", 0,                                      \
+        "Use this when chapterctl status doubts the clock and no other node can confirm\n"     \
+        "it. DATE is today's date in UTC, and must match the clock. Take it from a\n"          \
+        "calendar. A wrong date can lapse members, and that is not undone.\n"                  \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl clock confirm 2027-03-10\n")                                             \
+    OLD(command_wait, "wait", "", "[--lag N] [--chapter C] [--timeout S]",                     \
+        "wait until this node has the other nodes' latest changes", 0,                         \
+        "Waits until this node has the latest changes of every chapter. A chapter that\n"      \
+        "has been silent for 35 seconds is reported and not waited for. The exit code\n"       \
+        "is 1 if the time runs out.\n"                                                         \
+        "\n"                                                                                   \
+        "  --lag N      accept being up to N changes behind\n"                                 \
+        "  --chapter C  wait only for the changes of chapter C\n"                              \
+        "  --timeout S  give up after S seconds (default: 60)\n"                               \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl wait --timeout 30 && chapterctl counts\n")                               \
+    OLD(command_verify, "verify", "", "[--deep] [--against hq|CHAPTER]",                       \
+        "check that this node's data is complete and unaltered", COMMAND_READS,                \
+        "Compares this node's copy of each chapter's data with the checksum that the\n"        \
+        "chapter signed. If any copy differs, the command names the chapter and the\n"         \
+        "exit code is 4.\n"                                                                    \
+        "\n"                                                                                   \
+        "  --deep          recompute the checksums from the stored records\n"                  \
+        "  --against NODE  also compare with another node (hq or a chapter's code)\n"          \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl verify --deep\n")                                                        \
+    HEADING("Count dates, dues and elections")                                                 \
+    OLD(command_days_list, "days", "list", "",                                                 \
+        "list the dates on which members are officially counted", COMMAND_READS,               \
+        "On a count date, every chapter counts its active members at 00:00 UTC and\n"          \
+        "signs the result. Dues, elections and reports use these figures. The first day\n"     \
+        "of each month is a count date, and HQ can declare others.\n")                         \
+    OLD(command_days_show, "days", "show", "DATE [--by region]",                               \
+        "show each chapter's figures for a count date", COMMAND_READS,                         \
+        "Also lists the chapters whose figures are still missing.\n"                           \
+        "\n"                                                                                   \
+        "  --by region  show only the subtotal of each region\n"                               \
+        "  -v           explain the columns and show more of them\n"                           \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl days show 2027-07-01\n")                                                 \
+    OLD(command_days_declare, "days", "declare",                                               \
+        "DATE [--for dues|election|report] [--currency CODE] [--rate KIND=AMOUNT...]",         \
+        "schedule a count for dues, an election or a report (HQ)", 0,                          \
+        "A new date or an election must be at least 7 days from now. If you declare the\n"     \
+        "same date again, the options that you leave out keep their values. You can\n"         \
+        "change the rates until the date is closed. Chapters see the former rates too.\n"      \
+        "\n"                                                                                   \
+        "  --for PURPOSE       set the purpose: dues, election or report. For an\n"            \
+        "                      election, each chapter saves the list of its active\n"          \
+        "                      members on that date (the voter roll).\n"                       \
+        "  --currency CODE     set the currency of the rates, such as EUR\n"                   \
+        "  --rate KIND=AMOUNT  set what a chapter owes for each active member of this\n"       \
+        "                      kind (individual, organization or affiliate). A negative\n"     \
+        "                      amount is owed to the chapter. Repeat the option for\n"         \
+        "                      each kind.\n"                                                   \
+        "\n"                                                                                   \
+        "Examples:\n"                                                                          \
+        "  chapterctl days declare 2027-07-01 --currency EUR --rate individual=12.50\n"        \
+        "  chapterctl days declare 2027-09-15 --for election\n")                               \
+    OLD(command_days_withdraw, "days", "withdraw", "DATE",                                     \
+        "cancel a count date that has not begun (HQ)", 0,                                      \
+        "The first of a month remains a count date and loses only its purpose and its\n"       \
+        "rates. You can declare DATE again until 7 days before it.\n"                          \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl days withdraw 2027-09-15\n")                                             \
+    OLD(command_days_close, "days", "close", "DATE [--without CODES]",                         \
+        "make the figures of a count date final (HQ)", 0,                                      \
+        "Signs the federation's totals for that date. This cannot be undone.\n"                \
+        "\n"                                                                                   \
+        "  --without CODES  close the date without the figures of these chapters, such\n"      \
+        "                   as fr,lu. HQ's own count of their members is used instead.\n"      \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl days close 2027-07-01\n")                                                \
+    OLD(command_days_open, "days", "open", "DATE",                                             \
+        "start a count delayed because HQ's clock looked wrong (HQ)", 0,                       \
+        "Count dates normally open automatically. If HQ's clock looks wrong, HQ waits\n"       \
+        "for you to confirm that the date has begun, and chapterctl status tells you\n"        \
+        "so. This command opens every count date up to DATE.\n")                               \
+    OLD(command_dues, "dues", "", "DATE [CHAPTER] [--by region]",                              \
+        "show what each chapter owes for a count date", COMMAND_READS,                         \
+        "Shows what each chapter owes or is owed. HQ must have closed the date. Give a\n"      \
+        "CHAPTER to print its statement, which is the same on every node.\n"                   \
+        "\n"                                                                                   \
+        "  --by region  show only the subtotal of each region\n"                               \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl dues 2027-07-01 fr\n")                                                   \
+    OLD(command_counts_certificate, "counts", "certificate", "DATE -o FILE",                   \
+        "save a count date's final figures as a signed file", 0,                               \
+        "HQ must have closed the date. The certificate names no people and no\n"               \
+        "countries. Anyone can check it with chapterctl certificate FILE.\n"                   \
+        "\n"                                                                                   \
+        "  -o FILE  write the certificate to FILE\n"                                           \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl counts certificate 2027-07-01 -o july.cert\n")                           \
+    OLD(command_certificate, "certificate", "", "FILE [--federation FINGERPRINT]",             \
+        "verify a file made by counts certificate", 0,                                         \
+        "Checks a file made by counts certificate. This needs no daemon and no network.\n"     \
+        "If the file is not valid, the command says why and the exit code is 1.\n"             \
+        "\n"                                                                                   \
+        "  --federation FINGERPRINT  require that the file comes from this federation.\n"      \
+        "                            chapterctl status prints the fingerprint.\n"              \
+        "  -v                        show each chapter's figures\n"                            \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl certificate july.cert\n")                                                \
+    OLD(command_roll_export, "roll", "export", "DATE [--for plain|belenios] [--kind K...]",    \
+        "list this chapter's eligible voters for an election", 0,                              \
+        "Lists the members who were active on the election's count date (the voter\n"          \
+        "roll), with their current names and e-mail addresses. Warnings say how the list\n"    \
+        "differs from the members that the quorum counts.\n"                                   \
+        "\n"                                                                                   \
+        "  --for FORMAT  choose the format: plain (CSV, the default) or belenios (one\n"       \
+        "                e-mail address per line, for the Belenios voting system)\n"           \
+        "  --kind K      list the members of this kind. Repeat the option for each\n"          \
+        "                kind. By default, belenios lists individuals and plain lists\n"       \
+        "                all kinds.\n"                                                         \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl roll export 2027-09-15 > voters.csv\n")                                  \
+    OLD(command_roll_quorum, "roll", "quorum", "DATE SHARE [--kind K...]",                     \
+        "compute the quorum for an election", COMMAND_READS,                                   \
+        "Computes SHARE of the individual members on a count date, rounded up. SHARE is a\n"   \
+        "percentage such as 10% or a fraction such as 2/3. HQ must have closed the date.\n"    \
+        "\n"                                                                                   \
+        "  --kind K  count the members of this kind instead. Repeat the option for each\n"     \
+        "            kind that may vote.\n"                                                    \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl roll quorum 2027-09-15 1/3\n")                                           \
+    OLD(command_roll_prove, "roll", "prove", "DATE ID",                                        \
+        "create a member's proof of the right to vote", 0,                                     \
+        "Prints one line of text, which proves that its holder is on the voter roll.\n"        \
+        "Anyone who holds a proof can use it, so give it only to that member.\n"               \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl roll prove 2027-09-15 ID\n")                                             \
+    OLD(command_roll_check, "roll", "check",                                                   \
+        "LINE [--certificate FILE] [--federation FINGERPRINT]",                                \
+        "check a member's proof of the right to vote", 0,                                      \
+        "LINE is a proof made by roll prove. If it is not on the voter roll that the\n"        \
+        "chapter signed, the command says why and the exit code is 1. Record the number\n"     \
+        "of each valid proof so that you accept it only once.\n"                               \
+        "\n"                                                                                   \
+        "  --certificate FILE        check against the count date's certificate, which\n"      \
+        "                            needs no daemon\n"                                        \
+        "  --federation FINGERPRINT  require that the certificate comes from this\n"           \
+        "                            federation\n")                                            \
+    HEADING("Chapters and invitations")                                                        \
+    OLD(command_chapters_list, "chapters", "list", "", "list the chapters of the federation",  \
+        COMMAND_READS, "  -v  also show each chapter's keys\n")                                \
+    OLD(command_chapters_show, "chapters", "show", "CHAPTER",                                  \
+        "show the details of one chapter", COMMAND_READS,                                      \
+        "Example:\n"                                                                           \
+        "  chapterctl chapters show fr\n")                                                     \
+    OLD(command_invite, "invite", "",                                                          \
+        "CHAPTER [--name N] [--country CC] [--region NAME] [--type group] [--ttl 72h]"         \
+        " [--records-max N] [--bytes-max SIZE] [--approve]",                                   \
+        "invite a new chapter to join the federation (HQ)", 0,                                 \
+        "Prints a token, which the new chapter uses once with chapterd join. CHAPTER is\n"     \
+        "the short code that the chapter will have, such as fr.\n"                             \
+        "\n"                                                                                   \
+        "  --name N          set the chapter's full name\n"                                    \
+        "  --country CC      set the chapter's country, such as FR\n"                          \
+        "  --region NAME     put the chapter in a region, such as Europe\n"                    \
+        "  --type group      invite an interest group (see chapters edit)\n"                   \
+        "  --ttl TIME        set how long the token is valid (default: 72h)\n"                 \
+        "  --records-max N   limit the number of records that the chapter may have\n"          \
+        "                    (default: 200000)\n"                                              \
+        "  --bytes-max SIZE  limit the space that the chapter's data may take on each\n"       \
+        "                    node (default: 256M)\n"                                           \
+        "  --approve         make the chapter wait until you have compared its key and\n"      \
+        "                    run invite approve\n"                                             \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl invite fr --name 'Chapter France' --country FR\n")                       \
+    OLD(command_invite_list, "invite", "list", "",                                             \
+        "list invitations and chapters awaiting approval (HQ)", COMMAND_READS,                 \
+        "Before you approve a chapter, compare the KEY column with the key that\n"             \
+        "chapterd join printed at that chapter.\n")                                            \
+    OLD(command_invite_approve, "invite", "approve", "ID",                                     \
+        "admit a chapter that is awaiting approval (HQ)", 0,                                   \
+        "First compare the KEY that invite list shows with the key that the chapter\n"         \
+        "sees, for example by phone. invite list also shows the ID.\n")                        \
+    OLD(command_invite_revoke, "invite", "revoke", "ID", "cancel an unused invitation (HQ)",   \
+        0,                                                                                     \
+        "The invitation's token stops working. To find the ID, run chapterctl invite\n"        \
+        "list.\n")                                                                             \
+    OLD(command_chapters_edit, "chapters", "edit",                                             \
+        "CHAPTER [--name N] [--country CC] [--region NAME] [--type group|chapter]"             \
+        " [--records-max N] [--bytes-max N]",                                                  \
+        "change a chapter's name, region, type or limits (HQ)", 0,                             \
+        "  --name N         set the chapter's full name\n"                                     \
+        "  --country CC     set the chapter's country, such as FR\n"                           \
+        "  --region NAME    put the chapter in a region, or in none with --region ''\n"        \
+        "  --type group     mark an interest group, whose members also belong to a\n"          \
+        "                   chapter. From the next count date, it is reported separately\n"    \
+        "                   and left out of dues and elections. To undo: --type chapter\n"     \
+        "  --records-max N  limit the number of records that the chapter may have (0:\n"       \
+        "                   no limit)\n"                                                       \
+        "  --bytes-max N    limit the space that the chapter's data may take on each\n"        \
+        "                   node (0: no limit)\n"                                              \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl chapters edit fr --region Europe\n")                                     \
+    OLD(command_chapters_suspend, "chapters", "suspend", "CHAPTER",                            \
+        "temporarily stop accepting a chapter's changes (HQ)", 0,                              \
+        "Disconnects the chapter from all other nodes. Its members stay on record and\n"       \
+        "are still counted. To end the suspension, use chapters resume.\n")                    \
+    OLD(command_chapters_resume, "chapters", "resume", "CHAPTER",                              \
+        "end a chapter's suspension (HQ)", 0, "")                                              \
+    OLD(command_chapters_rekey, "chapters", "rekey", "CHAPTER [--ttl 72h] [--approve]",        \
+        "let a chapter rejoin after losing its keys (HQ)", 0,                                  \
+        "Prints a token for a chapter whose keys were lost or stolen. The chapter then\n"      \
+        "runs chapterd join TOKEN --dir DIR with a new directory. From then on, its old\n"     \
+        "keys no longer work.\n"                                                               \
+        "\n"                                                                                   \
+        "  --ttl TIME  set how long the token is valid (default: 72h)\n"                       \
+        "  --approve   make the chapter wait until you have compared its key and run\n"        \
+        "              invite approve\n")                                                      \
+    OLD(command_chapters_revoke, "chapters", "revoke", "CHAPTER",                              \
+        "permanently exclude a chapter from the federation (HQ)", 0,                           \
+        "Disconnects the chapter from all other nodes. This cannot be undone. Every\n"         \
+        "node keeps the chapter's members as HQ has them now, and accepts no later\n"          \
+        "changes. The chapter is no longer included in the number of chapters.\n")             \
+    OLD(command_chapters_dissolve, "chapters", "dissolve",                                     \
+        "CHAPTER [--into CHAPTER] [--dry-run] [--wait S] [--again] [--purge]",                 \
+        "close a chapter, and pass on or delete its members (HQ)", 0,                          \
+        "Revokes the chapter and deletes its members from every node. With --into, the\n"      \
+        "members are first offered to another chapter. The chapter's own node need not\n"      \
+        "be running. This cannot be undone. Run the command again to see the progress.\n"      \
+        "\n"                                                                                   \
+        "  --into CHAPTER  offer the members to CHAPTER; hq makes them direct members\n"       \
+        "  --dry-run       only show what would happen\n"                                      \
+        "  --wait S        wait up to S seconds for the end, or else exit with code 4\n"       \
+        "  --again         offer the members who were refused again\n"                         \
+        "  --purge         delete the members whom no chapter has accepted\n"                  \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl chapters dissolve be --into lu\n")                                       \
+    HEADING("Offices, income and rules")                                                       \
+    OLD(command_offices_list, "offices", "list",                                               \
+        "[--body B] [--chapter C] [--expiring YEAR] [--all]",                                  \
+        "list trustees and officers and their terms", COMMAND_READS,                           \
+        "Lists current and future terms of office. The terms that end soonest come\n"          \
+        "first.\n"                                                                             \
+        "\n"                                                                                   \
+        "  --body B         list only this body, such as board or officers\n"                  \
+        "  --chapter C      list only the offices of chapter C, or of hq\n"                    \
+        "  --expiring YEAR  list the terms that end in that year, and who appoints to\n"       \
+        "                   those seats\n"                                                     \
+        "  --all            also list terms that have ended, which include all those\n"        \
+        "                   of revoked chapters\n"                                             \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl offices list --expiring 2027\n")                                         \
+    OLD(command_offices_add, "offices", "add", "FIELD=VALUE...",                               \
+        "record a trustee's or officer's term of office", 0,                                   \
+        "The fields seat and holder are required.\n"                                           \
+        "  seat          the position, such as chair\n"                                        \
+        "  holder        the name of the person who holds it\n"                                \
+        "  body          the body (default: board at HQ, officers at a chapter)\n"             \
+        "  appointed_by  who appoints to this seat\n"                                          \
+        "  begins        the first day of the term (default: today)\n"                         \
+        "  ends          the last day of the term\n"                                           \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl offices add seat=chair holder='Ana Lima' ends=2029-06-30\n")             \
+    OLD(command_offices_end, "offices", "end", "ID [--on DATE]",                               \
+        "end a term of office, or change its last day", 0,                                     \
+        "Ends the term now. To find the ID, run chapterctl offices list.\n"                    \
+        "\n"                                                                                   \
+        "  --on DATE  make DATE the last day instead. This can shorten or extend the\n"        \
+        "             term.\n")                                                                \
+    OLD(command_offices_remove, "offices", "remove", "ID",                                     \
+        "permanently delete a term of office", 0,                                              \
+        "Deletes the term and its holder's name from the files of every node. To keep\n"       \
+        "the term on record, use offices end instead.\n")                                      \
+    OLD(command_funding, "funding", "", "[--by source|year]",                                  \
+        "summarize the federation's income", COMMAND_READS,                                    \
+        "Only HQ can see the amounts. Chapters see the sources and years.\n"                   \
+        "\n"                                                                                   \
+        "  --by GROUP  show one row for each source or each year\n")                           \
+    OLD(command_funding_list, "funding", "list", "", "list the individual income entries",     \
+        COMMAND_READS, "Only HQ can see the amounts.\n")                                       \
+    OLD(command_funding_add, "funding", "add", "FIELD=VALUE...", "record income (HQ)", 0,      \
+        "Give the fields source, year, amount and currency.\n"                                 \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl funding add source=meetings year=2026 amount=950.50 currency=EUR\n")     \
+    OLD(command_funding_remove, "funding", "remove", "ID", "delete an income entry (HQ)", 0,   \
+        "To find the ID, run chapterctl funding list.\n")                                      \
+    OLD(command_health, "health", "", "[CHAPTER] [--by region]",                               \
+        "check chapters against rules such as a minimum size", COMMAND_READS,                  \
+        "Give a CHAPTER to see its result for each rule. A chapter has one of these\n"         \
+        "states:\n"                                                                            \
+        "  good     it meets every rule\n"                                                     \
+        "  at-risk  it breaks a rule\n"                                                        \
+        "  failing  it has broken a rule for grace_days or longer (see health rules)\n"        \
+        "\n"                                                                                   \
+        "  --by region  show only how many chapters of each region are in each state\n")       \
+    OLD(command_health_rules, "health", "rules", "[set RULE=VALUE...]",                        \
+        "show the rules that chapters must meet, or set them at HQ", 0,                        \
+        "These are the rules, with example values. To drop a rule, give it no value\n"         \
+        "(RULE=).\n"                                                                           \
+        "\n"                                                                                   \
+        "  members_min=25           require at least this many active members\n"               \
+        "  offices=chair,treasurer  require that these seats are filled\n"                     \
+        "  days_missed_max=2        allow a chapter to miss at most this many of the\n"        \
+        "                           latest count dates in a row\n"                             \
+        "  grace_days=90            mark a chapter as failing after it has been at risk\n"     \
+        "                           for this many days\n"                                      \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl health rules set members_min=25 offices=chair,treasurer\n")              \
+    HEADING("Backup and recovery")                                                             \
+    OLD(command_backup, "backup", "", "[FILE]",                                                \
+        "save data and keys to a file, for \"chapterd restore\"", 0,                           \
+        "FILE must not exist yet. The daemon writes the file and keeps working\n"              \
+        "meanwhile. A backup contains this node's secret keys, so keep it where no one\n"      \
+        "else can read it. To restore it, run chapterd restore FILE --dir DIR.\n"              \
+        "\n"                                                                                   \
+        "Without FILE, the daemon chooses the directory and the name. It keeps one such\n"     \
+        "backup per day, and deletes all but the newest three.\n"                              \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl backup /var/backups/chapterd/2027-07-01.backup\n")                       \
+    OLD(command_surplus_list, "surplus", "list", "",                                           \
+        "list edits that a restore left for you to keep or drop", COMMAND_READS,               \
+        "After a recovery, for example from a backup, the daemon may find earlier\n"           \
+        "changes that it cannot safely apply by itself. Decide on each with surplus\n"         \
+        "adopt or surplus discard.\n"                                                          \
+        "\n"                                                                                   \
+        "The THERE column shows the change that was left out:\n"                               \
+        "  put      the member was added or edited\n"                                          \
+        "  remove   the member was removed\n"                                                  \
+        "\n"                                                                                   \
+        "The HERE column shows the member's present state:\n"                                  \
+        "  gone     no node has the member (erased since, or never sent to any node)\n"        \
+        "  removed  the member has been removed\n"                                             \
+        "  other    the member has been changed\n")                                            \
+    OLD(command_surplus_adopt, "surplus", "adopt", "ID|all",                                   \
+        "re-apply an edit that surplus list shows", 0,                                         \
+        "Give an ID from surplus list, or all.\n")                                             \
+    OLD(command_surplus_discard, "surplus", "discard", "ID|all",                               \
+        "drop an edit that surplus list shows", 0,                                             \
+        "Give an ID from surplus list, or all. The member stays as it is now. If the\n"        \
+        "member is listed as gone, this node deletes what it still has about them.\n")         \
+    OLD(command_keys_show, "keys", "show", "", "show this node's public keys", COMMAND_READS,  \
+        "")                                                                                    \
+    OLD(command_keys_rotate, "keys", "rotate", "[--recovery]",                                 \
+        "replace the key with which this node signs its changes", 0,                           \
+        "A chapter's new key takes effect once HQ has accepted it. If that has not\n"          \
+        "happened yet, the exit code is 4. Make a new backup afterward, because older\n"       \
+        "backups contain the old key.\n"                                                       \
+        "\n"                                                                                   \
+        "  --recovery  replace HQ's key after it was stolen. Run this at HQ, and supply\n"     \
+        "              the recovery key on standard input.\n")                                 \
+    OLD(command_hq, "hq", "", "HOST:PORT",                                                     \
+        "set the network address at which this node reaches HQ", 0,                            \
+        "Use this if HQ changed its address while this chapter was offline, and no\n"          \
+        "other chapter can pass the new address on. The address is saved only if HQ\n"         \
+        "answers there and proves its identity. An address that HQ announces later\n"          \
+        "replaces it.\n"                                                                       \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl hq hq.example.org:7440\n")                                               \
+    OLD(command_feeds_export, "feeds", "export", "FILE",                                       \
+        "save chapters' data to a file, to sync without a network", 0,                         \
+        "Writes a file to carry on a USB stick or send by e-mail when a chapter is\n"          \
+        "offline. The other node reads it with feeds import.\n"                                \
+        "\n"                                                                                   \
+        "The file contains the data that every node may see. It also contains the names\n"     \
+        "and e-mail addresses of this chapter's members, encrypted so that only HQ can\n"      \
+        "read them.\n"                                                                         \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl feeds export fr.feeds\n")                                                \
+    OLD(command_feeds_import, "feeds", "import", "FILE",                                       \
+        "load a file that another node made with feeds export", 0,                             \
+        "The data is verified in the same way as data from the network. Only data that\n"      \
+        "is newer than this node's copy is used. The exit code is 4 if part of the file\n"     \
+        "was not accepted.\n")                                                                 \
+    OLD(command_compact, "compact", "", "",                                                    \
+        "shrink the database and wipe deleted data from it", 0,                                \
+        "Rewrites the database without the space that deleted data took up. The disk\n"        \
+        "needs enough free space for a second copy. The daemon keeps answering\n"              \
+        "meanwhile.\n")                                                                        \
+    HEADING("Monitoring and configuration")                                                    \
+    OLD(command_check, "check", "", "[-w TIME] [-c TIME]",                                     \
+        "print a one-line status for Nagios or a similar monitor", COMMAND_MONITORS,           \
+        "The exit code is 0 for OK, 1 for a warning, 2 for critical and 3 for unknown.\n"      \
+        "It is also 2 if the daemon does not answer.\n"                                        \
+        "\n"                                                                                   \
+        "  -w TIME  warn when changes are delayed or HQ is unreachable for over TIME\n"        \
+        "           (default: 60s)\n"                                                          \
+        "  -c TIME  report the same problems as critical after TIME (default: 10m)\n"          \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl check -w 5m -c 1h\n")                                                    \
+    OLD(command_metrics, "metrics", "", "[--listen HOST:PORT]",                                \
+        "print or serve metrics for Prometheus", 0,                                            \
+        "  --listen HOST:PORT  serve the metrics at http://HOST:PORT/metrics until the\n"      \
+        "                      command is stopped. Only this computer can reach them.\n"       \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl metrics --listen 127.0.0.1:7449\n")                                      \
+    OLD(command_report, "report", "", "FILE",                                                  \
+        "write a troubleshooting report without personal data", 0,                             \
+        "The report contains versions, settings, the status, the causes of any delays,\n"      \
+        "and the last lines of the log. It contains no keys, and no names, e-mail\n"           \
+        "addresses or ids of members. It is plain text, so you can read it before you\n"       \
+        "send it.\n"                                                                           \
+        "\n"                                                                                   \
+        "Example:\n"                                                                           \
+        "  chapterctl report report.txt\n")                                                    \
+    OLD(command_config_show, "config", "show", "", "show the daemon's current settings",       \
+        COMMAND_READS, "")                                                                     \
+    OLD(command_config_check, "config", "check", "[FILE]",                                     \
+        "check a configuration file without applying it", COMMAND_READS,                       \
+        "Shows which settings would change and which of them need a restart. If the\n"         \
+        "file has errors, the command shows how to fix each one and the exit code is 1.\n"     \
+        "Without FILE, it checks the file that the daemon uses.\n")                            \
+    OLD(command_config_reload, "config", "reload", "",                                         \
+        "make the daemon reload its configuration file", 0,                                    \
+        "Applies the settings that can change without a restart, and lists the others.\n"      \
+        "If the file has an error, nothing changes. Sending SIGHUP to the daemon has\n"        \
+        "the same effect.\n")                                                                  \
+    HEADING("Help")                                                                            \
+    OLD(command_help, "help", "", "[COMMAND]", "list the commands, or explain one of them", 0, \
+        "Examples:\n"                                                                          \
+        "  chapterctl help members\n"                                                          \
+        "  chapterctl help members list\n")                                                    \
+    OLD(command_version, "version", "", "", "show the versions of chapterctl and the daemon",  \
+        COMMAND_READS, "")                                                                     \
+    OLD(command_completion, "completion", "", "bash|zsh|fish",                                 \
+        "print a script that adds Tab completion to your shell", 0,                            \
+        "The script completes commands, options and chapter codes. The chapterd package\n"     \
+        "installs it for you. To load it by hand in bash, run:\n"                              \
+        "  source <(chapterctl completion bash)\n")
 
 /* The global options, which go before the command.  X(option with its value, description) */
 #define COMMAND_OPTION_TABLE(X)                                                                \
@@ -980,30 +967,50 @@
     X("-v", "show more detail")                                                                \
     X("--color=auto|always|never", "choose when to use color (auto: only on a terminal)")
 
-#define COMMAND_GROUP_ENUM(group, heading) COMMAND_GROUP_##group,
-enum command_group { COMMAND_GROUP_TABLE(COMMAND_GROUP_ENUM) COMMAND_GROUP_COUNT };
-#undef COMMAND_GROUP_ENUM
+#define COMMAND_READS 1u    /* changes nothing, so -w may repeat it */
+#define COMMAND_MONITORS 2u /* uses the exit codes of monitoring systems */
+#define COMMAND_UNPARSED 4u /* gets all of argv as its words, and parses them itself */
 
-typedef enum exit_code command_function(struct session *session, int argc, char **argv);
+/* Run a command.  The function may change the arguments, but does not own them. */
+typedef enum exit_code command_function(struct session *session, struct arguments arguments);
+/* The function of an OLD row, which is not yet defined with COMMAND(). */
+typedef enum exit_code command_old_function(struct session *session, int argc, char **argv);
 
 struct command {
-    enum command_group group;
-    command_function *function;
+    command_function *run;
     const char *noun;
-    const char *verb; /* the subcommand, or "" if the noun alone names the command */
-    const char *arguments;
-    const char *summary;
+    const char *verb;    /* the subcommand, or "" if the noun alone names the command */
+    const char *usage;   /* shell completion parses this (see usage.h) */
+    const char *summary; /* starts with a verb and has at most 58 characters */
     unsigned flags;
-    const char *details;
+    int words_min; /* the number of arguments that are not options */
+    int words_max;
+    const char *details;               /* lines of at most 80 characters */
+    const struct argument_rule *rules; /* the options */
+    size_t rule_count;
+    command_old_function *old;
 };
+
+/* Define command_NAME, which calls the static function run_NAME().  The arguments follow the
+ * order of struct command.  Leave out the flags or the rules if there are none:
+ *
+ * COMMAND(name, noun, verb, usage, summary, flags, WORDS(min, max), details, RULES(...)); */
+#define COMMAND(name, ...)                                                                     \
+    static command_function run_##name;                                                        \
+    const struct command command_##name = { .run = run_##name, __VA_ARGS__ }
+#define WORDS(min, max) .words_min = (min), .words_max = (max)
+#define RULES(...)                                                                             \
+    .rules = (const struct argument_rule[]){ __VA_ARGS__ },                                    \
+    .rule_count =                                                                              \
+        sizeof((struct argument_rule[]){ __VA_ARGS__ }) / sizeof(struct argument_rule)
 
 struct command_option {
     const char *usage; /* "-s SOCKET" */
     const char *summary;
 };
 
-/* Return the table of commands and the table of global options. */
-const struct command *command_list(size_t *out_count);
+/* Return the commands, in the order of the help, and the global options. */
+const struct command *const *command_list(size_t *out_count);
 const struct command_option *command_options(size_t *out_count);
 
 /* Return whether any command starts with this word. */
@@ -1013,17 +1020,26 @@ bool command_is_noun(const char *noun);
  * and return NULL. */
 const struct command *command_find(const struct options *options, int argc, char **argv,
                                    int *out_words);
-/* Run a command in a new session.  argv[0] is the command's full name, for messages.  The
- * arguments after it may be reordered. */
+/* Call arguments_parse() with the command's rules and word counts. */
+bool command_parse(const struct options *options, const struct command *command, int argc,
+                   char **argv, struct arguments *out);
+/* Parse the arguments and run a command in a new session.  argv[0] is the command's full name,
+ * for messages.  The arguments after it may be reordered. */
 enum exit_code command_run(const struct options *options, const struct command *command,
                            int argc, char **argv);
 /* Return the exit code for a usage error in this noun's commands.  noun may be NULL or
  * unknown. */
 enum exit_code command_usage_code(const char *noun);
 
-#define COMMAND_DECLARE(group, function, noun, verb, arguments, summary, flags, details)       \
-    command_function function;
-COMMAND_TABLE(COMMAND_DECLARE)
+#define COMMAND_SKIP(heading)
+#define COMMAND_DECLARE(name) extern const struct command command_##name;
+#define COMMAND_DECLARE_OLD(function, ...) command_old_function function;
+#define COMMAND_OLD(function, n, v, u, s, f, d)                                                \
+    &(const struct command)                                                                    \
+    {                                                                                          \
+        .noun = n, v, u, s, f, .details = d, .old = function                                   \
+    }
+COMMAND_LIST(COMMAND_SKIP, COMMAND_DECLARE, COMMAND_DECLARE_OLD)
 #undef COMMAND_DECLARE
 
 #endif

@@ -2,7 +2,7 @@
 /* completion.c - Implement `completion`, which provides Tab completion for bash, zsh and fish.
  *
  * The shell scripts contain no command names.  On each Tab they run `chapterctl completion
- * offer -- WORDS`, which reads the table in command.h, so they never get out of date. */
+ * offer -- WORDS`, which reads the commands' definitions, so they never get out of date. */
 #include <stdio.h>
 #include <string.h>
 
@@ -335,7 +335,7 @@ static void offer_arguments(const struct typed *typed, const struct command *com
             place++;
         else if (strcmp(word, "--") == 0)
             only_words = true;
-        else if (find_option(command->arguments, word, &part) && takes_next(&part, word) &&
+        else if (find_option(command->usage, word, &part) && takes_next(&part, word) &&
                  ++i == last) {
             offer_value(typed, part.option, slice_of(NULL, 0), part.value);
             return;
@@ -344,30 +344,30 @@ static void offer_arguments(const struct typed *typed, const struct command *com
     equals = strchr(partial(typed), '=');
     if (only_words || partial(typed)[0] != '-') {
         /* A chapter that is being invited has no existing code to suggest. */
-        if (command->function != command_invite &&
-            !offer_place(typed, command->arguments, place) && !only_words)
-            offer_options(typed, command->arguments, first);
-    } else if (equals != NULL && find_option(command->arguments, partial(typed), &part))
+        if (command->old != command_invite && !offer_place(typed, command->usage, place) &&
+            !only_words)
+            offer_options(typed, command->usage, first);
+    } else if (equals != NULL && find_option(command->usage, partial(typed), &part))
         offer_value(typed, part.option,
                     slice_of(partial(typed), (size_t)(equals - partial(typed)) + 1),
                     part.value);
     else
-        offer_options(typed, command->arguments, first);
+        offer_options(typed, command->usage, first);
 }
 
 static void offer_nouns(const struct typed *typed)
 {
     size_t count;
-    const struct command *commands = command_list(&count);
+    const struct command *const *commands = command_list(&count);
 
     for (size_t i = 0; i < count; i++) {
         bool first = true;
 
         for (size_t j = 0; j < i && first; j++)
-            first = strcmp(commands[j].noun, commands[i].noun) != 0;
+            first = strcmp(commands[j]->noun, commands[i]->noun) != 0;
         if (first)
-            offer_text(typed, commands[i].noun,
-                       commands[i].verb[0] == '\0' ? language_text(commands[i].summary) : "");
+            offer_text(typed, commands[i]->noun,
+                       commands[i]->verb[0] == '\0' ? language_text(commands[i]->summary) : "");
     }
 }
 
@@ -376,19 +376,19 @@ static void offer_after(const struct typed *typed, int at)
 {
     const bool of_help = at > 0 && strcmp(typed->words[at - 1], "help") == 0;
     size_t count;
-    const struct command *commands = command_list(&count);
+    const struct command *const *commands = command_list(&count);
     const struct command *plain = NULL;
 
     for (size_t i = 0; i < count; i++) {
-        if (strcmp(commands[i].noun, typed->words[at]) != 0)
+        if (strcmp(commands[i]->noun, typed->words[at]) != 0)
             continue;
-        if (commands[i].verb[0] == '\0')
-            plain = &commands[i];
+        if (commands[i]->verb[0] == '\0')
+            plain = commands[i];
         else if (at + 2 == typed->count)
-            offer_text(typed, commands[i].verb, language_text(commands[i].summary));
-        else if (strcmp(commands[i].verb, typed->words[at + 1]) == 0) {
+            offer_text(typed, commands[i]->verb, language_text(commands[i]->summary));
+        else if (strcmp(commands[i]->verb, typed->words[at + 1]) == 0) {
             if (!of_help)
-                offer_arguments(typed, &commands[i], at + 2);
+                offer_arguments(typed, commands[i], at + 2);
             return;
         }
     }

@@ -10,8 +10,13 @@
 #define COMMAND_COLUMN_WIDTH 18
 #define OPTION_COLUMN_WIDTH 11
 
-#define HEADING_ROW(group, heading) heading,
-static const char *const headings[COMMAND_GROUP_COUNT] = { COMMAND_GROUP_TABLE(HEADING_ROW) };
+#define HEADING_ROW(heading) { heading, NULL },
+#define COMMAND_ROW(name) { NULL, &command_##name },
+#define OLD_ROW(...) { NULL, COMMAND_OLD(__VA_ARGS__) },
+static const struct {
+    const char *heading;
+    const struct command *command;
+} outline[] = { COMMAND_LIST(HEADING_ROW, COMMAND_ROW, OLD_ROW) };
 
 static const char *verb_separator(const struct command *command)
 {
@@ -43,29 +48,25 @@ static void print_options(void)
 
 static void print_all(void)
 {
-    size_t count;
-    const struct command *commands = command_list(&count);
-
     puts("Usage: chapterctl [OPTIONS] COMMAND [ARGUMENTS]\n"
          "\n"
          "chapterctl manages the member lists of a federation of chapters. It talks to\n"
          "chapterd, the background program (daemon) on this computer. Each chapter and\n"
          "the headquarters (HQ) runs its own chapterd, called a node. Commands marked\n"
          "(HQ) work only at headquarters. If you prefer a browser, run \"chapterctl web\".");
-    for (enum command_group group = 0; group < COMMAND_GROUP_COUNT; group++) {
-        printf("\n%s:\n", headings[group]);
-        for (size_t i = 0; i < count; i++)
-            if (commands[i].group == group)
-                print_row(&commands[i]);
-    }
+    for (size_t i = 0; i < sizeof outline / sizeof outline[0]; i++)
+        if (outline[i].heading != NULL)
+            printf("\n%s:\n", outline[i].heading);
+        else
+            print_row(outline[i].command);
     print_options();
 }
 
 static void print_command(const struct command *command)
 {
     printf("Usage: chapterctl [OPTIONS] %s%s%s%s%s\n%s\n", command->noun,
-           verb_separator(command), command->verb, command->arguments[0] == '\0' ? "" : " ",
-           command->arguments, language_text(command->summary));
+           verb_separator(command), command->verb, command->usage[0] == '\0' ? "" : " ",
+           command->usage, language_text(command->summary));
     if (command->details[0] != '\0')
         printf("\n%s", language_text(command->details));
 }
@@ -74,15 +75,15 @@ static void print_command(const struct command *command)
 static void print_noun(const char *noun)
 {
     size_t count;
-    const struct command *commands = command_list(&count);
+    const struct command *const *commands = command_list(&count);
     const struct command *plain = NULL;
     bool has_verbs = false;
 
     for (size_t i = 0; i < count; i++) {
-        if (strcmp(commands[i].noun, noun) != 0)
+        if (strcmp(commands[i]->noun, noun) != 0)
             continue;
-        if (commands[i].verb[0] == '\0')
-            plain = &commands[i];
+        if (commands[i]->verb[0] == '\0')
+            plain = commands[i];
         else
             has_verbs = true;
     }
@@ -94,8 +95,8 @@ static void print_noun(const char *noun)
         return;
     puts("\nSubcommands:");
     for (size_t i = 0; i < count; i++)
-        if (strcmp(commands[i].noun, noun) == 0 && commands[i].verb[0] != '\0')
-            print_row(&commands[i]);
+        if (strcmp(commands[i]->noun, noun) == 0 && commands[i]->verb[0] != '\0')
+            print_row(commands[i]);
     printf("\nRun \"chapterctl help %s SUBCOMMAND\" for details.\n", noun);
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* help.h - Print help from the table of commands in command.h.
+/* help.h - Print help from the commands' definitions.
  *
  * main.c calls this module when a command is followed by --help or -h.  The `help` command uses
  * the same code, so both forms print the same text. */

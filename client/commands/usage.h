@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* usage.h - Parse the usage strings in command.h, such as "ID [--wait S]".
+/* usage.h - Parse a command's usage string, such as "ID [--wait S]".
  *
  * Shell completion (completion.c) uses this module to find out which options and arguments a
  * command takes.  Help and completion therefore need only one description of each command. */

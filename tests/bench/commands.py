@@ -15,6 +15,7 @@ Needs a release build and GNU time."""
 import argparse
 import json
 import os
+import pathlib
 import re
 import resource
 import shlex
@@ -172,10 +173,10 @@ class Cost(NamedTuple):
 
 
 def check_script() -> None:
-    with open(os.path.join(HERE, "../../client/commands/command.h"), encoding="utf-8") as file:
-        text = file.read().replace("\\\n", "")
+    sources = pathlib.Path(HERE, "../../client/commands").rglob("*.[ch]")
+    text = "".join(path.read_text(encoding="utf-8") for path in sources)
     names = {" ".join(words).strip()
-             for words in re.findall(r'X\(\w+,\s+command_\w+,\s+"(.*?)",\s+"(.*?)"', text)}
+             for words in re.findall(r'(?:COMMAND|OLD)\(\w+,\s+"(.*?)",\s+"(.*?)"', text)}
     covered = set(NOT_TIMED)
     for line in SCRIPT:
         if words := [word for word in line.split()[1:] if not word.startswith("-")]:

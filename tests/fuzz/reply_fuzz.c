@@ -221,7 +221,6 @@ static void run(struct options *options, const char *line)
     int used = 1;
     char *rest = words;
     const struct command *command;
-    struct session *session = NULL;
 
     ASSERT(slice_copy_text(slice_of_text(line), words, sizeof words));
     while ((argv[argc] = strsep(&rest, " ")) != NULL) {
@@ -230,9 +229,8 @@ static void run(struct options *options, const char *line)
         argc++;
     }
     command = command_find(options, argc, argv, &used);
-    ASSERT(command != NULL && session_open(options, &session) == OK);
-    (void)command->function(session, argc - used + 1, argv + used - 1);
-    session_close(&session);
+    ASSERT(command != NULL);
+    (void)command_run(options, command, argc - used + 1, argv + used - 1);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
