@@ -15,272 +15,29 @@
 /* The headings and commands of `chapterctl help`, in order.  Put common commands first. */
 #define COMMAND_LIST(HEADING, X, OLD)                                                          \
     HEADING("Members")                                                                         \
-    OLD(command_members_list, "members", "list",                                               \
-        "[--chapter C] [--country CC] [--kind K] [--status S] [--search TEXT] "                \
-        "[--expires-before DATE] [--limit N] [--removed]",                                     \
-        "list or search members", COMMAND_READS,                                               \
-        "Lists the members of all chapters, with the fields that this node may see. At\n"      \
-        "a chapter, its own members come first.\n"                                             \
-        "\n"                                                                                   \
-        "  --chapter C    list only the members of chapter C, such as fr\n"                    \
-        "  --country CC   list only members in this country, such as FR\n"                     \
-        "  --kind K       list only this kind: individual, organization or affiliate\n"        \
-        "  --status S     list only this status: active, pending, lapsed, suspended or\n"      \
-        "                 left\n"                                                              \
-        "  --search TEXT  find members that match every word of TEXT, in any order,\n"         \
-        "                 ignoring case and accents. The search covers name, e-mail,\n"        \
-        "                 city, phone, external id, notes and the chapter's own\n"             \
-        "                 fields. A member's id also works.\n"                                 \
-        "  --expires-before DATE\n"                                                            \
-        "                 list only members whose expiry date is before DATE\n"                \
-        "  --removed      list this chapter's removed and transferred members instead,\n"      \
-        "                 with the time of removal\n"                                          \
-        "  --limit N      list at most N members (default: 100, or all with --json)\n"         \
-        "\n"                                                                                   \
-        "Examples:\n"                                                                          \
-        "  chapterctl members list --search 'durand lyon'\n"                                   \
-        "  chapterctl members list --chapter fr --status lapsed\n")                            \
-    OLD(command_members_show, "members", "show", "ID", "show the details of one member",       \
-        COMMAND_READS,                                                                         \
-        "Fields that this node may not see are left out. To find a member's ID, run\n"         \
-        "chapterctl members list --search TEXT.\n"                                             \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl members show 01890a5d-ac96-774b-bcce-b302099a8057\n")                    \
-    OLD(command_members_history, "members", "history", "ID",                                   \
-        "show everything that this node holds about a person", COMMAND_READS,                  \
-        "Answers a data-access request. The report has the current fields, the former\n"       \
-        "values with time and author, transfers, offices, election rolls and imported\n"       \
-        "rows that wait for review. It also works for removed and transferred members.\n"      \
-        "To find their ID, run chapterctl members list --removed --search TEXT.\n"             \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl members history ID > report.txt\n")                                      \
-    OLD(command_members_add, "members", "add", "[--again] FIELD=VALUE...",                     \
-        "add a member to this chapter", 0,                                                     \
-        "Prints the new member's id. The standard fields are name, email, kind, status,\n"     \
-        "country, city, language, phone, joined, expires, external_id and notes. Only\n"       \
-        "name is required. Fields with other names stay in this chapter.\n"                    \
-        "\n"                                                                                   \
-        "The command warns if this chapter has a member with the same e-mail address,\n"       \
-        "external id or name, or if the join date is in the future.\n"                         \
-        "\n"                                                                                   \
-        "  --again  add the person even if this chapter erased them earlier\n"                 \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl members add name='Zoé Durand' country=FR email=zoe@example.fr\n")        \
-    OLD(command_members_edit, "members", "edit", "ID FIELD=VALUE... [--expect FIELD=VALUE]",   \
-        "change a member's details", 0,                                                        \
-        "Changes the fields that you name and keeps the others. To delete a field, give\n"     \
-        "it no value (FIELD=). You can edit only the members of this chapter.\n"               \
-        "\n"                                                                                   \
-        "The status follows a new expiry date, unless you also name a status. A lapsed\n"      \
-        "member becomes active if the date has not passed, and an active member lapses if\n"   \
-        "it has.\n"                                                                            \
-        "\n"                                                                                   \
-        "  --expect FIELD=VALUE  change nothing unless the field still has this value.\n"      \
-        "                        FIELD= expects an empty field. You can repeat --expect.\n"    \
-        "\n"                                                                                   \
-        "Examples:\n"                                                                          \
-        "  chapterctl members edit ID country=LU phone=\n"                                     \
-        "  chapterctl members edit ID city=Lyon --expect city=Paris\n")                        \
-    OLD(command_members_renew, "members", "renew",                                             \
-        "ID... [--until DATE] [--years N] [--amount SUM] [--paid DATE] [--again]",             \
-        "extend memberships and reactivate lapsed members", 0,                                 \
-        "Extends each membership by one year, counted from its expiry date. If the\n"          \
-        "membership has ended or has no expiry date, the year starts today. A lapsed\n"        \
-        "member becomes active. A renewal never shortens a membership, so it refuses an\n"     \
-        "active member who never expires.\n"                                                   \
-        "\n"                                                                                   \
-        "  --until DATE  renew until this date instead\n"                                      \
-        "  --years N     renew by N years instead\n"                                           \
-        "  --amount SUM  note the amount paid, in the field renewal_note_amount\n"             \
-        "  --paid DATE   note the date of the payment, in the field renewal_note_date\n"       \
-        "  --again       renew even if the member got the same renewal within the last\n"      \
-        "                24 hours. Without this option, repeating the command is safe.\n"      \
-        "\n"                                                                                   \
-        "Examples:\n"                                                                          \
-        "  chapterctl members renew ID\n"                                                      \
-        "  chapterctl members renew ID ID --until 2027-12-31\n")                               \
-    OLD(command_members_remove, "members", "remove", "ID [--confirm]",                         \
-        "remove a member (can be undone for 30 days)", 0,                                      \
-        "Removes a member of this chapter. To undo this, use members restore. To delete\n"     \
-        "a person's data permanently, use members erase.\n"                                    \
-        "\n"                                                                                   \
-        "  --confirm  go ahead even if this removes more than 10% of the members within\n"     \
-        "             one day\n"                                                               \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl members remove ID\n")                                                    \
-    OLD(command_members_restore, "members", "restore", "ID",                                   \
-        "bring back a member removed in the last 30 days", 0,                                  \
-        "Restores every field, including those that only this chapter can see. Erased\n"       \
-        "members cannot be restored. The setting history_days can shorten the 30 days.\n"      \
-        "To find the ID, run chapterctl members list --removed --search TEXT.\n"               \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl members restore ID\n")                                                   \
-    OLD(command_members_erase, "members", "erase", "ID [--wait S]",                            \
-        "permanently delete a person's data everywhere", 0,                                    \
-        "Deletes the member and their history from the files of every node. This cannot\n"     \
-        "be undone. The id is never used again. To add someone with the same e-mail\n"         \
-        "address or external id later, use members add --again.\n"                             \
-        "\n"                                                                                   \
-        "Run this at the member's chapter, or at HQ if that chapter is revoked.\n"             \
-        "\n"                                                                                   \
-        "The exit code is 4 until every node has confirmed the erasure. Run the command\n"     \
-        "again to see which nodes have confirmed, and what remains of the person.\n"           \
-        "\n"                                                                                   \
-        "  --wait S  wait up to S seconds for every node to confirm\n"                         \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl members erase ID --wait 60\n")                                           \
-    OLD(command_members_lapse, "members", "lapse", "[--confirm]",                              \
-        "mark expired memberships as lapsed", 0,                                               \
-        "Sets the status of active members whose expiry date has passed to lapsed.\n"          \
-        "With lapse_after_days in chapterd.conf, members stay active for that many\n"          \
-        "days and then lapse without confirmation.\n"                                          \
-        "\n"                                                                                   \
-        "  --confirm  go ahead even if this affects more than five members and more\n"         \
-        "             than 10% of the active members\n")                                       \
-    OLD(command_members_transfer, "members", "transfer",                                       \
-        "ID...|--all --to CHAPTER [--without FIELD]... [--dry-run]",                           \
-        "offer to transfer members to another chapter", 0,                                     \
-        "The other chapter answers with members transfers. It receives every field\n"          \
-        "except external_id, including the notes. The command first shows which private\n"     \
-        "fields go along, and asks if it runs at a terminal. The fields are encrypted so\n"    \
-        "that only that chapter can read them. A member is counted here until the other\n"     \
-        "chapter has accepted and the two nodes have heard from each other. If the\n"          \
-        "command is interrupted, run it again.\n"                                              \
-        "\n"                                                                                   \
-        "  --to CHAPTER     offer the members to this chapter\n"                               \
-        "  --all            offer all members, also those who have lapsed or left\n"           \
-        "  --without FIELD  leave this field out (may be repeated)\n"                          \
-        "  --dry-run        only show what would be sent\n"                                    \
-        "\n"                                                                                   \
-        "Examples:\n"                                                                          \
-        "  chapterctl members transfer ID --to lu\n"                                           \
-        "  chapterctl members transfer --all --to lu --without notes\n")                       \
-    OLD(command_members_transfers, "members", "transfers",                                     \
-        "[accept|refuse|withdraw ID|all] [--from CHAPTER] [--to CHAPTER] [--again] "           \
-        "[--confirm]",                                                                         \
-        "list, accept, refuse or withdraw transfers", 0,                                       \
-        "Without arguments, lists the transfers from and to this chapter. The new\n"           \
-        "chapter can accept or refuse a transfer. The old chapter can withdraw it. ID\n"       \
-        "is the id of the transfer, or the member's id at the old chapter. With all, the\n"    \
-        "command names the members that it had to skip, and then exits with 1.\n"              \
-        "\n"                                                                                   \
-        "  --from CHAPTER  list or answer only the transfers from this chapter\n"              \
-        "  --to CHAPTER    list or answer only the transfers to this chapter\n"                \
-        "  --again         accept the member even if this chapter erased them earlier,\n"      \
-        "                  or already has a member with the same e-mail address\n"             \
-        "  --confirm       withdraw the transfer even if the member has left this\n"           \
-        "                  chapter and has not yet arrived at the new one\n"                   \
-        "\n"                                                                                   \
-        "Examples:\n"                                                                          \
-        "  chapterctl members transfers accept ID\n"                                           \
-        "  chapterctl members transfers accept all --from be\n")                               \
-    OLD(command_members_dupes, "members", "dupes", "[keep ID] [--all]",                        \
-        "find people who belong to several chapters (HQ)", 0,                                  \
-        "Lists active individuals who have the same e-mail address in more than one\n"         \
-        "chapter. The command does not transfer or remove anyone.\n"                           \
-        "\n"                                                                                   \
-        "  keep ID  note that this person belongs to these chapters on purpose, and\n"         \
-        "           stop listing them\n"                                                       \
-        "  --all    also list the people marked with keep\n")                                  \
-    OLD(command_members_apply, "members", "apply", "- [--confirm]",                            \
-        "apply changes given as JSON, one per line (for scripts)", 0,                          \
-        "Reads one change per line from standard input:\n"                                     \
-        "  {\"op\":\"put\",\"id\":ID,\"fields\":{NAME:VALUE}}\n"                               \
-        "  {\"op\":\"remove\",\"id\":ID}\n"                                                    \
-        "\n"                                                                                   \
-        "With \"expect\":{NAME:VALUE}, a change fails unless the member has these values.\n"   \
-        "\n"                                                                                   \
-        "A put without an id adds a member. A null value deletes the field. The command\n"     \
-        "prints one result per line, in order, once that change is safely on disk. The\n"      \
-        "exit code is 4 if any change failed.\n"                                               \
-        "\n"                                                                                   \
-        "  --confirm  go ahead even if this removes more than 10% of the members within\n"     \
-        "             one day\n"                                                               \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl members apply - < changes.jsonl\n")                                      \
-    OLD(command_who_sees, "who-sees", "", "ID", "show who can see each of a member's details", \
-        COMMAND_READS,                                                                         \
-        "Lists each field of the member and who receives it. To change who receives a\n"       \
-        "field, use tiers set.\n"                                                              \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl who-sees ID\n")                                                          \
-    OLD(command_log, "log", "", "[--member ID] [--chapter C] [--since T] [-n N] [-f]",         \
-        "show the history of changes", 0,                                                      \
-        "  --member ID  show only changes to this member\n"                                    \
-        "  --chapter C  show only changes made by chapter C\n"                                 \
-        "  --since T    start at a date (2026-01-31), at a time (2026-01-31T12:00:00Z)\n"      \
-        "               or some time ago (24h)\n"                                              \
-        "  -n N         show the newest N changes of each chapter (at most 1000)\n"            \
-        "  -f           show the newest 10 changes of each chapter, then keep showing\n"       \
-        "               new changes as they arrive\n"                                          \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl log --chapter fr --since 7d\n")                                          \
-    OLD(command_tiers_list, "tiers", "list", "",                                               \
-        "show each member field's visibility level (tier)", COMMAND_READS,                     \
-        "Each field has a tier, which says who can see it:\n"                                  \
-        "  federation  HQ and every chapter\n"                                                 \
-        "  hq          HQ and this chapter\n"                                                  \
-        "  chapter     this chapter only\n")                                                   \
-    OLD(command_tiers_set, "tiers", "set", "FIELD=TIER...",                                    \
-        "choose who can see a field of this chapter's members", 0,                             \
-        "TIER is federation (HQ and every chapter), hq (HQ and this chapter) or chapter\n"     \
-        "(this chapter only). To go back to the default, give no tier (FIELD=). The\n"         \
-        "change also applies to existing members. The fields id, kind and status are\n"        \
-        "always shared with the whole federation.\n"                                           \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl tiers set country=hq joined=chapter\n")                                  \
-    OLD(command_tiers_preset, "tiers", "preset", "minimal|default [--dry-run]",                \
-        "share with other chapters only what counting needs", 0,                               \
-        "With minimal, other chapters get only each member's id, kind, status and time\n"      \
-        "of the last change. Countries, dates and organizations' names go to HQ only.\n"       \
-        "With default, that limit ends. Neither undoes a restriction from tiers set.\n"        \
-        "The command shows what will change and asks first.\n"                                 \
-        "\n"                                                                                   \
-        "  --dry-run  only show what would change\n"                                           \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl tiers preset minimal\n")                                                 \
-    OLD(command_members_count, "members", "count", "--chapter C --by country|month",           \
-        "count a chapter's members by a field that it withholds", COMMAND_READS,               \
-        "Counts one chapter's active members by country or by month of joining. Unlike\n"      \
-        "counts, it also uses the fields that only HQ or the chapter itself can see.\n"        \
-        "\n"                                                                                   \
-        "  --chapter C  count the members of chapter C, such as fr\n"                          \
-        "  --by KEY     group by country or month\n"                                           \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl members count --chapter fr --by country\n")                              \
-    OLD(command_retention_show, "retention", "show", "[--years N] [--all]",                    \
-        "show which former members are due to be erased", COMMAND_READS,                       \
-        "Shows the rule that erases former members, who is due today, and when the\n"          \
-        "next ones are due. It changes nothing.\n"                                             \
-        "\n"                                                                                   \
-        "  --years N  preview a rule of N years\n"                                             \
-        "  --all      also list the former members who are due later\n"                        \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl retention show --years 3\n")                                             \
-    OLD(command_retention_set, "retention", "set", "YEARS",                                    \
-        "erase former members after a number of years", 0,                                     \
-        "Erases lapsed members and members who have left, YEARS years after their expiry\n"    \
-        "date or their last change, whichever is later. A member who was entered as a\n"       \
-        "former member counts from the expiry date. The command shows who is due and\n"        \
-        "asks first. The daemon then applies the rule every day. An erasure cannot be\n"       \
-        "undone.\n"                                                                            \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl retention set 3\n")                                                      \
-    OLD(command_retention_off, "retention", "off", "", "stop erasing former members", 0, "")   \
+    X(members_list)                                                                            \
+    X(members_show)                                                                            \
+    X(members_history)                                                                         \
+    X(members_add)                                                                             \
+    X(members_edit)                                                                            \
+    X(members_renew)                                                                           \
+    X(members_remove)                                                                          \
+    X(members_restore)                                                                         \
+    X(members_erase)                                                                           \
+    X(members_lapse)                                                                           \
+    X(members_transfer)                                                                        \
+    X(members_transfers)                                                                       \
+    X(members_dupes)                                                                           \
+    X(members_apply)                                                                           \
+    X(who_sees)                                                                                \
+    X(log)                                                                                     \
+    X(tiers_list)                                                                              \
+    X(tiers_set)                                                                               \
+    X(tiers_preset)                                                                            \
+    X(members_count)                                                                           \
+    X(retention_show)                                                                          \
+    X(retention_set)                                                                           \
+    X(retention_off)                                                                           \
     HEADING("Import and export")                                                               \
     OLD(command_import, "import", "",                                                          \
         "FILE [--apply] [--answer LINE] [--map FILE] [--dates dmy|mdy] [--encoding NAME]"      \

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "client/base/language.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -161,15 +160,22 @@ enum exit_code command_import_undo(struct session *session, int argc, char **arg
 
 /* --- a removed member --------------------------------------------------------------------- */
 
-enum exit_code command_members_restore(struct session *session, int argc, char **argv)
+COMMAND(members_restore, "members", "restore", "ID",
+        "bring back a member removed in the last 30 days", WORDS(1, 1),
+        "Restores every field, including those that only this chapter can see. Erased\n"
+        "members cannot be restored. The setting history_days can shorten the 30 days.\n"
+        "To find the ID, run chapterctl members list --removed --search TEXT.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl members restore ID\n");
+
+static enum exit_code run_members_restore(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments) ||
-        !arguments_id(options, arguments.words[0]))
+    if (!arguments_id(options, arguments.words[0]))
         return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
     code = session_request(session, "members.restore", arguments.args, &result);
@@ -179,6 +185,5 @@ enum exit_code command_members_restore(struct session *session, int argc, char *
         print_json(stdout, result);
     else
         print_line("restored %s", json_text(result, "id"));
-    json_decref(result);
     return code;
 }

@@ -10,7 +10,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/written.h"
 #include "client/output/json.h"
@@ -351,16 +350,31 @@ static enum exit_code apply_input(struct applying *applying)
     return code == EXIT_OK ? receive_all(applying) : code;
 }
 
-enum exit_code command_members_apply(struct session *session, int argc, char **argv)
+COMMAND(members_apply, "members", "apply", "- [--confirm]",
+        "apply changes given as JSON, one per line (for scripts)", WORDS(1, 1),
+        "Reads one change per line from standard input:\n"
+        "  {\"op\":\"put\",\"id\":ID,\"fields\":{NAME:VALUE}}\n"
+        "  {\"op\":\"remove\",\"id\":ID}\n"
+        "\n"
+        "With \"expect\":{NAME:VALUE}, a change fails unless the member has these values.\n"
+        "\n"
+        "A put without an id adds a member. A null value deletes the field. The command\n"
+        "prints one result per line, in order, once that change is safely on disk. The\n"
+        "exit code is 4 if any change failed.\n"
+        "\n"
+        "  --confirm  go ahead even if this removes more than 10% of the members within\n"
+        "             one day\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl members apply - < changes.jsonl\n",
+        RULES({ "--confirm", "confirm", ARGUMENT_FLAG }));
+
+static enum exit_code run_members_apply(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--confirm", "confirm", ARGUMENT_FLAG } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     struct applying *applying;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, 1, 1, 1, &arguments))
-        return EXIT_USAGE;
     if (strcmp(arguments.words[0], "-") != 0) {
         report_error(options, "chapterctl members apply - <FILE",
                      "members apply reads only standard input, so its argument must be \"-\"");

@@ -5,7 +5,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -157,11 +156,19 @@ static enum exit_code keep(struct session *session, struct list *chosen, const c
     return EXIT_FAILED;
 }
 
-enum exit_code command_members_dupes(struct session *session, int argc, char **argv)
+COMMAND(members_dupes, "members", "dupes", "[keep ID] [--all]",
+        "find people who belong to several chapters (HQ)", WORDS(0, 2),
+        "Lists active individuals who have the same e-mail address in more than one\n"
+        "chapter. The command does not transfer or remove anyone.\n"
+        "\n"
+        "  keep ID  note that this person belongs to these chapters on purpose, and\n"
+        "           stop listing them\n"
+        "  --all    also list the people marked with keep\n",
+        RULES({ "--all", "all", ARGUMENT_FLAG }));
+
+static enum exit_code run_members_dupes(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--all", "all", ARGUMENT_FLAG } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *args = json_object();
     CLEANUP(list_done)
     struct list members = { .session = session, .sort = { "person", "chapter" } };
@@ -171,8 +178,6 @@ enum exit_code command_members_dupes(struct session *session, int argc, char **a
     enum exit_code code;
     bool keeps;
 
-    if (!arguments_parse(options, argc, argv, rules, 1, 0, 2, &arguments))
-        return EXIT_USAGE;
     keeps = arguments.word_count != 0;
     if (keeps && (arguments.word_count != 2 || strcmp(arguments.words[0], "keep") != 0)) {
         report_error(options, "chapterctl help members dupes",

@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/confirm.h"
 #include "client/commands/confirmations.h"
@@ -77,18 +76,32 @@ static void print_report(const struct options *options, const json_t *report, co
                       "Check offices, other chapters, backups and exported files.");
 }
 
-enum exit_code command_members_erase(struct session *session, int argc, char **argv)
+COMMAND(members_erase, "members", "erase", "ID [--wait S]",
+        "permanently delete a person's data everywhere", WORDS(1, 1),
+        "Deletes the member and their history from the files of every node. This cannot\n"
+        "be undone. The id is never used again. To add someone with the same e-mail\n"
+        "address or external id later, use members add --again.\n"
+        "\n"
+        "Run this at the member's chapter, or at HQ if that chapter is revoked.\n"
+        "\n"
+        "The exit code is 4 until every node has confirmed the erasure. Run the command\n"
+        "again to see which nodes have confirmed, and what remains of the person.\n"
+        "\n"
+        "  --wait S  wait up to S seconds for every node to confirm\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl members erase ID --wait 60\n",
+        RULES({ "--wait", "wait", ARGUMENT_MILLISECONDS }));
+
+static enum exit_code run_members_erase(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--wait", "wait", ARGUMENT_MILLISECONDS } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_t *report = NULL;
     json_int_t wait_ms;
     bool done = false;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, 1, 1, 1, &arguments) ||
-        !arguments_id(options, arguments.words[0]))
+    if (!arguments_id(options, arguments.words[0]))
         return EXIT_USAGE;
     if (!confirm_erase(session, arguments.words[0]))
         return EXIT_FAILED;

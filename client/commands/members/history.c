@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -393,15 +392,23 @@ static void advise(const struct options *options, const json_t *report)
                                "rows and other records are not about someone else.");
 }
 
-enum exit_code command_members_history(struct session *session, int argc, char **argv)
+COMMAND(members_history, "members", "history", "ID",
+        "show everything that this node holds about a person", COMMAND_READS, WORDS(1, 1),
+        "Answers a data-access request. The report has the current fields, the former\n"
+        "values with time and author, transfers, offices, election rolls and imported\n"
+        "rows that wait for review. It also works for removed and transferred members.\n"
+        "To find their ID, run chapterctl members list --removed --search TEXT.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl members history ID > report.txt\n");
+
+static enum exit_code run_members_history(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *report = json_object();
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments) ||
-        !arguments_id(options, arguments.words[0]))
+    if (!arguments_id(options, arguments.words[0]))
         return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
     if ((code = fetch(session, arguments.args, report)) != EXIT_OK)

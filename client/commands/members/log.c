@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "client/base/time.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -134,23 +133,30 @@ static enum exit_code print_when_complete(struct session *session, json_t *args)
     return changes.code;
 }
 
-enum exit_code command_log(struct session *session, int argc, char **argv)
+COMMAND(log, "log", "", "[--member ID] [--chapter C] [--since T] [-n N] [-f]",
+        "show the history of changes", WORDS(0, 0),
+        "  --member ID  show only changes to this member\n"
+        "  --chapter C  show only changes made by chapter C\n"
+        "  --since T    start at a date (2026-01-31), at a time (2026-01-31T12:00:00Z)\n"
+        "               or some time ago (24h)\n"
+        "  -n N         show the newest N changes of each chapter (at most 1000)\n"
+        "  -f           show the newest 10 changes of each chapter, then keep showing\n"
+        "               new changes as they arrive\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl log --chapter fr --since 7d\n",
+        RULES({ "--member", "member", ARGUMENT_TEXT },
+              { "--chapter", "chapter", ARGUMENT_CODE }, { "--since", "since", ARGUMENT_TIME },
+              { "-n", "limit", ARGUMENT_COUNT }, { "--limit", "limit", ARGUMENT_COUNT },
+              { "-f", "follow", ARGUMENT_FLAG }, { "--follow", "follow", ARGUMENT_FLAG }));
+
+static enum exit_code run_log(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = {
-        { "--member", "member", ARGUMENT_TEXT }, { "--chapter", "chapter", ARGUMENT_CODE },
-        { "--since", "since", ARGUMENT_TIME },   { "-n", "limit", ARGUMENT_COUNT },
-        { "--limit", "limit", ARGUMENT_COUNT },  { "-f", "follow", ARGUMENT_FLAG },
-        { "--follow", "follow", ARGUMENT_FLAG }
-    };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     const char *member;
     json_t *args;
     bool follow;
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 0,
-                         &arguments))
-        return EXIT_USAGE;
     args = arguments.args;
     member = json_string_value(json_object_get(args, "member"));
     if (member != NULL && !arguments_id(options, member))

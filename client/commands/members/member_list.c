@@ -5,7 +5,6 @@
 
 #include "client/base/sorter.h"
 #include "client/base/spool.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/members/removed.h"
 #include "client/commands/members/withheld.h"
@@ -257,29 +256,47 @@ static enum exit_code list_pages(struct session *session, json_t *args, json_int
     return EXIT_OK;
 }
 
-enum exit_code command_members_list(struct session *session, int argc, char **argv)
+COMMAND(members_list, "members", "list",
+        "[--chapter C] [--country CC] [--kind K] [--status S] [--search TEXT] "
+        "[--expires-before DATE] [--limit N] [--removed]",
+        "list or search members", COMMAND_READS, WORDS(0, 0),
+        "Lists the members of all chapters, with the fields that this node may see. At\n"
+        "a chapter, its own members come first.\n"
+        "\n"
+        "  --chapter C    list only the members of chapter C, such as fr\n"
+        "  --country CC   list only members in this country, such as FR\n"
+        "  --kind K       list only this kind: individual, organization or affiliate\n"
+        "  --status S     list only this status: active, pending, lapsed, suspended or\n"
+        "                 left\n"
+        "  --search TEXT  find members that match every word of TEXT, in any order,\n"
+        "                 ignoring case and accents. The search covers name, e-mail,\n"
+        "                 city, phone, external id, notes and the chapter's own\n"
+        "                 fields. A member's id also works.\n"
+        "  --expires-before DATE\n"
+        "                 list only members whose expiry date is before DATE\n"
+        "  --removed      list this chapter's removed and transferred members instead,\n"
+        "                 with the time of removal\n"
+        "  --limit N      list at most N members (default: 100, or all with --json)\n"
+        "\n"
+        "Examples:\n"
+        "  chapterctl members list --search 'durand lyon'\n"
+        "  chapterctl members list --chapter fr --status lapsed\n",
+        RULES({ "--chapter", "chapter", ARGUMENT_CODE },
+              { "--country", "country", ARGUMENT_TEXT }, { "--kind", "kind", ARGUMENT_TEXT },
+              { "--status", "status", ARGUMENT_TEXT }, { "--search", "search", ARGUMENT_TEXT },
+              { "--limit", "limit", ARGUMENT_COUNT }, { "--removed", "removed", ARGUMENT_FLAG },
+              { "--expires-before", "expires_before", ARGUMENT_DATE }));
+
+static enum exit_code run_members_list(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--chapter", "chapter", ARGUMENT_CODE },
-                                                  { "--country", "country", ARGUMENT_TEXT },
-                                                  { "--kind", "kind", ARGUMENT_TEXT },
-                                                  { "--status", "status", ARGUMENT_TEXT },
-                                                  { "--search", "search", ARGUMENT_TEXT },
-                                                  { "--limit", "limit", ARGUMENT_COUNT },
-                                                  { "--removed", "removed", ARGUMENT_FLAG },
-                                                  { "--expires-before", "expires_before",
-                                                    ARGUMENT_DATE } };
     const struct options *options = session_options(session);
     const bool json = options->form == OUTPUT_JSON;
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     CLEANUP(table_free) struct table *table = NULL;
     json_int_t limit = json ? LLONG_MAX : LIST_ROWS_DEFAULT;
     bool limited;
     bool more = false;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 0,
-                         &arguments))
-        return EXIT_USAGE;
     if (json_object_get(arguments.args, "removed") != NULL)
         return removed_list(session, arguments.args, LIST_ROWS_DEFAULT);
     limited = json_object_get(arguments.args, "limit") != NULL;

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/written.h"
 #include "client/output/json.h"
@@ -40,15 +39,21 @@ static enum exit_code get_member(struct session *session, const char *id, json_t
     return code;
 }
 
-enum exit_code command_members_show(struct session *session, int argc, char **argv)
+COMMAND(members_show, "members", "show", "ID", "show the details of one member", COMMAND_READS,
+        WORDS(1, 1),
+        "Fields that this node may not see are left out. To find a member's ID, run\n"
+        "chapterctl members list --search TEXT.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl members show 01890a5d-ac96-774b-bcce-b302099a8057\n");
+
+static enum exit_code run_members_show(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *member = NULL;
+    json_auto_t *member = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments) ||
-        !arguments_id(options, arguments.words[0]))
+    if (!arguments_id(options, arguments.words[0]))
         return EXIT_USAGE;
     if ((code = get_member(session, arguments.words[0], &member)) != EXIT_OK)
         return code;
@@ -56,12 +61,8 @@ enum exit_code command_members_show(struct session *session, int argc, char **ar
         print_json(stdout, member);
     else
         code = table_print_object(options, member_order, member);
-    json_decref(member);
     return code;
 }
-
-static const struct argument_rule confirm_rule[] = { { "--confirm", "confirm",
-                                                       ARGUMENT_FLAG } };
 
 static enum exit_code report_refusal(const struct options *options, const json_t *line)
 {
@@ -124,17 +125,28 @@ static void drop_nulls(json_t *fields)
         json_object_del(fields, key);
 }
 
-enum exit_code command_members_add(struct session *session, int argc, char **argv)
+COMMAND(members_add, "members", "add", "[--again] FIELD=VALUE...",
+        "add a member to this chapter", WORDS(1, INT_MAX),
+        "Prints the new member's id. The standard fields are name, email, kind, status,\n"
+        "country, city, language, phone, joined, expires, external_id and notes. Only\n"
+        "name is required. Fields with other names stay in this chapter.\n"
+        "\n"
+        "The command warns if this chapter has a member with the same e-mail address,\n"
+        "external id or name, or if the join date is in the future.\n"
+        "\n"
+        "  --again  add the person even if this chapter erased them earlier\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl members add name='Zoé Durand' country=FR email=zoe@example.fr\n",
+        RULES({ "--again", "again", ARGUMENT_FLAG }));
+
+static enum exit_code run_members_add(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--again", "again", ARGUMENT_FLAG } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_t *fields;
     json_t *operation;
     const char *id;
 
-    if (!arguments_parse(options, argc, argv, rules, 1, 1, INT_MAX, &arguments))
-        return EXIT_USAGE;
     operation = json_pack("{s:s, s:{}}", "op", "put", "fields");
     fields = json_object_get(operation, "fields");
     if (json_is_true(json_object_get(arguments.args, "again"))) {
@@ -182,18 +194,32 @@ static bool take_expected(const struct options *options, json_t *args, json_t *o
     return true;
 }
 
-enum exit_code command_members_edit(struct session *session, int argc, char **argv)
+COMMAND(members_edit, "members", "edit", "ID FIELD=VALUE... [--expect FIELD=VALUE]",
+        "change a member's details", WORDS(2, INT_MAX),
+        "Changes the fields that you name and keeps the others. To delete a field, give\n"
+        "it no value (FIELD=). You can edit only the members of this chapter.\n"
+        "\n"
+        "The status follows a new expiry date, unless you also name a status. A lapsed\n"
+        "member becomes active if the date has not passed, and an active member lapses if\n"
+        "it has.\n"
+        "\n"
+        "  --expect FIELD=VALUE  change nothing unless the field still has this value.\n"
+        "                        FIELD= expects an empty field. You can repeat --expect.\n"
+        "\n"
+        "Examples:\n"
+        "  chapterctl members edit ID country=LU phone=\n"
+        "  chapterctl members edit ID city=Lyon --expect city=Paris\n",
+        RULES({ "--expect", "expect", ARGUMENT_LIST }));
+
+static enum exit_code run_members_edit(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--expect", "expect", ARGUMENT_LIST } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_t *operation;
     json_t *member = NULL;
     const char *id;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, 1, 2, INT_MAX, &arguments) ||
-        !arguments_id(options, arguments.words[0]))
+    if (!arguments_id(options, arguments.words[0]))
         return EXIT_USAGE;
     id = arguments.words[0];
     operation = json_pack("{s:s, s:s, s:{}}", "op", "put", "id", id, "fields");
@@ -213,29 +239,46 @@ enum exit_code command_members_edit(struct session *session, int argc, char **ar
     return apply_one(session, arguments.args, operation, "changed");
 }
 
-enum exit_code command_members_remove(struct session *session, int argc, char **argv)
+COMMAND(members_remove, "members", "remove", "ID [--confirm]",
+        "remove a member (can be undone for 30 days)", WORDS(1, 1),
+        "Removes a member of this chapter. To undo this, use members restore. To delete\n"
+        "a person's data permanently, use members erase.\n"
+        "\n"
+        "  --confirm  go ahead even if this removes more than 10% of the members within\n"
+        "             one day\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl members remove ID\n",
+        RULES({ "--confirm", "confirm", ARGUMENT_FLAG }));
+
+static enum exit_code run_members_remove(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
 
-    if (!arguments_parse(options, argc, argv, confirm_rule, 1, 1, 1, &arguments) ||
-        !arguments_id(options, arguments.words[0]))
+    if (!arguments_id(options, arguments.words[0]))
         return EXIT_USAGE;
     return apply_one(session, arguments.args,
                      json_pack("{s:s, s:s}", "op", "remove", "id", arguments.words[0]),
                      "removed");
 }
 
-enum exit_code command_members_lapse(struct session *session, int argc, char **argv)
+COMMAND(members_lapse, "members", "lapse", "[--confirm]", "mark expired memberships as lapsed",
+        WORDS(0, 0),
+        "Sets the status of active members whose expiry date has passed to lapsed.\n"
+        "With lapse_after_days in chapterd.conf, members stay active for that many\n"
+        "days and then lapse without confirmation.\n"
+        "\n"
+        "  --confirm  go ahead even if this affects more than five members and more\n"
+        "             than 10% of the active members\n",
+        RULES({ "--confirm", "confirm", ARGUMENT_FLAG }));
+
+static enum exit_code run_members_lapse(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     json_int_t due;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, confirm_rule, 1, 0, 0, &arguments))
-        return EXIT_USAGE;
     session_extend_timeout(session, LAPSE_SECONDS_EXTRA);
     code = session_request(session, "members.lapse", arguments.args, &result);
     if (code != EXIT_OK)
@@ -267,6 +310,5 @@ enum exit_code command_members_lapse(struct session *session, int argc, char **a
                       "only memberships that expired before the last confirmed date were "
                       "checked, because %s. See: %s status",
                       json_text(result, "clock_doubt"), options->program);
-    json_decref(result);
     return EXIT_OK;
 }

@@ -3,7 +3,6 @@
 #include <limits.h>
 #include <stdio.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/written.h"
 #include "client/output/json.h"
@@ -69,21 +68,34 @@ static enum exit_code exit_code_of(const json_t *results)
     return refused == json_array_size(results) ? EXIT_FAILED : EXIT_DIFFERENCES;
 }
 
-enum exit_code command_members_renew(struct session *session, int argc, char **argv)
+COMMAND(members_renew, "members", "renew",
+        "ID... [--until DATE] [--years N] [--amount SUM] [--paid DATE] [--again]",
+        "extend memberships and reactivate lapsed members", WORDS(1, INT_MAX),
+        "Extends each membership by one year, counted from its expiry date. If the\n"
+        "membership has ended or has no expiry date, the year starts today. A lapsed\n"
+        "member becomes active. A renewal never shortens a membership, so it refuses an\n"
+        "active member who never expires.\n"
+        "\n"
+        "  --until DATE  renew until this date instead\n"
+        "  --years N     renew by N years instead\n"
+        "  --amount SUM  note the amount paid, in the field renewal_note_amount\n"
+        "  --paid DATE   note the date of the payment, in the field renewal_note_date\n"
+        "  --again       renew even if the member got the same renewal within the last\n"
+        "                24 hours. Without this option, repeating the command is safe.\n"
+        "\n"
+        "Examples:\n"
+        "  chapterctl members renew ID\n"
+        "  chapterctl members renew ID ID --until 2027-12-31\n",
+        RULES({ "--until", "date", ARGUMENT_DATE }, { "--years", "years", ARGUMENT_COUNT },
+              { "--amount", "amount", ARGUMENT_TEXT }, { "--paid", "paid", ARGUMENT_DATE },
+              { "--again", "confirm", ARGUMENT_FLAG }));
+
+static enum exit_code run_members_renew(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--until", "date", ARGUMENT_DATE },
-                                                  { "--years", "years", ARGUMENT_COUNT },
-                                                  { "--amount", "amount", ARGUMENT_TEXT },
-                                                  { "--paid", "paid", ARGUMENT_DATE },
-                                                  { "--again", "confirm", ARGUMENT_FLAG } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *results = json_array();
     enum exit_code code = EXIT_OK;
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 1, INT_MAX,
-                         &arguments))
-        return EXIT_USAGE;
     for (int i = 0; i < arguments.word_count; i++)
         if (!arguments_id(options, arguments.words[i]))
             return EXIT_USAGE;

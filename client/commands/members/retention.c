@@ -6,7 +6,6 @@
 #include <string.h>
 #include <time.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/confirm.h"
 #include "client/output/json.h"
@@ -120,19 +119,25 @@ static enum exit_code print_preview(const struct options *options, const json_t 
     return code;
 }
 
-enum exit_code command_retention_show(struct session *session, int argc, char **argv)
+COMMAND(retention_show, "retention", "show", "[--years N] [--all]",
+        "show which former members are due to be erased", COMMAND_READS, WORDS(0, 0),
+        "Shows the rule that erases former members, who is due today, and when the\n"
+        "next ones are due. It changes nothing.\n"
+        "\n"
+        "  --years N  preview a rule of N years\n"
+        "  --all      also list the former members who are due later\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl retention show --years 3\n",
+        RULES({ "--years", "years", ARGUMENT_COUNT }, { "--all", "all", ARGUMENT_FLAG }));
+
+static enum exit_code run_retention_show(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--years", "years", ARGUMENT_COUNT },
-                                                  { "--all", "all", ARGUMENT_FLAG } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     CLEANUP(list_done) struct list members = { .session = session };
     json_auto_t *preview = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 0,
-                         &arguments))
-        return EXIT_USAGE;
     if ((code = get_preview(&members, arguments.args, &preview)) != EXIT_OK)
         return code;
     if (options->form == OUTPUT_JSON)
@@ -187,10 +192,20 @@ static enum exit_code set_rule(struct session *session, json_t *args, json_int_t
     return EXIT_OK;
 }
 
-enum exit_code command_retention_set(struct session *session, int argc, char **argv)
+COMMAND(retention_set, "retention", "set", "YEARS",
+        "erase former members after a number of years", WORDS(1, 1),
+        "Erases lapsed members and members who have left, YEARS years after their expiry\n"
+        "date or their last change, whichever is later. A member who was entered as a\n"
+        "former member counts from the expiry date. The command shows who is due and\n"
+        "asks first. The daemon then applies the rule every day. An erasure cannot be\n"
+        "undone.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl retention set 3\n");
+
+static enum exit_code run_retention_set(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     CLEANUP(list_done) struct list members = { .session = session };
     json_auto_t *preview = NULL;
     json_auto_t *args = NULL;
@@ -199,8 +214,6 @@ enum exit_code command_retention_set(struct session *session, int argc, char **a
     size_t digits;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
-        return EXIT_USAGE;
     digits = strspn(arguments.words[0], "0123456789");
     if (digits == 0 || digits > YEARS_DIGITS_MAX || arguments.words[0][digits] != '\0') {
         report_error(options, "chapterctl retention set 3",
@@ -224,12 +237,10 @@ enum exit_code command_retention_set(struct session *session, int argc, char **a
     return set_rule(session, args, json_count(totals, "due"));
 }
 
-enum exit_code command_retention_off(struct session *session, int argc, char **argv)
-{
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+COMMAND(retention_off, "retention", "off", "", "stop erasing former members", WORDS(0, 0), "");
 
-    if (!arguments_parse(session_options(session), argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
+static enum exit_code run_retention_off(struct session *session, struct arguments arguments)
+{
     (void)json_object_set_new(arguments.args, "years", json_integer(0));
     return set_rule(session, arguments.args, 0);
 }

@@ -6,7 +6,6 @@
 #include <string.h>
 #include <time.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/confirm.h"
 #include "client/output/json.h"
@@ -51,18 +50,21 @@ static enum exit_code print_tiers(const struct options *options, const json_t *r
     return code;
 }
 
-enum exit_code command_tiers_list(struct session *session, int argc, char **argv)
+COMMAND(tiers_list, "tiers", "list", "", "show each member field's visibility level (tier)",
+        COMMAND_READS, WORDS(0, 0),
+        "Each field has a tier, which says who can see it:\n"
+        "  federation  HQ and every chapter\n"
+        "  hq          HQ and this chapter\n"
+        "  chapter     this chapter only\n");
+
+static enum exit_code run_tiers_list(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
     if ((code = session_request(session, "tiers.list", arguments.args, &result)) == EXIT_OK)
         code = print_tiers(options, result);
-    json_decref(result);
     return code;
 }
 
@@ -117,14 +119,21 @@ static enum exit_code change_tiers(struct session *session, const char *command,
     return code;
 }
 
-enum exit_code command_tiers_set(struct session *session, int argc, char **argv)
+COMMAND(tiers_set, "tiers", "set", "FIELD=TIER...",
+        "choose who can see a field of this chapter's members", WORDS(1, INT_MAX),
+        "TIER is federation (HQ and every chapter), hq (HQ and this chapter) or chapter\n"
+        "(this chapter only). To go back to the default, give no tier (FIELD=). The\n"
+        "change also applies to existing members. The fields id, kind and status are\n"
+        "always shared with the whole federation.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl tiers set country=hq joined=chapter\n");
+
+static enum exit_code run_tiers_set(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_t *fields;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, INT_MAX, &arguments))
-        return EXIT_USAGE;
     fields = json_object();
     (void)json_object_set_new(arguments.args, "fields", fields);
     if (!arguments_fields(options, arguments.word_count, arguments.words, fields))
@@ -209,11 +218,22 @@ static enum exit_code print_changes(struct session *session, const json_t *chang
     return EXIT_OK;
 }
 
-enum exit_code command_tiers_preset(struct session *session, int argc, char **argv)
+COMMAND(tiers_preset, "tiers", "preset", "minimal|default [--dry-run]",
+        "share with other chapters only what counting needs", WORDS(1, 1),
+        "With minimal, other chapters get only each member's id, kind, status and time\n"
+        "of the last change. Countries, dates and organizations' names go to HQ only.\n"
+        "With default, that limit ends. Neither undoes a restriction from tiers set.\n"
+        "The command shows what will change and asks first.\n"
+        "\n"
+        "  --dry-run  only show what would change\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl tiers preset minimal\n",
+        RULES({ "--dry-run", "dry_run", ARGUMENT_FLAG }));
+
+static enum exit_code run_tiers_preset(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--dry-run", "dry_run", ARGUMENT_FLAG } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *before = NULL;
     json_auto_t *after = NULL;
     json_auto_t *changes = NULL;
@@ -221,8 +241,6 @@ enum exit_code command_tiers_preset(struct session *session, int argc, char **ar
     bool minimal;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, 1, 1, 1, &arguments))
-        return EXIT_USAGE;
     dry_run = json_object_del(arguments.args, "dry_run") == 0;
     minimal = strcmp(arguments.words[0], "minimal") == 0;
     if ((code = session_request(session, "tiers.list", arguments.args, &before)) != EXIT_OK)
@@ -263,19 +281,25 @@ static json_t *words_of(const json_t *receivers, const char *tier)
     return json_string(text);
 }
 
-enum exit_code command_who_sees(struct session *session, int argc, char **argv)
+COMMAND(who_sees, "who-sees", "", "ID", "show who can see each of a member's details",
+        COMMAND_READS, WORDS(1, 1),
+        "Lists each field of the member and who receives it. To change who receives a\n"
+        "field, use tiers set.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl who-sees ID\n");
+
+static enum exit_code run_who_sees(struct session *session, struct arguments arguments)
 {
     static const struct table_column columns[] = { { "FIELD", "field", NULL, 0, 0 },
                                                    { "TIER", "tier", NULL, 0, 0 },
                                                    { "SEEN BY", "seen_by", NULL, 0, 0 } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     json_t *fields;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments) ||
-        !arguments_id(options, arguments.words[0]))
+    if (!arguments_id(options, arguments.words[0]))
         return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
     code = session_request(session, "members.who_sees", arguments.args, &result);
@@ -307,6 +331,5 @@ enum exit_code command_who_sees(struct session *session, int argc, char **argv)
                 "this member belongs to %s, which may have more fields than this node can see",
                 json_text(result, "chapter"));
     }
-    json_decref(result);
     return code;
 }

@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "client/commands/answer.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/confirm.h"
 #include "client/commands/members/transfer_batch.h"
@@ -274,19 +273,32 @@ static bool read_ids(const struct options *options, const struct arguments *argu
     return arguments->word_count == 0 || json_object_set(arguments->args, "ids", ids) == 0;
 }
 
-enum exit_code command_members_transfer(struct session *session, int argc, char **argv)
+COMMAND(members_transfer, "members", "transfer",
+        "ID...|--all --to CHAPTER [--without FIELD]... [--dry-run]",
+        "offer to transfer members to another chapter", WORDS(0, INT_MAX),
+        "The other chapter answers with members transfers. It receives every field\n"
+        "except external_id, including the notes. The command first shows which private\n"
+        "fields go along, and asks if it runs at a terminal. The fields are encrypted so\n"
+        "that only that chapter can read them. A member is counted here until the other\n"
+        "chapter has accepted and the two nodes have heard from each other. If the\n"
+        "command is interrupted, run it again.\n"
+        "\n"
+        "  --to CHAPTER     offer the members to this chapter\n"
+        "  --all            offer all members, also those who have lapsed or left\n"
+        "  --without FIELD  leave this field out (may be repeated)\n"
+        "  --dry-run        only show what would be sent\n"
+        "\n"
+        "Examples:\n"
+        "  chapterctl members transfer ID --to lu\n"
+        "  chapterctl members transfer --all --to lu --without notes\n",
+        RULES({ "--all", "all", ARGUMENT_FLAG }, { "--dry-run", "dry_run", ARGUMENT_FLAG },
+              { "--to", "to", ARGUMENT_CODE }, { "--without", "without", ARGUMENT_LIST }));
+
+static enum exit_code run_members_transfer(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--all", "all", ARGUMENT_FLAG },
-                                                  { "--dry-run", "dry_run", ARGUMENT_FLAG },
-                                                  { "--to", "to", ARGUMENT_CODE },
-                                                  { "--without", "without", ARGUMENT_LIST } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     bool dry_run;
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, INT_MAX,
-                         &arguments))
-        return EXIT_USAGE;
     if ((json_object_get(arguments.args, "all") != NULL) == (arguments.word_count != 0) ||
         (arguments.word_count == 1 && strcmp(arguments.words[0], "all") == 0)) {
         report_error(options, USAGE_LINE,

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* transfers.c - Implement `members transfers`, which lists and answers transfers. */
 #include "client/commands/answer.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/members/transfer_batch.h"
 #include "client/output/json.h"
@@ -127,23 +126,37 @@ static enum exit_code answer(struct session *session, json_t *args, const char *
     return answer_change(session, "transfers.answer", args, "transfer", done);
 }
 
-enum exit_code command_members_transfers(struct session *session, int argc, char **argv)
+COMMAND(members_transfers, "members", "transfers",
+        "[accept|refuse|withdraw ID|all] [--from CHAPTER] [--to CHAPTER] [--again] [--confirm]",
+        "list, accept, refuse or withdraw transfers", WORDS(0, 2),
+        "Without arguments, lists the transfers from and to this chapter. The new\n"
+        "chapter can accept or refuse a transfer. The old chapter can withdraw it. ID\n"
+        "is the id of the transfer, or the member's id at the old chapter. With all, the\n"
+        "command names the members that it had to skip, and then exits with 1.\n"
+        "\n"
+        "  --from CHAPTER  list or answer only the transfers from this chapter\n"
+        "  --to CHAPTER    list or answer only the transfers to this chapter\n"
+        "  --again         accept the member even if this chapter erased them earlier,\n"
+        "                  or already has a member with the same e-mail address\n"
+        "  --confirm       withdraw the transfer even if the member has left this\n"
+        "                  chapter and has not yet arrived at the new one\n"
+        "\n"
+        "Examples:\n"
+        "  chapterctl members transfers accept ID\n"
+        "  chapterctl members transfers accept all --from be\n",
+        RULES({ "--again", "confirm", ARGUMENT_FLAG },
+              { "--confirm", "confirm", ARGUMENT_FLAG }, { "--from", "chapter", ARGUMENT_CODE },
+              { "--to", "to", ARGUMENT_CODE }));
+
+static enum exit_code run_members_transfers(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--again", "confirm", ARGUMENT_FLAG },
-                                                  { "--confirm", "confirm", ARGUMENT_FLAG },
-                                                  { "--from", "chapter", ARGUMENT_CODE },
-                                                  { "--to", "to", ARGUMENT_CODE } };
     static const struct {
         const char *word, *done;
     } answers[] = { { "accept", "accepted" },
                     { "refuse", "refused" },
                     { "withdraw", "withdrawn" } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 2,
-                         &arguments))
-        return EXIT_USAGE;
     if (arguments.word_count == 0 && json_object_get(arguments.args, "confirm") == NULL)
         return list(session, arguments.args);
     for (size_t i = 0; arguments.word_count == 2 && i < sizeof answers / sizeof answers[0];

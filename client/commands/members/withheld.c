@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -157,19 +156,25 @@ enum exit_code withheld_print_counts(struct session *session, const json_t *coun
     return print_groups(session_options(session), groups);
 }
 
-enum exit_code command_members_count(struct session *session, int argc, char **argv)
+COMMAND(members_count, "members", "count", "--chapter C --by country|month",
+        "count a chapter's members by a field that it withholds", COMMAND_READS, WORDS(0, 0),
+        "Counts one chapter's active members by country or by month of joining. Unlike\n"
+        "counts, it also uses the fields that only HQ or the chapter itself can see.\n"
+        "\n"
+        "  --chapter C  count the members of chapter C, such as fr\n"
+        "  --by KEY     group by country or month\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl members count --chapter fr --by country\n",
+        RULES({ "--by", "by", ARGUMENT_TEXT }, { "--chapter", "chapter", ARGUMENT_CODE }));
+
+static enum exit_code run_members_count(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--by", "by", ARGUMENT_TEXT },
-                                                  { "--chapter", "chapter", ARGUMENT_CODE } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *groups = json_object();
     bool by_month;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 0,
-                         &arguments))
-        return EXIT_USAGE;
     by_month = strcmp(json_text(arguments.args, "by"), "month") == 0;
     if (json_object_get(arguments.args, "chapter") == NULL ||
         (!by_month && strcmp(json_text(arguments.args, "by"), "country") != 0)) {
