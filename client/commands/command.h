@@ -39,138 +39,15 @@
     X(retention_set)                                                                           \
     X(retention_off)                                                                           \
     HEADING("Import and export")                                                               \
-    OLD(command_import, "import", "",                                                          \
-        "FILE [--apply] [--answer LINE] [--map FILE] [--dates dmy|mdy] [--encoding NAME]"      \
-        " [--mode update|fill|skip] [--absent keep|lapse] [--force]",                          \
-        N_("import members from a spreadsheet or CSV file"), 0,                                \
-        N_("Reads an .xlsx, .ods, CSV or vCard file and shows what would change. Nothing\n"    \
-           "changes until you add --apply.\n"                                                  \
-           "\n"                                                                                \
-           "The standard columns are id, external_id, kind, name, email, country, city,\n"     \
-           "language, phone, joined, expires, status and notes. Only name is required.\n"      \
-           "Common names for them in over 20 languages also work. So do the column names of\n" \
-           "CiviCRM, Mailchimp, Salesforce, Fonteva, Wild Apricot, Google Contacts and\n"      \
-           "Outlook. Other columns are kept as custom fields.\n"                               \
-           "\n"                                                                                \
-           "If the import is unsure, it asks. Without a terminal, it stops and shows each\n"   \
-           "choice as an --answer option. Answers are remembered for the next file with the\n" \
-           "same columns.\n"                                                                   \
-           "\n"                                                                                \
-           "Rejected rows are saved in NAME.rejects.csv. Fix them there, then import that\n"   \
-           "file. Ctrl-C stops an import safely. Run it again to import the rest.\n"           \
-           "\n"                                                                                \
-           "  --apply          make the changes\n"                                             \
-           "  --answer LINE    answer a question, or change an earlier answer. LINE is a\n"    \
-           "                   line of a map, such as 'active = aktiv'. May be repeated.\n"    \
-           "  --map FILE       say which column holds which field, if the column names are\n"  \
-           "                   not recognized. FILE has one line per column, such as\n"        \
-           "                   \"first_name = Given names\".\n"                                \
-           "  --dates ORDER    read 03/04/2024 as day first (dmy) or month first (mdy)\n"      \
-           "  --encoding NAME  set the file's character encoding if it is not detected,\n"     \
-           "                   such as Windows-1250 or IBM850\n"                               \
-           "  --mode MODE      choose what happens to existing members: update their\n"        \
-           "                   fields (the default), fill only their empty fields, or skip\n"  \
-           "                   them\n"                                                         \
-           "  --absent ACTION  choose what happens to members who are not in the file:\n"      \
-           "                   keep them as they are (the default) or lapse them\n"            \
-           "  --force          allow --absent lapse to affect more than 10% of the members\n"  \
-           "\n"                                                                                \
-           "Examples:\n"                                                                       \
-           "  chapterctl import members.xlsx\n"                                                \
-           "  chapterctl import members.xlsx --apply\n"))                                      \
-    OLD(command_export, "export", "",                                                          \
-        "[--for plain|excel|civicrm|civicrm-individuals|civicrm-organizations|mailchimp|"      \
-        "mailchimp-unsubscribed] [--chapter CODE] [-o FILE] | --diff FILE [--answer LINE]"     \
-        " [--map FILE] [--dates dmy|mdy] [--encoding NAME]",                                   \
-        N_("export this chapter's members, or compare with a file"), 0,                        \
-        N_("  --for FORMAT  choose the format: plain (CSV, the default), excel (.xlsx with\n"  \
-           "                every cell as text), or CSV for another program:\n"                \
-           "                civicrm-individuals, civicrm-organizations, civicrm (both),\n"     \
-           "                mailchimp, or mailchimp-unsubscribed (the addresses to\n"          \
-           "                unsubscribe there)\n"                                              \
-           "  --chapter CODE\n"                                                                \
-           "                at HQ, export another chapter, such as a revoked one\n"            \
-           "  -o FILE       write to FILE instead of standard output\n"                        \
-           "  --diff FILE   show the differences between the list in FILE and this\n"          \
-           "                chapter's members. The exit code is 4 if there are any.\n"         \
-           "\n"                                                                                \
-           "With --diff, these options work as they do for import:\n"                          \
-           "  --answer LINE    answer a question\n"                                            \
-           "  --map FILE       say which column holds which field\n"                           \
-           "  --dates ORDER    read dates as day first (dmy) or month first (mdy)\n"           \
-           "  --encoding NAME  set the file's character encoding\n"                            \
-           "\n"                                                                                \
-           "Examples:\n"                                                                       \
-           "  chapterctl export --for excel -o members.xlsx\n"                                 \
-           "  chapterctl export --diff members.xlsx\n"))                                       \
-    OLD(command_import_review, "import", "review", "[ID|all same|new|skip]",                   \
-        N_("decide whether imported rows match existing members"), 0,                          \
-        N_("An import holds back a row if it might describe an existing member. Without\n"     \
-           "arguments, this command shows each such row next to that member. To decide,\n"     \
-           "give the row's ID (or all) and one of these answers:\n"                            \
-           "  same  update the existing member with the row's fields\n"                        \
-           "  new   add the row as a new member\n"                                             \
-           "  skip  change nothing, and do not ask about this row again\n"                     \
-           "\n"                                                                                \
-           "Example:\n"                                                                        \
-           "  chapterctl import review ID same\n"))                                            \
-    OLD(command_import_list, "import", "list", "", N_("list the imports of the last 30 days"), \
-        COMMAND_READS,                                                                         \
-        N_("Shows the number of each import, which import undo needs. An undo is listed as\n"  \
-           "an import too, and can itself be undone.\n"))                                      \
-    OLD(command_import_undo, "import", "undo", "N", N_("undo an import"), 0,                   \
-        N_("Reverts the changes of import number N and removes the members that it added.\n"   \
-           "To find N, run chapterctl import list.\n"                                          \
-           "\n"                                                                                \
-           "Anything that was edited after the import is left as it is and listed. The\n"      \
-           "exit code is then 4.\n"                                                            \
-           "\n"                                                                                \
-           "Example:\n"                                                                        \
-           "  chapterctl import undo 3\n"))                                                    \
-    OLD(command_source_set, "source", "set",                                                   \
-        "URL|FILE [--every TIME] [--credentials FILE] [--absent keep|lapse] "                  \
-        "[--mode update|fill|skip] [--answer LINE] [--timeout TIME]",                          \
-        "import a link or a file on a schedule", 0,                                            \
-        "Sets the source, which is the list that a timer imports again and again. It\n"        \
-        "replaces the earlier source and all its options. To keep a secret link out of\n"      \
-        "the shell's history, give - and type the link on standard input.\n"                   \
-        "\n"                                                                                   \
-        "  --every TIME        read the list this often, from 5m to 30d (default: 1h)\n"       \
-        "  --credentials FILE  log in with the line USER:PASSWORD from this file, or with\n"   \
-        "                      HTTP headers such as Authorization: Bearer TOKEN\n"             \
-        "  --absent keep|lapse\n"                                                              \
-        "                      keep members who are not in the list (default), or mark\n"      \
-        "                      them as lapsed\n"                                               \
-        "  --mode MODE         update existing members (default), only fill their empty\n"     \
-        "                      fields, or skip them\n"                                         \
-        "  --answer LINE       give this answer in every run; can be repeated\n"               \
-        "  --timeout TIME      allow this long for a download, up to 1h (default: 5m)\n"       \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl source set https://cloud.example.org/members.csv --every 1h\n")          \
-    OLD(command_source_show, "source", "show", "", "show the source and its last run",         \
-        COMMAND_READS,                                                                         \
-        "Shows the settings of the scheduled import, when the list was last read, and why\n"   \
-        "the import has stopped, if it has. The output includes the whole link.\n")            \
-    OLD(command_source_run, "source", "run",                                                   \
-        "[--dry-run] [--accept header|missing|question|rejects|restored|undone] "              \
-        "[--answer LINE] [--again] [--due]",                                                   \
-        "import the source now", 0,                                                            \
-        "Fetches the list, and imports it if it has changed. The import stops and raises\n"    \
-        "an alarm if the list looks wrong. The exit status is then 1, or 4 if only some\n"     \
-        "rows were rejected.\n"                                                                \
-        "\n"                                                                                   \
-        "  --dry-run       show what would change, and change nothing\n"                       \
-        "  --accept CAUSE  go on despite this reason to stop; can be repeated\n"               \
-        "  --answer LINE   answer a question, as for import; can be repeated\n"                \
-        "  --again         import an unchanged list too, replacing edits made here\n"          \
-        "  --due           for timers: run only if the interval has passed, and print no\n"    \
-        "                  personal data\n"                                                    \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl source run --accept header\n")                                           \
-    OLD(command_source_remove, "source", "remove", "", "end the scheduled imports", 0,         \
-        "Removes the source and its alarms. The members stay as they are.\n")                  \
+    X(import)                                                                                  \
+    X(export)                                                                                  \
+    X(import_review)                                                                           \
+    X(import_list)                                                                             \
+    X(import_undo)                                                                             \
+    X(source_set)                                                                              \
+    X(source_show)                                                                             \
+    X(source_run)                                                                              \
+    X(source_remove)                                                                           \
     HEADING("Web UI")                                                                          \
     OLD(command_web, "web", "", "[--listen HOST:PORT] [--origin URL] [--read-only]",           \
         "start the web UI, to manage members in a browser", 0,                                 \

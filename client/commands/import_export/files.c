@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "client/base/language.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/import_export/diff_print.h"
 #include "client/commands/import_export/import_ask.h"
@@ -69,25 +68,61 @@ static void restart_import(void *context)
     *print = (struct import_print){ .options = print->options, .verbose = print->verbose };
 }
 
-enum exit_code command_import(struct session *session, int argc, char **argv)
+COMMAND(import, "import", "",
+        "FILE [--apply] [--answer LINE] [--map FILE] [--dates dmy|mdy] [--encoding NAME]"
+        " [--mode update|fill|skip] [--absent keep|lapse] [--force]",
+        N_("import members from a spreadsheet or CSV file"), WORDS(1, 1),
+        /* xgettext:no-c-format */
+        N_("Reads an .xlsx, .ods, CSV or vCard file and shows what would change. Nothing\n"
+           "changes until you add --apply.\n"
+           "\n"
+           "The standard columns are id, external_id, kind, name, email, country, city,\n"
+           "language, phone, joined, expires, status and notes. Only name is required.\n"
+           "Common names for them in over 20 languages also work. So do the column names of\n"
+           "CiviCRM, Mailchimp, Salesforce, Fonteva, Wild Apricot, Google Contacts and\n"
+           "Outlook. Other columns are kept as custom fields.\n"
+           "\n"
+           "If the import is unsure, it asks. Without a terminal, it stops and shows each\n"
+           "choice as an --answer option. Answers are remembered for the next file with the\n"
+           "same columns.\n"
+           "\n"
+           "Rejected rows are saved in NAME.rejects.csv. Fix them there, then import that\n"
+           "file. Ctrl-C stops an import safely. Run it again to import the rest.\n"
+           "\n"
+           "  --apply          make the changes\n"
+           "  --answer LINE    answer a question, or change an earlier answer. LINE is a\n"
+           "                   line of a map, such as 'active = aktiv'. May be repeated.\n"
+           "  --map FILE       say which column holds which field, if the column names are\n"
+           "                   not recognized. FILE has one line per column, such as\n"
+           "                   \"first_name = Given names\".\n"
+           "  --dates ORDER    read 03/04/2024 as day first (dmy) or month first (mdy)\n"
+           "  --encoding NAME  set the file's character encoding if it is not detected,\n"
+           "                   such as Windows-1250 or IBM850\n"
+           "  --mode MODE      choose what happens to existing members: update their\n"
+           "                   fields (the default), fill only their empty fields, or skip\n"
+           "                   them\n"
+           "  --absent ACTION  choose what happens to members who are not in the file:\n"
+           "                   keep them as they are (the default) or lapse them\n"
+           "  --force          allow --absent lapse to affect more than 10% of the members\n"
+           "\n"
+           "Examples:\n"
+           "  chapterctl import members.xlsx\n"
+           "  chapterctl import members.xlsx --apply\n"),
+        RULES({ "--apply", "apply", ARGUMENT_FLAG }, { "--force", "force", ARGUMENT_FLAG },
+              { "-v", "verbose", ARGUMENT_FLAG }, { "--mode", "mode", ARGUMENT_TEXT },
+              { "--absent", "absent", ARGUMENT_TEXT }, { "--map", "map", ARGUMENT_TEXT },
+              { "--dates", "dates", ARGUMENT_TEXT },
+              { "--encoding", "encoding", ARGUMENT_TEXT },
+              { "--answer", "answer", ARGUMENT_LIST }));
+
+static enum exit_code run_import(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = {
-        { "--apply", "apply", ARGUMENT_FLAG },   { "--force", "force", ARGUMENT_FLAG },
-        { "-v", "verbose", ARGUMENT_FLAG },      { "--mode", "mode", ARGUMENT_TEXT },
-        { "--absent", "absent", ARGUMENT_TEXT }, { "--map", "map", ARGUMENT_TEXT },
-        { "--dates", "dates", ARGUMENT_TEXT },   { "--encoding", "encoding", ARGUMENT_TEXT },
-        { "--answer", "answer", ARGUMENT_LIST },
-    };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     struct import_print print = { .options = options };
     struct import_settings settings = { .view = import_print_view(&print) };
     struct column_map map;
     enum exit_code exit_code;
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 1, 1,
-                         &arguments))
-        return EXIT_USAGE;
     if ((exit_code = read_settings(options, arguments.args, &map, &settings)) != EXIT_OK)
         return exit_code;
     settings.path = arguments.words[0];
@@ -142,21 +177,42 @@ static const struct form *choose_form(const struct options *options, const char 
     return form;
 }
 
-enum exit_code command_export(struct session *session, int argc, char **argv)
+COMMAND(export, "export", "",
+        "[--for plain|excel|civicrm|civicrm-individuals|civicrm-organizations|mailchimp|"
+        "mailchimp-unsubscribed] [--chapter CODE] [-o FILE] | --diff FILE [--answer LINE]"
+        " [--map FILE] [--dates dmy|mdy] [--encoding NAME]",
+        N_("export this chapter's members, or compare with a file"), WORDS(0, 0),
+        N_("  --for FORMAT  choose the format: plain (CSV, the default), excel (.xlsx with\n"
+           "                every cell as text), or CSV for another program:\n"
+           "                civicrm-individuals, civicrm-organizations, civicrm (both),\n"
+           "                mailchimp, or mailchimp-unsubscribed (the addresses to\n"
+           "                unsubscribe there)\n"
+           "  --chapter CODE\n"
+           "                at HQ, export another chapter, such as a revoked one\n"
+           "  -o FILE       write to FILE instead of standard output\n"
+           "  --diff FILE   show the differences between the list in FILE and this\n"
+           "                chapter's members. The exit code is 4 if there are any.\n"
+           "\n"
+           "With --diff, these options work as they do for import:\n"
+           "  --answer LINE    answer a question\n"
+           "  --map FILE       say which column holds which field\n"
+           "  --dates ORDER    read dates as day first (dmy) or month first (mdy)\n"
+           "  --encoding NAME  set the file's character encoding\n"
+           "\n"
+           "Examples:\n"
+           "  chapterctl export --for excel -o members.xlsx\n"
+           "  chapterctl export --diff members.xlsx\n"),
+        RULES({ "-o", "output", ARGUMENT_TEXT }, { "--for", "for", ARGUMENT_TEXT },
+              { "--diff", "diff", ARGUMENT_TEXT }, { "--map", "map", ARGUMENT_TEXT },
+              { "--answer", "answer", ARGUMENT_LIST }, { "--dates", "dates", ARGUMENT_TEXT },
+              { "--encoding", "encoding", ARGUMENT_TEXT },
+              { "--chapter", "chapter", ARGUMENT_CODE }));
+
+static enum exit_code run_export(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = {
-        { "-o", "output", ARGUMENT_TEXT },           { "--for", "for", ARGUMENT_TEXT },
-        { "--diff", "diff", ARGUMENT_TEXT },         { "--map", "map", ARGUMENT_TEXT },
-        { "--answer", "answer", ARGUMENT_LIST },     { "--dates", "dates", ARGUMENT_TEXT },
-        { "--encoding", "encoding", ARGUMENT_TEXT }, { "--chapter", "chapter", ARGUMENT_CODE },
-    };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     const struct form *form;
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 0,
-                         &arguments))
-        return EXIT_USAGE;
     if (has(arguments.args, "diff"))
         return compare(session, arguments.args);
     if (has(arguments.args, "map") || has(arguments.args, "answer") ||

@@ -25,16 +25,18 @@ static const struct table_column columns[] = {
     { N_("WHO"), "who", N_("the user on this computer who ran the import"), 0, 5 }
 };
 
-enum exit_code command_import_list(struct session *session, int argc, char **argv)
+COMMAND(import_list, "import", "list", "", N_("list the imports of the last 30 days"),
+        COMMAND_READS, WORDS(0, 0),
+        N_("Shows the number of each import, which import undo needs. An undo is listed as\n"
+           "an import too, and can itself be undone.\n"));
+
+static enum exit_code run_import_list(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     const json_t *imports;
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
     if ((code = session_request(session, "import.list", arguments.args, &result)) != EXIT_OK)
         return code;
     imports = json_object_get(result, "imports");
@@ -45,7 +47,6 @@ enum exit_code command_import_list(struct session *session, int argc, char **arg
             table_print_objects(options, columns, sizeof columns / sizeof columns[0], imports);
     if (json_array_size(imports) == 0)
         report_notice(options, "there is no import that can still be undone");
-    json_decref(result);
     return code;
 }
 
@@ -128,16 +129,23 @@ static enum exit_code undo_pages(struct session *session, json_t *args, struct u
     return code;
 }
 
-enum exit_code command_import_undo(struct session *session, int argc, char **argv)
+COMMAND(import_undo, "import", "undo", "N", N_("undo an import"), WORDS(1, 1),
+        N_("Reverts the changes of import number N and removes the members that it added.\n"
+           "To find N, run chapterctl import list.\n"
+           "\n"
+           "Anything that was edited after the import is left as it is and listed. The\n"
+           "exit code is then 4.\n"
+           "\n"
+           "Example:\n"
+           "  chapterctl import undo 3\n"));
+
+static enum exit_code run_import_undo(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     struct undoing undoing = { 0 };
     uint64_t number;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
-        return EXIT_USAGE;
     if (arguments.words[0][strspn(arguments.words[0], "0123456789")] != '\0' ||
         !size_parse(arguments.words[0], &number) || number == 0) {
         report_error(options, "chapterctl import list", "\"%s\" is not an import number",

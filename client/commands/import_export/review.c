@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "client/base/language.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/written.h"
 #include "client/output/json.h"
@@ -214,14 +213,23 @@ static enum exit_code give_one(struct session *session, const char *id, const ch
     return code;
 }
 
-enum exit_code command_import_review(struct session *session, int argc, char **argv)
+COMMAND(import_review, "import", "review", "[ID|all same|new|skip]",
+        N_("decide whether imported rows match existing members"), WORDS(0, 2),
+        N_("An import holds back a row if it might describe an existing member. Without\n"
+           "arguments, this command shows each such row next to that member. To decide,\n"
+           "give the row's ID (or all) and one of these answers:\n"
+           "  same  update the existing member with the row's fields\n"
+           "  new   add the row as a new member\n"
+           "  skip  change nothing, and do not ask about this row again\n"
+           "\n"
+           "Example:\n"
+           "  chapterctl import review ID same\n"));
+
+static enum exit_code run_import_review(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     const char *answer;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 2, &arguments))
-        return EXIT_USAGE;
     if (arguments.word_count == 0)
         return show_all(session);
     answer = arguments.word_count == 2 ? arguments.words[1] : "";

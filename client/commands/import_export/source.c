@@ -4,7 +4,6 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/import_export/import_ask.h"
 #include "client/commands/import_export/import_print.h"
@@ -13,7 +12,6 @@
 #include "client/output/report.h"
 #include "client/source/download.h"
 
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 #define EVERY_DEFAULT_S 3600
 #define TIMEOUT_DEFAULT_S 300
 #define TIMEOUT_MAX_S 3600
@@ -60,23 +58,26 @@ static enum exit_code request_and_print(struct session *session, const char *com
     return code == EXIT_OK ? source_print(session_options(session), source) : code;
 }
 
-enum exit_code command_source_show(struct session *session, int argc, char **argv)
-{
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+COMMAND(source_show, "source", "show", "", "show the source and its last run", COMMAND_READS,
+        WORDS(0, 0),
+        "Shows the settings of the scheduled import, when the list was last read, and why\n"
+        "the import has stopped, if it has. The output includes the whole link.\n");
 
-    if (!arguments_parse(session_options(session), argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
+static enum exit_code run_source_show(struct session *session, struct arguments arguments)
+{
+    (void)arguments;
     return request_and_print(session, "source.show", NULL);
 }
 
-enum exit_code command_source_remove(struct session *session, int argc, char **argv)
+COMMAND(source_remove, "source", "remove", "", "end the scheduled imports", WORDS(0, 0),
+        "Removes the source and its alarms. The members stay as they are.\n");
+
+static enum exit_code run_source_remove(struct session *session, struct arguments arguments)
 {
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     CLEANUP(place_close) struct place place = { .fd = -1 };
     enum exit_code code;
 
-    if (!arguments_parse(session_options(session), argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
+    (void)arguments;
     code = lock(session, &place);
     return code == EXIT_OK ? request_and_print(session, "source.remove", NULL) : code;
 }
@@ -182,24 +183,41 @@ static bool check_source(struct session *session, const struct place *place,
     return true;
 }
 
-enum exit_code command_source_set(struct session *session, int argc, char **argv)
+COMMAND(source_set, "source", "set",
+        "URL|FILE [--every TIME] [--credentials FILE] [--absent keep|lapse] "
+        "[--mode update|fill|skip] [--answer LINE] [--timeout TIME]",
+        "import a link or a file on a schedule", WORDS(1, 1),
+        "Sets the source, which is the list that a timer imports again and again. It\n"
+        "replaces the earlier source and all its options. To keep a secret link out of\n"
+        "the shell's history, give - and type the link on standard input.\n"
+        "\n"
+        "  --every TIME        read the list this often, from 5m to 30d (default: 1h)\n"
+        "  --credentials FILE  log in with the line USER:PASSWORD from this file, or with\n"
+        "                      HTTP headers such as Authorization: Bearer TOKEN\n"
+        "  --absent keep|lapse\n"
+        "                      keep members who are not in the list (default), or mark\n"
+        "                      them as lapsed\n"
+        "  --mode MODE         update existing members (default), only fill their empty\n"
+        "                      fields, or skip them\n"
+        "  --answer LINE       give this answer in every run; can be repeated\n"
+        "  --timeout TIME      allow this long for a download, up to 1h (default: 5m)\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl source set https://cloud.example.org/members.csv --every 1h\n",
+        RULES({ "--every", "every", ARGUMENT_SECONDS },
+              { "--credentials", "credentials", ARGUMENT_TEXT },
+              { "--absent", "absent", ARGUMENT_TEXT }, { "--mode", "mode", ARGUMENT_TEXT },
+              { "--answer", "answer", ARGUMENT_LIST },
+              { "--timeout", "timeout_seconds", ARGUMENT_SECONDS }));
+
+static enum exit_code run_source_set(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = {
-        { "--every", "every", ARGUMENT_SECONDS },
-        { "--credentials", "credentials", ARGUMENT_TEXT },
-        { "--absent", "absent", ARGUMENT_TEXT },
-        { "--mode", "mode", ARGUMENT_TEXT },
-        { "--answer", "answer", ARGUMENT_LIST },
-        { "--timeout", "timeout_seconds", ARGUMENT_SECONDS },
-    };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     CLEANUP(place_close) struct place place = { .fd = -1 };
     json_auto_t *source = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, COUNT_OF(rules), 1, 1, &arguments) ||
-        (source = read_source(options, &arguments)) == NULL)
+    if ((source = read_source(options, &arguments)) == NULL)
         return EXIT_USAGE;
     if ((code = lock(session, &place)) != EXIT_OK)
         return code;
@@ -275,23 +293,37 @@ static bool can_wait(const struct source_run *run, const json_t *source)
     return run->unattended && !json_is_true(json_object_get(source, "due"));
 }
 
-enum exit_code command_source_run(struct session *session, int argc, char **argv)
+COMMAND(source_run, "source", "run",
+        "[--dry-run] [--accept header|missing|question|rejects|restored|undone] "
+        "[--answer LINE] [--again] [--due]",
+        "import the source now", WORDS(0, 0),
+        "Fetches the list, and imports it if it has changed. The import stops and raises\n"
+        "an alarm if the list looks wrong. The exit status is then 1, or 4 if only some\n"
+        "rows were rejected.\n"
+        "\n"
+        "  --dry-run       show what would change, and change nothing\n"
+        "  --accept CAUSE  go on despite this reason to stop; can be repeated\n"
+        "  --answer LINE   answer a question, as for import; can be repeated\n"
+        "  --again         import an unchanged list too, replacing edits made here\n"
+        "  --due           for timers: run only if the interval has passed, and print no\n"
+        "                  personal data\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl source run --accept header\n",
+        RULES({ "--dry-run", "dry", ARGUMENT_FLAG }, { "--again", "again", ARGUMENT_FLAG },
+              { "--due", "due", ARGUMENT_FLAG }, { "--accept", "accept", ARGUMENT_LIST },
+              { "--answer", "answer", ARGUMENT_LIST }));
+
+static enum exit_code run_source_run(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = {
-        { "--dry-run", "dry", ARGUMENT_FLAG },   { "--again", "again", ARGUMENT_FLAG },
-        { "--due", "due", ARGUMENT_FLAG },       { "--accept", "accept", ARGUMENT_LIST },
-        { "--answer", "answer", ARGUMENT_LIST },
-    };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     CLEANUP(place_close) struct place place = { .fd = -1 };
     CLEANUP(source_run_done) struct source_run run = { .session = session, .place = &place };
     json_auto_t *source = NULL;
     enum exit_code code;
     enum status status;
 
-    if (!arguments_parse(options, argc, argv, rules, COUNT_OF(rules), 0, 0, &arguments) ||
-        !read_run(options, arguments.args, &run))
+    if (!read_run(options, arguments.args, &run))
         return EXIT_USAGE;
     if ((code = request(session, "source.show", NULL, &source)) != EXIT_OK ||
         can_wait(&run, source))
