@@ -49,57 +49,11 @@
     X(source_run)                                                                              \
     X(source_remove)                                                                           \
     HEADING("Web UI")                                                                          \
-    OLD(command_web, "web", "", "[--listen HOST:PORT] [--origin URL] [--read-only]",           \
-        "start the web UI, to manage members in a browser", 0,                                 \
-        "Prints an address to open in your browser, and runs until you press Ctrl-C.\n"        \
-        "Anyone who opens that address has access while the command runs, so keep it\n"        \
-        "private.\n"                                                                           \
-        "\n"                                                                                   \
-        "  --listen HOST:PORT  listen at this address (default: 127.0.0.1:7450, which\n"       \
-        "                      only this computer can reach)\n"                                \
-        "  --origin URL        set the address that browsers use if the web UI is\n"           \
-        "                      behind an HTTPS proxy, such as\n"                               \
-        "                      https://members.example.org\n"                                  \
-        "  --read-only         allow viewing and exporting, but no changes\n"                  \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl web\n")                                                                  \
-    OLD(command_web_invite, "web", "invite", "NAME [--read-only] [--origin URL]",              \
-        "give a person their own link to the web UI", 0,                                       \
-        "The link is printed once and works until you revoke it. The log command shows\n"      \
-        "NAME next to each change made through the link.\n"                                    \
-        "\n"                                                                                   \
-        "  --read-only   allow viewing and exporting, but no changes\n"                        \
-        "  --origin URL  set the address that the link points to (default: where the\n"        \
-        "                web UI was last served)\n"                                            \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl web invite Ana --read-only\n")                                           \
-    OLD(command_web_list, "web", "list", "", "list the people who have a link to the web UI",  \
-        COMMAND_READS, "")                                                                     \
-    OLD(command_web_revoke, "web", "revoke", "NAME", "cancel a person's link to the web UI",   \
-        0,                                                                                     \
-        "The link stops working at once, even in a browser that already has it open.\n"        \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl web revoke Ana\n")                                                       \
-    OLD(command_web_token, "web", "token",                                                     \
-        "add|list|revoke [NAME] [--scope read|write|check]",                                   \
-        "give a program access to the HTTP API, or take it away", 0,                           \
-        "chapterctl web also serves an API for other programs, under /api/v1.\n"               \
-        "\n"                                                                                   \
-        "  add NAME     create a token and print it once. The log command shows NAME\n"        \
-        "               next to each change made with the token.\n"                            \
-        "  list         list the names and scopes of the tokens\n"                             \
-        "  revoke NAME  make a token stop working at once\n"                                   \
-        "\n"                                                                                   \
-        "A new token needs one of these scopes:\n"                                             \
-        "  --scope check  only ask whether somebody is an active member\n"                     \
-        "  --scope read   also read members, changes, counts and the status\n"                 \
-        "  --scope write  also import, add, change and remove members\n"                       \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl web token add website --scope check\n")                                  \
+    X(web)                                                                                     \
+    X(web_invite)                                                                              \
+    X(web_list)                                                                                \
+    X(web_revoke)                                                                              \
+    X(web_token)                                                                               \
     HEADING("Status and counts")                                                               \
     OLD(command_status, "status", "", "[CHAPTER] [-v]",                                        \
         "show whether this node is working and up to date", COMMAND_READS,                     \

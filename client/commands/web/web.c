@@ -9,7 +9,6 @@
 
 #include "client/base/confine.h"
 #include "client/base/interrupt.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/log_stream.h"
@@ -132,21 +131,31 @@ static enum exit_code serve(const struct options *options, struct web *web, cons
     return EXIT_OK;
 }
 
-enum exit_code command_web(struct session *session, int argc, char **argv)
+COMMAND(web, "web", "", "[--listen HOST:PORT] [--origin URL] [--read-only]",
+        "start the web UI, to manage members in a browser", WORDS(0, 0),
+        "Prints an address to open in your browser, and runs until you press Ctrl-C.\n"
+        "Anyone who opens that address has access while the command runs, so keep it\n"
+        "private.\n"
+        "\n"
+        "  --listen HOST:PORT  listen at this address (default: 127.0.0.1:7450, which\n"
+        "                      only this computer can reach)\n"
+        "  --origin URL        set the address that browsers use if the web UI is\n"
+        "                      behind an HTTPS proxy, such as\n"
+        "                      https://members.example.org\n"
+        "  --read-only         allow viewing and exporting, but no changes\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl web\n",
+        RULES({ "--listen", "listen", ARGUMENT_TEXT }, { "--origin", "origin", ARGUMENT_TEXT },
+              { "--read-only", "read_only", ARGUMENT_FLAG }));
+
+static enum exit_code run_web(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--listen", "listen", ARGUMENT_TEXT },
-                                                  { "--origin", "origin", ARGUMENT_TEXT },
-                                                  { "--read-only", "read_only",
-                                                    ARGUMENT_FLAG } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     struct web web = { .options = *options };
     const json_t *listen;
     enum exit_code exit_code;
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 0,
-                         &arguments))
-        return EXIT_USAGE;
     web.options.form = OUTPUT_TEXT;
     listen = json_object_get(arguments.args, "listen");
     web.read_only = json_object_get(arguments.args, "read_only") != NULL;
@@ -161,21 +170,29 @@ enum exit_code command_web(struct session *session, int argc, char **argv)
 
 /* --- personal links ----------------------------------------------------------------------- */
 
-enum exit_code command_web_invite(struct session *session, int argc, char **argv)
+COMMAND(web_invite, "web", "invite", "NAME [--read-only] [--origin URL]",
+        "give a person their own link to the web UI", WORDS(1, 1),
+        "The link is printed once and works until you revoke it. The log command shows\n"
+        "NAME next to each change made through the link.\n"
+        "\n"
+        "  --read-only   allow viewing and exporting, but no changes\n"
+        "  --origin URL  set the address that the link points to (default: where the\n"
+        "                web UI was last served)\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl web invite Ana --read-only\n",
+        RULES({ "--origin", "origin", ARGUMENT_TEXT },
+              { "--read-only", "read_only", ARGUMENT_FLAG }));
+
+static enum exit_code run_web_invite(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = {
-        { "--origin", "origin", ARGUMENT_TEXT }, { "--read-only", "read_only", ARGUMENT_FLAG }
-    };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *result = NULL;
     struct guard guard;
     const char *place;
     enum exit_code exit_code;
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 1, 1,
-                         &arguments) ||
-        !make_guard(options, &guard, 0,
+    if (!make_guard(options, &guard, 0,
                     json_string_value(json_object_get(arguments.args, "origin"))))
         return EXIT_USAGE;
     (void)json_object_del(arguments.args, "origin");
@@ -193,18 +210,18 @@ enum exit_code command_web_invite(struct session *session, int argc, char **argv
     return EXIT_OK;
 }
 
-enum exit_code command_web_list(struct session *session, int argc, char **argv)
+COMMAND(web_list, "web", "list", "", "list the people who have a link to the web UI",
+        COMMAND_READS, WORDS(0, 0), "");
+
+static enum exit_code run_web_list(struct session *session, struct arguments arguments)
 {
     static const struct table_column columns[] = { { "NAME", "name", NULL, 0, 0 },
                                                    { "READ-ONLY", "read_only", NULL, 0, 0 },
                                                    { "CREATED", "created", NULL, 0, 1 } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *result = NULL;
     enum exit_code exit_code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
     if ((exit_code = session_request(session, "web.list", arguments.args, &result)) != EXIT_OK)
         return exit_code;
     if (options->form != OUTPUT_JSON)
@@ -214,15 +231,19 @@ enum exit_code command_web_list(struct session *session, int argc, char **argv)
     return EXIT_OK;
 }
 
-enum exit_code command_web_revoke(struct session *session, int argc, char **argv)
+COMMAND(web_revoke, "web", "revoke", "NAME", "cancel a person's link to the web UI",
+        WORDS(1, 1),
+        "The link stops working at once, even in a browser that already has it open.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl web revoke Ana\n");
+
+static enum exit_code run_web_revoke(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *result = NULL;
     enum exit_code exit_code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
-        return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "name", json_string(arguments.words[0]));
     if ((exit_code = session_request(session, "web.revoke", arguments.args, &result)) !=
         EXIT_OK)

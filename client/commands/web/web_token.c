@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -77,14 +76,28 @@ static enum exit_code revoke_token(struct session *session, json_t *args)
     return EXIT_OK;
 }
 
-enum exit_code command_web_token(struct session *session, int argc, char **argv)
-{
-    static const struct argument_rule rule = { "--scope", "scope", ARGUMENT_TEXT };
-    const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+COMMAND(web_token, "web", "token", "add|list|revoke [NAME] [--scope read|write|check]",
+        "give a program access to the HTTP API, or take it away", WORDS(1, 2),
+        "chapterctl web also serves an API for other programs, under /api/v1.\n"
+        "\n"
+        "  add NAME     create a token and print it once. The log command shows NAME\n"
+        "               next to each change made with the token.\n"
+        "  list         list the names and scopes of the tokens\n"
+        "  revoke NAME  make a token stop working at once\n"
+        "\n"
+        "A new token needs one of these scopes:\n"
+        "  --scope check  only ask whether somebody is an active member\n"
+        "  --scope read   also read members, changes, counts and the status\n"
+        "  --scope write  also import, add, change and remove members\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl web token add website --scope check\n",
+        RULES({ "--scope", "scope", ARGUMENT_TEXT }));
 
-    if (!arguments_parse(options, argc, argv, &rule, 1, 1, 2, &arguments))
-        return EXIT_USAGE;
+static enum exit_code run_web_token(struct session *session, struct arguments arguments)
+{
+    const struct options *options = session_options(session);
+
     const char *action = arguments.words[0];
     const bool has_name = arguments.word_count == 2;
     const bool has_scope = json_object_get(arguments.args, "scope") != NULL;
