@@ -55,76 +55,13 @@
     X(web_revoke)                                                                              \
     X(web_token)                                                                               \
     HEADING("Status and counts")                                                               \
-    OLD(command_status, "status", "", "[CHAPTER] [-v]",                                        \
-        "show whether this node is working and up to date", COMMAND_READS,                     \
-        "Shows the state of this node and any alarms. Two tables follow. The first\n"          \
-        "shows how current this node's copy of each chapter's data is. The second shows\n"     \
-        "the connections to other nodes. Give a CHAPTER to see only that chapter.\n"           \
-        "\n"                                                                                   \
-        "  -v  explain the columns, and show more columns and the counters\n"                  \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl status\n")                                                               \
-    OLD(command_counts, "counts", "",                                                          \
-        "[--by chapter|region|country|kind|status|month] [--at DATE] [--trend]",               \
-        "count members, in total or broken down", COMMAND_READS,                               \
-        "Counts active members only, except with --by status. Interest groups and\n"           \
-        "revoked chapters are shown separately, and are in no total.\n"                        \
-        "\n"                                                                                   \
-        "  --by KEY    show one row for each chapter, region, country, kind, status or\n"      \
-        "              month of joining\n"                                                     \
-        "  --at DATE   show the figures that the chapters signed for that count date\n"        \
-        "              (see chapterctl days list)\n"                                           \
-        "  --trend     show growth by month and year. This also works with --by\n"             \
-        "              chapter, region, country or kind.\n"                                    \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl counts --by country\n")                                                  \
-    OLD(command_explain, "explain", "", "CHAPTER",                                             \
-        "explain why this node's copy of a chapter is out of date", COMMAND_READS,             \
-        "Says why this node's copy of a chapter's data is out of date, and what to do\n"       \
-        "about it. CHAPTER is the code of any chapter, including this one, or hq.\n"           \
-        "\n"                                                                                   \
-        "  -v  explain the columns and list all possible causes\n"                             \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl explain fr\n")                                                           \
-    OLD(command_doctor, "doctor", "", "",                                                      \
-        "look for problems on this computer and suggest fixes", COMMAND_READS,                 \
-        "Checks the clock, file permissions, disk space, host names, ports (also from\n"       \
-        "outside), other programs that read the database, and software versions. The\n"        \
-        "exit code is 4 if something needs fixing.\n")                                         \
-    OLD(command_clock_confirm, "clock", "confirm", "DATE",                                     \
-        "confirm that this computer's clock is right", 0,                                      \
-        "Use this when chapterctl status doubts the clock and no other node can confirm\n"     \
-        "it. DATE is today's date in UTC, and must match the clock. Take it from a\n"          \
-        "calendar. A wrong date can lapse members, and that is not undone.\n"                  \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl clock confirm 2027-03-10\n")                                             \
-    OLD(command_wait, "wait", "", "[--lag N] [--chapter C] [--timeout S]",                     \
-        "wait until this node has the other nodes' latest changes", 0,                         \
-        "Waits until this node has the latest changes of every chapter. A chapter that\n"      \
-        "has been silent for 35 seconds is reported and not waited for. The exit code\n"       \
-        "is 1 if the time runs out.\n"                                                         \
-        "\n"                                                                                   \
-        "  --lag N      accept being up to N changes behind\n"                                 \
-        "  --chapter C  wait only for the changes of chapter C\n"                              \
-        "  --timeout S  give up after S seconds (default: 60)\n"                               \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl wait --timeout 30 && chapterctl counts\n")                               \
-    OLD(command_verify, "verify", "", "[--deep] [--against hq|CHAPTER]",                       \
-        "check that this node's data is complete and unaltered", COMMAND_READS,                \
-        "Compares this node's copy of each chapter's data with the checksum that the\n"        \
-        "chapter signed. If any copy differs, the command names the chapter and the\n"         \
-        "exit code is 4.\n"                                                                    \
-        "\n"                                                                                   \
-        "  --deep          recompute the checksums from the stored records\n"                  \
-        "  --against NODE  also compare with another node (hq or a chapter's code)\n"          \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl verify --deep\n")                                                        \
+    X(status)                                                                                  \
+    X(counts)                                                                                  \
+    X(explain)                                                                                 \
+    X(doctor)                                                                                  \
+    X(clock_confirm)                                                                           \
+    X(wait)                                                                                    \
+    X(verify)                                                                                  \
     HEADING("Count dates, dues and elections")                                                 \
     OLD(command_days_list, "days", "list", "",                                                 \
         "list the dates on which members are officially counted", COMMAND_READS,               \

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* clock.c - Implement `clock confirm`, which tells the daemon that its clock is right. */
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -8,15 +7,22 @@
 
 #include <stdio.h>
 
-enum exit_code command_clock_confirm(struct session *session, int argc, char **argv)
+COMMAND(clock_confirm, "clock", "confirm", "DATE",
+        "confirm that this computer's clock is right", WORDS(1, 1),
+        "Use this when chapterctl status doubts the clock and no other node can confirm\n"
+        "it. DATE is today's date in UTC, and must match the clock. Take it from a\n"
+        "calendar. A wrong date can lapse members, and that is not undone.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl clock confirm 2027-03-10\n");
+
+static enum exit_code run_clock_confirm(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments) ||
-        !arguments_date(options, arguments.words[0], arguments.args))
+    if (!arguments_date(options, arguments.words[0], arguments.args))
         return EXIT_USAGE;
     code = session_request(session, "clock.confirm", arguments.args, &result);
     if (code != EXIT_OK)
@@ -25,6 +31,5 @@ enum exit_code command_clock_confirm(struct session *session, int argc, char **a
         print_json(stdout, result);
     else
         print_line("confirmed that today is %s", json_text(result, "date"));
-    json_decref(result);
     return EXIT_OK;
 }

@@ -2,7 +2,6 @@
 /* counts.c - Implement `counts`, which prints the number of members and how current it is. */
 #include <stdio.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/members/withheld.h"
 #include "client/commands/status/trend.h"
@@ -231,18 +230,30 @@ static enum exit_code print_counts(const struct options *options, const json_t *
     return code;
 }
 
-enum exit_code command_counts(struct session *session, int argc, char **argv)
+COMMAND(counts, "counts", "",
+        "[--by chapter|region|country|kind|status|month] [--at DATE] [--trend]",
+        "count members, in total or broken down", COMMAND_READS, WORDS(0, 0),
+        "Counts active members only, except with --by status. Interest groups and\n"
+        "revoked chapters are shown separately, and are in no total.\n"
+        "\n"
+        "  --by KEY    show one row for each chapter, region, country, kind, status or\n"
+        "              month of joining\n"
+        "  --at DATE   show the figures that the chapters signed for that count date\n"
+        "              (see chapterctl days list)\n"
+        "  --trend     show growth by month and year. This also works with --by\n"
+        "              chapter, region, country or kind.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl counts --by country\n",
+        RULES({ "--by", "by", ARGUMENT_TEXT }, { "--trend", "trend", ARGUMENT_FLAG },
+              { "--at", "date", ARGUMENT_TEXT }));
+
+static enum exit_code run_counts(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--by", "by", ARGUMENT_TEXT },
-                                                  { "--trend", "trend", ARGUMENT_FLAG },
-                                                  { "--at", "date", ARGUMENT_TEXT } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *counts = NULL;
+    json_auto_t *counts = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, COUNT_OF(rules), 0, 0, &arguments))
-        return EXIT_USAGE;
     if (json_object_del(arguments.args, "trend") == 0) {
         if (json_object_get(arguments.args, "date") == NULL)
             return trend_show(session, arguments.args);
@@ -258,6 +269,5 @@ enum exit_code command_counts(struct session *session, int argc, char **argv)
         code = print_counts(options, counts);
     if (code == EXIT_OK && options->form == OUTPUT_TEXT)
         code = withheld_print_counts(session, counts);
-    json_decref(counts);
     return code;
 }

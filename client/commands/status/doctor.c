@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -33,17 +32,20 @@ static void print_finding(const struct options *options, const json_t *finding)
     free(remedy);
 }
 
-enum exit_code command_doctor(struct session *session, int argc, char **argv)
+COMMAND(doctor, "doctor", "", "", "look for problems on this computer and suggest fixes",
+        COMMAND_READS, WORDS(0, 0),
+        "Checks the clock, file permissions, disk space, host names, ports (also from\n"
+        "outside), other programs that read the database, and software versions. The\n"
+        "exit code is 4 if something needs fixing.\n");
+
+static enum exit_code run_doctor(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     const json_t *findings;
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     size_t troubles = 0;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
     if ((code = session_request(session, "doctor", arguments.args, &result)) != EXIT_OK)
         return code;
     findings = json_object_get(result, "findings");
@@ -59,6 +61,5 @@ enum exit_code command_doctor(struct session *session, int argc, char **argv)
             print_finding(options, finding);
         troubles += !json_is_true(json_object_get(finding, "ok"));
     }
-    json_decref(result);
     return code == EXIT_OK && troubles > 0 ? EXIT_DIFFERENCES : code;
 }

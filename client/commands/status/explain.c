@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "client/base/time.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -252,15 +251,23 @@ static enum exit_code print_row(const struct options *options, json_t *result)
     return code;
 }
 
-enum exit_code command_explain(struct session *session, int argc, char **argv)
+COMMAND(explain, "explain", "", "CHAPTER",
+        "explain why this node's copy of a chapter is out of date", COMMAND_READS, WORDS(1, 1),
+        "Says why this node's copy of a chapter's data is out of date, and what to do\n"
+        "about it. CHAPTER is the code of any chapter, including this one, or hq.\n"
+        "\n"
+        "  -v  explain the columns and list all possible causes\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl explain fr\n");
+
+static enum exit_code run_explain(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments) ||
-        !arguments_code(options, arguments.words[0]))
+    if (!arguments_code(options, arguments.words[0]))
         return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[0]));
     if ((code = session_request(session, "explain", arguments.args, &result)) != EXIT_OK)
@@ -272,6 +279,5 @@ enum exit_code command_explain(struct session *session, int argc, char **argv)
         code = print_row(options, result);
     else
         code = print_explanation(options, result);
-    json_decref(result);
     return code;
 }

@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "client/base/time.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -495,15 +494,24 @@ static enum exit_code print_status(const struct options *options, const json_t *
     return EXIT_OK;
 }
 
-enum exit_code command_status(struct session *session, int argc, char **argv)
+COMMAND(status, "status", "", "[CHAPTER] [-v]",
+        "show whether this node is working and up to date", COMMAND_READS, WORDS(0, 1),
+        "Shows the state of this node and any alarms. Two tables follow. The first\n"
+        "shows how current this node's copy of each chapter's data is. The second shows\n"
+        "the connections to other nodes. Give a CHAPTER to see only that chapter.\n"
+        "\n"
+        "  -v  explain the columns, and show more columns and the counters\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl status\n");
+
+static enum exit_code run_status(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *status = NULL;
+    json_auto_t *status = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 1, &arguments) ||
-        (arguments.word_count == 1 && !arguments_code(options, arguments.words[0])))
+    if (arguments.word_count == 1 && !arguments_code(options, arguments.words[0]))
         return EXIT_USAGE;
     if (arguments.word_count == 1)
         (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[0]));
@@ -513,6 +521,5 @@ enum exit_code command_status(struct session *session, int argc, char **argv)
         print_json(stdout, status);
     else
         code = print_status(options, status);
-    json_decref(status);
     return code;
 }

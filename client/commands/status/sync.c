@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -152,22 +151,29 @@ static void print_waited(const struct options *options, const json_t *result)
     }
 }
 
-enum exit_code command_wait(struct session *session, int argc, char **argv)
+COMMAND(wait, "wait", "", "[--lag N] [--chapter C] [--timeout S]",
+        "wait until this node has the other nodes' latest changes", WORDS(0, 0),
+        "Waits until this node has the latest changes of every chapter. A chapter that\n"
+        "has been silent for 35 seconds is reported and not waited for. The exit code\n"
+        "is 1 if the time runs out.\n"
+        "\n"
+        "  --lag N      accept being up to N changes behind\n"
+        "  --chapter C  wait only for the changes of chapter C\n"
+        "  --timeout S  give up after S seconds (default: 60)\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl wait --timeout 30 && chapterctl counts\n",
+        RULES({ "--lag", "lag", ARGUMENT_COUNT }, { "--chapter", "chapter", ARGUMENT_CODE },
+              { "--timeout", "timeout_ms", ARGUMENT_MILLISECONDS }));
+
+static enum exit_code run_wait(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--lag", "lag", ARGUMENT_COUNT },
-                                                  { "--chapter", "chapter", ARGUMENT_CODE },
-                                                  { "--timeout", "timeout_ms",
-                                                    ARGUMENT_MILLISECONDS } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     struct watcher watcher = { .recounts = false };
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     bool in_step;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 0,
-                         &arguments))
-        return EXIT_USAGE;
     if (json_object_get(arguments.args, "timeout_ms") == NULL)
         (void)json_object_set_new(arguments.args, "timeout_ms", json_integer(WAIT_MS_DEFAULT));
     session_extend_timeout(session, (double)json_count(arguments.args, "timeout_ms") / 1000);
@@ -177,7 +183,6 @@ enum exit_code command_wait(struct session *session, int argc, char **argv)
         return code;
     in_step = json_is_true(json_object_get(result, "in_step"));
     print_waited(options, result);
-    json_decref(result);
     return in_step ? EXIT_OK : EXIT_FAILED;
 }
 
@@ -211,20 +216,27 @@ static enum exit_code print_verified(const struct options *options, const json_t
                                differences);
 }
 
-enum exit_code command_verify(struct session *session, int argc, char **argv)
+COMMAND(verify, "verify", "", "[--deep] [--against hq|CHAPTER]",
+        "check that this node's data is complete and unaltered", COMMAND_READS, WORDS(0, 0),
+        "Compares this node's copy of each chapter's data with the checksum that the\n"
+        "chapter signed. If any copy differs, the command names the chapter and the\n"
+        "exit code is 4.\n"
+        "\n"
+        "  --deep          recompute the checksums from the stored records\n"
+        "  --against NODE  also compare with another node (hq or a chapter's code)\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl verify --deep\n",
+        RULES({ "--deep", "deep", ARGUMENT_FLAG }, { "--against", "against", ARGUMENT_CODE }));
+
+static enum exit_code run_verify(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--deep", "deep", ARGUMENT_FLAG },
-                                                  { "--against", "against", ARGUMENT_CODE } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     struct watcher watcher = { .recounts = true };
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     bool differs;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 0,
-                         &arguments))
-        return EXIT_USAGE;
     session_extend_timeout(session, json_object_get(arguments.args, "deep") != NULL
                                         ? DEEP_SECONDS_EXTRA
                                         : VERIFY_SECONDS_EXTRA);
@@ -237,6 +249,5 @@ enum exit_code command_verify(struct session *session, int argc, char **argv)
         print_json(stdout, result);
     else
         code = print_verified(options, result);
-    json_decref(result);
     return code == EXIT_OK && differs ? EXIT_DIFFERENCES : code;
 }
