@@ -63,131 +63,19 @@
     X(wait)                                                                                    \
     X(verify)                                                                                  \
     HEADING("Count dates, dues and elections")                                                 \
-    OLD(command_days_list, "days", "list", "",                                                 \
-        "list the dates on which members are officially counted", COMMAND_READS,               \
-        "On a count date, every chapter counts its active members at 00:00 UTC and\n"          \
-        "signs the result. Dues, elections and reports use these figures. The first day\n"     \
-        "of each month is a count date, and HQ can declare others.\n")                         \
-    OLD(command_days_show, "days", "show", "DATE [--by region]",                               \
-        "show each chapter's figures for a count date", COMMAND_READS,                         \
-        "Also lists the chapters whose figures are still missing.\n"                           \
-        "\n"                                                                                   \
-        "  --by region  show only the subtotal of each region\n"                               \
-        "  -v           explain the columns and show more of them\n"                           \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl days show 2027-07-01\n")                                                 \
-    OLD(command_days_declare, "days", "declare",                                               \
-        "DATE [--for dues|election|report] [--currency CODE] [--rate KIND=AMOUNT...]",         \
-        "schedule a count for dues, an election or a report (HQ)", 0,                          \
-        "A new date or an election must be at least 7 days from now. If you declare the\n"     \
-        "same date again, the options that you leave out keep their values. You can\n"         \
-        "change the rates until the date is closed. Chapters see the former rates too.\n"      \
-        "\n"                                                                                   \
-        "  --for PURPOSE       set the purpose: dues, election or report. For an\n"            \
-        "                      election, each chapter saves the list of its active\n"          \
-        "                      members on that date (the voter roll).\n"                       \
-        "  --currency CODE     set the currency of the rates, such as EUR\n"                   \
-        "  --rate KIND=AMOUNT  set what a chapter owes for each active member of this\n"       \
-        "                      kind (individual, organization or affiliate). A negative\n"     \
-        "                      amount is owed to the chapter. Repeat the option for\n"         \
-        "                      each kind.\n"                                                   \
-        "\n"                                                                                   \
-        "Examples:\n"                                                                          \
-        "  chapterctl days declare 2027-07-01 --currency EUR --rate individual=12.50\n"        \
-        "  chapterctl days declare 2027-09-15 --for election\n")                               \
-    OLD(command_days_withdraw, "days", "withdraw", "DATE",                                     \
-        "cancel a count date that has not begun (HQ)", 0,                                      \
-        "The first of a month remains a count date and loses only its purpose and its\n"       \
-        "rates. You can declare DATE again until 7 days before it.\n"                          \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl days withdraw 2027-09-15\n")                                             \
-    OLD(command_days_close, "days", "close", "DATE [--without CODES]",                         \
-        "make the figures of a count date final (HQ)", 0,                                      \
-        "Signs the federation's totals for that date. This cannot be undone.\n"                \
-        "\n"                                                                                   \
-        "  --without CODES  close the date without the figures of these chapters, such\n"      \
-        "                   as fr,lu. HQ's own count of their members is used instead.\n"      \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl days close 2027-07-01\n")                                                \
-    OLD(command_days_open, "days", "open", "DATE",                                             \
-        "start a count delayed because HQ's clock looked wrong (HQ)", 0,                       \
-        "Count dates normally open automatically. If HQ's clock looks wrong, HQ waits\n"       \
-        "for you to confirm that the date has begun, and chapterctl status tells you\n"        \
-        "so. This command opens every count date up to DATE.\n")                               \
-    OLD(command_dues, "dues", "", "DATE [CHAPTER] [--by region]",                              \
-        "show what each chapter owes for a count date", COMMAND_READS,                         \
-        "Shows what each chapter owes or is owed. HQ must have closed the date. Give a\n"      \
-        "CHAPTER to print its statement, which is the same on every node.\n"                   \
-        "\n"                                                                                   \
-        "  --by region  show only the subtotal of each region\n"                               \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl dues 2027-07-01 fr\n")                                                   \
-    OLD(command_counts_certificate, "counts", "certificate", "DATE -o FILE",                   \
-        "save a count date's final figures as a signed file", 0,                               \
-        "HQ must have closed the date. The certificate names no people and no\n"               \
-        "countries. Anyone can check it with chapterctl certificate FILE.\n"                   \
-        "\n"                                                                                   \
-        "  -o FILE  write the certificate to FILE\n"                                           \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl counts certificate 2027-07-01 -o july.cert\n")                           \
-    OLD(command_certificate, "certificate", "", "FILE [--federation FINGERPRINT]",             \
-        "verify a file made by counts certificate", 0,                                         \
-        "Checks a file made by counts certificate. This needs no daemon and no network.\n"     \
-        "If the file is not valid, the command says why and the exit code is 1.\n"             \
-        "\n"                                                                                   \
-        "  --federation FINGERPRINT  require that the file comes from this federation.\n"      \
-        "                            chapterctl status prints the fingerprint.\n"              \
-        "  -v                        show each chapter's figures\n"                            \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl certificate july.cert\n")                                                \
-    OLD(command_roll_export, "roll", "export", "DATE [--for plain|belenios] [--kind K...]",    \
-        "list this chapter's eligible voters for an election", 0,                              \
-        "Lists the members who were active on the election's count date (the voter\n"          \
-        "roll), with their current names and e-mail addresses. Warnings say how the list\n"    \
-        "differs from the members that the quorum counts.\n"                                   \
-        "\n"                                                                                   \
-        "  --for FORMAT  choose the format: plain (CSV, the default) or belenios (one\n"       \
-        "                e-mail address per line, for the Belenios voting system)\n"           \
-        "  --kind K      list the members of this kind. Repeat the option for each\n"          \
-        "                kind. By default, belenios lists individuals and plain lists\n"       \
-        "                all kinds.\n"                                                         \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl roll export 2027-09-15 > voters.csv\n")                                  \
-    OLD(command_roll_quorum, "roll", "quorum", "DATE SHARE [--kind K...]",                     \
-        "compute the quorum for an election", COMMAND_READS,                                   \
-        "Computes SHARE of the individual members on a count date, rounded up. SHARE is a\n"   \
-        "percentage such as 10% or a fraction such as 2/3. HQ must have closed the date.\n"    \
-        "\n"                                                                                   \
-        "  --kind K  count the members of this kind instead. Repeat the option for each\n"     \
-        "            kind that may vote.\n"                                                    \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl roll quorum 2027-09-15 1/3\n")                                           \
-    OLD(command_roll_prove, "roll", "prove", "DATE ID",                                        \
-        "create a member's proof of the right to vote", 0,                                     \
-        "Prints one line of text, which proves that its holder is on the voter roll.\n"        \
-        "Anyone who holds a proof can use it, so give it only to that member.\n"               \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl roll prove 2027-09-15 ID\n")                                             \
-    OLD(command_roll_check, "roll", "check",                                                   \
-        "LINE [--certificate FILE] [--federation FINGERPRINT]",                                \
-        "check a member's proof of the right to vote", 0,                                      \
-        "LINE is a proof made by roll prove. If it is not on the voter roll that the\n"        \
-        "chapter signed, the command says why and the exit code is 1. Record the number\n"     \
-        "of each valid proof so that you accept it only once.\n"                               \
-        "\n"                                                                                   \
-        "  --certificate FILE        check against the count date's certificate, which\n"      \
-        "                            needs no daemon\n"                                        \
-        "  --federation FINGERPRINT  require that the certificate comes from this\n"           \
-        "                            federation\n")                                            \
+    X(days_list)                                                                               \
+    X(days_show)                                                                               \
+    X(days_declare)                                                                            \
+    X(days_withdraw)                                                                           \
+    X(days_close)                                                                              \
+    X(days_open)                                                                               \
+    X(dues)                                                                                    \
+    X(counts_certificate)                                                                      \
+    X(certificate)                                                                             \
+    X(roll_export)                                                                             \
+    X(roll_quorum)                                                                             \
+    X(roll_prove)                                                                              \
+    X(roll_check)                                                                              \
     HEADING("Chapters and invitations")                                                        \
     OLD(command_chapters_list, "chapters", "list", "", "list the chapters of the federation",  \
         COMMAND_READS, "  -v  also show each chapter's keys\n")                                \

@@ -2,7 +2,6 @@
 /* certificate.c - Implement `counts certificate`, which writes a certificate, and
  * `certificate`, which checks one. */
 #include "client/commands/days/certificate.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/new_file.h"
 #include "client/output/json.h"
@@ -115,9 +114,21 @@ static void print_sentence(const json_t *summary)
         json_plural(summary, "chapters", "chapter", "chapters"), codes);
 }
 
-enum exit_code command_certificate(struct session *session, int argc, char **argv)
+COMMAND(certificate, "certificate", "", "FILE [--federation FINGERPRINT]",
+        "verify a file made by counts certificate", WORDS(1, 1),
+        "Checks a file made by counts certificate. This needs no daemon and no network.\n"
+        "If the file is not valid, the command says why and the exit code is 1.\n"
+        "\n"
+        "  --federation FINGERPRINT  require that the file comes from this federation.\n"
+        "                            chapterctl status prints the fingerprint.\n"
+        "  -v                        show each chapter's figures\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl certificate july.cert\n",
+        RULES({ "--federation", "federation", ARGUMENT_TEXT }));
+
+static enum exit_code run_certificate(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rule = { "--federation", "federation", ARGUMENT_TEXT };
     static const struct table_column columns[] = {
         { "CHAPTER", "chapter", NULL, 0, 0 },
         { "INDIVIDUALS", "individuals", NULL, COLUMN_RIGHT, 0 },
@@ -126,13 +137,10 @@ enum exit_code command_certificate(struct session *session, int argc, char **arg
         { "COUNTED BY", "counted_by", NULL, 0, 0 }
     };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *summary = NULL;
     struct checked checked;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, &rule, 1, 1, 1, &arguments))
-        return EXIT_USAGE;
     code = certificate_check_file(
         session, arguments.words[0],
         json_string_value(json_object_get(arguments.args, "federation")), &checked);
@@ -186,17 +194,26 @@ static enum exit_code write_file(const struct options *options, const char *path
     return EXIT_OK;
 }
 
-enum exit_code command_counts_certificate(struct session *session, int argc, char **argv)
+COMMAND(counts_certificate, "counts", "certificate", "DATE -o FILE",
+        "save a count date's final figures as a signed file", WORDS(1, 1),
+        "HQ must have closed the date. The certificate names no people and no\n"
+        "countries. Anyone can check it with chapterctl certificate FILE.\n"
+        "\n"
+        "  -o FILE  write the certificate to FILE\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl counts certificate 2027-07-01 -o july.cert\n",
+        RULES({ "-o", "file", ARGUMENT_TEXT }));
+
+static enum exit_code run_counts_certificate(struct session *session,
+                                             struct arguments arguments)
 {
-    static const struct argument_rule rule = { "-o", "file", ARGUMENT_TEXT };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *args = json_object();
     CLEANUP(issued_done) struct issued issued = { .bytes = NULL };
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, &rule, 1, 1, 1, &arguments) ||
-        !arguments_date(options, arguments.words[0], args))
+    if (!arguments_date(options, arguments.words[0], args))
         return EXIT_USAGE;
     if (json_text(arguments.args, "file")[0] == '\0') {
         report_error(options, "add -o FILE", "counts certificate needs the name of a file");

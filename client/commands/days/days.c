@@ -2,7 +2,6 @@
 /* days.c - Implement the `days` commands, which list, show, declare, withdraw, open and close
  * count dates. */
 #include "client/commands/answer.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/confirm.h"
 #include "client/commands/days/day_notes.h"
@@ -300,7 +299,13 @@ static enum exit_code ask(struct session *session, const char *command, json_t *
 
 /* --- commands ----------------------------------------------------------------------------- */
 
-enum exit_code command_days_list(struct session *session, int argc, char **argv)
+COMMAND(days_list, "days", "list", "", "list the dates on which members are officially counted",
+        COMMAND_READS, WORDS(0, 0),
+        "On a count date, every chapter counts its active members at 00:00 UTC and\n"
+        "signs the result. Dues, elections and reports use these figures. The first day\n"
+        "of each month is a count date, and HQ can declare others.\n");
+
+static enum exit_code run_days_list(struct session *session, struct arguments arguments)
 {
     static const struct table_column columns[] = {
         { "DATE", "date", NULL, 0, 0 },
@@ -311,12 +316,9 @@ enum exit_code command_days_list(struct session *session, int argc, char **argv)
         { "RATES CHANGED", "rates_changed", NULL, 0, 0 }
     };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *days = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
     if ((code = answer_gather(session, "days.list", arguments.args, "days", &days)) != EXIT_OK)
         return code;
     if (options->form == OUTPUT_JSON) {
@@ -342,28 +344,40 @@ enum exit_code command_days_list(struct session *session, int argc, char **argv)
                                COUNT_OF(columns) - (options->form == OUTPUT_CSV), days);
 }
 
-enum exit_code command_days_show(struct session *session, int argc, char **argv)
+COMMAND(days_show, "days", "show", "DATE [--by region]",
+        "show each chapter's figures for a count date", COMMAND_READS, WORDS(1, 1),
+        "Also lists the chapters whose figures are still missing.\n"
+        "\n"
+        "  --by region  show only the subtotal of each region\n"
+        "  -v           explain the columns and show more of them\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl days show 2027-07-01\n",
+        RULES({ "--by", "by", ARGUMENT_TEXT }));
+
+static enum exit_code run_days_show(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rule = { "--by", "by", ARGUMENT_TEXT };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     bool by_region;
 
-    if (!arguments_parse(options, argc, argv, &rule, 1, 1, 1, &arguments) ||
-        !regions_take_by(options, arguments.args, false, &by_region) ||
+    if (!regions_take_by(options, arguments.args, false, &by_region) ||
         !arguments_date(options, arguments.words[0], arguments.args))
         return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "deep", json_boolean(options->verbose));
     return ask(session, "days.show", arguments.args, by_region ? BY_REGION : BY_CHAPTER);
 }
 
-enum exit_code command_days_open(struct session *session, int argc, char **argv)
+COMMAND(days_open, "days", "open", "DATE",
+        "start a count delayed because HQ's clock looked wrong (HQ)", WORDS(1, 1),
+        "Count dates normally open automatically. If HQ's clock looks wrong, HQ waits\n"
+        "for you to confirm that the date has begun, and chapterctl status tells you\n"
+        "so. This command opens every count date up to DATE.\n");
+
+static enum exit_code run_days_open(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments) ||
-        !arguments_date(options, arguments.words[0], arguments.args))
+    if (!arguments_date(options, arguments.words[0], arguments.args))
         return EXIT_USAGE;
     session_extend_timeout(session, OPEN_SECONDS);
     return ask(session, "days.open", arguments.args, SUMMARY);
@@ -387,19 +401,37 @@ static bool take_rate(const struct options *options, const char *word, const cha
            json_object_set_new(rates, kind, json_integer(amount)) == 0;
 }
 
-enum exit_code command_days_declare(struct session *session, int argc, char **argv)
+COMMAND(days_declare, "days", "declare",
+        "DATE [--for dues|election|report] [--currency CODE] [--rate KIND=AMOUNT...]",
+        "schedule a count for dues, an election or a report (HQ)", WORDS(1, 3),
+        "A new date or an election must be at least 7 days from now. If you declare the\n"
+        "same date again, the options that you leave out keep their values. You can\n"
+        "change the rates until the date is closed. Chapters see the former rates too.\n"
+        "\n"
+        "  --for PURPOSE       set the purpose: dues, election or report. For an\n"
+        "                      election, each chapter saves the list of its active\n"
+        "                      members on that date (the voter roll).\n"
+        "  --currency CODE     set the currency of the rates, such as EUR\n"
+        "  --rate KIND=AMOUNT  set what a chapter owes for each active member of this\n"
+        "                      kind (individual, organization or affiliate). A negative\n"
+        "                      amount is owed to the chapter. Repeat the option for\n"
+        "                      each kind.\n"
+        "\n"
+        "Examples:\n"
+        "  chapterctl days declare 2027-07-01 --currency EUR --rate individual=12.50\n"
+        "  chapterctl days declare 2027-09-15 --for election\n",
+        RULES({ "--for", "purpose", ARGUMENT_TEXT },
+              { "--currency", "currency", ARGUMENT_TEXT },
+              { "--rate", "rates", ARGUMENT_LIST }));
+
+static enum exit_code run_days_declare(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--for", "purpose", ARGUMENT_TEXT },
-                                                  { "--currency", "currency", ARGUMENT_TEXT },
-                                                  { "--rate", "rates", ARGUMENT_LIST } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *rates = json_object();
     const json_t *given;
     const char *currency;
 
-    if (!arguments_parse(options, argc, argv, rules, COUNT_OF(rules), 1, 3, &arguments) ||
-        !arguments_date(options, arguments.words[0], arguments.args) ||
+    if (!arguments_date(options, arguments.words[0], arguments.args) ||
         !arguments_currency(options, arguments.args))
         return EXIT_USAGE;
     given = json_object_get(arguments.args, "rates");
@@ -415,15 +447,21 @@ enum exit_code command_days_declare(struct session *session, int argc, char **ar
     return ask(session, "days.declare", arguments.args, SUMMARY);
 }
 
-enum exit_code command_days_withdraw(struct session *session, int argc, char **argv)
+COMMAND(days_withdraw, "days", "withdraw", "DATE",
+        "cancel a count date that has not begun (HQ)", WORDS(1, 1),
+        "The first of a month remains a count date and loses only its purpose and its\n"
+        "rates. You can declare DATE again until 7 days before it.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl days withdraw 2027-09-15\n");
+
+static enum exit_code run_days_withdraw(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments) ||
-        !arguments_date(options, arguments.words[0], arguments.args))
+    if (!arguments_date(options, arguments.words[0], arguments.args))
         return EXIT_USAGE;
     if (!confirm_withdraw(session, arguments.words[0]))
         return EXIT_FAILED;
@@ -441,16 +479,24 @@ enum exit_code command_days_withdraw(struct session *session, int argc, char **a
     return EXIT_OK;
 }
 
-enum exit_code command_days_close(struct session *session, int argc, char **argv)
+COMMAND(days_close, "days", "close", "DATE [--without CODES]",
+        "make the figures of a count date final (HQ)", WORDS(1, 1),
+        "Signs the federation's totals for that date. This cannot be undone.\n"
+        "\n"
+        "  --without CODES  close the date without the figures of these chapters, such\n"
+        "                   as fr,lu. HQ's own count of their members is used instead.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl days close 2027-07-01\n",
+        RULES({ "--without", "without", ARGUMENT_LIST }));
+
+static enum exit_code run_days_close(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--without", "without", ARGUMENT_LIST } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *codes = json_array();
     const json_t *given;
 
-    if (!arguments_parse(options, argc, argv, rules, COUNT_OF(rules), 1, 1, &arguments) ||
-        !arguments_date(options, arguments.words[0], arguments.args))
+    if (!arguments_date(options, arguments.words[0], arguments.args))
         return EXIT_USAGE;
     given = json_object_get(arguments.args, "without");
     for (size_t i = 0; i < json_array_size(given); i++)

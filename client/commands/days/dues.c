@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* dues.c - Implement `dues`, which prints what the chapters owe for a closed count date. */
 #include "client/base/money.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/days/day_notes.h"
 #include "client/commands/regions.h"
@@ -132,18 +131,26 @@ static enum exit_code print_statement(const struct options *options, const json_
     return table_print(table);
 }
 
-enum exit_code command_dues(struct session *session, int argc, char **argv)
+COMMAND(dues, "dues", "", "DATE [CHAPTER] [--by region]",
+        "show what each chapter owes for a count date", COMMAND_READS, WORDS(1, 2),
+        "Shows what each chapter owes or is owed. HQ must have closed the date. Give a\n"
+        "CHAPTER to print its statement, which is the same on every node.\n"
+        "\n"
+        "  --by region  show only the subtotal of each region\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl dues 2027-07-01 fr\n",
+        RULES({ "--by", "by", ARGUMENT_TEXT }));
+
+static enum exit_code run_dues(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rule = { "--by", "by", ARGUMENT_TEXT };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *dues = NULL;
     char text[MONEY_TEXT_SIZE];
     bool by_region;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, &rule, 1, 1, 2, &arguments) ||
-        !regions_take_by(options, arguments.args, arguments.word_count == 2, &by_region) ||
+    if (!regions_take_by(options, arguments.args, arguments.word_count == 2, &by_region) ||
         !arguments_date(options, arguments.words[0], arguments.args) ||
         (arguments.word_count == 2 && !arguments_code(options, arguments.words[1])))
         return EXIT_USAGE;

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* roll.c - Implement `roll prove` and `roll check`, which show that a member may vote. */
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/days/certificate.h"
 #include "client/days/proof.h"
@@ -12,17 +11,21 @@
 #include <stdio.h>
 #include <string.h>
 
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
+COMMAND(roll_prove, "roll", "prove", "DATE ID", "create a member's proof of the right to vote",
+        WORDS(2, 2),
+        "Prints one line of text, which proves that its holder is on the voter roll.\n"
+        "Anyone who holds a proof can use it, so give it only to that member.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl roll prove 2027-09-15 ID\n");
 
-enum exit_code command_roll_prove(struct session *session, int argc, char **argv)
+static enum exit_code run_roll_prove(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 2, 2, &arguments) ||
-        !arguments_date(options, arguments.words[0], arguments.args) ||
+    if (!arguments_date(options, arguments.words[0], arguments.args) ||
         !arguments_id(options, arguments.words[1]))
         return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[1]));
@@ -61,13 +64,22 @@ static void print_verdict(const struct options *options, const json_t *verdict)
                        : " HQ has not closed this count date yet.");
 }
 
-enum exit_code command_roll_check(struct session *session, int argc, char **argv)
+COMMAND(roll_check, "roll", "check", "LINE [--certificate FILE] [--federation FINGERPRINT]",
+        "check a member's proof of the right to vote", WORDS(1, 1),
+        "LINE is a proof made by roll prove. If it is not on the voter roll that the\n"
+        "chapter signed, the command says why and the exit code is 1. Record the number\n"
+        "of each valid proof so that you accept it only once.\n"
+        "\n"
+        "  --certificate FILE        check against the count date's certificate, which\n"
+        "                            needs no daemon\n"
+        "  --federation FINGERPRINT  require that the certificate comes from this\n"
+        "                            federation\n",
+        RULES({ "--certificate", "file", ARGUMENT_TEXT },
+              { "--federation", "federation", ARGUMENT_TEXT }));
+
+static enum exit_code run_roll_check(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--certificate", "file", ARGUMENT_TEXT },
-                                                  { "--federation", "federation",
-                                                    ARGUMENT_TEXT } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     struct checked checked = { .compared = true };
     json_auto_t *verdict = NULL;
     bool valid;
@@ -75,8 +87,6 @@ enum exit_code command_roll_check(struct session *session, int argc, char **argv
     const char *file;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, COUNT_OF(rules), 1, 1, &arguments))
-        return EXIT_USAGE;
     file = json_string_value(json_object_get(arguments.args, "file"));
     fingerprint = json_string_value(json_object_get(arguments.args, "federation"));
     if (file == NULL && fingerprint != NULL) {

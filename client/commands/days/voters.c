@@ -2,7 +2,6 @@
 /* voters.c - Implement `roll export` and `roll quorum`.
  *
  * The export reports every voter who does not get a ballot. */
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/days/day_notes.h"
 #include "client/days/election.h"
@@ -103,12 +102,25 @@ static enum exit_code print_roll(const struct options *options,
     return addresses && roll->ballots.count[BALLOT] < roll->voters ? EXIT_DIFFERENCES : EXIT_OK;
 }
 
-enum exit_code command_roll_export(struct session *session, int argc, char **argv)
+COMMAND(roll_export, "roll", "export", "DATE [--for plain|belenios] [--kind K...]",
+        "list this chapter's eligible voters for an election", WORDS(1, 1),
+        "Lists the members who were active on the election's count date (the voter\n"
+        "roll), with their current names and e-mail addresses. Warnings say how the list\n"
+        "differs from the members that the quorum counts.\n"
+        "\n"
+        "  --for FORMAT  choose the format: plain (CSV, the default) or belenios (one\n"
+        "                e-mail address per line, for the Belenios voting system)\n"
+        "  --kind K      list the members of this kind. Repeat the option for each\n"
+        "                kind. By default, belenios lists individuals and plain lists\n"
+        "                all kinds.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl roll export 2027-09-15 > voters.csv\n",
+        RULES({ "--for", "for", ARGUMENT_TEXT }, { "--kind", "kinds", ARGUMENT_LIST }));
+
+static enum exit_code run_roll_export(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--for", "for", ARGUMENT_TEXT },
-                                                  { "--kind", "kinds", ARGUMENT_LIST } };
     struct options options = *session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *args = json_object();
     CLEANUP(roll_done) struct roll roll = { .figures = NULL };
     struct electorate electorate;
@@ -116,8 +128,7 @@ enum exit_code command_roll_export(struct session *session, int argc, char **arg
     bool belenios;
     enum exit_code code;
 
-    if (!arguments_parse(&options, argc, argv, rules, COUNT_OF(rules), 1, 1, &arguments) ||
-        !arguments_date(&options, arguments.words[0], args) ||
+    if (!arguments_date(&options, arguments.words[0], args) ||
         !electorate_read(&options, arguments.args, &electorate))
         return EXIT_USAGE;
     form = json_text(arguments.args, "for");
@@ -170,11 +181,21 @@ static void print_quorum(const struct options *options, const struct electorate 
                   json_text(result, "date"));
 }
 
-enum exit_code command_roll_quorum(struct session *session, int argc, char **argv)
+COMMAND(roll_quorum, "roll", "quorum", "DATE SHARE [--kind K...]",
+        "compute the quorum for an election", COMMAND_READS, WORDS(2, 2),
+        "Computes SHARE of the individual members on a count date, rounded up. SHARE is a\n"
+        "percentage such as 10% or a fraction such as 2/3. HQ must have closed the date.\n"
+        "\n"
+        "  --kind K  count the members of this kind instead. Repeat the option for each\n"
+        "            kind that may vote.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl roll quorum 2027-09-15 1/3\n",
+        RULES({ "--kind", "kinds", ARGUMENT_LIST }));
+
+static enum exit_code run_roll_quorum(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rule = { "--kind", "kinds", ARGUMENT_LIST };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *args = json_object();
     json_auto_t *result = NULL;
     json_auto_t *day = NULL;
@@ -182,8 +203,7 @@ enum exit_code command_roll_quorum(struct session *session, int argc, char **arg
     struct share share = { 0, 1 };
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, &rule, 1, 2, 2, &arguments) ||
-        !arguments_date(options, arguments.words[0], args) ||
+    if (!arguments_date(options, arguments.words[0], args) ||
         !share_read(options, arguments.words[1], &share) ||
         !electorate_read(options, arguments.args, &electorate))
         return EXIT_USAGE;
