@@ -77,97 +77,18 @@
     X(roll_prove)                                                                              \
     X(roll_check)                                                                              \
     HEADING("Chapters and invitations")                                                        \
-    OLD(command_chapters_list, "chapters", "list", "", "list the chapters of the federation",  \
-        COMMAND_READS, "  -v  also show each chapter's keys\n")                                \
-    OLD(command_chapters_show, "chapters", "show", "CHAPTER",                                  \
-        "show the details of one chapter", COMMAND_READS,                                      \
-        "Example:\n"                                                                           \
-        "  chapterctl chapters show fr\n")                                                     \
-    OLD(command_invite, "invite", "",                                                          \
-        "CHAPTER [--name N] [--country CC] [--region NAME] [--type group] [--ttl 72h]"         \
-        " [--records-max N] [--bytes-max SIZE] [--approve]",                                   \
-        "invite a new chapter to join the federation (HQ)", 0,                                 \
-        "Prints a token, which the new chapter uses once with chapterd join. CHAPTER is\n"     \
-        "the short code that the chapter will have, such as fr.\n"                             \
-        "\n"                                                                                   \
-        "  --name N          set the chapter's full name\n"                                    \
-        "  --country CC      set the chapter's country, such as FR\n"                          \
-        "  --region NAME     put the chapter in a region, such as Europe\n"                    \
-        "  --type group      invite an interest group (see chapters edit)\n"                   \
-        "  --ttl TIME        set how long the token is valid (default: 72h)\n"                 \
-        "  --records-max N   limit the number of records that the chapter may have\n"          \
-        "                    (default: 200000)\n"                                              \
-        "  --bytes-max SIZE  limit the space that the chapter's data may take on each\n"       \
-        "                    node (default: 256M)\n"                                           \
-        "  --approve         make the chapter wait until you have compared its key and\n"      \
-        "                    run invite approve\n"                                             \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl invite fr --name 'Chapter France' --country FR\n")                       \
-    OLD(command_invite_list, "invite", "list", "",                                             \
-        "list invitations and chapters awaiting approval (HQ)", COMMAND_READS,                 \
-        "Before you approve a chapter, compare the KEY column with the key that\n"             \
-        "chapterd join printed at that chapter.\n")                                            \
-    OLD(command_invite_approve, "invite", "approve", "ID",                                     \
-        "admit a chapter that is awaiting approval (HQ)", 0,                                   \
-        "First compare the KEY that invite list shows with the key that the chapter\n"         \
-        "sees, for example by phone. invite list also shows the ID.\n")                        \
-    OLD(command_invite_revoke, "invite", "revoke", "ID", "cancel an unused invitation (HQ)",   \
-        0,                                                                                     \
-        "The invitation's token stops working. To find the ID, run chapterctl invite\n"        \
-        "list.\n")                                                                             \
-    OLD(command_chapters_edit, "chapters", "edit",                                             \
-        "CHAPTER [--name N] [--country CC] [--region NAME] [--type group|chapter]"             \
-        " [--records-max N] [--bytes-max N]",                                                  \
-        "change a chapter's name, region, type or limits (HQ)", 0,                             \
-        "  --name N         set the chapter's full name\n"                                     \
-        "  --country CC     set the chapter's country, such as FR\n"                           \
-        "  --region NAME    put the chapter in a region, or in none with --region ''\n"        \
-        "  --type group     mark an interest group, whose members also belong to a\n"          \
-        "                   chapter. From the next count date, it is reported separately\n"    \
-        "                   and left out of dues and elections. To undo: --type chapter\n"     \
-        "  --records-max N  limit the number of records that the chapter may have (0:\n"       \
-        "                   no limit)\n"                                                       \
-        "  --bytes-max N    limit the space that the chapter's data may take on each\n"        \
-        "                   node (0: no limit)\n"                                              \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl chapters edit fr --region Europe\n")                                     \
-    OLD(command_chapters_suspend, "chapters", "suspend", "CHAPTER",                            \
-        "temporarily stop accepting a chapter's changes (HQ)", 0,                              \
-        "Disconnects the chapter from all other nodes. Its members stay on record and\n"       \
-        "are still counted. To end the suspension, use chapters resume.\n")                    \
-    OLD(command_chapters_resume, "chapters", "resume", "CHAPTER",                              \
-        "end a chapter's suspension (HQ)", 0, "")                                              \
-    OLD(command_chapters_rekey, "chapters", "rekey", "CHAPTER [--ttl 72h] [--approve]",        \
-        "let a chapter rejoin after losing its keys (HQ)", 0,                                  \
-        "Prints a token for a chapter whose keys were lost or stolen. The chapter then\n"      \
-        "runs chapterd join TOKEN --dir DIR with a new directory. From then on, its old\n"     \
-        "keys no longer work.\n"                                                               \
-        "\n"                                                                                   \
-        "  --ttl TIME  set how long the token is valid (default: 72h)\n"                       \
-        "  --approve   make the chapter wait until you have compared its key and run\n"        \
-        "              invite approve\n")                                                      \
-    OLD(command_chapters_revoke, "chapters", "revoke", "CHAPTER",                              \
-        "permanently exclude a chapter from the federation (HQ)", 0,                           \
-        "Disconnects the chapter from all other nodes. This cannot be undone. Every\n"         \
-        "node keeps the chapter's members as HQ has them now, and accepts no later\n"          \
-        "changes. The chapter is no longer included in the number of chapters.\n")             \
-    OLD(command_chapters_dissolve, "chapters", "dissolve",                                     \
-        "CHAPTER [--into CHAPTER] [--dry-run] [--wait S] [--again] [--purge]",                 \
-        "close a chapter, and pass on or delete its members (HQ)", 0,                          \
-        "Revokes the chapter and deletes its members from every node. With --into, the\n"      \
-        "members are first offered to another chapter. The chapter's own node need not\n"      \
-        "be running. This cannot be undone. Run the command again to see the progress.\n"      \
-        "\n"                                                                                   \
-        "  --into CHAPTER  offer the members to CHAPTER; hq makes them direct members\n"       \
-        "  --dry-run       only show what would happen\n"                                      \
-        "  --wait S        wait up to S seconds for the end, or else exit with code 4\n"       \
-        "  --again         offer the members who were refused again\n"                         \
-        "  --purge         delete the members whom no chapter has accepted\n"                  \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl chapters dissolve be --into lu\n")                                       \
+    X(chapters_list)                                                                           \
+    X(chapters_show)                                                                           \
+    X(invite)                                                                                  \
+    X(invite_list)                                                                             \
+    X(invite_approve)                                                                          \
+    X(invite_revoke)                                                                           \
+    X(chapters_edit)                                                                           \
+    X(chapters_suspend)                                                                        \
+    X(chapters_resume)                                                                         \
+    X(chapters_rekey)                                                                          \
+    X(chapters_revoke)                                                                         \
+    X(chapters_dissolve)                                                                       \
     HEADING("Offices, income and rules")                                                       \
     OLD(command_offices_list, "offices", "list",                                               \
         "[--body B] [--chapter C] [--expiring YEAR] [--all]",                                  \

@@ -344,7 +344,7 @@ static void offer_arguments(const struct typed *typed, const struct command *com
     equals = strchr(partial(typed), '=');
     if (only_words || partial(typed)[0] != '-') {
         /* A chapter that is being invited has no existing code to suggest. */
-        if (command->old != command_invite && !offer_place(typed, command->usage, place) &&
+        if (command != &command_invite && !offer_place(typed, command->usage, place) &&
             !only_words)
             offer_options(typed, command->usage, first);
     } else if (equals != NULL && find_option(command->usage, partial(typed), &part))

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/confirm.h"
 #include "client/commands/confirmations.h"
@@ -209,21 +208,32 @@ static bool preview(struct session *session, json_t *args, bool dry_run,
     return false;
 }
 
-enum exit_code command_chapters_dissolve(struct session *session, int argc, char **argv)
+COMMAND(chapters_dissolve, "chapters", "dissolve",
+        "CHAPTER [--into CHAPTER] [--dry-run] [--wait S] [--again] [--purge]",
+        "close a chapter, and pass on or delete its members (HQ)", WORDS(1, 1),
+        "Revokes the chapter and deletes its members from every node. With --into, the\n"
+        "members are first offered to another chapter. The chapter's own node need not\n"
+        "be running. This cannot be undone. Run the command again to see the progress.\n"
+        "\n"
+        "  --into CHAPTER  offer the members to CHAPTER; hq makes them direct members\n"
+        "  --dry-run       only show what would happen\n"
+        "  --wait S        wait up to S seconds for the end, or else exit with code 4\n"
+        "  --again         offer the members who were refused again\n"
+        "  --purge         delete the members whom no chapter has accepted\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl chapters dissolve be --into lu\n",
+        RULES({ "--into", "to", ARGUMENT_CODE }, { "--again", "again", ARGUMENT_FLAG },
+              { "--purge", "purge", ARGUMENT_FLAG }, { "--dry-run", "dry_run", ARGUMENT_FLAG },
+              { "--wait", "wait", ARGUMENT_MILLISECONDS }));
+
+static enum exit_code run_chapters_dissolve(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--into", "to", ARGUMENT_CODE },
-                                                  { "--again", "again", ARGUMENT_FLAG },
-                                                  { "--purge", "purge", ARGUMENT_FLAG },
-                                                  { "--dry-run", "dry_run", ARGUMENT_FLAG },
-                                                  { "--wait", "wait", ARGUMENT_MILLISECONDS } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *report = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 1, 1,
-                         &arguments) ||
-        !arguments_code(options, arguments.words[0]))
+    if (!arguments_code(options, arguments.words[0]))
         return EXIT_USAGE;
     const json_int_t wait_ms = json_count(arguments.args, "wait");
     const bool waits = take_flag(arguments.args, "wait");

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/confirm.h"
 #include "client/commands/regions.h"
@@ -75,37 +74,60 @@ static enum exit_code ask_token(struct session *session, const char *command,
     return code;
 }
 
-enum exit_code command_invite(struct session *session, int argc, char **argv)
-{
-    static const struct argument_rule rules[] = { { "--name", "name", ARGUMENT_TEXT },
-                                                  { "--country", "country", ARGUMENT_TEXT },
-                                                  { "--region", "region", ARGUMENT_TEXT },
-                                                  { "--type", "type", ARGUMENT_TEXT },
-                                                  { "--ttl", "ttl_s", ARGUMENT_SECONDS },
-                                                  { "--records-max", "records_max",
-                                                    ARGUMENT_COUNT },
-                                                  { "--bytes-max", "bytes_max", ARGUMENT_SIZE },
-                                                  { "--approve", "approve", ARGUMENT_FLAG } };
-    const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+COMMAND(invite, "invite", "",
+        "CHAPTER [--name N] [--country CC] [--region NAME] [--type group] [--ttl 72h]"
+        " [--records-max N] [--bytes-max SIZE] [--approve]",
+        "invite a new chapter to join the federation (HQ)", WORDS(1, 1),
+        "Prints a token, which the new chapter uses once with chapterd join. CHAPTER is\n"
+        "the short code that the chapter will have, such as fr.\n"
+        "\n"
+        "  --name N          set the chapter's full name\n"
+        "  --country CC      set the chapter's country, such as FR\n"
+        "  --region NAME     put the chapter in a region, such as Europe\n"
+        "  --type group      invite an interest group (see chapters edit)\n"
+        "  --ttl TIME        set how long the token is valid (default: 72h)\n"
+        "  --records-max N   limit the number of records that the chapter may have\n"
+        "                    (default: 200000)\n"
+        "  --bytes-max SIZE  limit the space that the chapter's data may take on each\n"
+        "                    node (default: 256M)\n"
+        "  --approve         make the chapter wait until you have compared its key and\n"
+        "                    run invite approve\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl invite fr --name 'Chapter France' --country FR\n",
+        RULES({ "--name", "name", ARGUMENT_TEXT }, { "--country", "country", ARGUMENT_TEXT },
+              { "--region", "region", ARGUMENT_TEXT }, { "--type", "type", ARGUMENT_TEXT },
+              { "--ttl", "ttl_s", ARGUMENT_SECONDS },
+              { "--records-max", "records_max", ARGUMENT_COUNT },
+              { "--bytes-max", "bytes_max", ARGUMENT_SIZE },
+              { "--approve", "approve", ARGUMENT_FLAG }));
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 1, 1,
-                         &arguments) ||
-        !arguments_code(options, arguments.words[0]))
+static enum exit_code run_invite(struct session *session, struct arguments arguments)
+{
+    const struct options *options = session_options(session);
+
+    if (!arguments_code(options, arguments.words[0]))
         return EXIT_USAGE;
     return ask_token(session, "invite", &arguments);
 }
 
-enum exit_code command_chapters_rekey(struct session *session, int argc, char **argv)
-{
-    static const struct argument_rule rules[] = { { "--ttl", "ttl_s", ARGUMENT_SECONDS },
-                                                  { "--approve", "approve", ARGUMENT_FLAG } };
-    const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+COMMAND(chapters_rekey, "chapters", "rekey", "CHAPTER [--ttl 72h] [--approve]",
+        "let a chapter rejoin after losing its keys (HQ)", WORDS(1, 1),
+        "Prints a token for a chapter whose keys were lost or stolen. The chapter then\n"
+        "runs chapterd join TOKEN --dir DIR with a new directory. From then on, its old\n"
+        "keys no longer work.\n"
+        "\n"
+        "  --ttl TIME  set how long the token is valid (default: 72h)\n"
+        "  --approve   make the chapter wait until you have compared its key and run\n"
+        "              invite approve\n",
+        RULES({ "--ttl", "ttl_s", ARGUMENT_SECONDS },
+              { "--approve", "approve", ARGUMENT_FLAG }));
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 1, 1,
-                         &arguments) ||
-        !arguments_code(options, arguments.words[0]))
+static enum exit_code run_chapters_rekey(struct session *session, struct arguments arguments)
+{
+    const struct options *options = session_options(session);
+
+    if (!arguments_code(options, arguments.words[0]))
         return EXIT_USAGE;
     return ask_token(session, "chapters.rekey", &arguments);
 }
@@ -141,16 +163,18 @@ static enum exit_code print_invitations(const struct options *options,
     return code;
 }
 
-enum exit_code command_invite_list(struct session *session, int argc, char **argv)
+COMMAND(invite_list, "invite", "list", "",
+        "list invitations and chapters awaiting approval (HQ)", COMMAND_READS, WORDS(0, 0),
+        "Before you approve a chapter, compare the KEY column with the key that\n"
+        "chapterd join printed at that chapter.\n");
+
+static enum exit_code run_invite_list(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_t *invitations;
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
     if ((code = session_request(session, "invite.list", arguments.args, &result)) != EXIT_OK)
         return code;
     invitations = json_sorted(json_object_get(result, "invitations"), "chapter", "expires");
@@ -161,21 +185,17 @@ enum exit_code command_invite_list(struct session *session, int argc, char **arg
         code = print_invitations(options, invitations);
     }
     json_decref(invitations);
-    json_decref(result);
     return code;
 }
 
-static enum exit_code ask_of_invitation(struct session *session, int argc, char **argv,
+static enum exit_code ask_of_invitation(struct session *session, struct arguments arguments,
                                         const char *command, const char *done)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     const json_t *invitation;
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
-        return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "invitation", json_string(arguments.words[0]));
     if ((code = session_request(session, command, arguments.args, &result)) != EXIT_OK)
         return code;
@@ -185,30 +205,39 @@ static enum exit_code ask_of_invitation(struct session *session, int argc, char 
     else
         print_line("%s invitation %s for %s", done, arguments.words[0],
                    json_text(invitation, "chapter"));
-    json_decref(result);
     return code;
 }
 
-enum exit_code command_invite_approve(struct session *session, int argc, char **argv)
+COMMAND(invite_approve, "invite", "approve", "ID",
+        "admit a chapter that is awaiting approval (HQ)", WORDS(1, 1),
+        "First compare the KEY that invite list shows with the key that the chapter\n"
+        "sees, for example by phone. invite list also shows the ID.\n");
+
+static enum exit_code run_invite_approve(struct session *session, struct arguments arguments)
 {
-    return ask_of_invitation(session, argc, argv, "invite.approve", "approved");
+    return ask_of_invitation(session, arguments, "invite.approve", "approved");
 }
 
-enum exit_code command_invite_revoke(struct session *session, int argc, char **argv)
+COMMAND(invite_revoke, "invite", "revoke", "ID", "cancel an unused invitation (HQ)",
+        WORDS(1, 1),
+        "The invitation's token stops working. To find the ID, run chapterctl invite\n"
+        "list.\n");
+
+static enum exit_code run_invite_revoke(struct session *session, struct arguments arguments)
 {
-    return ask_of_invitation(session, argc, argv, "invite.revoke", "revoked");
+    return ask_of_invitation(session, arguments, "invite.revoke", "revoked");
 }
 
-enum exit_code command_chapters_list(struct session *session, int argc, char **argv)
+COMMAND(chapters_list, "chapters", "list", "", "list the chapters of the federation",
+        COMMAND_READS, WORDS(0, 0), "  -v  also show each chapter's keys\n");
+
+static enum exit_code run_chapters_list(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_t *chapters;
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
     if ((code = session_request(session, "chapters.list", arguments.args, &result)) != EXIT_OK)
         return code;
     chapters = json_object_get(result, "chapters");
@@ -222,7 +251,6 @@ enum exit_code command_chapters_list(struct session *session, int argc, char **a
             table_print_objects(options, chapter_columns,
                                 sizeof chapter_columns / sizeof chapter_columns[0], chapters);
     }
-    json_decref(result);
     return code;
 }
 
@@ -236,18 +264,16 @@ typedef bool confirmation(struct session *session, const char *code);
 
 /* Send a request about one chapter and print the reply.  confirm is NULL if the action can be
  * undone. */
-static enum exit_code ask_of_chapter(struct session *session, int argc, char **argv,
-                                     const char *command, const struct argument_rule *rules,
-                                     size_t rule_count, const char *done, confirmation *confirm)
+static enum exit_code ask_of_chapter(struct session *session, struct arguments arguments,
+                                     const char *command, const char *done,
+                                     confirmation *confirm)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_t *chapter;
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, rule_count, 1, 1, &arguments) ||
-        !arguments_code(options, arguments.words[0]))
+    if (!arguments_code(options, arguments.words[0]))
         return EXIT_USAGE;
     if (confirm != NULL && !confirm(session, arguments.words[0]))
         return EXIT_FAILED;
@@ -263,42 +289,71 @@ static enum exit_code ask_of_chapter(struct session *session, int argc, char **a
         code = table_print_object(options, chapter_order, chapter);
     else
         print_line("%s %s", done, arguments.words[0]);
-    json_decref(result);
     return code;
 }
 
-enum exit_code command_chapters_show(struct session *session, int argc, char **argv)
+COMMAND(chapters_show, "chapters", "show", "CHAPTER", "show the details of one chapter",
+        COMMAND_READS, WORDS(1, 1),
+        "Example:\n"
+        "  chapterctl chapters show fr\n");
+
+static enum exit_code run_chapters_show(struct session *session, struct arguments arguments)
 {
-    return ask_of_chapter(session, argc, argv, "chapters.show", NULL, 0, NULL, NULL);
+    return ask_of_chapter(session, arguments, "chapters.show", NULL, NULL);
 }
 
-enum exit_code command_chapters_suspend(struct session *session, int argc, char **argv)
+COMMAND(chapters_suspend, "chapters", "suspend", "CHAPTER",
+        "temporarily stop accepting a chapter's changes (HQ)", WORDS(1, 1),
+        "Disconnects the chapter from all other nodes. Its members stay on record and\n"
+        "are still counted. To end the suspension, use chapters resume.\n");
+
+static enum exit_code run_chapters_suspend(struct session *session, struct arguments arguments)
 {
-    return ask_of_chapter(session, argc, argv, "chapters.suspend", NULL, 0, "suspended", NULL);
+    return ask_of_chapter(session, arguments, "chapters.suspend", "suspended", NULL);
 }
 
-enum exit_code command_chapters_resume(struct session *session, int argc, char **argv)
+COMMAND(chapters_resume, "chapters", "resume", "CHAPTER", "end a chapter's suspension (HQ)",
+        WORDS(1, 1), "");
+
+static enum exit_code run_chapters_resume(struct session *session, struct arguments arguments)
 {
-    return ask_of_chapter(session, argc, argv, "chapters.resume", NULL, 0, "resumed", NULL);
+    return ask_of_chapter(session, arguments, "chapters.resume", "resumed", NULL);
 }
 
-enum exit_code command_chapters_revoke(struct session *session, int argc, char **argv)
+COMMAND(chapters_revoke, "chapters", "revoke", "CHAPTER",
+        "permanently exclude a chapter from the federation (HQ)", WORDS(1, 1),
+        "Disconnects the chapter from all other nodes. This cannot be undone. Every\n"
+        "node keeps the chapter's members as HQ has them now, and accepts no later\n"
+        "changes. The chapter is no longer included in the number of chapters.\n");
+
+static enum exit_code run_chapters_revoke(struct session *session, struct arguments arguments)
 {
-    return ask_of_chapter(session, argc, argv, "chapters.revoke", NULL, 0, "revoked",
-                          confirm_revoke);
+    return ask_of_chapter(session, arguments, "chapters.revoke", "revoked", confirm_revoke);
 }
 
-enum exit_code command_chapters_edit(struct session *session, int argc, char **argv)
-{
-    static const struct argument_rule rules[] = {
-        { "--name", "name", ARGUMENT_TEXT },
-        { "--country", "country", ARGUMENT_TEXT },
-        { "--region", "region", ARGUMENT_TEXT },
-        { "--type", "type", ARGUMENT_TEXT },
-        { "--records-max", "records_max", ARGUMENT_COUNT },
-        { "--bytes-max", "bytes_max", ARGUMENT_SIZE }
-    };
+COMMAND(chapters_edit, "chapters", "edit",
+        "CHAPTER [--name N] [--country CC] [--region NAME] [--type group|chapter]"
+        " [--records-max N] [--bytes-max N]",
+        "change a chapter's name, region, type or limits (HQ)", WORDS(1, 1),
+        "  --name N         set the chapter's full name\n"
+        "  --country CC     set the chapter's country, such as FR\n"
+        "  --region NAME    put the chapter in a region, or in none with --region ''\n"
+        "  --type group     mark an interest group, whose members also belong to a\n"
+        "                   chapter. From the next count date, it is reported separately\n"
+        "                   and left out of dues and elections. To undo: --type chapter\n"
+        "  --records-max N  limit the number of records that the chapter may have (0:\n"
+        "                   no limit)\n"
+        "  --bytes-max N    limit the space that the chapter's data may take on each\n"
+        "                   node (0: no limit)\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl chapters edit fr --region Europe\n",
+        RULES({ "--name", "name", ARGUMENT_TEXT }, { "--country", "country", ARGUMENT_TEXT },
+              { "--region", "region", ARGUMENT_TEXT }, { "--type", "type", ARGUMENT_TEXT },
+              { "--records-max", "records_max", ARGUMENT_COUNT },
+              { "--bytes-max", "bytes_max", ARGUMENT_SIZE }));
 
-    return ask_of_chapter(session, argc, argv, "chapters.edit", rules,
-                          sizeof rules / sizeof rules[0], "changed", NULL);
+static enum exit_code run_chapters_edit(struct session *session, struct arguments arguments)
+{
+    return ask_of_chapter(session, arguments, "chapters.edit", "changed", NULL);
 }
