@@ -4,7 +4,6 @@
 
 #include <stdlib.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/written.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -54,13 +53,11 @@ enum exit_code answer_change(struct session *session, const char *command, json_
 }
 
 enum exit_code answer_removal(struct session *session, const char *command,
-                              const char *listed_by, int argc, char **argv)
+                              const char *listed_by, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments) ||
-        !arguments_id_of(options, arguments.words[0], listed_by))
+    if (!arguments_id_of(options, arguments.words[0], listed_by))
         return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
     return answer_change(session, command, arguments.args, NULL, "removed");

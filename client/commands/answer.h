@@ -6,6 +6,7 @@
 #ifndef CHAPTERCTL_ANSWER_H
 #define CHAPTERCTL_ANSWER_H
 
+#include "client/commands/arguments.h"
 #include "client/session/session.h"
 
 /* Repeat a request until the reply has no cursor.  *out_list receives the items under key from
@@ -19,7 +20,7 @@ enum exit_code answer_change(struct session *session, const char *command, json_
 /* Run a command that takes one ID and removes that record.  listed_by is the command that lists
  * the ids. */
 enum exit_code answer_removal(struct session *session, const char *command,
-                              const char *listed_by, int argc, char **argv) MUST_CHECK;
+                              const char *listed_by, struct arguments arguments) MUST_CHECK;
 /* Convert the text under key to a number if it is one.  Otherwise leave it for the daemon to
  * reject. */
 void answer_as_number(json_t *fields, const char *key);

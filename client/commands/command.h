@@ -90,80 +90,16 @@
     X(chapters_revoke)                                                                         \
     X(chapters_dissolve)                                                                       \
     HEADING("Offices, income and rules")                                                       \
-    OLD(command_offices_list, "offices", "list",                                               \
-        "[--body B] [--chapter C] [--expiring YEAR] [--all]",                                  \
-        "list trustees and officers and their terms", COMMAND_READS,                           \
-        "Lists current and future terms of office. The terms that end soonest come\n"          \
-        "first.\n"                                                                             \
-        "\n"                                                                                   \
-        "  --body B         list only this body, such as board or officers\n"                  \
-        "  --chapter C      list only the offices of chapter C, or of hq\n"                    \
-        "  --expiring YEAR  list the terms that end in that year, and who appoints to\n"       \
-        "                   those seats\n"                                                     \
-        "  --all            also list terms that have ended, which include all those\n"        \
-        "                   of revoked chapters\n"                                             \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl offices list --expiring 2027\n")                                         \
-    OLD(command_offices_add, "offices", "add", "FIELD=VALUE...",                               \
-        "record a trustee's or officer's term of office", 0,                                   \
-        "The fields seat and holder are required.\n"                                           \
-        "  seat          the position, such as chair\n"                                        \
-        "  holder        the name of the person who holds it\n"                                \
-        "  body          the body (default: board at HQ, officers at a chapter)\n"             \
-        "  appointed_by  who appoints to this seat\n"                                          \
-        "  begins        the first day of the term (default: today)\n"                         \
-        "  ends          the last day of the term\n"                                           \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl offices add seat=chair holder='Ana Lima' ends=2029-06-30\n")             \
-    OLD(command_offices_end, "offices", "end", "ID [--on DATE]",                               \
-        "end a term of office, or change its last day", 0,                                     \
-        "Ends the term now. To find the ID, run chapterctl offices list.\n"                    \
-        "\n"                                                                                   \
-        "  --on DATE  make DATE the last day instead. This can shorten or extend the\n"        \
-        "             term.\n")                                                                \
-    OLD(command_offices_remove, "offices", "remove", "ID",                                     \
-        "permanently delete a term of office", 0,                                              \
-        "Deletes the term and its holder's name from the files of every node. To keep\n"       \
-        "the term on record, use offices end instead.\n")                                      \
-    OLD(command_funding, "funding", "", "[--by source|year]",                                  \
-        "summarize the federation's income", COMMAND_READS,                                    \
-        "Only HQ can see the amounts. Chapters see the sources and years.\n"                   \
-        "\n"                                                                                   \
-        "  --by GROUP  show one row for each source or each year\n")                           \
-    OLD(command_funding_list, "funding", "list", "", "list the individual income entries",     \
-        COMMAND_READS, "Only HQ can see the amounts.\n")                                       \
-    OLD(command_funding_add, "funding", "add", "FIELD=VALUE...", "record income (HQ)", 0,      \
-        "Give the fields source, year, amount and currency.\n"                                 \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl funding add source=meetings year=2026 amount=950.50 currency=EUR\n")     \
-    OLD(command_funding_remove, "funding", "remove", "ID", "delete an income entry (HQ)", 0,   \
-        "To find the ID, run chapterctl funding list.\n")                                      \
-    OLD(command_health, "health", "", "[CHAPTER] [--by region]",                               \
-        "check chapters against rules such as a minimum size", COMMAND_READS,                  \
-        "Give a CHAPTER to see its result for each rule. A chapter has one of these\n"         \
-        "states:\n"                                                                            \
-        "  good     it meets every rule\n"                                                     \
-        "  at-risk  it breaks a rule\n"                                                        \
-        "  failing  it has broken a rule for grace_days or longer (see health rules)\n"        \
-        "\n"                                                                                   \
-        "  --by region  show only how many chapters of each region are in each state\n")       \
-    OLD(command_health_rules, "health", "rules", "[set RULE=VALUE...]",                        \
-        "show the rules that chapters must meet, or set them at HQ", 0,                        \
-        "These are the rules, with example values. To drop a rule, give it no value\n"         \
-        "(RULE=).\n"                                                                           \
-        "\n"                                                                                   \
-        "  members_min=25           require at least this many active members\n"               \
-        "  offices=chair,treasurer  require that these seats are filled\n"                     \
-        "  days_missed_max=2        allow a chapter to miss at most this many of the\n"        \
-        "                           latest count dates in a row\n"                             \
-        "  grace_days=90            mark a chapter as failing after it has been at risk\n"     \
-        "                           for this many days\n"                                      \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl health rules set members_min=25 offices=chair,treasurer\n")              \
+    X(offices_list)                                                                            \
+    X(offices_add)                                                                             \
+    X(offices_end)                                                                             \
+    X(offices_remove)                                                                          \
+    X(funding)                                                                                 \
+    X(funding_list)                                                                            \
+    X(funding_add)                                                                             \
+    X(funding_remove)                                                                          \
+    X(health)                                                                                  \
+    X(health_rules)                                                                            \
     HEADING("Backup and recovery")                                                             \
     OLD(command_backup, "backup", "", "[FILE]",                                                \
         "save data and keys to a file, for \"chapterd restore\"", 0,                           \

@@ -5,7 +5,6 @@
 
 #include "client/base/money.h"
 #include "client/commands/answer.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -55,22 +54,25 @@ static enum exit_code print_rows(const struct options *options,
     return code;
 }
 
-enum exit_code command_funding(struct session *session, int argc, char **argv)
+COMMAND(funding, "funding", "", "[--by source|year]", "summarize the federation's income",
+        COMMAND_READS, WORDS(0, 0),
+        "Only HQ can see the amounts. Chapters see the sources and years.\n"
+        "\n"
+        "  --by GROUP  show one row for each source or each year\n",
+        RULES({ "--by", "by", ARGUMENT_TEXT }));
+
+static enum exit_code run_funding(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--by", "by", ARGUMENT_TEXT } };
     struct table_column columns[] = { { "SOURCE", "key", NULL, COLUMN_SHRINKS, 0 },
                                       { "CURRENCY", "currency", NULL, 0, 0 },
                                       { "AMOUNT", "amount", NULL, COLUMN_RIGHT, 0 },
                                       { "PERCENT", "percent", NULL, COLUMN_RIGHT, 4 },
                                       { "ENTRIES", "entries", NULL, COLUMN_RIGHT, 5 } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *result = NULL;
     const json_t *rows;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, 1, 0, 0, &arguments))
-        return EXIT_USAGE;
     if ((code = session_request(session, "funding", arguments.args, &result)) != EXIT_OK)
         return code;
     if (options->form == OUTPUT_JSON) {
@@ -85,7 +87,10 @@ enum exit_code command_funding(struct session *session, int argc, char **argv)
     return print_rows(options, columns, sizeof columns / sizeof columns[0], rows);
 }
 
-enum exit_code command_funding_list(struct session *session, int argc, char **argv)
+COMMAND(funding_list, "funding", "list", "", "list the individual income entries",
+        COMMAND_READS, WORDS(0, 0), "Only HQ can see the amounts.\n");
+
+static enum exit_code run_funding_list(struct session *session, struct arguments arguments)
 {
     static const struct table_column columns[] = {
         { "ID", "id", NULL, 0, 0 },
@@ -95,12 +100,9 @@ enum exit_code command_funding_list(struct session *session, int argc, char **ar
         { "AMOUNT", "amount", NULL, COLUMN_RIGHT, 0 }
     };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *income = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
     if ((code = answer_gather(session, "funding.list", arguments.args, "income", &income)) !=
         EXIT_OK)
         return code;
@@ -110,15 +112,20 @@ enum exit_code command_funding_list(struct session *session, int argc, char **ar
     return EXIT_OK;
 }
 
-enum exit_code command_funding_add(struct session *session, int argc, char **argv)
+COMMAND(funding_add, "funding", "add", "FIELD=VALUE...", "record income (HQ)",
+        WORDS(1, INT_MAX),
+        "Give the fields source, year, amount and currency.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl funding add source=meetings year=2026 amount=950.50 currency=EUR\n");
+
+static enum exit_code run_funding_add(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *fields = json_object();
     int64_t amount;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, INT_MAX, &arguments) ||
-        !arguments_fields(options, arguments.word_count, arguments.words, fields) ||
+    if (!arguments_fields(options, arguments.word_count, arguments.words, fields) ||
         !arguments_currency(options, fields) ||
         !arguments_amount(options, json_text(fields, "amount"), json_text(fields, "currency"),
                           &amount))
@@ -129,7 +136,10 @@ enum exit_code command_funding_add(struct session *session, int argc, char **arg
     return answer_change(session, "funding.add", arguments.args, "income", "added");
 }
 
-enum exit_code command_funding_remove(struct session *session, int argc, char **argv)
+COMMAND(funding_remove, "funding", "remove", "ID", "delete an income entry (HQ)", WORDS(1, 1),
+        "To find the ID, run chapterctl funding list.\n");
+
+static enum exit_code run_funding_remove(struct session *session, struct arguments arguments)
 {
-    return answer_removal(session, "funding.remove", "chapterctl funding list", argc, argv);
+    return answer_removal(session, "funding.remove", "chapterctl funding list", arguments);
 }

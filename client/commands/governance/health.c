@@ -4,7 +4,6 @@
 #include <limits.h>
 
 #include "client/commands/answer.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/regions.h"
 #include "client/output/json.h"
@@ -170,19 +169,27 @@ static enum exit_code print_one(const struct options *options, json_t *chapter)
     return table_print_objects(options, columns, COUNT_OF(columns), rules);
 }
 
-enum exit_code command_health(struct session *session, int argc, char **argv)
+COMMAND(health, "health", "", "[CHAPTER] [--by region]",
+        "check chapters against rules such as a minimum size", COMMAND_READS, WORDS(0, 1),
+        "Give a CHAPTER to see its result for each rule. A chapter has one of these\n"
+        "states:\n"
+        "  good     it meets every rule\n"
+        "  at-risk  it breaks a rule\n"
+        "  failing  it has broken a rule for grace_days or longer (see health rules)\n"
+        "\n"
+        "  --by region  show only how many chapters of each region are in each state\n",
+        RULES({ "--by", "by", ARGUMENT_TEXT }));
+
+static enum exit_code run_health(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rule = { "--by", "by", ARGUMENT_TEXT };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *result = NULL;
     json_t *chapters;
     json_t *first;
     bool by_region;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, &rule, 1, 0, 1, &arguments) ||
-        !regions_take_by(options, arguments.args, arguments.word_count == 1, &by_region) ||
+    if (!regions_take_by(options, arguments.args, arguments.word_count == 1, &by_region) ||
         (arguments.word_count == 1 && !arguments_code(options, arguments.words[0])))
         return EXIT_USAGE;
     if (arguments.word_count == 1)
@@ -227,17 +234,30 @@ static bool read_rules(const struct options *options, struct arguments *argument
     return true;
 }
 
-enum exit_code command_health_rules(struct session *session, int argc, char **argv)
+COMMAND(health_rules, "health", "rules", "[set RULE=VALUE...]",
+        "show the rules that chapters must meet, or set them at HQ", WORDS(0, INT_MAX),
+        "These are the rules, with example values. To drop a rule, give it no value\n"
+        "(RULE=).\n"
+        "\n"
+        "  members_min=25           require at least this many active members\n"
+        "  offices=chair,treasurer  require that these seats are filled\n"
+        "  days_missed_max=2        allow a chapter to miss at most this many of the\n"
+        "                           latest count dates in a row\n"
+        "  grace_days=90            mark a chapter as failing after it has been at risk\n"
+        "                           for this many days\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl health rules set members_min=25 offices=chair,treasurer\n");
+
+static enum exit_code run_health_rules(struct session *session, struct arguments arguments)
 {
     static const char *const order[] = { "members_min", "offices", "days_missed_max", NULL };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *result = NULL;
     json_t *rules;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, INT_MAX, &arguments) ||
-        (arguments.word_count != 0 && !read_rules(options, &arguments)))
+    if (arguments.word_count != 0 && !read_rules(options, &arguments))
         return EXIT_USAGE;
     code = session_request(session, arguments.word_count == 0 ? "health.rules" : "health.set",
                            arguments.args, &result);

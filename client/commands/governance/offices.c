@@ -3,7 +3,6 @@
 #include <limits.h>
 
 #include "client/commands/answer.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -29,21 +28,30 @@ static bool has_revoked_chapter(const json_t *offices)
     return false;
 }
 
-enum exit_code command_offices_list(struct session *session, int argc, char **argv)
+COMMAND(offices_list, "offices", "list", "[--body B] [--chapter C] [--expiring YEAR] [--all]",
+        "list trustees and officers and their terms", COMMAND_READS, WORDS(0, 0),
+        "Lists current and future terms of office. The terms that end soonest come\n"
+        "first.\n"
+        "\n"
+        "  --body B         list only this body, such as board or officers\n"
+        "  --chapter C      list only the offices of chapter C, or of hq\n"
+        "  --expiring YEAR  list the terms that end in that year, and who appoints to\n"
+        "                   those seats\n"
+        "  --all            also list terms that have ended, which include all those\n"
+        "                   of revoked chapters\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl offices list --expiring 2027\n",
+        RULES({ "--all", "all", ARGUMENT_FLAG }, { "--body", "body", ARGUMENT_TEXT },
+              { "--chapter", "chapter", ARGUMENT_CODE },
+              { "--expiring", "expiring", ARGUMENT_COUNT }));
+
+static enum exit_code run_offices_list(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--all", "all", ARGUMENT_FLAG },
-                                                  { "--body", "body", ARGUMENT_TEXT },
-                                                  { "--chapter", "chapter", ARGUMENT_CODE },
-                                                  { "--expiring", "expiring",
-                                                    ARGUMENT_COUNT } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *offices = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 0,
-                         &arguments))
-        return EXIT_USAGE;
     if ((code = answer_gather(session, "offices.list", arguments.args, "offices", &offices)) !=
         EXIT_OK)
         return code;
@@ -61,34 +69,55 @@ enum exit_code command_offices_list(struct session *session, int argc, char **ar
     return code;
 }
 
-enum exit_code command_offices_add(struct session *session, int argc, char **argv)
+COMMAND(offices_add, "offices", "add", "FIELD=VALUE...",
+        "record a trustee's or officer's term of office", WORDS(1, INT_MAX),
+        "The fields seat and holder are required.\n"
+        "  seat          the position, such as chair\n"
+        "  holder        the name of the person who holds it\n"
+        "  body          the body (default: board at HQ, officers at a chapter)\n"
+        "  appointed_by  who appoints to this seat\n"
+        "  begins        the first day of the term (default: today)\n"
+        "  ends          the last day of the term\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl offices add seat=chair holder='Ana Lima' ends=2029-06-30\n");
+
+static enum exit_code run_offices_add(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *fields = json_object();
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, INT_MAX, &arguments) ||
-        !arguments_fields(options, arguments.word_count, arguments.words, fields))
+    if (!arguments_fields(options, arguments.word_count, arguments.words, fields))
         return EXIT_USAGE;
     (void)json_object_set(arguments.args, "fields", fields);
     return answer_change(session, "offices.add", arguments.args, "office", "added");
 }
 
-enum exit_code command_offices_end(struct session *session, int argc, char **argv)
-{
-    static const struct argument_rule rules[] = { { "--on", "ends", ARGUMENT_TEXT } };
-    const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+COMMAND(offices_end, "offices", "end", "ID [--on DATE]",
+        "end a term of office, or change its last day", WORDS(1, 1),
+        "Ends the term now. To find the ID, run chapterctl offices list.\n"
+        "\n"
+        "  --on DATE  make DATE the last day instead. This can shorten or extend the\n"
+        "             term.\n",
+        RULES({ "--on", "ends", ARGUMENT_TEXT }));
 
-    if (!arguments_parse(options, argc, argv, rules, 1, 1, 1, &arguments) ||
-        !arguments_id_of(options, arguments.words[0], LISTED_BY))
+static enum exit_code run_offices_end(struct session *session, struct arguments arguments)
+{
+    const struct options *options = session_options(session);
+
+    if (!arguments_id_of(options, arguments.words[0], LISTED_BY))
         return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
     return answer_change(session, "offices.end", arguments.args, "office",
                          json_object_get(arguments.args, "ends") == NULL ? "ended" : "changed");
 }
 
-enum exit_code command_offices_remove(struct session *session, int argc, char **argv)
+COMMAND(offices_remove, "offices", "remove", "ID", "permanently delete a term of office",
+        WORDS(1, 1),
+        "Deletes the term and its holder's name from the files of every node. To keep\n"
+        "the term on record, use offices end instead.\n");
+
+static enum exit_code run_offices_remove(struct session *session, struct arguments arguments)
 {
-    return answer_removal(session, "offices.remove", LISTED_BY, argc, argv);
+    return answer_removal(session, "offices.remove", LISTED_BY, arguments);
 }
