@@ -3,23 +3,29 @@
 #include <stdio.h>
 
 #include "chapterd/version.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
 
+COMMAND(hq, "hq", "", "HOST:PORT", "set the network address at which this node reaches HQ",
+        WORDS(1, 1),
+        "Use this if HQ changed its address while this chapter was offline, and no\n"
+        "other chapter can pass the new address on. The address is saved only if HQ\n"
+        "answers there and proves its identity. An address that HQ announces later\n"
+        "replaces it.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl hq hq.example.org:7440\n");
+
 /* The daemon waits for HQ for less than the default timeout, so the timeout is not extended. */
-enum exit_code command_hq(struct session *session, int argc, char **argv)
+static enum exit_code run_hq(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
-        return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "address", json_string(arguments.words[0]));
     if ((code = session_request(session, "hq", arguments.args, &result)) != EXIT_OK)
         return code;
@@ -28,7 +34,6 @@ enum exit_code command_hq(struct session *session, int argc, char **argv)
     else
         print_line("HQ answered at %s. This node will use that address instead of %s.",
                    json_text(result, "address"), json_text(result, "former"));
-    json_decref(result);
     return code;
 }
 

@@ -101,78 +101,16 @@
     X(health)                                                                                  \
     X(health_rules)                                                                            \
     HEADING("Backup and recovery")                                                             \
-    OLD(command_backup, "backup", "", "[FILE]",                                                \
-        "save data and keys to a file, for \"chapterd restore\"", 0,                           \
-        "FILE must not exist yet. The daemon writes the file and keeps working\n"              \
-        "meanwhile. A backup contains this node's secret keys, so keep it where no one\n"      \
-        "else can read it. To restore it, run chapterd restore FILE --dir DIR.\n"              \
-        "\n"                                                                                   \
-        "Without FILE, the daemon chooses the directory and the name. It keeps one such\n"     \
-        "backup per day, and deletes all but the newest three.\n"                              \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl backup /var/backups/chapterd/2027-07-01.backup\n")                       \
-    OLD(command_surplus_list, "surplus", "list", "",                                           \
-        "list edits that a restore left for you to keep or drop", COMMAND_READS,               \
-        "After a recovery, for example from a backup, the daemon may find earlier\n"           \
-        "changes that it cannot safely apply by itself. Decide on each with surplus\n"         \
-        "adopt or surplus discard.\n"                                                          \
-        "\n"                                                                                   \
-        "The THERE column shows the change that was left out:\n"                               \
-        "  put      the member was added or edited\n"                                          \
-        "  remove   the member was removed\n"                                                  \
-        "\n"                                                                                   \
-        "The HERE column shows the member's present state:\n"                                  \
-        "  gone     no node has the member (erased since, or never sent to any node)\n"        \
-        "  removed  the member has been removed\n"                                             \
-        "  other    the member has been changed\n")                                            \
-    OLD(command_surplus_adopt, "surplus", "adopt", "ID|all",                                   \
-        "re-apply an edit that surplus list shows", 0,                                         \
-        "Give an ID from surplus list, or all.\n")                                             \
-    OLD(command_surplus_discard, "surplus", "discard", "ID|all",                               \
-        "drop an edit that surplus list shows", 0,                                             \
-        "Give an ID from surplus list, or all. The member stays as it is now. If the\n"        \
-        "member is listed as gone, this node deletes what it still has about them.\n")         \
-    OLD(command_keys_show, "keys", "show", "", "show this node's public keys", COMMAND_READS,  \
-        "")                                                                                    \
-    OLD(command_keys_rotate, "keys", "rotate", "[--recovery]",                                 \
-        "replace the key with which this node signs its changes", 0,                           \
-        "A chapter's new key takes effect once HQ has accepted it. If that has not\n"          \
-        "happened yet, the exit code is 4. Make a new backup afterward, because older\n"       \
-        "backups contain the old key.\n"                                                       \
-        "\n"                                                                                   \
-        "  --recovery  replace HQ's key after it was stolen. Run this at HQ, and supply\n"     \
-        "              the recovery key on standard input.\n")                                 \
-    OLD(command_hq, "hq", "", "HOST:PORT",                                                     \
-        "set the network address at which this node reaches HQ", 0,                            \
-        "Use this if HQ changed its address while this chapter was offline, and no\n"          \
-        "other chapter can pass the new address on. The address is saved only if HQ\n"         \
-        "answers there and proves its identity. An address that HQ announces later\n"          \
-        "replaces it.\n"                                                                       \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl hq hq.example.org:7440\n")                                               \
-    OLD(command_feeds_export, "feeds", "export", "FILE",                                       \
-        "save chapters' data to a file, to sync without a network", 0,                         \
-        "Writes a file to carry on a USB stick or send by e-mail when a chapter is\n"          \
-        "offline. The other node reads it with feeds import.\n"                                \
-        "\n"                                                                                   \
-        "The file contains the data that every node may see. It also contains the names\n"     \
-        "and e-mail addresses of this chapter's members, encrypted so that only HQ can\n"      \
-        "read them.\n"                                                                         \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl feeds export fr.feeds\n")                                                \
-    OLD(command_feeds_import, "feeds", "import", "FILE",                                       \
-        "load a file that another node made with feeds export", 0,                             \
-        "The data is verified in the same way as data from the network. Only data that\n"      \
-        "is newer than this node's copy is used. The exit code is 4 if part of the file\n"     \
-        "was not accepted.\n")                                                                 \
-    OLD(command_compact, "compact", "", "",                                                    \
-        "shrink the database and wipe deleted data from it", 0,                                \
-        "Rewrites the database without the space that deleted data took up. The disk\n"        \
-        "needs enough free space for a second copy. The daemon keeps answering\n"              \
-        "meanwhile.\n")                                                                        \
+    X(backup)                                                                                  \
+    X(surplus_list)                                                                            \
+    X(surplus_adopt)                                                                           \
+    X(surplus_discard)                                                                         \
+    X(keys_show)                                                                               \
+    X(keys_rotate)                                                                             \
+    X(hq)                                                                                      \
+    X(feeds_export)                                                                            \
+    X(feeds_import)                                                                            \
+    X(compact)                                                                                 \
     HEADING("Monitoring and configuration")                                                    \
     OLD(command_check, "check", "", "[-w TIME] [-c TIME]",                                     \
         "print a one-line status for Nagios or a similar monitor", COMMAND_MONITORS,           \

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -42,16 +41,25 @@ static enum exit_code ask(struct session *session, const char *command,
     return code;
 }
 
-enum exit_code command_backup(struct session *session, int argc, char **argv)
+COMMAND(backup, "backup", "", "[FILE]",
+        "save data and keys to a file, for \"chapterd restore\"", WORDS(0, 1),
+        "FILE must not exist yet. The daemon writes the file and keeps working\n"
+        "meanwhile. A backup contains this node's secret keys, so keep it where no one\n"
+        "else can read it. To restore it, run chapterd restore FILE --dir DIR.\n"
+        "\n"
+        "Without FILE, the daemon chooses the directory and the name. It keeps one such\n"
+        "backup per day, and deletes all but the newest three.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl backup /var/backups/chapterd/2027-07-01.backup\n");
+
+static enum exit_code run_backup(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     char path[2 * PATH_MAX];
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 1, &arguments))
-        return EXIT_USAGE;
     const bool named = arguments.word_count == 1;
 
     if (named && !absolute(arguments.words[0], path)) {
@@ -69,24 +77,25 @@ enum exit_code command_backup(struct session *session, int argc, char **argv)
                       "The backup contains this node's secret keys. Keep it where no one else "
                       "can read it. To restore it, run chapterd restore FILE --dir DIR.");
     }
-    json_decref(result);
     return code;
 }
 
-enum exit_code command_compact(struct session *session, int argc, char **argv)
+COMMAND(compact, "compact", "", "", "shrink the database and wipe deleted data from it",
+        WORDS(0, 0),
+        "Rewrites the database without the space that deleted data took up. The disk\n"
+        "needs enough free space for a second copy. The daemon keeps answering\n"
+        "meanwhile.\n");
+
+static enum exit_code run_compact(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
     code = ask(session, "compact", &arguments, &result);
     if (code == EXIT_OK && options->form == OUTPUT_TEXT)
         print_line("compacted the database from %" JSON_INTEGER_FORMAT
                    " to %" JSON_INTEGER_FORMAT " bytes",
                    json_count(result, "before"), json_count(result, "after"));
-    json_decref(result);
     return code;
 }

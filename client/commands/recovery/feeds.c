@@ -15,7 +15,6 @@
 #include <unistd.h>
 
 #include "client/base/time.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/new_file.h"
 #include "client/output/json.h"
@@ -181,18 +180,27 @@ static bool open_output(struct output *output)
     return true;
 }
 
-enum exit_code command_feeds_export(struct session *session, int argc, char **argv)
+COMMAND(feeds_export, "feeds", "export", "FILE",
+        "save chapters' data to a file, to sync without a network", WORDS(1, 1),
+        "Writes a file to carry on a USB stick or send by e-mail when a chapter is\n"
+        "offline. The other node reads it with feeds import.\n"
+        "\n"
+        "The file contains the data that every node may see. It also contains the names\n"
+        "and e-mail addresses of this chapter's members, encrypted so that only HQ can\n"
+        "read them.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl feeds export fr.feeds\n");
+
+static enum exit_code run_feeds_export(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     struct output output = { .options = options };
     json_t *status = NULL;
     json_t *result;
     size_t feeds = 0;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
-        return EXIT_USAGE;
     output.path = arguments.words[0];
     if ((code = session_request(session, "status", arguments.args, &status)) != EXIT_OK)
         return code;
@@ -387,20 +395,23 @@ static enum exit_code print_imported(const struct options *options, const char *
     return code;
 }
 
-enum exit_code command_feeds_import(struct session *session, int argc, char **argv)
+COMMAND(feeds_import, "feeds", "import", "FILE",
+        "load a file that another node made with feeds export", WORDS(1, 1),
+        "The data is verified in the same way as data from the network. Only data that\n"
+        "is newer than this node's copy is used. The exit code is 4 if part of the file\n"
+        "was not accepted.\n");
+
+static enum exit_code run_feeds_import(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     struct feeds_file file;
     struct slice message;
-    json_t *status = NULL;
+    json_auto_t *status = NULL;
     json_t *rows = json_array();
     uint8_t *bytes = NULL;
     size_t size = 0;
-    enum exit_code code = EXIT_USAGE;
+    enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
-        goto out;
     code = session_request(session, "status", arguments.args, &status);
     if (code != EXIT_OK)
         goto out;
@@ -417,6 +428,5 @@ enum exit_code command_feeds_import(struct session *session, int argc, char **ar
 out:
     free(bytes);
     json_decref(rows);
-    json_decref(status);
     return code;
 }

@@ -5,7 +5,6 @@
 #include <string.h>
 #include <time.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -26,18 +25,17 @@ static enum exit_code print_keys(const struct options *options, const json_t *ke
     return table_print_object(options, key_order, keys);
 }
 
-enum exit_code command_keys_show(struct session *session, int argc, char **argv)
+COMMAND(keys_show, "keys", "show", "", "show this node's public keys", COMMAND_READS,
+        WORDS(0, 0), "");
+
+static enum exit_code run_keys_show(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *keys = NULL;
+    json_auto_t *keys = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
     if ((code = session_request(session, "keys.show", arguments.args, &keys)) == EXIT_OK)
         code = print_keys(options, keys);
-    json_decref(keys);
     return code;
 }
 
@@ -78,17 +76,23 @@ static enum exit_code follow(struct session *session, json_t **keys)
     return code;
 }
 
-enum exit_code command_keys_rotate(struct session *session, int argc, char **argv)
+COMMAND(keys_rotate, "keys", "rotate", "[--recovery]",
+        "replace the key with which this node signs its changes", WORDS(0, 0),
+        "A chapter's new key takes effect once HQ has accepted it. If that has not\n"
+        "happened yet, the exit code is 4. Make a new backup afterward, because older\n"
+        "backups contain the old key.\n"
+        "\n"
+        "  --recovery  replace HQ's key after it was stolen. Run this at HQ, and supply\n"
+        "              the recovery key on standard input.\n",
+        RULES({ "--recovery", "recovery", ARGUMENT_FLAG }));
+
+static enum exit_code run_keys_rotate(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--recovery", "recovery", ARGUMENT_FLAG } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *keys = NULL;
+    json_auto_t *keys = NULL;
     bool recovery;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, 1, 0, 0, &arguments))
-        return EXIT_USAGE;
     recovery = json_is_true(json_object_get(arguments.args, "recovery"));
     (void)json_object_del(arguments.args, "recovery");
     if (recovery && !read_recovery(options, arguments.args))
@@ -104,6 +108,5 @@ enum exit_code command_keys_rotate(struct session *session, int argc, char **arg
     }
     if (keys != NULL && code != EXIT_FAILED && code != EXIT_UNREACHABLE)
         (void)print_keys(options, keys);
-    json_decref(keys);
     return code;
 }

@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -21,16 +20,28 @@ static const struct table_column columns[] = { { "ID", "id", NULL, 0, 0 },
                                                { "CHANGE", "seq", NULL, COLUMN_RIGHT, 5 },
                                                { "TYPE", "type", NULL, 0, 4 } };
 
-enum exit_code command_surplus_list(struct session *session, int argc, char **argv)
+COMMAND(surplus_list, "surplus", "list", "",
+        "list edits that a restore left for you to keep or drop", COMMAND_READS, WORDS(0, 0),
+        "After a recovery, for example from a backup, the daemon may find earlier\n"
+        "changes that it cannot safely apply by itself. Decide on each with surplus\n"
+        "adopt or surplus discard.\n"
+        "\n"
+        "The THERE column shows the change that was left out:\n"
+        "  put      the member was added or edited\n"
+        "  remove   the member was removed\n"
+        "\n"
+        "The HERE column shows the member's present state:\n"
+        "  gone     no node has the member (erased since, or never sent to any node)\n"
+        "  removed  the member has been removed\n"
+        "  other    the member has been changed\n");
+
+static enum exit_code run_surplus_list(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     const json_t *items;
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
     if ((code = session_request(session, "surplus.list", arguments.args, &result)) != EXIT_OK)
         return code;
     items = json_object_get(result, "surplus");
@@ -43,20 +54,16 @@ enum exit_code command_surplus_list(struct session *session, int argc, char **ar
     if (json_is_true(json_object_get(result, "more")))
         report_notice(options,
                       "There are more changes. Adopt or discard these to see the rest.");
-    json_decref(result);
     return code;
 }
 
-static enum exit_code decide(struct session *session, int argc, char **argv,
+static enum exit_code decide(struct session *session, struct arguments arguments,
                              const char *command, const char *done)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
-        return EXIT_USAGE;
     if (strcmp(arguments.words[0], "all") != 0) {
         if (!arguments_id(options, arguments.words[0]))
             return EXIT_USAGE;
@@ -69,16 +76,23 @@ static enum exit_code decide(struct session *session, int argc, char **argv,
     else
         print_line("%s: %" JSON_INTEGER_FORMAT ", remaining: %" JSON_INTEGER_FORMAT, done,
                    json_count(result, "done"), json_count(result, "left"));
-    json_decref(result);
     return code;
 }
 
-enum exit_code command_surplus_adopt(struct session *session, int argc, char **argv)
+COMMAND(surplus_adopt, "surplus", "adopt", "ID|all", "re-apply an edit that surplus list shows",
+        WORDS(1, 1), "Give an ID from surplus list, or all.\n");
+
+static enum exit_code run_surplus_adopt(struct session *session, struct arguments arguments)
 {
-    return decide(session, argc, argv, "surplus.adopt", "adopted");
+    return decide(session, arguments, "surplus.adopt", "adopted");
 }
 
-enum exit_code command_surplus_discard(struct session *session, int argc, char **argv)
+COMMAND(surplus_discard, "surplus", "discard", "ID|all", "drop an edit that surplus list shows",
+        WORDS(1, 1),
+        "Give an ID from surplus list, or all. The member stays as it is now. If the\n"
+        "member is listed as gone, this node deletes what it still has about them.\n");
+
+static enum exit_code run_surplus_discard(struct session *session, struct arguments arguments)
 {
-    return decide(session, argc, argv, "surplus.discard", "discarded");
+    return decide(session, arguments, "surplus.discard", "discarded");
 }
