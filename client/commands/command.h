@@ -112,45 +112,12 @@
     X(feeds_import)                                                                            \
     X(compact)                                                                                 \
     HEADING("Monitoring and configuration")                                                    \
-    OLD(command_check, "check", "", "[-w TIME] [-c TIME]",                                     \
-        "print a one-line status for Nagios or a similar monitor", COMMAND_MONITORS,           \
-        "The exit code is 0 for OK, 1 for a warning, 2 for critical and 3 for unknown.\n"      \
-        "It is also 2 if the daemon does not answer.\n"                                        \
-        "\n"                                                                                   \
-        "  -w TIME  warn when changes are delayed or HQ is unreachable for over TIME\n"        \
-        "           (default: 60s)\n"                                                          \
-        "  -c TIME  report the same problems as critical after TIME (default: 10m)\n"          \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl check -w 5m -c 1h\n")                                                    \
-    OLD(command_metrics, "metrics", "", "[--listen HOST:PORT]",                                \
-        "print or serve metrics for Prometheus", 0,                                            \
-        "  --listen HOST:PORT  serve the metrics at http://HOST:PORT/metrics until the\n"      \
-        "                      command is stopped. Only this computer can reach them.\n"       \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl metrics --listen 127.0.0.1:7449\n")                                      \
-    OLD(command_report, "report", "", "FILE",                                                  \
-        "write a troubleshooting report without personal data", 0,                             \
-        "The report contains versions, settings, the status, the causes of any delays,\n"      \
-        "and the last lines of the log. It contains no keys, and no names, e-mail\n"           \
-        "addresses or ids of members. It is plain text, so you can read it before you\n"       \
-        "send it.\n"                                                                           \
-        "\n"                                                                                   \
-        "Example:\n"                                                                           \
-        "  chapterctl report report.txt\n")                                                    \
-    OLD(command_config_show, "config", "show", "", "show the daemon's current settings",       \
-        COMMAND_READS, "")                                                                     \
-    OLD(command_config_check, "config", "check", "[FILE]",                                     \
-        "check a configuration file without applying it", COMMAND_READS,                       \
-        "Shows which settings would change and which of them need a restart. If the\n"         \
-        "file has errors, the command shows how to fix each one and the exit code is 1.\n"     \
-        "Without FILE, it checks the file that the daemon uses.\n")                            \
-    OLD(command_config_reload, "config", "reload", "",                                         \
-        "make the daemon reload its configuration file", 0,                                    \
-        "Applies the settings that can change without a restart, and lists the others.\n"      \
-        "If the file has an error, nothing changes. Sending SIGHUP to the daemon has\n"        \
-        "the same effect.\n")                                                                  \
+    X(check)                                                                                   \
+    X(metrics)                                                                                 \
+    X(report)                                                                                  \
+    X(config_show)                                                                             \
+    X(config_check)                                                                            \
+    X(config_reload)                                                                           \
     HEADING("Help")                                                                            \
     OLD(command_help, "help", "", "[COMMAND]", "list the commands, or explain one of them", 0, \
         "Examples:\n"                                                                          \

@@ -9,7 +9,6 @@
 #include <string.h>
 
 #include "client/base/time.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -317,12 +316,10 @@ static void print_check(const struct check *check)
 
 static bool parse(struct check *check, int argc, char **argv)
 {
-    static const struct argument_rule rules[] = { { "-w", "warning", ARGUMENT_SECONDS },
-                                                  { "-c", "critical", ARGUMENT_SECONDS } };
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     const json_t *given;
 
-    if (!arguments_parse(&check->options, argc, argv, rules, 2, 0, 0, &arguments))
+    if (!command_parse(&check->options, &command_check, argc, argv, &arguments))
         return false;
     if ((given = json_object_get(arguments.args, "warning")) != NULL)
         check->warning_s = json_integer_value(given);
@@ -366,7 +363,22 @@ static void ask(struct check *check)
     json_decref(args);
 }
 
-enum exit_code command_check(struct session *session, int argc, char **argv)
+COMMAND(check, "check", "", "[-w TIME] [-c TIME]",
+        "print a one-line status for Nagios or a similar monitor",
+        COMMAND_MONITORS | COMMAND_UNPARSED, WORDS(0, 0),
+        "The exit code is 0 for OK, 1 for a warning, 2 for critical and 3 for unknown.\n"
+        "It is also 2 if the daemon does not answer.\n"
+        "\n"
+        "  -w TIME  warn when changes are delayed or HQ is unreachable for over TIME\n"
+        "           (default: 60s)\n"
+        "  -c TIME  report the same problems as critical after TIME (default: 10m)\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl check -w 5m -c 1h\n",
+        RULES({ "-w", "warning", ARGUMENT_SECONDS }, { "-c", "critical", ARGUMENT_SECONDS }));
+
+/* Parse the arguments here, so that a usage error becomes a finding like any other error. */
+static enum exit_code run_check(struct session *session, struct arguments raw)
 {
     struct check check = { .options = *session_options(session),
                            .listener = { .context = &check, .error = on_error },
@@ -380,7 +392,7 @@ enum exit_code command_check(struct session *session, int argc, char **argv)
     check.writer = open_memstream(&check.measures, &check.measures_size);
     if (check.writer == NULL)
         return (enum exit_code)STATE_UNKNOWN;
-    if (parse(&check, argc, argv))
+    if (parse(&check, raw.word_count, raw.words))
         ask(&check);
     if (fflush(check.writer) == 0)
         print_check(&check);

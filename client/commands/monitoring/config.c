@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -16,17 +15,17 @@
 
 #define FILE_BYTES_MAX (100 * 1024) /* the daemon rejects a file this large */
 
-enum exit_code command_config_show(struct session *session, int argc, char **argv)
+COMMAND(config_show, "config", "show", "", "show the daemon's current settings", COMMAND_READS,
+        WORDS(0, 0), "");
+
+static enum exit_code run_config_show(struct session *session, struct arguments arguments)
 {
     static const char *const order[] = { NULL };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     const json_t *settings;
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
     if ((code = session_request(session, "config", arguments.args, &result)) != EXIT_OK)
         return code;
     settings = json_object_get(result, "settings");
@@ -34,7 +33,6 @@ enum exit_code command_config_show(struct session *session, int argc, char **arg
         print_json(stdout, settings);
     else
         code = table_print_object(options, order, settings);
-    json_decref(result);
     return code;
 }
 
@@ -145,17 +143,20 @@ static enum exit_code print_report(const struct options *options, const char *fi
     return good ? EXIT_OK : EXIT_FAILED;
 }
 
-enum exit_code command_config_check(struct session *session, int argc, char **argv)
+COMMAND(config_check, "config", "check", "[FILE]",
+        "check a configuration file without applying it", COMMAND_READS, WORDS(0, 1),
+        "Shows which settings would change and which of them need a restart. If the\n"
+        "file has errors, the command shows how to fix each one and the exit code is 1.\n"
+        "Without FILE, it checks the file that the daemon uses.\n");
+
+static enum exit_code run_config_check(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     const char *file = NULL;
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     json_t *lines;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 1, &arguments))
-        return EXIT_USAGE;
     if (arguments.word_count > 0) {
         file = arguments.words[0];
         if ((lines = read_lines(options, file)) == NULL)
@@ -165,22 +166,23 @@ enum exit_code command_config_check(struct session *session, int argc, char **ar
     code = session_request(session, "config.check", arguments.args, &result);
     if (code == EXIT_OK)
         code = print_report(options, file, result, false);
-    json_decref(result);
     return code;
 }
 
-enum exit_code command_config_reload(struct session *session, int argc, char **argv)
+COMMAND(config_reload, "config", "reload", "", "make the daemon reload its configuration file",
+        WORDS(0, 0),
+        "Applies the settings that can change without a restart, and lists the others.\n"
+        "If the file has an error, nothing changes. Sending SIGHUP to the daemon has\n"
+        "the same effect.\n");
+
+static enum exit_code run_config_reload(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
     code = session_request(session, "config.reload", arguments.args, &result);
     if (code == EXIT_OK)
         code = print_report(options, NULL, result, true);
-    json_decref(result);
     return code;
 }

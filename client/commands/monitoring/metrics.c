@@ -8,7 +8,6 @@
 
 #include "client/base/confine.h"
 #include "client/base/interrupt.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/http/http.h"
 #include "client/output/log_stream.h"
@@ -152,22 +151,26 @@ static enum exit_code serve(const struct options *options, const char *address)
     return EXIT_OK;
 }
 
-enum exit_code command_metrics(struct session *session, int argc, char **argv)
+COMMAND(metrics, "metrics", "", "[--listen HOST:PORT]", "print or serve metrics for Prometheus",
+        WORDS(0, 0),
+        "  --listen HOST:PORT  serve the metrics at http://HOST:PORT/metrics until the\n"
+        "                      command is stopped. Only this computer can reach them.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl metrics --listen 127.0.0.1:7449\n",
+        RULES({ "--listen", "listen", ARGUMENT_TEXT }));
+
+static enum exit_code run_metrics(struct session *session, struct arguments arguments)
 {
-    static const struct argument_rule rules[] = { { "--listen", "listen", ARGUMENT_TEXT } };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     const json_t *listen;
-    json_t *status = NULL;
+    json_auto_t *status = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, rules, 1, 0, 0, &arguments))
-        return EXIT_USAGE;
     if ((listen = json_object_get(arguments.args, "listen")) != NULL)
         return serve(options, json_string_value(listen));
     if ((code = session_request(session, "status", arguments.args, &status)) != EXIT_OK)
         return code;
     code = print_metrics(options, status);
-    json_decref(status);
     return code;
 }

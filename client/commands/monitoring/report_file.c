@@ -16,7 +16,6 @@
 
 #include "chapterd/version.h"
 #include "client/base/time.h"
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/new_file.h"
 #include "client/output/json.h"
@@ -327,17 +326,24 @@ static void print_written(const struct options *options, const char *path, size_
     print_line("It contains no %s.", without);
 }
 
-enum exit_code command_report(struct session *session, int argc, char **argv)
+COMMAND(report, "report", "", "FILE", "write a troubleshooting report without personal data",
+        WORDS(1, 1),
+        "The report contains versions, settings, the status, the causes of any delays,\n"
+        "and the last lines of the log. It contains no keys, and no names, e-mail\n"
+        "addresses or ids of members. It is plain text, so you can read it before you\n"
+        "send it.\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl report report.txt\n");
+
+static enum exit_code run_report(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_t *result = NULL;
     json_t *report;
     size_t size = 0;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
-        return EXIT_USAGE;
     /* If the daemon does not answer, report that and write the other parts. */
     code = session_request(session, "version", arguments.args, &result);
     json_decref(result);
