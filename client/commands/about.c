@@ -37,17 +37,17 @@ static enum exit_code run_hq(struct session *session, struct arguments arguments
     return code;
 }
 
-enum exit_code command_version(struct session *session, int argc, char **argv)
+COMMAND(version, "version", "", "", "show the versions of chapterctl and the daemon",
+        COMMAND_READS, WORDS(0, 0), "");
+
+static enum exit_code run_version(struct session *session, struct arguments arguments)
 {
     static const char *const order[] = { "chapterctl", "version", "protocol", "store_format",
                                          NULL };
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_t *result = NULL;
+    json_auto_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
-        return EXIT_USAGE;
     code = session_request(session, "version", arguments.args, &result);
     if (code != EXIT_OK) {
         report_notice(options, "the version of chapterctl is %s", CHAPTERD_VERSION);
@@ -58,6 +58,5 @@ enum exit_code command_version(struct session *session, int argc, char **argv)
         print_json(stdout, result);
     else
         code = table_print_object(options, order, result);
-    json_decref(result);
     return code;
 }

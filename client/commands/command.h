@@ -119,17 +119,9 @@
     X(config_check)                                                                            \
     X(config_reload)                                                                           \
     HEADING("Help")                                                                            \
-    OLD(command_help, "help", "", "[COMMAND]", "list the commands, or explain one of them", 0, \
-        "Examples:\n"                                                                          \
-        "  chapterctl help members\n"                                                          \
-        "  chapterctl help members list\n")                                                    \
-    OLD(command_version, "version", "", "", "show the versions of chapterctl and the daemon",  \
-        COMMAND_READS, "")                                                                     \
-    OLD(command_completion, "completion", "", "bash|zsh|fish",                                 \
-        "print a script that adds Tab completion to your shell", 0,                            \
-        "The script completes commands, options and chapter codes. The chapterd package\n"     \
-        "installs it for you. To load it by hand in bash, run:\n"                              \
-        "  source <(chapterctl completion bash)\n")
+    X(help)                                                                                    \
+    X(version)                                                                                 \
+    X(completion)
 
 /* The global options, which go before the command.  X(option with its value, description) */
 #define COMMAND_OPTION_TABLE(X)                                                                \

@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/usage.h"
 #include "client/output/json.h"
@@ -421,20 +420,27 @@ static void offer_all(struct typed *typed)
         offer_nouns(typed);
 }
 
-enum exit_code command_completion(struct session *session, int argc, char **argv)
+COMMAND(completion, "completion", "", "bash|zsh|fish",
+        "print a script that adds Tab completion to your shell", COMMAND_UNPARSED, WORDS(1, 1),
+        "The script completes commands, options and chapter codes. The chapterd package\n"
+        "installs it for you. To load it by hand in bash, run:\n"
+        "  source <(chapterctl completion bash)\n");
+
+static enum exit_code run_completion(struct session *session, struct arguments raw)
 {
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     const char *text = NULL;
     json_t *value;
 
-    if (argc > 3 && strcmp(argv[1], "offer") == 0 && strcmp(argv[2], "--") == 0) {
-        struct typed typed = { options, NULL, argc - 3, argv + 3 };
+    if (raw.word_count > 3 && strcmp(raw.words[1], "offer") == 0 &&
+        strcmp(raw.words[2], "--") == 0) {
+        struct typed typed = { options, NULL, raw.word_count - 3, raw.words + 3 };
 
         offer_all(&typed);
         return EXIT_OK;
     }
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
+    if (!command_parse(options, &command_completion, raw.word_count, raw.words, &arguments))
         return EXIT_USAGE;
     for (size_t i = 0; i < sizeof scripts / sizeof scripts[0]; i++)
         if (strcmp(scripts[i].shell, arguments.words[0]) == 0)

@@ -115,10 +115,16 @@ enum exit_code help_print(const struct options *options, int argc, char **argv)
     return EXIT_OK;
 }
 
-enum exit_code command_help(struct session *session, int argc, char **argv)
+COMMAND(help, "help", "", "[COMMAND]", "list the commands, or explain one of them",
+        COMMAND_UNPARSED, WORDS(0, 2),
+        "Examples:\n"
+        "  chapterctl help members\n"
+        "  chapterctl help members list\n");
+
+static enum exit_code run_help(struct session *session, struct arguments raw)
 {
-    if (argc > 1)
-        return help_print(session_options(session), argc - 1, argv + 1);
+    if (raw.word_count > 1)
+        return help_print(session_options(session), raw.word_count - 1, raw.words + 1);
     print_all();
     return EXIT_OK;
 }
