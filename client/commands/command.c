@@ -9,9 +9,7 @@
 #include "proto/words.h"
 
 #define COMMAND_ROW(name) &command_##name,
-#define OLD_ROW(...) COMMAND_OLD(__VA_ARGS__),
-static const struct command *const commands[] = { COMMAND_LIST(COMMAND_SKIP, COMMAND_ROW,
-                                                               OLD_ROW) };
+static const struct command *const commands[] = { COMMAND_LIST(COMMAND_SKIP, COMMAND_ROW) };
 #define COMMAND_COUNT (sizeof commands / sizeof commands[0])
 
 #define OPTION_ROW(usage, summary) { usage, summary },
@@ -134,8 +132,6 @@ enum exit_code command_run(const struct options *options, const struct command *
 
     if (status != OK)
         return status == USAGE ? command_usage_code(command->noun) : EXIT_FAILED;
-    if (command->old != NULL)
-        return command->old(session, argc, argv);
     if ((command->flags & COMMAND_UNPARSED) == 0 &&
         !command_parse(options, command, argc, argv, &arguments))
         return EXIT_USAGE;

@@ -13,7 +13,7 @@
 #include "client/session/session.h"
 
 /* The headings and commands of `chapterctl help`, in order.  Put common commands first. */
-#define COMMAND_LIST(HEADING, X, OLD)                                                          \
+#define COMMAND_LIST(HEADING, X)                                                               \
     HEADING("Members")                                                                         \
     X(members_list)                                                                            \
     X(members_show)                                                                            \
@@ -140,8 +140,6 @@
 
 /* Run a command.  The function may change the arguments, but does not own them. */
 typedef enum exit_code command_function(struct session *session, struct arguments arguments);
-/* The function of an OLD row, which is not yet defined with COMMAND(). */
-typedef enum exit_code command_old_function(struct session *session, int argc, char **argv);
 
 struct command {
     command_function *run;
@@ -155,7 +153,6 @@ struct command {
     const char *details;               /* lines of at most 80 characters */
     const struct argument_rule *rules; /* the options */
     size_t rule_count;
-    command_old_function *old;
 };
 
 /* Define command_NAME, which calls the static function run_NAME().  The arguments follow the
@@ -200,13 +197,7 @@ enum exit_code command_usage_code(const char *noun);
 
 #define COMMAND_SKIP(heading)
 #define COMMAND_DECLARE(name) extern const struct command command_##name;
-#define COMMAND_DECLARE_OLD(function, ...) command_old_function function;
-#define COMMAND_OLD(function, n, v, u, s, f, d)                                                \
-    &(const struct command)                                                                    \
-    {                                                                                          \
-        .noun = n, v, u, s, f, .details = d, .old = function                                   \
-    }
-COMMAND_LIST(COMMAND_SKIP, COMMAND_DECLARE, COMMAND_DECLARE_OLD)
+COMMAND_LIST(COMMAND_SKIP, COMMAND_DECLARE)
 #undef COMMAND_DECLARE
 
 #endif

@@ -12,11 +12,10 @@
 
 #define HEADING_ROW(heading) { heading, NULL },
 #define COMMAND_ROW(name) { NULL, &command_##name },
-#define OLD_ROW(...) { NULL, COMMAND_OLD(__VA_ARGS__) },
 static const struct {
     const char *heading;
     const struct command *command;
-} outline[] = { COMMAND_LIST(HEADING_ROW, COMMAND_ROW, OLD_ROW) };
+} outline[] = { COMMAND_LIST(HEADING_ROW, COMMAND_ROW) };
 
 static const char *verb_separator(const struct command *command)
 {

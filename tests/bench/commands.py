@@ -173,10 +173,10 @@ class Cost(NamedTuple):
 
 
 def check_script() -> None:
-    sources = pathlib.Path(HERE, "../../client/commands").rglob("*.[ch]")
+    sources = pathlib.Path(HERE, "../../client/commands").rglob("*.c")
     text = "".join(path.read_text(encoding="utf-8") for path in sources)
     names = {" ".join(words).strip()
-             for words in re.findall(r'(?:COMMAND|OLD)\(\w+,\s+"(.*?)",\s+"(.*?)"', text)}
+             for words in re.findall(r'COMMAND\(\w+,\s+"(.*?)",\s+"(.*?)"', text)}
     covered = set(NOT_TIMED)
     for line in SCRIPT:
         if words := [word for word in line.split()[1:] if not word.startswith("-")]:
