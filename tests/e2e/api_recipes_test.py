@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Run the guide's recipes for the HTTP API.  Only the server's address is replaced."""
+"""Run the recipes for the HTTP API in own-tool.md.  Only the server's address is replaced."""
 
 import os
 import pathlib
@@ -13,7 +13,7 @@ from skips import skip
 
 
 def recipe(heading, language, api):
-    section = read("client/doc/guide.md").split("### " + heading)[1]
+    section = read("client/doc/own-tool.md").split("## " + heading)[1]
     text = re.search("```%s\n(.*?)```" % language, section, re.S)[1]
     text = text.replace("https://members.example.org/api/v1", api.url)
     check("https://" not in text, "the recipe names another server")

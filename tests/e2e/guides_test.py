@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Run the examples of the four guides against real daemons (see transcript.py).
+"""Run the examples of the guides against real daemons (see transcript.py).
 
 Each test does what its page describes only in prose, such as stopping HQ or letting a month pass.
 It also waits for the daemons wherever the next output depends on replication.
@@ -19,6 +19,7 @@ from federation import (BIN, CLEARED, HEARD, MENDED, Node, check, free_port_pair
 from transcript import ROOT, Shell, Transcript
 
 GUIDE = "client/doc/guide.md"
+TERMINAL_GUIDE = "client/doc/terminal.md"
 HQ_GUIDE = "client/doc/hq.md"
 TUTORIAL = "daemon/doc/tutorial.md"
 RECOVERY_GUIDE = "daemon/doc/recovery.md"
@@ -115,8 +116,8 @@ def wait_for_transfers(node, count):
                "%s lists %d transfers" % (node.code, count))
 
 
-def test_guide_for_secretaries():
-    with Society() as f, f.page(GUIDE, {"/var/backups/chapterd": f.dir}, "fr") as page:
+def test_terminal_guide():
+    with Society() as f, f.page(TERMINAL_GUIDE, {"/var/backups/chapterd": f.dir}, "fr") as page:
         lu, fr = f.chapter("lu"), f.chapter("fr")
         f.in_sync()
         wait_for_state(fr, "ok")
@@ -315,6 +316,11 @@ def test_bold_words_are_labels_of_the_web_ui():
         check(not unknown, "%s names labels that the web UI lacks: %s" % (path, unknown))
 
 
+def test_guide_for_secretaries_has_no_commands():
+    commands = re.findall(r"```.*|.*\b(?:chapterctl|sudo)\b.*", read(GUIDE))
+    check(not commands, "these lines of %s belong in %s: %s" % (GUIDE, TERMINAL_GUIDE, commands))
+
+
 if __name__ == "__main__":
-    main(test_guide_for_secretaries, test_guide_for_headquarters, test_tutorial,
-         test_recovery_guide, test_bold_words_are_labels_of_the_web_ui)
+    main(test_terminal_guide, test_guide_for_headquarters, test_tutorial, test_recovery_guide,
+         test_bold_words_are_labels_of_the_web_ui, test_guide_for_secretaries_has_no_commands)

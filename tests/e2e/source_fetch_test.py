@@ -194,7 +194,7 @@ def test_the_guides_recipe():
     nginx = shutil.which("nginx", path=os.environ["PATH"] + ":/usr/sbin")
     if nginx is None or shutil.which("openssl") is None:
         return skip("the packages nginx and openssl are not both installed")
-    with open(os.path.join(ROOT, "client/doc/guide.md"), encoding="utf-8") as file:
+    with open(os.path.join(ROOT, "client/doc/own-tool.md"), encoding="utf-8") as file:
         recipe = re.search("## Keep a shared spreadsheet\n.*?```sh\n(.*?)```", file.read(), re.S)[1]
     check(re.findall("://([^/]*)", recipe) == ["cloud.example.org"], "the recipe's link")
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""The web UI behind real nginx and Caddy, with the configurations of the manual.
+"""The web UI behind real nginx and Caddy, with the configurations in client/doc/web.md.
 
 Only paths, ports and the certificate are changed, so that everything stays on loopback and in the
 test's directory."""
@@ -18,7 +18,7 @@ from federation import SLOW, Federation, check, die_with_parent, free_port_pair,
 from page_server import FOREIGN_COOKIES, PageServer, page_of
 from skips import skip
 
-MANUAL = os.path.join(os.path.dirname(__file__), "../../client/doc/chapterctl.1.md")
+MANUAL = os.path.join(os.path.dirname(__file__), "../../client/doc/web.md")
 NAME = "members.example.org"
 # Debian's nginx.conf includes the manual's file in the same way, and has the same two logs.
 NGINX_FRAME = """daemon off; master_process off; pid {0}/pid; error_log {0}/error.log; events {{}}
