@@ -257,7 +257,7 @@ def test_tutorial():
             f.hq = hq
             f.hq_has_all()
             with open(f.path("society/samples/expected.json")) as file:
-                expected = json.load(file)["by_chapter"]["fr"] + 1
+                expected = json.load(file)["by_chapter"]["fr"] + 6  # Zoé and five.csv
             counted = [node.ask("counts")["memberships"] for node in (hq, fr)]
             check(counted == [expected] * 2, "the nodes count %s, not %d" % (counted, expected))
 
