@@ -2,7 +2,6 @@
 """A day: HQ declares it, midnight passes, all sign, and a stranger checks the certificate."""
 
 import datetime
-import glob
 import json
 import os
 import sys
@@ -20,11 +19,8 @@ RATE = 1250
 
 
 def start_ahead(society, nodes, seconds):
-    libraries = glob.glob("/usr/lib/*/faketime/libfaketime.so.1")
-    check(libraries, "libfaketime is missing. Install it with: tests/run --install demo")
     for node in nodes:
-        node.start({"LD_PRELOAD": libraries[0], "FAKETIME": "%+d" % seconds,
-                    "FAKETIME_DONT_FAKE_MONOTONIC": "1"})
+        node.start(ahead=seconds)
     society.each(Node.wait_answer, nodes)
 
 
@@ -63,8 +59,8 @@ def pass_midnight(screen, society, date, midnight, zoe):
         society.ahead = ahead
         start_ahead(society, [node for node in nodes if node not in (wrong, *off)], ahead)
         start_ahead(society, [wrong], ahead - 3 * DAY_SECONDS)
-        screen.say("The daemons were restarted with their clocks set a week ahead (libfaketime), to"
-                   " a few seconds before midnight. Luxembourg's clock is three days slow.")
+        screen.say("The daemons were restarted with their clocks set a week ahead, to a few seconds"
+                   " before midnight. Luxembourg's clock is three days slow.")
         screen.say("%s switched off: %s" % (plural(len(off), "chapter stays", "chapters stay"),
                                             " ".join(node.code for node in off)))
         signed(society, date, off)

@@ -14,9 +14,13 @@ import shutil
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 import threading
 import time
+
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "e2e"))
+from clocks import clock_environment, set_clock  # noqa: E402
 
 PR_SET_PDEATHSIG = 1
 AT_ONCE = 4            # commands side by side
@@ -167,16 +171,19 @@ class Node:
         return {feed["chapter"]: (feed["epoch"], feed["seq"], feed["digest"])
                 for feed in self.json("status")["feeds"]}
 
-    def start(self, clock=None):
+    def start(self, ahead=0):
         """The command.  From the main thread alone: a daemon dies with the thread that began it.
-        clock: the environment of libfaketime."""
+        Its wall clock is that many seconds ahead."""
         argv = [self.society.chapterd, "run", "--dir", self.code]
+        environment = dict(os.environ)
+        if ahead:
+            clock = os.path.join(self.society.dir, self.code + ".clock")
+            set_clock(clock, wall=ahead)
+            environment.update(clock_environment(os.path.dirname(argv[0]), clock))
         with open(self.log, "ab") as log:
             self.process = self.society.begin(argv, stdin=subprocess.DEVNULL, stdout=log,
                                               stderr=log, preexec_fn=die_with_parent,
-                                              env={**os.environ, **(clock or {})})
-        if clock:
-            self.society.faked.append(self.process.pid)
+                                              env=environment)
         return argv
 
     def answers(self):
@@ -257,7 +264,6 @@ class Society:
         self.ports = Ports()
         self.lock = threading.Lock()
         self.stopping = False
-        self.faked = []  # processes whose sandbox keeps libfaketime from cleaning up
         self.ahead = 0  # seconds by which the demo has moved the daemons' clocks
         self.keep_logs = False
         self.dir = None
@@ -287,10 +293,6 @@ class Society:
         end_children()
         self.pool.shutdown(cancel_futures=True)
         end_children()
-        for pid in self.faked:
-            for name in ("faketime_shm_%d", "sem.faketime_sem_%d"):
-                with contextlib.suppress(OSError):
-                    os.unlink("/dev/shm/" + name % pid)
         if self.keep_logs:
             self.remove_all_but_logs()
         elif self.dir is not None:

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* clocks.c - preloaded into chapterd by the tests: its wall clock and its boot clock are ahead
- * by the two numbers of seconds in the file CLOCKS_PAGE, which the test may change at any
- * time. */
+/* clocks.c - Shift a program's clocks.  clocks.py preloads this library.
+ *
+ * The file CLOCKS_PAGE holds the seconds by which the wall clock, the boot clock and the
+ * monotonic clock are ahead.  A test may change it at any time. */
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <stdint.h>
@@ -17,6 +18,8 @@
 #define GET_TIME SYS_clock_gettime
 #endif
 
+enum { WALL, BOOT, MONOTONIC, CLOCKS };
+
 static const volatile int32_t *ahead;
 /* The C library's function needs no system call, which would distort the benchmark. */
 static int (*library_time)(clockid_t clock, struct timespec *out);
@@ -25,7 +28,7 @@ __attribute__((constructor)) static void open_page(void)
 {
     const char *path = getenv("CLOCKS_PAGE");
     const int fd = path != NULL ? open(path, O_RDONLY) : -1;
-    void *page = mmap(NULL, 2 * sizeof *ahead, PROT_READ, MAP_SHARED, fd, 0);
+    void *page = mmap(NULL, CLOCKS * sizeof *ahead, PROT_READ, MAP_SHARED, fd, 0);
 
     if (page == MAP_FAILED)
         abort();
@@ -41,7 +44,10 @@ int clock_gettime(clockid_t clock, struct timespec *out)
     const int result =
         library_time != NULL ? library_time(clock, out) : (int)syscall(GET_TIME, clock, out);
 
-    if (ahead != NULL && (clock == CLOCK_REALTIME || clock == CLOCK_BOOTTIME))
-        out->tv_sec += ahead[clock == CLOCK_BOOTTIME];
+    if (ahead != NULL)
+        out->tv_sec += clock == CLOCK_REALTIME    ? ahead[WALL]
+                       : clock == CLOCK_BOOTTIME  ? ahead[BOOT]
+                       : clock == CLOCK_MONOTONIC ? ahead[MONOTONIC]
+                                                  : 0;
     return result;
 }

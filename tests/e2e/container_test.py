@@ -7,12 +7,13 @@ import contextlib
 import http.client
 import json
 import os
+import shlex
 import shutil
 import signal
 import subprocess
 from pathlib import Path
 
-from explain_test import find_faketime
+from clocks import clock_prefix, set_clock
 from federation import (BIN, HEARD, SLOW, Federation, check, die_with_parent, free_port_pair, main,
                         wait_until)
 
@@ -319,9 +320,6 @@ def test_scheduled_import():
 
 
 def test_healthy_when_offline():
-    library = find_faketime()
-    if not library:
-        return
     with new_chapter() as (f, c):
         c.give("token", f.invite("fr"))
         c.start().ready()
@@ -330,13 +328,14 @@ def test_healthy_when_offline():
         f.hq.stop()
         c.add("Offline")
         c.stop()
-        clock, wrapper = c.give("clock", "+0"), c.bin / "chapterd"
+        clock, wrapper = c.dir / "clock", c.bin / "chapterd"
+        set_clock(clock)
         daemon = wrapper.rename(c.bin / "daemon")
-        wrapper.write_text(f"#!/bin/sh\nexec env LD_PRELOAD={library[0]} FAKETIME_NO_CACHE=1 "
-                           f'FAKETIME_TIMESTAMP_FILE="{clock}" "{daemon}" "$@"\n')
+        wrapper.write_text(f'#!/bin/sh\nexec {shlex.join(clock_prefix(BIN, clock))} "{daemon}" "$@"\n')
         wrapper.chmod(0o755)
         c.start().ready()
-        c.give("later", "+30d").rename(clock)
+        month = 30 * 86400
+        set_clock(clock, wall=month, boot=month, monotonic=month)
         c.until(lambda: c.run("chapterctl", "check").returncode == 2, "HQ is long overdue")
         check(c.health().returncode == 0, c.health().stdout)
         c.stop()

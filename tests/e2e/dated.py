@@ -3,12 +3,11 @@
 
 import datetime
 import os
-import struct
 import time
 from unittest import mock
 
+from clocks import clock_environment, clock_prefix, set_clock
 from federation import BIN, HEARD, Federation, wait_until
-from sanitizers import preload_options
 
 
 def seconds_of(moment):
@@ -27,22 +26,17 @@ class Dated(Federation):
 
     def write_clock(self, code):
         path = os.path.join(self.dir, code + ".clock")
-        page = os.open(path, os.O_WRONLY | os.O_CREAT)
-        os.write(page, struct.pack("ii", self.ahead + self.wrong.get(code, 0), self.passed))
-        os.close(page)
+        set_clock(path, wall=self.ahead + self.wrong.get(code, 0), boot=self.passed)
         return path
 
     def run_under(self, node):
-        return ["env", "LD_PRELOAD=" + os.path.abspath(os.path.join(BIN, "libclocks.so")),
-                "CLOCKS_PAGE=" + self.write_clock(node.code),
-                "ASAN_OPTIONS=" + preload_options()]
+        return clock_prefix(BIN, self.write_clock(node.code))
 
     def daemon(self, *args, **options):
         """Found the federation under the test's clock, so that a lone HQ trusts its date."""
         if args[0] != "init":
             return super().daemon(*args, **options)
-        clock = dict(word.split("=", 1) for word in self.run_under(self.hq)[1:])
-        with mock.patch.dict(os.environ, clock):
+        with mock.patch.dict(os.environ, clock_environment(BIN, self.write_clock("hq"))):
             return super().daemon(*args, **options)
 
     def pass_to(self, moment):

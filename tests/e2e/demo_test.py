@@ -149,7 +149,7 @@ def test_stay():
 
 def replaced(directory, program, script):
     """A directory of programs in which one is replaced; %s is the real one."""
-    for name in ("chapterd", "chapterctl"):
+    for name in ("chapterd", "chapterctl", "libclocks.so"):
         real = os.path.join(os.path.abspath(BIN), name)
         path = os.path.join(directory, name)
         if name == program:

@@ -2,15 +2,14 @@
 """chapterctl explain: each cause that real processes can be brought to, soon after it happened
 (a feed counts as stale only 90 s later) and, with CHAPTERD_TEST_LONG, once it is stale."""
 
-import glob
 import os
 import shutil
 import time
 
-from federation import (HEARD, MENDED, SLOW, Failed, Federation, Node, Slowed, check, fit_marker,
-                        main, wait_until)
+from clocks import clock_prefix, set_clock
+from federation import (BIN, HEARD, MENDED, SLOW, Failed, Federation, Node, Slowed, check,
+                        fit_marker, main, wait_until)
 from proxy import Proxied
-from skips import not_applicable, skip
 
 LONG = os.environ.get("CHAPTERD_TEST_LONG")
 FIELDS = {"chapter", "name", "state", "head", "behind_changes", "behind_seconds", "heard_seconds",
@@ -370,24 +369,16 @@ def test_full_store():
             check("df -h " + lu.dir in result["remedy"], result)
 
 
-def find_faketime():
-    """The paths of libfaketime, or none if it cannot be used."""
-    if SLOW != 1:
-        not_applicable("libfaketime does not work with sanitizers")
-        return []
-    library = glob.glob("/usr/lib/*/faketime/libfaketime.so.1")
-    if not library:
-        skip("libfaketime is not installed")
-    return library
+def start_with_wrong_clock(node, hours):
+    path = node.dir + ".clock"
+    set_clock(path, wall=hours * 3600)
+    node.start(prefix=clock_prefix(BIN, path)).wait_roster()
 
 
 def test_wrong_clock():
-    library = find_faketime()
-    if not library:
-        return
     with Federation() as f:
         fr, lu = f.join("fr", start=False), f.join("lu", listen=False)
-        fr.start(prefix=("env", "LD_PRELOAD=" + library[0], "FAKETIME=+3h")).wait_roster()
+        start_with_wrong_clock(fr, 3)
         check(fr.add(name="from the future")["ok"], "fr writes")
         settled(f)
         result = becomes(lu, "fr", "clock", 5, "Either its clock or this machine's clock is wrong")
@@ -399,15 +390,10 @@ def test_wrong_clock():
 
 
 def test_the_majority_has_the_right_time():
-    library = find_faketime()
-    if not library:
-        return
     with Federation() as f:
-        for code, fake in (("aa", None), ("bb", None), ("cc", None), ("ff", "+2h"), ("gg", "+3h"),
-                           ("ss", "-2h")):
+        for code, hours in (("aa", 0), ("bb", 0), ("cc", 0), ("ff", 2), ("gg", 3), ("ss", -2)):
             node = f.join(code, start=False)
-            node.start(prefix=("env", "LD_PRELOAD=" + library[0], "FAKETIME=" + fake) if fake
-                       else ()).wait_roster()
+            start_with_wrong_clock(node, hours)
             check(node.add(name="of " + code)["ok"], code + " writes")
         f.agree()
         for code in ("ff", "gg"):

@@ -23,11 +23,11 @@ from concurrent.futures import ThreadPoolExecutor
 
 import skips
 from control import Control, Refused, Silent, ask_all
+from sanitizers import SLOW
 
 BIN = os.environ.get("CHAPTERD_BIN") or os.path.join(
     os.path.dirname(__file__), "..", "..", "build", "release", "bin")
 SAMPLES = os.path.join(os.path.dirname(__file__), "..", "samples")
-SLOW = float(os.environ.get("CHAPTERD_TEST_SLOWNESS", "1"))  # sanitizers: waits grow, claims do not
 # Seconds in which the nodes make up for what is lost on the way, as any message may be, with room
 # for a busy machine (PROTOCOL.md, sections 10, 12, 13 and 15).  A vector comes every 10 s, a hello
 # within 2 s of it, and a want without an answer is given up after 5 s; a beat comes every 30 s, and

@@ -3,8 +3,7 @@
 
 import os
 
-from federation import SLOW
-
+SLOW = float(os.environ.get("CHAPTERD_TEST_SLOWNESS", "1"))  # multiplies the tests' timeouts
 QUARANTINE_MB = 16
 # The memory that the sanitizer itself needs after limit_quarantine(), in bytes.
 SANITIZER_MEMORY = 0 if SLOW == 1 else 3 * QUARANTINE_MB * 1e6
