@@ -9,7 +9,7 @@ import signal
 from day import agree, start_ahead
 from first_act import has_names, run_shown
 from screen import plural
-from society import Node, check, wait_until
+from society import Node, check
 
 MEMBERS = 100  # of each of the two chapters
 
@@ -25,7 +25,7 @@ def add_chapter(society, code, place, neighbor):
                                          neighbor.country, neighbor.region, listens=False)
     society.join(chapter)
     start_ahead(society, [chapter], society.ahead)
-    chapter.ctl("wait", "--timeout", "60")
+    chapter.wait_in_sync()
     with open(os.path.join(society.dir, code + ".csv"), "w", encoding="utf-8") as file:
         file.write("name,email,joined,expires\n")
         file.writelines(",".join(member) + "\n" for member in members_of(chapter))
@@ -34,8 +34,8 @@ def add_chapter(society, code, place, neighbor):
 
 
 def accept_all(screen, society, receiver):
-    wait_until(lambda: sum(x["waits"] for x in receiver.json("members", "transfers")) == MEMBERS,
-               society.patience, "the offers to reach " + receiver.place, 0.1)
+    society.wait(lambda: sum(x["waits"] for x in receiver.json("members", "transfers")) == MEMBERS,
+                 "the offers to reach " + receiver.place, pause=0.1)
     run_shown(screen, receiver, "members", "transfers", "accept", "all")
 
 
@@ -64,8 +64,7 @@ def merge(screen, society, lyon, total):
     with screen.step("merger", "Lyon merges with France"):
         run_shown(screen, lyon, "members", "transfer", "--all", "--to", "fr")
         accept_all(screen, society, france)
-        wait_until(lambda: not lyon.json("members", "transfers"), society.patience,
-                   "the transfers to end", 0.1)
+        society.wait(lambda: not lyon.json("members", "transfers"), "the transfers to end", pause=0.1)
         finish(screen, society, lyon, france, total)
 
 
@@ -96,7 +95,7 @@ def play(screen, society):
         lyon = add_chapter(society, "lyon", "Lyon", society.nodes["fr"])
         montreal = add_chapter(society, "mtl", "Montréal", society.nodes["qc"])
         agree(screen, society)
-        wait_until(lambda: has_names(society.hq), society.patience, "HQ to receive the names", 0.1)
+        society.wait(lambda: has_names(society.hq), "HQ to receive the names", pause=0.1)
         regions = collections.Counter()
         for row in society.hq.json("counts", "--by", "chapter")["rows"]:
             regions[society.nodes[row["key"]].region] += row["memberships"]

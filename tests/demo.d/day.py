@@ -9,7 +9,7 @@ import time
 
 from first_act import HERE, run_shown, show
 from screen import plural
-from society import Node, check, wait_until
+from society import Node, check
 
 CHECKER = os.path.abspath(os.path.join(HERE, "..", "..", "proto", "check_certificate.py"))
 KEYS = ("memberships", "individuals", "organizations", "affiliates")
@@ -34,7 +34,7 @@ def signed(society, date, missing):
         day = society.hq.json("days", "show", date)
         return day if day["opened"] and day["missing"] == sorted(n.code for n in missing) else None
 
-    return wait_until(there, society.patience, "the signed counts of " + date, 0.2)
+    return society.wait(there, "the signed counts of " + date, pause=0.2)
 
 
 def declare(screen, society, date):

@@ -8,7 +8,7 @@ import sys
 import time
 
 from screen import percent, plural, seconds_text, size_text
-from society import Node, check, need_descriptors, wait_until
+from society import Node, check, need_descriptors
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 SAMPLES = os.path.join(HERE, "..", "samples")
@@ -85,7 +85,7 @@ def join_all(screen, society):
             screen.progress("starting", done, len(chapters))
         society.each(Node.wait_answer, chapters,
                      lambda done: screen.progress("answering", done, len(chapters)))
-        society.each(lambda node: node.ctl("wait", "--timeout", "60"), chapters,
+        society.each(Node.wait_in_sync, chapters,
                      lambda done: screen.progress("in sync", done, len(chapters)))
         screen.say("The other chapters joined in the same way. %d daemons are running, and each"
                    " has the list of chapters." % len(society.running()))
@@ -176,9 +176,9 @@ def count(screen, society, expected):
     chapters = len(society.nodes) - 1
     hq = society.hq
     with screen.step("counts", "HQ counts the members"):
-        wait_until(lambda: hq.json("counts")["chapters_current"] == chapters, 60,
-                   "all %d chapters to be current at HQ" % chapters, 0.2)
-        wait_until(lambda: has_names(hq), 60, "HQ to receive and count all names", 0.2)
+        society.wait(lambda: hq.json("counts")["chapters_current"] == chapters,
+                     "all %d chapters to be current at HQ" % chapters, 60, 0.2)
+        society.wait(lambda: has_names(hq), "HQ to receive and count all names", 60, 0.2)
         run_shown(screen, hq, "counts", "--by", "kind")
         run_shown(screen, hq, "counts", "--by", "country", first=5 + COUNTRIES_SHOWN)
         totals = hq.json("counts")

@@ -10,7 +10,7 @@ import time
 
 from first_act import Figure, run_shown
 from screen import plural, seconds_text, size_text
-from society import Node, check, wait_until
+from society import check
 from watch import Watch, Writer
 
 EDITS = 9
@@ -93,8 +93,8 @@ def hq_returns(screen, hq, edited):
 
     hq.start()
     hq.wait_answer()
-    wait_until(lambda: all(has(member, *fields) for member, fields in edited.items()),
-               SEEN_SECONDS, "HQ to receive the edits that it missed")
+    hq.society.wait(lambda: all(has(member, *fields) for member, fields in edited.items()),
+                    "HQ to receive the edits that it missed", SEEN_SECONDS)
     screen.say("HQ was restarted and had both edits %s later." % (
         seconds_text(time.monotonic() - begun)))
 
@@ -159,7 +159,7 @@ def come_back(screen, society, luxembourg, missed):
     begun = time.monotonic()
     luxembourg.start()
     luxembourg.wait_answer()
-    luxembourg.ctl("wait", "--timeout", str(SEEN_SECONDS))
+    luxembourg.wait_in_sync(SEEN_SECONDS)
     seconds = time.monotonic() - begun
     status = luxembourg.json("status")
     view = {feed["chapter"]: (feed["epoch"], feed["seq"], feed["digest"])

@@ -8,6 +8,7 @@ import contextlib
 import csv
 import ctypes
 import json
+import math
 import os
 import resource
 import shutil
@@ -29,6 +30,10 @@ SOCKET_PATH_MAX = 107
 STOP_SECONDS = 20
 ANSWER_SECONDS = 60
 DYING_SECONDS = 1      # a daemon closes its connections before its exit status can be read
+INSPECT_SECONDS = 2    # a wait that takes longer asks the nodes whether it can still end
+# The alarms that only an operator can end.
+DEAD_ENDS = {"hq-recovering", "hq-frozen", "superseded", "old-key", "suspended", "store-damaged",
+             "store-full"}
 
 
 class Failed(Exception):
@@ -42,15 +47,6 @@ class Stopping(Exception):
 def check(condition, text):
     if not condition:
         raise Failed(text)
-
-
-def wait_until(question, seconds, text, pause=0.02):
-    """The first true answer of question()."""
-    deadline = time.monotonic() + seconds
-    while not (answer := question()):
-        check(time.monotonic() < deadline, "Gave up after %d s of waiting for %s." % (seconds, text))
-        time.sleep(pause)
-    return answer
 
 
 def ending_text(status):
@@ -200,7 +196,18 @@ class Node:
         check(self.death() is None, "The daemon of %s ended unexpectedly." % self.code)
 
     def wait_answer(self):
-        wait_until(self.answers, ANSWER_SECONDS, "the daemon of %s to answer" % self.code)
+        self.society.wait(self.answers, "the daemon of %s to answer" % self.code, ANSWER_SECONDS)
+
+    def wait_in_sync(self, seconds=ANSWER_SECONDS):
+        argv = self.argv("wait", "--timeout", str(INSPECT_SECONDS))
+        self.society.wait(lambda: self.society.run(argv)[0] == 0, self.code + " to be in sync",
+                          seconds)
+
+    def check_can_go_on(self):
+        status, output, _ = self.society.run(self.argv("-t", "1", "--json", "status"))
+        for alarm in json.loads(output)["alarms"] if status == 0 else []:
+            check(alarm["code"] not in DEAD_ENDS, "The node %s cannot go on: %s\nNext: %s" % (
+                self.code, alarm["text"], alarm["remedy"]))
 
     def log_end(self):
         with open(self.log, errors="replace") as log:
@@ -257,7 +264,8 @@ class Society:
     """with Society(...) as society: ..., from the main thread."""
 
     def __init__(self, bin_directory, chapters, patience=300):
-        self.patience = patience  # seconds that an agreement may take
+        self.patience = patience  # seconds that a wait may take
+        self.inspect_at = 0
         self.chapterd = os.path.join(bin_directory, "chapterd")
         self.chapterctl = os.path.join(bin_directory, "chapterctl")
         self.chapters = chapters
@@ -423,22 +431,47 @@ class Society:
             node.has_not_ended()
         return [node for node in self.nodes.values() if node.running()]
 
+    def inspect(self):
+        """Fail if a daemon has died or needs an operator.  This takes at most a fifth of the time,
+        so that it does not distort the demo's figures."""
+        begun = time.monotonic()
+        with self.lock:
+            if begun < self.inspect_at:
+                return
+            self.inspect_at = math.inf  # one thread is enough
+        for node in self.running():
+            node.check_can_go_on()
+        self.inspect_at = begun + max(INSPECT_SECONDS, 5 * (time.monotonic() - begun))
+
+    def wait(self, question, subject, seconds=None, pause=0.02):
+        """Return the first true answer of question().  subject is a text, or a function that
+        returns one."""
+        begun, seconds = time.monotonic(), seconds or self.patience
+        while not (answer := question()):
+            waited = time.monotonic() - begun
+            if waited >= INSPECT_SECONDS:
+                self.inspect()
+            check(waited < seconds, "Gave up after %d s of waiting for %s." % (
+                seconds, subject() if callable(subject) else subject))
+            time.sleep(pause)
+        return answer
+
     def agreement(self, nodes, done):
         """Waits until the nodes have, of every feed that one of them is the origin of, what the
         origin has; the feeds of one.  done(how many) as it goes."""
-        deadline = time.monotonic() + self.patience
-        views = dict(zip([n.code for n in nodes], self.each(Node.feeds, nodes)))
-        while True:
+        views, behind = {}, list(nodes)
+
+        def in_sync():
+            views.update(zip([n.code for n in behind], self.each(Node.feeds, behind)))
             truth = {code: view[code] for code, view in views.items()}
-            behind = [node for node in nodes if any(
+            behind[:] = [node for node in nodes if any(
                 views[node.code].get(code) != place for code, place in truth.items())]
             done(len(nodes) - len(behind))
-            if not behind:
-                return views[nodes[0].code]
-            check(time.monotonic() < deadline, "These nodes are not in sync after %d s: %s" % (
-                self.patience, " ".join(node.code for node in behind)))
-            time.sleep(0.05)
-            views.update(zip([n.code for n in behind], self.each(Node.feeds, behind)))
+            return not behind
+
+        self.wait(in_sync, lambda: "these nodes, which are not in sync: " + " ".join(
+            node.code for node in behind), pause=0.05)
+        return views[nodes[0].code]
 
     def stop_all(self):
         """A clean end of all daemons, of which none logged an error: how many there were."""

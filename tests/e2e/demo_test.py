@@ -181,6 +181,17 @@ def test_false_claims():
                   "%s: exit status %d:\n%s" % (complaint, status, run.output))
 
 
+def test_a_node_cannot_go_on():
+    """HQ's directory is replaced by a copy before the count date, which only an operator can fix."""
+    script = ('[ -z "$CLOCKS_PAGE" ] || [ "$3" != hq ] ||\n'
+              '    { mv hq hq.old && cp -a hq.old hq; }\nexec %s "$@"')
+    with tempfile.TemporaryDirectory() as directory, \
+            Run(bin_directory=replaced(directory, "chapterd", script)) as run:
+        status = run.end(keeps_logs=True)
+        check(status == 1 and "The node hq cannot go on" in run.output and
+              "copied or restored" in run.output and "Gave up" not in run.output, run.output)
+
+
 def test_a_daemon_is_killed():
     """The demo names the daemon and the signal, and keeps the log."""
     with Run() as run:
@@ -232,4 +243,4 @@ def test_taken_ports():
 
 if __name__ == "__main__":
     main(test_short_form, test_interrupted, test_stay, test_false_claims, test_a_daemon_is_killed,
-         test_too_few_descriptors, test_options, test_taken_ports)
+         test_a_node_cannot_go_on, test_too_few_descriptors, test_options, test_taken_ports)
