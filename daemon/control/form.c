@@ -151,8 +151,7 @@ enum status form_remove(struct request *request, enum record_type type, const ch
                               "%s has no %s record with that id", node->self->code,
                               record_type_name(type));
     const size_t map = mp_map_begin(writer);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, id);
+    value_write_key_uuid(writer, "id", id);
     mp_map_end(writer, map);
     return typed_records_remove(node, type, id);
 }

@@ -11,6 +11,15 @@
 /* nesting within a field; the enclosing reply uses the other levels */
 #define VALUE_DEPTH_MAX 2
 
+/* Write the key, and nil if its value is not known.  Returns `known`. */
+static bool write_key(struct mp_writer *writer, const char *key, bool known)
+{
+    mp_write_text(writer, key);
+    if (!known)
+        mp_write_nil(writer);
+    return known;
+}
+
 void value_write_time(struct mp_writer *writer, uint64_t seconds)
 {
     const time_t time = (time_t)seconds;
@@ -27,10 +36,7 @@ void value_write_time(struct mp_writer *writer, uint64_t seconds)
 
 void value_write_key_time(struct mp_writer *writer, const char *key, uint64_t seconds)
 {
-    mp_write_text(writer, key);
-    if (seconds == 0)
-        mp_write_nil(writer);
-    else
+    if (write_key(writer, key, seconds != 0))
         value_write_time(writer, seconds);
 }
 
@@ -87,19 +93,49 @@ void value_write_uuid(struct mp_writer *writer, const uint8_t id[ID_SIZE])
     mp_write_text(writer, text);
 }
 
-void value_write_date(struct mp_writer *writer, int32_t date)
+void value_write_key_hex(struct mp_writer *writer, const char *key, const void *data,
+                         size_t size)
+{
+    if (write_key(writer, key, data != NULL))
+        value_write_hex(writer, data, size);
+}
+
+void value_write_key_uuid(struct mp_writer *writer, const char *key, const uint8_t *id)
+{
+    if (write_key(writer, key, id != NULL))
+        value_write_uuid(writer, id);
+}
+
+void value_write_key_date(struct mp_writer *writer, const char *key, int32_t date)
+{
+    value_write_key_date_if(writer, key, true, date);
+}
+
+void value_write_key_date_if(struct mp_writer *writer, const char *key, bool known,
+                             int32_t date)
 {
     char text[DATE_TEXT_SIZE];
 
-    mp_write_text(writer, date_format(date, text));
+    if (write_key(writer, key, known))
+        mp_write_text(writer, date_format(date, text));
+}
+
+void value_write_key_uint_if(struct mp_writer *writer, const char *key, bool known,
+                             uint64_t number)
+{
+    if (write_key(writer, key, known))
+        mp_write_uint(writer, number);
+}
+
+void value_write_key_string(struct mp_writer *writer, const char *key, const char *text)
+{
+    if (write_key(writer, key, text != NULL))
+        mp_write_text(writer, text);
 }
 
 void value_write_key_text(struct mp_writer *writer, const char *key, struct slice text)
 {
-    mp_write_text(writer, key);
-    if (text.size == 0)
-        mp_write_nil(writer);
-    else
+    if (write_key(writer, key, text.size != 0))
         mp_write_str(writer, text);
 }
 
@@ -156,4 +192,10 @@ void value_write(struct mp_writer *writer, struct slice raw)
 
     mp_reader_init(&reader, raw);
     write_part(writer, &reader, 0);
+}
+
+void value_write_key(struct mp_writer *writer, const char *key, struct slice raw)
+{
+    if (write_key(writer, key, raw.size != 0))
+        value_write(writer, raw);
 }

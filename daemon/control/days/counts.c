@@ -505,17 +505,9 @@ static void write_row(struct mp_writer *writer, const struct row *row)
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "affiliates", row->kinds.kind[KIND_AFFILIATE]);
     mp_write_key_uint(writer, "individuals", row->kinds.kind[KIND_INDIVIDUAL]);
-    mp_write_text(writer, "key");
-    if (row->no_region)
-        mp_write_nil(writer);
-    else
-        mp_write_text(writer, row->key);
+    value_write_key_string(writer, "key", row->no_region ? NULL : row->key);
     mp_write_key_uint(writer, "memberships", sum_of(&row->kinds));
-    mp_write_text(writer, "name");
-    if (row->name != NULL)
-        mp_write_text(writer, row->name);
-    else
-        mp_write_nil(writer);
+    value_write_key_string(writer, "name", row->name);
     mp_write_key_uint(writer, "organizations", row->kinds.kind[KIND_ORGANIZATION]);
     mp_map_end(writer, map);
 }
@@ -538,11 +530,7 @@ static void write_counts(struct mp_writer *writer, struct node *node,
     mp_write_key_uint(writer, "affiliates", active->kind[KIND_AFFILIATE]);
     mp_write_text(writer, "as_of");
     value_write_time(writer, counts->as_of);
-    mp_write_text(writer, "by");
-    if (counts->by == BY_NOTHING)
-        mp_write_nil(writer);
-    else
-        mp_write_text(writer, grouping_names[counts->by]);
+    value_write_key_string(writer, "by", grouping_names[counts->by]);
     mp_write_key_uint(writer, "chapters_current", counts->chapters_current);
     mp_write_key_uint(writer, "chapters_revoked", counted_revoked_chapters(node));
     mp_write_key_uint(writer, "chapters_total", counts->chapters_total);
@@ -556,16 +544,9 @@ static void write_counts(struct mp_writer *writer, struct node *node,
     mp_write_key_uint(writer, "memberships", sum_of(active));
     mp_write_key_uint(writer, "missing", counts->missing);
     mp_write_key_uint(writer, "organizations", active->kind[KIND_ORGANIZATION]);
-    mp_write_text(writer, "own_group");
-    if (own->as == COUNTED_AS_GROUP)
-        mp_write_uint(writer, sum_of(&own->kinds));
-    else
-        mp_write_nil(writer);
-    mp_write_text(writer, "persons");
-    if (counts->persons_known)
-        mp_write_uint(writer, counts->persons);
-    else
-        mp_write_nil(writer);
+    value_write_key_uint_if(writer, "own_group", own->as == COUNTED_AS_GROUP,
+                            sum_of(&own->kinds));
+    value_write_key_uint_if(writer, "persons", counts->persons_known, counts->persons);
     mp_write_key_uint(writer, "revoked", rows_sum(&counts->revoked));
     write_rows(writer, "revoked_rows", &counts->revoked);
     write_rows(writer, "rows", &counts->rows);

@@ -31,13 +31,6 @@
 #include <stdio.h>
 #include <string.h>
 
-void day_write_date(struct mp_writer *writer, const char *key, int32_t date)
-{
-    char text[DATE_TEXT_SIZE];
-
-    mp_write_key_text(writer, key, date_format(date, text));
-}
-
 uint64_t day_expired(const struct tally_record *record)
 {
     const uint64_t counted = kinds_sum(record->tally.active);
@@ -204,26 +197,7 @@ static const char *problem_of(struct node *node, const struct day *day, const st
 
 static void write_text(struct mp_writer *writer, const char *key, const char *text)
 {
-    mp_write_text(writer, key);
-    if (text != NULL && text[0] != '\0')
-        mp_write_text(writer, text);
-    else
-        mp_write_nil(writer);
-}
-
-static void write_count(struct mp_writer *writer, const char *key, bool known, uint64_t count)
-{
-    mp_write_text(writer, key);
-    if (known)
-        mp_write_uint(writer, count);
-    else
-        mp_write_nil(writer);
-}
-
-static void write_time(struct mp_writer *writer, const char *key, uint64_t seconds)
-{
-    mp_write_text(writer, key);
-    value_write_time(writer, seconds != 0 ? seconds : UINT64_MAX);
+    value_write_key_string(writer, key, text != NULL && text[0] != '\0' ? text : NULL);
 }
 
 /* Return when the chapter's last heartbeat arrived, or 0 if none has since startup. */
@@ -247,7 +221,7 @@ static void write_removed(struct request *request, const struct line *line,
                        compare_tally(request->node, feed, &line->entry.record, &now) == OK &&
                        now.verdict != VERDICT_NOT_HELD;
 
-    write_count(writer, "removed_since", known, now.removed);
+    value_write_key_uint_if(writer, "removed_since", known, now.removed);
 }
 
 static void write_line(struct request *request, const struct line *line, const char *problem,
@@ -269,10 +243,11 @@ static void write_line(struct request *request, const struct line *line, const c
         hex_format(tally->roll, HASH_SIZE, roll);
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "affiliates", tally->active[KIND_AFFILIATE - 1]);
-    write_time(writer, "at", tally->at);
-    write_time(writer, "came", line->came_s);
-    write_count(writer, "changed_since", verdict == VERDICT_CHANGED || verdict == VERDICT_SAME,
-                line->entry.comparison.changed);
+    value_write_key_time(writer, "at", tally->at);
+    value_write_key_time(writer, "came", line->came_s);
+    value_write_key_uint_if(writer, "changed_since",
+                            verdict == VERDICT_CHANGED || verdict == VERDICT_SAME,
+                            line->entry.comparison.changed);
     mp_write_key_text(writer, "chapter", line->code);
     mp_write_text(writer, "compared");
     if (different || verdict == VERDICT_SAME)
@@ -316,12 +291,12 @@ static void write_group(const struct node *node, const char *code, bool known,
                         const uint32_t active[KINDS], struct mp_writer *writer)
 {
     const size_t map = mp_map_begin(writer);
-    write_count(writer, "affiliates", known, active[KIND_AFFILIATE - 1]);
+    value_write_key_uint_if(writer, "affiliates", known, active[KIND_AFFILIATE - 1]);
     mp_write_key_text(writer, "chapter", code);
-    write_count(writer, "individuals", known, active[KIND_INDIVIDUAL - 1]);
-    write_count(writer, "memberships", known, kinds_sum(active));
+    value_write_key_uint_if(writer, "individuals", known, active[KIND_INDIVIDUAL - 1]);
+    value_write_key_uint_if(writer, "memberships", known, kinds_sum(active));
     mp_write_key_text(writer, "name", roster_name_of(node, code));
-    write_count(writer, "organizations", known, active[KIND_ORGANIZATION - 1]);
+    value_write_key_uint_if(writer, "organizations", known, active[KIND_ORGANIZATION - 1]);
     subtotals_write_region(writer, node, code);
     mp_map_end(writer, map);
 }
@@ -409,7 +384,7 @@ void day_write_former_rates(struct mp_writer *writer, const struct day *day)
         const size_t map = mp_map_begin(writer);
         write_text(writer, "currency", day->former[i].terms.currency);
         write_rates(writer, &day->former[i].terms);
-        write_time(writer, "until", day->former[i].until_s);
+        value_write_key_time(writer, "until", day->former[i].until_s);
         mp_map_end(writer, map);
     }
 }
@@ -422,7 +397,7 @@ static void write_terms(struct mp_writer *writer, const struct ledger_day *held)
     mp_write_key_bool(writer, "closed", held->day.closed);
     mp_write_key_bool(writer, "closed_twice", held->closed_twice);
     write_text(writer, "currency", terms->currency);
-    day_write_date(writer, "date", terms->date);
+    value_write_key_date(writer, "date", terms->date);
     write_text(writer, "for", day_purpose_name(terms->purpose));
     day_write_former_rates(writer, &held->day);
 }
@@ -443,7 +418,7 @@ static void write_summary(struct mp_writer *writer, const struct ledger_day *hel
     for (size_t i = 0; i < held->day.result.count; i++)
         if (sum->problems[i] != NULL)
             mp_write_text(writer, held->day.tallies[i].code);
-    write_time(writer, "opened", held->opened_s);
+    value_write_key_time(writer, "opened", held->opened_s);
     mp_write_key_uint(writer, "organizations", sum->active[KIND_ORGANIZATION - 1]);
     write_rates(writer, terms);
 }
@@ -458,7 +433,7 @@ static void write_why(const struct node *node, const struct day *day, const stru
             continue;
         const size_t map = mp_map_begin(writer);
         mp_write_key_text(writer, "chapter", day->tallies[i].code);
-        write_time(writer, "heard", heard_s(node, day->tallies[i].code));
+        value_write_key_time(writer, "heard", heard_s(node, day->tallies[i].code));
         mp_write_key_text(writer, "problem", sum->problems[i]);
         mp_map_end(writer, map);
     }
@@ -521,8 +496,8 @@ static void write_limits(struct node *node, struct mp_writer *writer)
 {
     const int32_t today = day_today(node);
 
-    day_write_date(writer, "earliest", today + DAY_NOTICE_DAYS);
-    day_write_date(writer, "latest", today + DAY_AHEAD_DAYS_MAX);
+    value_write_key_date(writer, "earliest", today + DAY_NOTICE_DAYS);
+    value_write_key_date(writer, "latest", today + DAY_AHEAD_DAYS_MAX);
 }
 
 enum status control_days_list(struct request *request, struct mp_writer *writer)

@@ -41,7 +41,6 @@ void day_write_lapses_unknown(struct mp_writer *writer, const struct day *day,
                               const bool unknown[ORIGINS_MAX]);
 /* Write the key "former_rates". */
 void day_write_former_rates(struct mp_writer *writer, const struct day *day);
-void day_write_date(struct mp_writer *writer, const char *key, int32_t date);
 /* Return today, or the newest count date that has begun if that is later. */
 int32_t day_today(struct node *node);
 

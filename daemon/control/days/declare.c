@@ -4,6 +4,7 @@
 #include "daemon/control/days/day.h"
 #include "daemon/control/form.h"
 #include "daemon/control/request.h"
+#include "daemon/control/values.h"
 #include "daemon/days/days.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/result.h"
@@ -224,7 +225,7 @@ enum status control_days_withdraw(struct request *request, struct mp_writer *wri
     if ((status = result_declare(request->node, &held.day)) != OK)
         return day_answer(request, status, writer);
     const size_t map = mp_map_begin(writer);
-    day_write_date(writer, "date", none.date);
+    value_write_key_date(writer, "date", none.date);
     mp_write_key_bool(writer, "still_counted",
                       calendar_is_count_date(calendar_of(request->node), none.date));
     mp_map_end(writer, map);

@@ -8,6 +8,7 @@
 #include "daemon/control/listing.h"
 #include "daemon/control/request.h"
 #include "daemon/control/subtotals.h"
+#include "daemon/control/values.h"
 #include "daemon/days/ledger.h"
 #include "daemon/records/census.h"
 #include "daemon/trust/counted.h"
@@ -181,7 +182,7 @@ static enum status answer(struct request *request, enum day_stage stage,
     const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "closed_twice", held.closed_twice);
     mp_write_key_text(writer, "currency", terms->currency);
-    day_write_date(writer, "date", terms->date);
+    value_write_key_date(writer, "date", terms->date);
     day_write_former_rates(writer, day);
     write_groups(writer, &held);
     day_write_lapses_unknown(writer, day, unknown);

@@ -79,7 +79,7 @@ enum status control_roll_prove(struct request *request, struct mp_writer *writer
     roll_line_format(&line, text);
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", line.code);
-    day_write_date(writer, "date", line.date);
+    value_write_key_date(writer, "date", line.date);
     mp_write_key_text(writer, "line", text);
     mp_write_key_uint(writer, "number", line.number);
     mp_map_end(writer, map);
@@ -91,11 +91,7 @@ static void write_field(struct mp_writer *writer, const struct slice values[TIER
 {
     const struct slice raw = history_field(values, slice_of_text(name));
 
-    mp_write_text(writer, name);
-    if (raw.size != 0)
-        value_write(writer, raw);
-    else
-        mp_write_nil(writer);
+    value_write_key(writer, name, raw);
 }
 
 /* Write a voter with their current name and e-mail address.  A voter who has since been removed
@@ -116,8 +112,7 @@ static enum status write_place(struct node *node, const struct roll_place *place
             values[tier] = row.value[tier];
         status = store_get_private(&node->turn->txn, place->id, &values[TIER_CHAPTER]);
         write_field(writer, values, "email");
-        mp_write_text(writer, "id");
-        value_write_uuid(writer, place->id);
+        value_write_key_uuid(writer, "id", place->id);
         mp_write_key_text(writer, "kind", member_kind_name((enum member_kind)place->kind));
         write_field(writer, values, "name");
     }

@@ -7,6 +7,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
 #include "daemon/control/request.h"
+#include "daemon/control/values.h"
 #include "daemon/days/joined.h"
 #include "daemon/days/ledger.h"
 #include "daemon/own/tiers_preset.h"
@@ -267,7 +268,7 @@ static void write_point(struct mp_writer *writer, const struct trend *trend, siz
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "affiliates", line_of(trend, KIND_AFFILIATE)[point]);
     mp_write_key_bool(writer, "closed", trend->points[point].closed);
-    day_write_date(writer, "date", trend->points[point].date);
+    value_write_key_date(writer, "date", trend->points[point].date);
     mp_write_key_uint(writer, "groups", line_of(trend, LINE_GROUPS)[point]);
     mp_write_key_uint(writer, "groups_missing", trend->points[point].groups_missing);
     mp_write_key_uint(writer, "individuals", line_of(trend, KIND_INDIVIDUAL)[point]);
@@ -287,15 +288,6 @@ static bool is_shown(const struct trend *trend, size_t line)
         if (line_of(trend, line)[point] != 0)
             return true;
     return false;
-}
-
-static void write_text_or_nil(struct mp_writer *writer, const char *key, const char *text)
-{
-    mp_write_text(writer, key);
-    if (text != NULL)
-        mp_write_text(writer, text);
-    else
-        mp_write_nil(writer);
 }
 
 static void write_series(struct mp_writer *writer, const struct node *node,
@@ -321,12 +313,12 @@ static void write_series(struct mp_writer *writer, const struct node *node,
     }
     const size_t map = mp_map_begin(writer);
     write_doubling(writer, trend, line);
-    write_text_or_nil(writer, "key", key);
+    value_write_key_string(writer, "key", key);
     mp_write_text(writer, "memberships");
     mp_write_array(writer, trend->count - trend->first);
     for (size_t point = trend->first; point < trend->count; point++)
         mp_write_uint(writer, line_of(trend, line)[point]);
-    write_text_or_nil(writer, "name", name != NULL ? name : key);
+    value_write_key_string(writer, "name", name != NULL ? name : key);
     mp_map_end(writer, map);
 }
 
@@ -347,10 +339,10 @@ static void write_lines(struct mp_writer *writer, const struct trend *trend, siz
 static void write_trend(struct mp_writer *writer, struct node *node, const struct trend *trend)
 {
     const size_t map = mp_map_begin(writer);
-    write_text_or_nil(writer, "by", trend->by == TREND_ALL ? NULL : by_names[trend->by]);
+    value_write_key_string(writer, "by", trend->by == TREND_ALL ? NULL : by_names[trend->by]);
     mp_write_key_uint(writer, "chapters_revoked", counted_revoked_chapters(trend->node));
     write_doubling(writer, trend, LINE_ALL);
-    day_write_date(writer, "doubling_since", trend->points[base_of(trend)].date);
+    value_write_key_date(writer, "doubling_since", trend->points[base_of(trend)].date);
     mp_write_text(writer, "group_series");
     write_lines(writer, trend, trend->first_group, trend->lines);
     mp_write_text(writer, "points");

@@ -171,11 +171,8 @@ void at_hq_write(struct mp_writer *writer, const struct node *node)
     (void)at_hq_find(node, &finding);
     const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "arriving", fetch_progress_is_uploading(node));
-    mp_write_text(writer, "behind_changes");
-    if (since_ms != 0 && count_missing(node) == 0)
-        mp_write_nil(writer);
-    else
-        mp_write_uint(writer, count_missing(node));
+    value_write_key_uint_if(writer, "behind_changes", since_ms == 0 || count_missing(node) != 0,
+                            count_missing(node));
     mp_write_key_uint(writer, "behind_seconds", since_ms != 0 ? (uint64_t)age_ms / 1000 : 0);
     mp_write_key_text(writer, "cause", finding_general_word(finding.cause));
     fetch_report_write(writer, node, &upload);

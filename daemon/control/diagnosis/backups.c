@@ -173,11 +173,7 @@ void backups_write(struct node *node, struct mp_writer *writer)
     const struct verdict verdict = judge(node);
 
     const size_t map = mp_map_begin(writer);
-    mp_write_text(writer, "age_seconds");
-    if (verdict.dated)
-        mp_write_uint(writer, verdict.age_s);
-    else
-        mp_write_nil(writer);
+    value_write_key_uint_if(writer, "age_seconds", verdict.dated, verdict.age_s);
     mp_write_key_bool(writer, "due", verdict.reason != NOT_DUE);
     value_write_key_text(writer, "reason", slice_of_text(reason_words[verdict.reason]));
     value_write_key_time(writer, "time", verdict.time_s);

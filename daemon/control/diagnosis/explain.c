@@ -8,6 +8,7 @@
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/diagnosis/sources.h"
 #include "daemon/control/request.h"
+#include "daemon/control/values.h"
 #include "daemon/core/freshness.h"
 #include "daemon/hq/invitation.h"
 #include "daemon/trust/roster.h"
@@ -70,12 +71,10 @@ static void write_fresh(struct mp_writer *writer, const struct node *node,
 static void write_heard(struct mp_writer *writer, const struct node *node,
                         const struct node_feed *feed)
 {
-    mp_write_text(writer, "heard_seconds");
-    if (freshness_heard_ms(&feed->replica) == 0)
-        mp_write_nil(writer);
-    else
-        mp_write_uint(writer,
-                      (uint64_t)(turn_now(node) - freshness_heard_ms(&feed->replica)) / 1000);
+    const int64_t heard_ms = freshness_heard_ms(&feed->replica);
+
+    value_write_key_uint_if(writer, "heard_seconds", heard_ms != 0,
+                            (uint64_t)(turn_now(node) - heard_ms) / 1000);
 }
 
 /* Write why the relevant connection is down.  That is the connection to the chapter, or the one

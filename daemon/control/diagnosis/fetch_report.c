@@ -5,6 +5,7 @@
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/listing.h"
+#include "daemon/control/values.h"
 #include "daemon/sync/fetch_progress.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -51,16 +52,6 @@ static bool has_estimate(const struct progress *progress)
 
 /* --- replies ------------------------------------------------------------------------------ */
 
-static void write_if_known(struct mp_writer *writer, const char *key, bool known,
-                           uint64_t value)
-{
-    mp_write_text(writer, key);
-    if (known)
-        mp_write_uint(writer, value);
-    else
-        mp_write_nil(writer);
-}
-
 void fetch_report_write(struct mp_writer *writer, const struct node *node,
                         const struct fetch_report *fetch)
 {
@@ -73,14 +64,14 @@ void fetch_report_write(struct mp_writer *writer, const struct node *node,
     }
     const uint64_t speed = progress_speed(node, progress->peer, fetch->way);
     const size_t map = mp_map_begin(writer);
-    write_if_known(writer, "bytes_per_second", speed != 0, speed);
+    value_write_key_uint_if(writer, "bytes_per_second", speed != 0, speed);
     mp_write_key_uint(writer, "done", progress->done);
     mp_write_key_bool(writer, "interrupted", progress->interrupted);
     mp_write_key_text(writer, "peer", node->feeds->peers[progress->peer]->code);
-    write_if_known(writer, "remaining_seconds", has_estimate(progress),
-                   (uint64_t)(progress->remaining_ms + 999) / 1000);
+    value_write_key_uint_if(writer, "remaining_seconds", has_estimate(progress),
+                            (uint64_t)(progress->remaining_ms + 999) / 1000);
     mp_write_key_bool(writer, "slow", progress_is_slow(node, progress->peer));
-    write_if_known(writer, "total", progress->total != 0, progress->total);
+    value_write_key_uint_if(writer, "total", progress->total != 0, progress->total);
     mp_map_end(writer, map);
 }
 

@@ -4,6 +4,7 @@
  * A path is either a direct connection to the chapter's node or a connection to a peer that
  * relays the feed. */
 #include "daemon/control/diagnosis/path.h"
+#include "daemon/control/values.h"
 #include "daemon/sync/ports.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -145,11 +146,8 @@ static void write_path(struct mp_writer *writer, const struct node *node, uint32
     const bool direct = strcmp(holder->code, node->feeds->list[feed]->replica.feed.origin) == 0;
 
     const size_t map = mp_map_begin(writer);
-    mp_write_text(writer, "address");
-    if (link != NULL && link->address[0] != '\0')
-        mp_write_text(writer, link->address);
-    else
-        mp_write_nil(writer);
+    value_write_key_string(writer, "address",
+                           link != NULL && link->address[0] != '\0' ? link->address : NULL);
     mp_write_key_text(writer, "chapter", holder->code);
     mp_write_key_bool(writer, "dialled", link != NULL && link->dialled);
     mp_write_key_bool(writer, "direct", direct);

@@ -34,14 +34,6 @@ static bool is_wanted(const struct request *request, const char *code)
     return !chapter->given || strcmp(chapter->code, code) == 0;
 }
 
-static void write_or_nil(struct mp_writer *writer, const char *text)
-{
-    if (text != NULL)
-        mp_write_text(writer, text);
-    else
-        mp_write_nil(writer);
-}
-
 /* --- this node ---------------------------------------------------------------------------- */
 
 static bool is_quarantined(const struct node *node)
@@ -91,8 +83,7 @@ static void write_node(struct mp_writer *writer, struct node *node)
     backups_write(node, writer);
     mp_write_key_text(writer, "chapter", node->self->code);
     mp_write_key_bool(writer, "erased_unknown", alarms_erased_unknown(node));
-    mp_write_text(writer, "federation");
-    value_write_hex(writer, node->self->federation, HASH_SIZE);
+    value_write_key_hex(writer, "federation", node->self->federation, HASH_SIZE);
     mp_write_key_text(writer, "federation_name", node->self->genesis.name);
     mp_write_key_text(writer, "name", roster_name_of(node, node->self->code));
     fetch_report_write(writer, node, &fetches);
@@ -196,11 +187,9 @@ static void write_feed(struct mp_writer *writer, struct node *node, uint32_t ind
     write_hash_or_empty(writer, "head_hash", known, mine[TIER_FEDERATION].hash);
     mp_write_text(writer, "head_time");
     in_sync_write_head_time(writer, node, feed);
-    mp_write_text(writer, "hold_reason");
-    write_or_nil(writer, hold_reason(node, feed));
+    value_write_key_string(writer, "hold_reason", hold_reason(node, feed));
     mp_write_key_uint(writer, "hq_seq", mine[TIER_HQ].seq);
-    mp_write_text(writer, "left_out");
-    write_or_nil(writer, counted_as_name(counted_as(node, index)));
+    value_write_key_string(writer, "left_out", counted_as_name(counted_as(node, index)));
     mp_write_key_uint(writer, "members", census_members(node, feed, MEMBER_NONE));
     mp_write_key_text(writer, "name", roster_name_of(node, feed->replica.feed.origin));
     fetch_report_write(writer, node, &fetch);
@@ -283,27 +272,19 @@ static void write_peer(struct mp_writer *writer, const struct node *node,
     char version[VERSION_TEXT_SIZE];
 
     const size_t map = mp_map_begin(writer);
-    mp_write_text(writer, "address");
-    write_or_nil(writer, view->address);
+    value_write_key_string(writer, "address", view->address);
     mp_write_key_text(writer, "chapter", view->peer->code);
     mp_write_key_bool(writer, "dialled", view->dialled);
-    mp_write_text(writer, "last_seen_seconds");
-    if (view->last_seen_ms != 0)
-        mp_write_uint(writer, (uint64_t)(turn_now(node) - view->last_seen_ms) / 1000);
-    else
-        mp_write_nil(writer);
-    mp_write_text(writer, "link");
-    if (view->has_link)
-        mp_write_uint(writer, view->link);
-    else
-        mp_write_nil(writer);
+    value_write_key_uint_if(writer, "last_seen_seconds", view->last_seen_ms != 0,
+                            (uint64_t)(turn_now(node) - view->last_seen_ms) / 1000);
+    value_write_key_uint_if(writer, "link", view->has_link, view->link);
     mp_write_key_uint(writer, "sent", up ? own : claimed);
     mp_write_key_bool(writer, "slow", progress_is_slow(node, view->index));
     mp_write_key_text(writer, "state", view->state);
     mp_write_key_uint(writer, "stored", claimed);
     mp_write_key_uint(writer, "verified", claimed);
-    mp_write_text(writer, "version");
-    write_or_nil(writer, value_version(node->links->contacts[view->index].software, version));
+    value_write_key_string(writer, "version",
+                           value_version(node->links->contacts[view->index].software, version));
     mp_map_end(writer, map);
 }
 

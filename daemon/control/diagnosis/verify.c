@@ -136,11 +136,9 @@ static enum status hear_other(struct request *request)
 static void write_local(struct mp_writer *writer, const struct verify_difference *difference)
 {
     const size_t map = mp_map_begin(writer);
-    mp_write_text(writer, "actual");
-    value_write_hex(writer, difference->actual, HASH_SIZE);
+    value_write_key_hex(writer, "actual", difference->actual, HASH_SIZE);
     mp_write_key_text(writer, "chapter", difference->origin);
-    mp_write_text(writer, "expected");
-    value_write_hex(writer, difference->expected, HASH_SIZE);
+    value_write_key_hex(writer, "expected", difference->expected, HASH_SIZE);
     mp_write_key_text(writer, "reason", difference->reason);
     mp_map_end(writer, map);
 }

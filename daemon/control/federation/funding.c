@@ -79,8 +79,7 @@ static void write_income(struct mp_writer *writer, const struct income *income)
 {
     const size_t map = mp_map_begin(writer);
     write_money(writer, income->amount, income->currency);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, income->id);
+    value_write_key_uuid(writer, "id", income->id);
     value_write_key_text(writer, "source", income->source);
     mp_write_key_uint(writer, "year", income->year);
     mp_map_end(writer, map);

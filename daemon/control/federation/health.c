@@ -134,15 +134,6 @@ static void say_remedy(const struct verdict *verdict, enum rule_kind kind,
     }
 }
 
-static void write_since(struct mp_writer *writer, bool known, int32_t since)
-{
-    mp_write_text(writer, "since");
-    if (known)
-        value_write_date(writer, since);
-    else
-        mp_write_nil(writer);
-}
-
 static void write_finding(struct mp_writer *writer, const struct verdict *verdict,
                           enum rule_kind kind)
 {
@@ -164,7 +155,7 @@ static void write_finding(struct mp_writer *writer, const struct verdict *verdic
     mp_write_key_bool(writer, "kept", !finding->broken);
     value_write_key_text(writer, "remedy", slice_of_text(remedy));
     mp_write_key_text(writer, "rule", rule_name(kind));
-    write_since(writer, finding->broken, finding->since);
+    value_write_key_date_if(writer, "since", finding->broken, finding->since);
     mp_write_key_bool(writer, "undated", finding->undated);
     mp_write_text(writer, "wanted");
     rule_write(writer, &verdict->rules, kind);
@@ -188,7 +179,8 @@ static void write_chapter(struct mp_writer *writer, const struct roster_entry *e
     mp_write_key_text(writer, "name", entry->name);
     value_write_key_text(writer, "region", slice_of_text(entry->region));
     listing_write(writer, "rules", &findings);
-    write_since(writer, verdict->health.state != HEALTH_GOOD, verdict->health.since);
+    value_write_key_date_if(writer, "since", verdict->health.state != HEALTH_GOOD,
+                            verdict->health.since);
     mp_write_key_text(writer, "state", states[verdict->health.state]);
     mp_write_key_text(writer, "type", entry->is_group ? "group" : "chapter");
     mp_write_key_bool(writer, "undated", verdict->health.undated);

@@ -177,11 +177,7 @@ static void write_invitation(struct mp_writer *writer, const struct node *node,
     mp_write_text(writer, "expires");
     value_write_time(writer, invitation->expires);
     mp_write_key_text(writer, "id", id);
-    mp_write_text(writer, "key");
-    if (known)
-        value_write_hex(writer, invitation->curve_key, KEY_SIZE);
-    else
-        mp_write_nil(writer);
+    value_write_key_hex(writer, "key", known ? invitation->curve_key : NULL, KEY_SIZE);
     mp_write_key_text(writer, "name", invitation->name);
     value_write_key_text(writer, "region", slice_of_text(region));
     mp_write_key_text(writer, "state", state_of(invitation, now_s));

@@ -28,19 +28,13 @@ static void write_office(struct mp_writer *writer, const char *chapter, bool rev
 
     const size_t map = mp_map_begin(writer);
     value_write_key_text(writer, "appointed_by", office->appointed_by);
-    mp_write_text(writer, "begins");
-    value_write_date(writer, office->begins);
+    value_write_key_date(writer, "begins", office->begins);
     value_write_key_text(writer, "body", office->body);
     mp_write_key_text(writer, "chapter", chapter);
     mp_write_key_bool(writer, "chapter_revoked", revoked);
-    mp_write_text(writer, "ends");
-    if (office->ends == OFFICE_OPEN_END)
-        mp_write_nil(writer);
-    else
-        value_write_date(writer, office->ends);
+    value_write_key_date_if(writer, "ends", office->ends != OFFICE_OPEN_END, office->ends);
     value_write_key_text(writer, "holder", office->holder);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, office->id);
+    value_write_key_uuid(writer, "id", office->id);
     if (overlaps != NULL)
         listing_write(writer, "overlaps", overlaps);
     value_write_key_text(writer, "seat", office->seat);

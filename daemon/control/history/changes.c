@@ -70,11 +70,9 @@ static void add_item(struct page *page, const char *op, const char *chapter,
         memcpy(id_hash, change->id, ID_SIZE);
         if (change->type == RECORD_MEMBER) {
             erased_record_id(RECORD_ERASURE, change->id, id_hash);
-            mp_write_text(writer, "id");
-            value_write_uuid(writer, change->id);
+            value_write_key_uuid(writer, "id", change->id);
         }
-        mp_write_text(writer, "id_hash");
-        value_write_hex(writer, id_hash, ID_SIZE);
+        value_write_key_hex(writer, "id_hash", id_hash, ID_SIZE);
     }
     if (member != NULL) {
         mp_write_text(writer, "member");

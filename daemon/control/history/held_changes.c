@@ -20,15 +20,6 @@ struct walk {
 
 /* --- comparing two versions --------------------------------------------------------------- */
 
-static void write_value(struct mp_writer *writer, const char *key, struct slice raw)
-{
-    mp_write_text(writer, key);
-    if (raw.size == 0)
-        mp_write_nil(writer);
-    else
-        value_write(writer, raw);
-}
-
 /* List the fields of `values` that `other` lacks.  If `values` is the earlier version, also
  * list those that differ. */
 static enum status list_fields(struct listing *listing, const struct slice values[TIERS_ALL],
@@ -52,8 +43,8 @@ static enum status list_fields(struct listing *listing, const struct slice value
             continue;
         writer = listing_add(listing);
         const size_t map = mp_map_begin(writer);
-        write_value(writer, "after", is_earlier ? other_raw : raw);
-        write_value(writer, "before", is_earlier ? raw : other_raw);
+        value_write_key(writer, "after", is_earlier ? other_raw : raw);
+        value_write_key(writer, "before", is_earlier ? raw : other_raw);
         value_write_key_text(writer, "field", name);
         mp_map_end(writer, map);
     }
@@ -108,11 +99,7 @@ static enum status list_change(struct walk *walk, const struct history_entry *en
     listing_write(writer, "fields", &fields);
     value_write_key_text(writer, "file", slice_of_text(walk->bulk ? "" : import.file));
     mp_write_key_bool(writer, "gap", precedes_gap(walk, entry, time_s));
-    mp_write_text(writer, "import");
-    if (walk->import == 0 || walk->bulk)
-        mp_write_nil(writer);
-    else
-        mp_write_uint(writer, walk->import);
+    value_write_key_uint_if(writer, "import", walk->import != 0 && !walk->bulk, walk->import);
     mp_write_key_text(writer, "op", op_of(entry));
     mp_write_text(writer, "time");
     value_write_time(writer, time_s);

@@ -97,10 +97,8 @@ static enum status list_transfer(struct held *held, const char *origin,
     mp_write_key_text(writer, "chapter", origin);
     mp_write_key_bool(writer, "encrypted_copy", transfer->sealed.size != 0);
     mp_write_key_text(writer, "from", transfer->from);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, transfer->id);
-    mp_write_text(writer, "new_id");
-    value_write_uuid(writer, new_id);
+    value_write_key_uuid(writer, "id", transfer->id);
+    value_write_key_uuid(writer, "new_id", new_id);
     value_write_key_time(writer, "since", transfer->since);
     mp_write_key_text(writer, "state", transfer_state_name(transfer->state));
     mp_write_key_text(writer, "to", transfer->to);
@@ -156,8 +154,7 @@ static enum status list_trail(struct held *held, uint32_t feed, enum record_type
         mp_write_key_text(writer, "chapter", stop.chapter);
         if (roster_is_dissolved(held->node, stop.chapter))
             mp_write_key_bool(writer, "dissolved", true);
-        mp_write_text(writer, "id");
-        value_write_uuid(writer, stop.member);
+        value_write_key_uuid(writer, "id", stop.member);
         mp_write_key_text(writer, "when", type == RECORD_ARRIVAL ? "earlier" : "later");
         mp_map_end(writer, map);
     }
@@ -283,10 +280,8 @@ enum status held_reviews(struct held *held)
             continue;
         writer = held_add(held, HELD_REVIEWS);
         const size_t map = mp_map_begin(writer);
-        mp_write_text(writer, "fields");
-        value_write(writer, review.fields);
-        mp_write_text(writer, "id");
-        value_write_uuid(writer, review.id);
+        value_write_key(writer, "fields", review.fields);
+        value_write_key_uuid(writer, "id", review.id);
         mp_write_key_text(writer, "matched_by", by);
         value_write_key_text(writer, "reason", review.reason);
         value_write_key_time(writer, "time", review.time_s);
@@ -308,8 +303,7 @@ static void list_places(struct held *held, int32_t date, size_t index,
             continue;
         writer = held_add(held, HELD_ROLLS);
         const size_t map = mp_map_begin(writer);
-        mp_write_text(writer, "date");
-        value_write_date(writer, date);
+        value_write_key_date(writer, "date", date);
         mp_write_key_text(writer, "kind", member_kind_name((enum member_kind)place->kind));
         mp_write_key_uint(writer, "number", index * ROLL_BLOCK + i + 1);
         mp_map_end(writer, map);

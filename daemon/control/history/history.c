@@ -171,8 +171,7 @@ static void write_fields(struct mp_writer *writer, const struct held *held)
             const size_t map = mp_map_begin(item);
             value_write_key_text(item, "field", name);
             mp_write_key_text(item, "tier", tier_name((enum tier)tier));
-            mp_write_text(item, "value");
-            value_write(item, raw);
+            value_write_key(item, "value", raw);
             mp_map_end(item, map);
         }
     }
@@ -223,8 +222,7 @@ static void write_record(struct mp_writer *writer, const struct answer *answer)
     mp_write_key_text(writer, "federation_name", node->self->genesis.name);
     write_fields(writer, held);
     mp_write_key_uint(writer, "history_days", history_days(node));
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, held->id);
+    value_write_key_uuid(writer, "id", held->id);
     mp_write_key_text(writer, "node", node->self->code);
     value_write_key_text(writer, "node_name", name_of(node, node->self->code));
     mp_write_key_bool(writer, "own", is_own(answer));

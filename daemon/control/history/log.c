@@ -67,8 +67,7 @@ static void write_change(struct log *log, const struct node_feed *feed,
     mp_write_key_uint(writer, "epoch", feed->replica.feed.tier[TIER_FEDERATION].epoch);
     mp_write_text(writer, "fields");
     record_view_write_fields(&log->view, writer);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, change->id);
+    value_write_key_uuid(writer, "id", change->id);
     if (facts->name.size != 0)
         value_write_key_text(writer, "name", facts->name);
     mp_write_key_text(writer, "op", removal ? "remove" : "put");

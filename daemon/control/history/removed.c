@@ -113,8 +113,7 @@ static enum status list_one(const struct page *page, uint64_t number, struct lis
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", page->node->self->code);
     value_write_key_text(writer, "email", history_text(entry.before, "email"));
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, entry.id);
+    value_write_key_uuid(writer, "id", entry.id);
     value_write_key_text(writer, "name", history_text(entry.before, "name"));
     value_write_key_time(writer, "removed", removal ? stored.time_s : 0);
     mp_write_key_bool(writer, "restorable",

@@ -122,8 +122,7 @@ void bulk_write_failure(struct node *node, struct mp_writer *writer, const uint8
     mp_write_key_text(writer, "code", status_name(status));
     mp_write_key_text(writer, "error", error);
     refusal_write_field(writer, &copy);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, id);
+    value_write_key_uuid(writer, "id", id);
     bulk_write_name(node, writer, id);
     mp_write_key_bool(writer, "ok", false);
     refusal_write_values(writer, &copy);

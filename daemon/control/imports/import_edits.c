@@ -61,8 +61,7 @@ static enum status visit(void *context, uint64_t number, uint64_t time_s, struct
         return OK;
     writer = listing_add(&walk->edits);
     mp_write_map(writer, 2);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, entry.id);
+    value_write_key_uuid(writer, "id", entry.id);
     value_write_key_time(writer, "time", time_s);
     return OK;
 }

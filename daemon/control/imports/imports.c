@@ -76,15 +76,6 @@ enum status control_import_limits(struct request *request, struct mp_writer *wri
 
 /* --- listing ------------------------------------------------------------------------------ */
 
-static void write_number(struct mp_writer *writer, const char *key, uint64_t number)
-{
-    mp_write_text(writer, key);
-    if (number == 0)
-        mp_write_nil(writer);
-    else
-        mp_write_uint(writer, number);
-}
-
 static void write_import(struct mp_writer *writer, const struct import *import)
 {
     const size_t map = mp_map_begin(writer);
@@ -95,8 +86,8 @@ static void write_import(struct mp_writer *writer, const struct import *import)
     mp_write_key_uint(writer, "removed", import->removed);
     mp_write_text(writer, "time");
     value_write_time(writer, import->time_s);
-    write_number(writer, "undoes", import->undoes);
-    write_number(writer, "undone_by", import->undone_by);
+    value_write_key_uint_if(writer, "undoes", import->undoes != 0, import->undoes);
+    value_write_key_uint_if(writer, "undone_by", import->undone_by != 0, import->undone_by);
     mp_write_key_text(writer, "who", import->who);
     mp_map_end(writer, map);
 }
@@ -150,8 +141,7 @@ enum status control_members_restore(struct request *request, struct mp_writer *w
                                   : "chapterctl members list --search TEXT",
                               "%s", result.error);
     const size_t map = mp_map_begin(writer);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, result.id);
+    value_write_key_uuid(writer, "id", result.id);
     mp_write_key_uint(writer, "seq", result.seq);
     mp_map_end(writer, map);
     return OK;

@@ -99,15 +99,9 @@ static enum status write_review(struct node *node, struct store_txn *txn,
     enum status status = OK;
 
     const size_t map = mp_map_begin(writer);
-    mp_write_text(writer, "fields");
-    value_write(writer, review->fields);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, review->id);
-    mp_write_text(writer, "import");
-    if (review->import == 0)
-        mp_write_nil(writer);
-    else
-        mp_write_uint(writer, review->import);
+    value_write_key(writer, "fields", review->fields);
+    value_write_key_uuid(writer, "id", review->id);
+    value_write_key_uint_if(writer, "import", review->import != 0, review->import);
     mp_write_text(writer, "member");
     if (review->has_member)
         status = write_member(node, txn, review->member, writer);
@@ -203,16 +197,8 @@ enum status control_review_answer(struct request *request, struct mp_writer *wri
                               "chapterctl import review", "%s%s%s", result.field,
                               result.field[0] == '\0' ? "" : ": ", result.error);
     const size_t map = mp_map_begin(writer);
-    mp_write_text(writer, "import");
-    if (import == 0)
-        mp_write_nil(writer);
-    else
-        mp_write_uint(writer, import);
-    mp_write_text(writer, "member");
-    if (import == 0)
-        mp_write_nil(writer);
-    else
-        value_write_uuid(writer, result.id);
+    value_write_key_uint_if(writer, "import", import != 0, import);
+    value_write_key_uuid(writer, "member", import == 0 ? NULL : result.id);
     consequences_write_status(writer, &result);
     consequences_write_warnings(writer, &result);
     mp_map_end(writer, map);

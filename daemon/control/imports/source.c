@@ -47,10 +47,8 @@ static void write_source(struct node *node, struct mp_writer *writer)
     value_write_key_time(writer, "last_read", source->read_s);
     value_write_key_time(writer, "last_run", source->tried_s);
     mp_write_key_text(writer, "location", source->location);
-    mp_write_text(writer, "notes");
-    value_write(writer, slice_of(source->notes.bytes, source->notes.size));
-    mp_write_text(writer, "options");
-    value_write(writer, slice_of(source->options.bytes, source->options.size));
+    value_write_key(writer, "notes", slice_of(source->notes.bytes, source->notes.size));
+    value_write_key(writer, "options", slice_of(source->options.bytes, source->options.size));
     value_write_key_time(writer, "running_since", source->begun_s);
     mp_write_key_text(writer, "state", sources_state_name(list_source_report(node).state));
     mp_write_key_bool(writer, "undone", source->undone);

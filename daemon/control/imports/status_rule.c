@@ -4,19 +4,11 @@
  * neither a copy of the rule nor a request for each row. */
 #include "daemon/control/commands.h"
 #include "daemon/control/listing.h"
+#include "daemon/control/values.h"
 #include "daemon/own/membership.h"
 #include "proto/date.h"
 
 #define DATE_MIN (-25567) /* 1900-01-01 */
-
-static void write_status(struct mp_writer *writer, const char *key, enum member_status status)
-{
-    mp_write_text(writer, key);
-    if (status == MEMBER_NONE)
-        mp_write_nil(writer);
-    else
-        mp_write_text(writer, member_status_name(status));
-}
 
 /* List the change, for all expiry dates from its own to `until`, if the rule gives it another
  * status than the row or the member has. */
@@ -35,10 +27,10 @@ static void list_case(struct listing *cases, const struct membership_change *cha
     const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "date_changed", change->date_changed);
     mp_write_key_text(writer, "from", date_format(change->expires, text));
-    write_status(writer, "given", change->given);
-    write_status(writer, "status", status);
+    value_write_key_string(writer, "given", member_status_name(change->given));
+    value_write_key_string(writer, "status", member_status_name(status));
     mp_write_key_text(writer, "until", date_format(until, text));
-    write_status(writer, "was", change->was);
+    value_write_key_string(writer, "was", member_status_name(change->was));
     mp_map_end(writer, map);
 }
 

@@ -24,15 +24,6 @@ struct page {
     bool with_codes;
 };
 
-static void write_raw_or_nil(struct mp_writer *writer, const char *key, struct slice raw)
-{
-    mp_write_text(writer, key);
-    if (raw.size == 0)
-        mp_write_nil(writer);
-    else
-        value_write(writer, raw);
-}
-
 static void note_left(void *context, const struct undo_left *left)
 {
     struct page *page = context;
@@ -40,18 +31,13 @@ static void note_left(void *context, const struct undo_left *left)
 
     page->count++;
     const size_t map = mp_map_begin(writer);
-    write_raw_or_nil(writer, "before", left->before);
+    value_write_key(writer, "before", left->before);
     if (page->with_codes)
         mp_write_key_text(writer, "code", left->code);
-    mp_write_text(writer, "field");
-    if (left->field.size == 0)
-        mp_write_nil(writer);
-    else
-        mp_write_str(writer, left->field);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, left->id);
-    write_raw_or_nil(writer, "name", left->name);
-    write_raw_or_nil(writer, "now", left->now);
+    value_write_key_text(writer, "field", left->field);
+    value_write_key_uuid(writer, "id", left->id);
+    value_write_key(writer, "name", left->name);
+    value_write_key(writer, "now", left->now);
     mp_write_key_text(writer, "reason", left->reason);
     mp_map_end(writer, map);
 }

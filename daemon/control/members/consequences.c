@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* consequences.c - Encode a write's status change and warnings for a reply. */
 #include "daemon/control/members/consequences.h"
+#include "daemon/control/values.h"
 
 static const struct {
     const char *code;
@@ -52,11 +53,7 @@ void consequences_write_status(struct mp_writer *writer, const struct write_resu
         return;
     mp_write_text(writer, "status_change");
     const size_t map = mp_map_begin(writer);
-    mp_write_text(writer, "from");
-    if (result->status_before == MEMBER_NONE)
-        mp_write_nil(writer);
-    else
-        mp_write_text(writer, member_status_name(result->status_before));
+    value_write_key_string(writer, "from", member_status_name(result->status_before));
     mp_write_key_text(writer, "to", member_status_name(result->status_after));
     mp_map_end(writer, map);
 }

@@ -57,13 +57,11 @@ static enum status list_one(struct node *node, struct store_txn *txn,
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", membership->origin);
     value_write_key_text(writer, "email", text_of(&member, "email"));
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, membership->id);
+    value_write_key_uuid(writer, "id", membership->id);
     value_write_key_text(writer, "joined", text_of(&member, "joined"));
     mp_write_key_bool(writer, "kept", kept != 0);
     value_write_key_text(writer, "name", text_of(&member, "name"));
-    mp_write_text(writer, "person");
-    value_write_hex(writer, membership->hash, PERSON_HASH_SIZE);
+    value_write_key_hex(writer, "person", membership->hash, PERSON_HASH_SIZE);
     mp_map_end(writer, map);
     return OK;
 }

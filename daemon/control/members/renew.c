@@ -239,18 +239,12 @@ static void write_renewed(struct request *request, struct mp_writer *writer,
                           const struct renewal *renewal, int32_t until,
                           const struct write_result *result)
 {
-    char date[DATE_TEXT_SIZE];
-
     const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "changed", until != renewal->expires || result->status_followed);
-    mp_write_key_text(writer, "expires", date_format(until, date));
-    mp_write_text(writer, "expires_before");
-    if (renewal->expires == MEMBERSHIP_NO_DATE)
-        mp_write_nil(writer);
-    else
-        mp_write_text(writer, date_format(renewal->expires, date));
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, renewal->id);
+    value_write_key_date(writer, "expires", until);
+    value_write_key_date_if(writer, "expires_before", renewal->expires != MEMBERSHIP_NO_DATE,
+                            renewal->expires);
+    value_write_key_uuid(writer, "id", renewal->id);
     bulk_write_name(request->node, writer, renewal->id);
     mp_write_key_bool(writer, "ok", true);
     mp_write_key_bool(writer, "repeated", renewal->repeated);

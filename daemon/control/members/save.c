@@ -257,8 +257,7 @@ static enum status write_saved(const struct save *save, const struct op_outcome 
 
     const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "created", !save->op.has_id);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, outcome->id);
+    value_write_key_uuid(writer, "id", outcome->id);
     if (!save->op.remove) {
         const enum status status = lookup_by_id(node, node->feeds->own, outcome->id, &member);
 

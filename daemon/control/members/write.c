@@ -160,11 +160,7 @@ static void write_outcome(struct mp_writer *writer, const struct op_outcome *out
     const size_t map = mp_map_begin(writer);
     if (!ok)
         write_failure(writer, outcome, outcome->result.conflict);
-    mp_write_text(writer, "id");
-    if (outcome->has_id)
-        value_write_uuid(writer, outcome->id);
-    else
-        mp_write_nil(writer);
+    value_write_key_uuid(writer, "id", outcome->has_id ? outcome->id : NULL);
     mp_write_key_bool(writer, "ok", ok);
     if (ok) {
         mp_write_key_uint(writer, "seq", outcome->result.seq);

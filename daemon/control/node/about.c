@@ -27,22 +27,6 @@ static const char *state_name(enum chapter_state state)
     return names[state];
 }
 
-static void write_key_hex(struct mp_writer *writer, const char *key, const void *data,
-                          size_t size)
-{
-    mp_write_text(writer, key);
-    value_write_hex(writer, data, size);
-}
-
-static void write_uint_or_nil(struct mp_writer *writer, const char *key, uint64_t number)
-{
-    mp_write_text(writer, key);
-    if (number != 0)
-        mp_write_uint(writer, number);
-    else
-        mp_write_nil(writer);
-}
-
 void about_write_chapter(struct mp_writer *writer, const struct roster_entry *entry)
 {
     const size_t map = mp_map_begin(writer);
@@ -50,24 +34,22 @@ void about_write_chapter(struct mp_writer *writer, const struct roster_entry *en
     mp_write_key_uint(writer, "bytes_max", entry->bytes_max);
     mp_write_key_text(writer, "chapter", entry->code);
     mp_write_key_text(writer, "country", entry->country);
-    write_key_hex(writer, "curve_key", entry->curve_key, KEY_SIZE);
+    value_write_key_hex(writer, "curve_key", entry->curve_key, KEY_SIZE);
     value_write_key_time(writer, "dissolved", entry->dissolved);
     mp_write_key_uint(writer, "epoch", entry->epoch);
-    mp_write_text(writer, "former_key");
-    if (!sodium_is_zero(entry->former_key, KEY_SIZE))
-        value_write_hex(writer, entry->former_key, KEY_SIZE);
-    else
-        mp_write_nil(writer);
-    write_uint_or_nil(writer, "former_seq", entry->former_seq);
+    value_write_key_hex(writer, "former_key",
+                        sodium_is_zero(entry->former_key, KEY_SIZE) ? NULL : entry->former_key,
+                        KEY_SIZE);
+    value_write_key_uint_if(writer, "former_seq", entry->former_seq != 0, entry->former_seq);
     value_write_key_text(writer, "into", slice_of_text(entry->into));
     mp_write_key_text(writer, "name", entry->name);
     mp_write_key_uint(writer, "records_max", entry->records_max);
     value_write_key_text(writer, "region", slice_of_text(entry->region));
-    write_key_hex(writer, "sign_key", entry->sign_key, KEY_SIZE);
+    value_write_key_hex(writer, "sign_key", entry->sign_key, KEY_SIZE);
     mp_write_key_text(writer, "state", state_name(entry->state));
     mp_write_key_text(writer, "type", entry->is_group ? "group" : "chapter");
-    write_uint_or_nil(writer, "until_epoch", entry->until_epoch);
-    write_uint_or_nil(writer, "until_seq", entry->until_seq);
+    value_write_key_uint_if(writer, "until_epoch", entry->until_epoch != 0, entry->until_epoch);
+    value_write_key_uint_if(writer, "until_seq", entry->until_seq != 0, entry->until_seq);
     mp_map_end(writer, map);
 }
 
@@ -131,7 +113,7 @@ enum status control_config(struct request *request, struct mp_writer *writer)
     mp_write_key_text(writer, "control_socket", path);
     write_setting(writer, node, "core_dumps");
     mp_write_key_text(writer, "dir", node->self->dir);
-    write_key_hex(writer, "federation", node->self->federation, HASH_SIZE);
+    value_write_key_hex(writer, "federation", node->self->federation, HASH_SIZE);
     mp_write_key_text(writer, "federation_name", node->self->genesis.name);
     mp_write_key_uint(writer, "history_days", history_days(node));
     mp_write_key_text(writer, "hq_address", node->self->hq_address);

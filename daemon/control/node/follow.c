@@ -285,8 +285,7 @@ enum status control_heads(struct request *request, struct mp_writer *writer)
         return AGAIN;
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", node->self->code);
-    mp_write_text(writer, "federation");
-    value_write_hex(writer, node->self->federation, HASH_SIZE);
+    value_write_key_hex(writer, "federation", node->self->federation, HASH_SIZE);
     mp_write_text(writer, "heads");
     mp_write_array(writer, count);
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)

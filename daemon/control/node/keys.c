@@ -14,16 +14,6 @@
 
 #include <sodium.h>
 
-static void write_key_hex(struct mp_writer *writer, const char *key, bool known,
-                          const uint8_t bytes[KEY_SIZE])
-{
-    mp_write_text(writer, key);
-    if (known)
-        value_write_hex(writer, bytes, KEY_SIZE);
-    else
-        mp_write_nil(writer);
-}
-
 static enum status answer_keys(const struct node *node, struct mp_writer *writer)
 {
     const struct hq_keys *hq_keys = node->hq_keys;
@@ -31,9 +21,10 @@ static enum status answer_keys(const struct node *node, struct mp_writer *writer
 
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "changes_of_hq", hq_keys->count);
-    write_key_hex(writer, "curve_key", true, node->self->identity.curve_public);
-    write_key_hex(writer, "next_key", signing->has_next, signing->next.public_key);
-    write_key_hex(writer, "sign_key", true, node->self->identity.sign.public_key);
+    value_write_key_hex(writer, "curve_key", node->self->identity.curve_public, KEY_SIZE);
+    value_write_key_hex(writer, "next_key", signing->has_next ? signing->next.public_key : NULL,
+                        KEY_SIZE);
+    value_write_key_hex(writer, "sign_key", node->self->identity.sign.public_key, KEY_SIZE);
     mp_map_end(writer, map);
     return OK;
 }

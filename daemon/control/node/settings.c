@@ -24,8 +24,7 @@ static void write_report(struct mp_writer *writer, const struct settings_report 
     for (size_t i = 0; i < report->change_count; i++) {
         const size_t entry = mp_map_begin(writer);
         mp_write_key_text(writer, "from", report->changes[i].from);
-        mp_write_text(writer, "restart");
-        mp_write_bool(writer, report->changes[i].restart);
+        mp_write_key_bool(writer, "restart", report->changes[i].restart);
         mp_write_key_text(writer, "setting", report->changes[i].name);
         mp_write_key_text(writer, "to", report->changes[i].to);
         mp_map_end(writer, entry);

@@ -58,8 +58,7 @@ static enum status list_one(void *context, const struct surplus_item *item)
     write_text_of(writer, item->row, "country");
     mp_write_key_uint(writer, "epoch", item->epoch);
     mp_write_key_text(writer, "here", here[item->here]);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, item->row->id);
+    value_write_key_uuid(writer, "id", item->row->id);
     write_text_of(writer, item->row, "kind");
     write_text_of(writer, item->row, "name");
     mp_write_key_text(writer, "op", removal ? "remove" : "put");

@@ -35,11 +35,7 @@ static void write_remain(void *context, const struct remain *remain)
         mp_write_key_text(writer, "date", remain->date);
     if (remain->file != NULL)
         mp_write_key_text(writer, "file", remain->file);
-    mp_write_text(writer, "id");
-    if (remain->id == NULL)
-        mp_write_nil(writer);
-    else
-        value_write_uuid(writer, remain->id);
+    value_write_key_uuid(writer, "id", remain->id);
     mp_write_key_bool(writer, "in_nodes", remain->in_nodes);
     mp_write_key_text(writer, "kind", remain->kind);
     mp_write_key_text(writer, "remedy", remain->remedy);
@@ -63,8 +59,7 @@ static void write_report(const struct node *node, struct mp_writer *writer,
     value_write_key_text(writer, "cut_off", slice_of_text(standing_name(standing_of(node))));
     confirmations_write_databases(writer, report);
     mp_write_key_bool(writer, "done", waiting == NULL);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, id);
+    value_write_key_uuid(writer, "id", id);
     confirmations_write_codes(writer, "missing", report->waiting, report->waiting_count);
     mp_write_key_bool(writer, "purged_here", report->purged_here);
     listing_write(writer, "remains", &remains->listing);

@@ -186,12 +186,9 @@ static enum status list_member(struct node *node, struct preview *preview,
         return status == NOT_FOUND ? OK : status;
     writer = listing_add(&preview->members);
     const size_t map = mp_map_begin(writer);
-    mp_write_text(writer, "due");
-    value_write_date(writer, verdict.due);
-    mp_write_text(writer, "ended");
-    value_write_date(writer, verdict.ended);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, former->id);
+    value_write_key_date(writer, "due", verdict.due);
+    value_write_key_date(writer, "ended", verdict.ended);
+    value_write_key_uuid(writer, "id", former->id);
     write_field(writer, &preview->view, "name");
     mp_write_key_text(writer, "state", states[verdict.state]);
     write_field(writer, &preview->view, "status");
@@ -243,17 +240,12 @@ static void write_totals(struct mp_writer *writer, const struct preview *preview
 {
     mp_write_text(writer, "totals");
     const size_t map = mp_map_begin(writer);
-    mp_write_text(writer, "date");
-    value_write_date(writer, preview->survey->today);
+    value_write_key_date(writer, "date", preview->survey->today);
     mp_write_key_uint(writer, "due", preview->by_state[FORMER_DUE]);
     mp_write_key_uint(writer, "in_transfer", preview->by_state[FORMER_IN_TRANSFER]);
     mp_write_key_uint(writer, "later", preview->by_state[FORMER_LATER]);
     mp_write_key_uint(writer, "next_count", preview->next_count);
-    mp_write_text(writer, "next_date");
-    if (preview->next_count == 0)
-        mp_write_nil(writer);
-    else
-        value_write_date(writer, preview->next);
+    value_write_key_date_if(writer, "next_date", preview->next_count != 0, preview->next);
     write_seq(writer, "position", preview->survey->last);
     mp_write_key_uint(writer, "unconfirmed", preview->by_state[FORMER_UNCONFIRMED]);
     mp_write_key_uint(writer, "years", preview->years);
@@ -268,11 +260,7 @@ static void write_answer(struct mp_writer *writer, struct node *node,
     const char *remedy;
 
     const size_t map = mp_map_begin(writer);
-    mp_write_text(writer, "applied");
-    if (rule->applied == 0)
-        mp_write_nil(writer);
-    else
-        value_write_date(writer, (int32_t)rule->applied);
+    value_write_key_date_if(writer, "applied", rule->applied != 0, (int32_t)rule->applied);
     if (rule->years != 0 && signing_ready(node, &error, &remedy) == REFUSED)
         mp_write_key_text(writer, "blocked", error);
     if (preview != NULL && preview->cursor != 0)
@@ -284,11 +272,7 @@ static void write_answer(struct mp_writer *writer, struct node *node,
     mp_write_key_bool(writer, "running", former_rule_is_running(node));
     if (preview != NULL && preview->after == 0)
         write_totals(writer, preview);
-    mp_write_text(writer, "years");
-    if (rule->years == 0)
-        mp_write_nil(writer);
-    else
-        mp_write_uint(writer, rule->years);
+    value_write_key_uint_if(writer, "years", rule->years != 0, rule->years);
     mp_map_end(writer, map);
 }
 

@@ -268,8 +268,7 @@ static void write_position(const struct search *search, struct mp_writer *writer
         (void)crypto_generichash_update(&state, (const uint8_t *)facts, sizeof facts);
     }
     (void)crypto_generichash_final(&state, hash, sizeof hash);
-    mp_write_text(writer, "position");
-    value_write_hex(writer, hash, sizeof hash);
+    value_write_key_hex(writer, "position", hash, sizeof hash);
 }
 
 static bool lacks_changes(const struct search *search)

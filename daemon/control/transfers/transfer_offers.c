@@ -398,11 +398,7 @@ static void write_batch(struct mp_writer *writer, const struct offer_batch *batc
 {
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "already", batch->already);
-    mp_write_text(writer, "cursor");
-    if (more)
-        value_write_uuid(writer, batch->id);
-    else
-        mp_write_nil(writer);
+    value_write_key_uuid(writer, "cursor", more ? batch->id : NULL);
     if (batch->preview != NULL) {
         write_effects(writer, batch->request->node, batch->offer.to);
         write_fields(writer, batch->preview, &batch->offer);

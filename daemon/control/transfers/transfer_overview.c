@@ -111,8 +111,7 @@ static enum status list_finished(struct finished *finished, const struct history
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", other.chapter);
     mp_write_key_bool(writer, "incoming", incoming);
-    mp_write_text(writer, "member");
-    value_write_uuid(writer, entry->id);
+    value_write_key_uuid(writer, "member", entry->id);
     if (incoming)
         bulk_write_name(node, writer, entry->id);
     else

@@ -64,11 +64,9 @@ void transfer_reply_one(struct mp_writer *writer, struct node *node,
     write_fields(writer, incoming ? fields : SLICE_NONE);
     value_write_key_text(writer, "for", slice_of_text(view->old.dissolved));
     mp_write_key_text(writer, "from", transfer->from);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, transfer->id);
+    value_write_key_uuid(writer, "id", transfer->id);
     mp_write_key_bool(writer, "incoming", incoming);
-    mp_write_text(writer, "member");
-    value_write_uuid(writer, incoming ? member : view->old.member);
+    value_write_key_uuid(writer, "member", incoming ? member : view->old.member);
     value_write_key_text(writer, "name", name);
     mp_write_text(writer, "since");
     value_write_time(writer, transfer->since);
@@ -139,8 +137,7 @@ void transfer_reply_skip(struct request *request, struct listing *skipped,
     const size_t map = mp_map_begin(writer);
     refusal_write_cause(writer, &request->refusal);
     mp_write_key_text(writer, "error", request->error);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, id);
+    value_write_key_uuid(writer, "id", id);
     value_write_key_text(writer, "name", name);
     mp_write_key_text(writer, "remedy", request->remedy);
     mp_map_end(writer, map);
