@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* newest_first.h - Page through a list whose items are numbered, from the highest number down.
  *
- * "bulk.list" and "transfers.finished" use this module for their limits and cursors. */
+ * "bulk.list", "members.removed" and "transfers.finished" use it for their limits and
+ * cursors. */
 #ifndef CHAPTERD_CONTROL_NEWEST_FIRST_H
 #define CHAPTERD_CONTROL_NEWEST_FIRST_H
 

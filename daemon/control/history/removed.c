@@ -4,10 +4,10 @@
  * A page walks the history from its newest entry backward.  Each member is listed with the last
  * version that the history holds.  The cursor is the number of the last entry examined. */
 #include "daemon/control/commands.h"
-#include "daemon/control/form.h"
 #include "daemon/control/history/history_index.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/members/record.h"
+#include "daemon/control/newest_first.h"
 #include "daemon/control/search/search_query.h"
 #include "daemon/control/values.h"
 #include "daemon/members/undo.h"
@@ -17,17 +17,12 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 
-#include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
-
 struct page {
     struct node *node;
     struct store_txn *txn;
     struct search_query search;
-    size_t limit;
+    struct newest_first range;
     size_t visits;
-    uint64_t before;
     bool more;
     size_t count;
     uint64_t numbers[CONTROL_PAGE_ROWS_MAX]; /* of the entries to list */
@@ -80,10 +75,10 @@ static enum status collect(void *context, uint64_t number, uint64_t time_s, stru
     enum status status;
 
     (void)time_s;
-    page->more = page->count == page->limit || page->visits++ == CONTROL_VISITS_MAX;
+    page->more = page->count == page->range.limit || page->visits++ == CONTROL_VISITS_MAX;
     if (page->more)
         return AGAIN;
-    page->before = number;
+    page->range.before = number;
     if (!history_read(value, &entry) || !history_holds_member(&entry) || !matches(page, &entry))
         return OK;
     if ((status = is_gone(page->node, entry.id, &gone)) != OK || !gone)
@@ -128,50 +123,37 @@ static enum status list_one(const struct page *page, uint64_t number, struct lis
 static enum status read_request(struct request *request, struct page *page)
 {
     const struct argument *chapter = ARGUMENT(request, chapter);
-    const struct argument *cursor = ARGUMENT(request, cursor);
-    const struct argument *limit = ARGUMENT(request, limit);
-    char text[24];
-    char *end = text;
+    enum status status;
 
     if (chapter->given && strcmp(chapter->code, request->node->self->code) != 0)
         return request_error(
             request, REFUSED, "run this command at that chapter",
             "only a chapter's own node holds the details of its removed members");
-    if (limit->given && limit->number == 0)
-        return form_wrong(request, "limit", "must be at least 1");
-    if (limit->given && limit->number < page->limit)
-        page->limit = (size_t)limit->number;
-    if (cursor->given && slice_copy_text(cursor->text, text, sizeof text))
-        page->before = strtoull(text, &end, 10);
-    if (cursor->given && (end == text || *end != '\0'))
-        return form_wrong(request, "cursor", "is not valid for this command");
+    if ((status = newest_first_read(request, &page->range)) != OK)
+        return status;
     return search_query_read(request, &page->search);
 }
 
 enum status control_members_removed(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(listing_done) struct listing listing = { 0 };
-    struct page page = { .node = request->node,
-                         .limit = CONTROL_PAGE_ROWS_MAX,
-                         .before = UINT64_MAX };
-    char cursor[24];
+    struct page page = { .node = request->node };
     enum status status;
 
     if ((status = read_request(request, &page)) != OK ||
         (status = request_read(request, &page.txn)) != OK)
         return status;
     listing_init(&listing);
-    status = store_scan_history(page.txn, page.before, collect, &page);
+    status = store_scan_history(page.txn, page.range.before, collect, &page);
     for (size_t i = 0; i < page.count && status == OK; i++)
         status = list_one(&page, page.numbers[i], &listing);
     if (!page.more)
         history_index_drop_versions(request->node->history_index);
     if (status != OK)
         return request_store_error(request, status);
-    (void)snprintf(cursor, sizeof cursor, "%" PRIu64, page.before);
     const size_t map = mp_map_begin(writer);
     if (page.more)
-        mp_write_key_text(writer, "cursor", cursor);
+        newest_first_write_cursor(writer, &page.range);
     listing_write(writer, "members", &listing);
     mp_map_end(writer, map);
     return OK;
