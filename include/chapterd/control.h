@@ -23,7 +23,8 @@
 #define CONTROL_FIND_IDS_MAX 20000 /* ids in one result of "members.find" */
 #define CONTROL_RENEWALS_MAX 1000  /* "ids" of "members.renew" and similar requests */
 
-/* The commands: X(name, summary).  Each one must also be documented in proto/CONTROL.md. */
+/* Deprecated: the commands of version 0.1.0, as X(name, summary).  This table is no longer
+ * extended.  proto/CONTROL.md lists all commands. */
 #define CONTROL_TABLE(X)                                                                       \
     X("status", "show the state of this node, of each chapter's data and of each peer")        \
     X("explain", "explain why a chapter's data is or is not up to date on this node")          \

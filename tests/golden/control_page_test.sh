@@ -1,18 +1,18 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
-# Check that proto/CONTROL.md has exactly one section for each command in CONTROL_TABLE, and no
+# Check that proto/CONTROL.md has exactly one section for each command in COMMANDS, and no
 # section for a command that does not exist.
 set -u
 root=$(dirname "$0")/../..
 failed=0
 
-commands=$(sed -n '/^#define CONTROL_TABLE/,/^$/s/^ *X("\([a-z._]*\)",.*/\1/p' \
-    "$root/include/chapterd/control.h")
+commands=$(sed -n '/^#define COMMANDS/,/^$/s/^ *X("\([a-z._]*\)",.*/\1/p' \
+    "$root/daemon/control/commands.h")
 # shellcheck disable=SC2016 # the backticks are Markdown
 sections=$(sed -n 's/^### `\(.*\)`$/\1/p' "$root/proto/CONTROL.md")
 
 if [ "$(printf '%s\n' "$commands" | wc -l)" -lt 10 ]; then
-    echo "CONTROL_TABLE was not found in include/chapterd/control.h"
+    echo "COMMANDS was not found in daemon/control/commands.h"
     exit 1
 fi
 for command in $commands; do
@@ -24,7 +24,7 @@ for command in $commands; do
 done
 for section in $sections; do
     if ! printf '%s\n' "$commands" | grep -qxF "$section"; then
-        echo "proto/CONTROL.md documents $section, which is not in CONTROL_TABLE"
+        echo "proto/CONTROL.md documents $section, which is not in COMMANDS"
         failed=1
     fi
 done

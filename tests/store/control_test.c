@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* control_test.c - requests of local programs to a real node: what is refused, what an answer
  * holds, when it leaves, and what waits. */
+#include "daemon/control/commands.h"
 #include "daemon/control/server.h"
 #include "daemon/turn/feeds.h"
 #include "tests/store/node_fixture.h"
@@ -45,8 +46,8 @@ static void test_quotes_end_on_a_character(void **state)
     assert_refused(answer_to(hq, ask(hq, "counts", "by", word, NULL, NULL)), USAGE, "\xe2");
 }
 
-#define COMMAND_NAME(name, text) name,
-static const char *const command_names[] = { CONTROL_TABLE(COMMAND_NAME) };
+#define COMMAND_NAME(name, ...) name,
+static const char *const command_names[] = { COMMANDS(COMMAND_NAME) };
 #undef COMMAND_NAME
 
 static void test_every_command_is_known(void **state)
