@@ -12,20 +12,14 @@
 enum exit_code answer_gather(struct session *session, const char *command, json_t *args,
                              const char *key, json_t **out_list)
 {
+    CLEANUP(pages_done) struct pages pages = pages_of(session, command, args);
     json_auto_t *list = json_array();
 
-    for (bool more = true; more;) {
-        json_auto_t *page = NULL;
-        const enum exit_code code = session_request(session, command, args, &page);
-
-        if (code != EXIT_OK)
-            return code;
-        (void)json_array_extend(list, json_object_get(page, key));
-        more = json_text(page, "cursor")[0] != '\0' &&
-               json_object_set(args, "cursor", json_object_get(page, "cursor")) == 0;
-    }
-    *out_list = json_incref(list);
-    return EXIT_OK;
+    while (pages_next(&pages))
+        (void)json_array_extend(list, json_object_get(pages.reply, key));
+    if (pages.code == EXIT_OK)
+        *out_list = json_incref(list);
+    return pages.code;
 }
 
 enum exit_code answer_change(struct session *session, const char *command, json_t *args,

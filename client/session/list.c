@@ -129,22 +129,19 @@ void list_add(struct list *list, const json_t *row)
 enum exit_code list_fetch(struct list *list, const char *command, json_t *args, const char *key,
                           json_t **out_first)
 {
+    CLEANUP(pages_done) struct pages pages = pages_of(list->session, command, args);
     json_auto_t *first = NULL;
 
-    for (bool more = true; more && list->code == EXIT_OK;) {
-        json_auto_t *page = NULL;
-
-        list->code = session_request(list->session, command, args, &page);
-        const json_t *rows = json_object_get(page, key);
+    while (list->code == EXIT_OK && pages_next(&pages)) {
+        const json_t *rows = json_object_get(pages.reply, key);
 
         for (size_t i = 0; i < json_array_size(rows); i++)
             list_add(list, json_array_get(rows, i));
-        more = json_text(page, "cursor")[0] != '\0';
-        if (more && json_object_set(args, "cursor", json_object_get(page, "cursor")) != 0)
-            check(list, NO_MEMORY);
         if (first == NULL && out_first != NULL)
-            first = json_incref(page);
+            first = json_incref(pages.reply);
     }
+    if (list->code == EXIT_OK)
+        list->code = pages.code;
     if (list->code == EXIT_OK && out_first != NULL)
         *out_first = json_incref(first);
     return list->code;

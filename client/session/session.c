@@ -359,36 +359,51 @@ static enum exit_code request_packed(struct session *session, const char *comman
     return EXIT_OK;
 }
 
-enum exit_code session_request_newer(struct session *session, const char *command, json_t *args,
-                                     const char *newer, json_t **out_result)
+enum exit_code session_request(struct session *session, const char *command, json_t *args,
+                               json_t **out_result)
 {
     struct slice result = SLICE_NONE;
-    const enum exit_code code = request_packed(session, command, args, newer, &result);
+    const enum exit_code code = request_packed(session, command, args, NULL, &result);
 
     return code == EXIT_OK ? unpack(session, result, out_result) : code;
 }
 
-enum exit_code session_request_rows(struct session *session, const char *command, json_t *args,
-                                    const char *newer, const char *key, json_t **out_rest,
-                                    struct slice *out_rows)
+struct pages pages_of(struct session *session, const char *command, json_t *args)
+{
+    return (struct pages){ .session = session, .command = command, .args = args };
+}
+
+static enum exit_code request_page(struct pages *pages)
 {
     struct slice result = SLICE_NONE;
-    const enum exit_code code = request_packed(session, command, args, newer, &result);
-    json_t *rest;
+    const enum exit_code code =
+        request_packed(pages->session, pages->command, pages->args, pages->newer, &result);
+    json_t *cursor;
 
     if (code != EXIT_OK)
         return code;
-    if ((rest = json_mp_read_without(result, key)) == NULL)
-        return session_report_malformed(session);
-    *out_rest = rest;
-    *out_rows = mp_map_get(result, key);
+    json_decref(pages->reply);
+    if ((pages->reply = json_mp_read_without(result, pages->rows_key)) == NULL)
+        return session_report_malformed(pages->session);
+    if (pages->rows_key != NULL)
+        pages->rows = mp_map_get(result, pages->rows_key);
+    /* Most last pages have no cursor.  Those of transfers have one that is nil. */
+    cursor = json_object_get(pages->reply, "cursor");
+    pages->ended = json_string_length(cursor) == 0;
+    if (!pages->ended && json_object_set(pages->args, "cursor", cursor) != 0)
+        return report_temporary(session_options(pages->session), NO_MEMORY);
     return EXIT_OK;
 }
 
-enum exit_code session_request(struct session *session, const char *command, json_t *args,
-                               json_t **out_result)
+bool pages_next(struct pages *pages)
 {
-    return session_request_newer(session, command, args, NULL, out_result);
+    return !pages->ended && pages->code == EXIT_OK &&
+           (pages->code = request_page(pages)) == EXIT_OK;
+}
+
+void pages_done(struct pages *pages)
+{
+    json_decref(pages->reply);
 }
 
 json_t *session_look_up(const struct session *session, const char *command, const char *key,

@@ -28,15 +28,26 @@ const char *session_socket(const struct session *session);
 enum exit_code session_request(struct session *session, const char *command, json_t *args,
                                json_t **out_result) MUST_CHECK;
 
-/* Like session_request(), but if the daemon rejects the arguments, remove the one named `newer`
- * from args and try again.  This is for arguments that an older daemon does not know. */
-enum exit_code session_request_newer(struct session *session, const char *command, json_t *args,
-                                     const char *newer, json_t **out_result) MUST_CHECK;
-/* Like session_request_newer(), but leave the value of `key` in MessagePack, which is valid
- * until the next request. */
-enum exit_code session_request_rows(struct session *session, const char *command, json_t *args,
-                                    const char *newer, const char *key, json_t **out_rest,
-                                    struct slice *out_rows) MUST_CHECK;
+/* A request whose answer comes in pages.  The page without a cursor is the last one. */
+struct pages {
+    struct session *session;
+    const char *command;
+    json_t *args; /* borrowed; receives the cursor */
+    /* Set these two only if needed: */
+    const char *newer;    /* an argument to drop if an older daemon rejects the request */
+    const char *rows_key; /* a key whose value stays in MessagePack, in `rows` */
+    /* The results of pages_next(): */
+    json_t *reply;
+    struct slice rows; /* valid until the session's next request */
+    enum exit_code code;
+    bool ended; /* no page follows */
+};
+
+struct pages pages_of(struct session *session, const char *command, json_t *args);
+/* Request the next page.  Return false after the last page or after a failure, which is
+ * reported and kept in `code`.  To stop early, the caller may set `code` too. */
+bool pages_next(struct pages *pages);
+void pages_done(struct pages *pages);
 
 /* Send a request with one text argument, or with none if key is NULL, and return the reply.  On
  * failure, return NULL and print nothing. */

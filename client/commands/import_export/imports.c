@@ -108,27 +108,6 @@ static void take_page(const struct options *options, const json_t *page,
     }
 }
 
-static enum exit_code undo_pages(struct session *session, json_t *args, struct undoing *undoing)
-{
-    enum exit_code code = EXIT_OK;
-    bool more = true;
-
-    while (more) {
-        json_t *page = NULL;
-        json_t *cursor;
-
-        if ((code = session_request(session, "import.undo", args, &page)) != EXIT_OK)
-            return code;
-        take_page(session_options(session), page, undoing);
-        cursor = json_object_get(page, "cursor");
-        more = cursor != NULL;
-        if (more)
-            (void)json_object_set(args, "cursor", cursor);
-        json_decref(page);
-    }
-    return code;
-}
-
 COMMAND(import_undo, "import", "undo", "N", N_("undo an import"), WORDS(1, 1),
         N_("Reverts the changes of import number N and removes the members that it added.\n"
            "To find N, run chapterctl import list.\n"
@@ -142,9 +121,9 @@ COMMAND(import_undo, "import", "undo", "N", N_("undo an import"), WORDS(1, 1),
 static enum exit_code run_import_undo(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
+    CLEANUP(pages_done) struct pages pages = pages_of(session, "import.undo", arguments.args);
     struct undoing undoing = { 0 };
     uint64_t number;
-    enum exit_code code;
 
     if (arguments.words[0][strspn(arguments.words[0], "0123456789")] != '\0' ||
         !size_parse(arguments.words[0], &number) || number == 0) {
@@ -153,8 +132,10 @@ static enum exit_code run_import_undo(struct session *session, struct arguments 
         return EXIT_USAGE;
     }
     (void)json_object_set_new(arguments.args, "import", json_integer((json_int_t)number));
-    if ((code = undo_pages(session, arguments.args, &undoing)) != EXIT_OK)
-        return code;
+    while (pages_next(&pages))
+        take_page(options, pages.reply, &undoing);
+    if (pages.code != EXIT_OK)
+        return pages.code;
     if (options->form == OUTPUT_JSON)
         printf("],\"done\":%" JSON_INTEGER_FORMAT ",\"import\":%" JSON_INTEGER_FORMAT "}\n",
                undoing.done, undoing.import);

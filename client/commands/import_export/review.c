@@ -20,31 +20,16 @@ typedef enum exit_code review_visit(struct session *session, const json_t *revie
 
 static enum exit_code each_review(struct session *session, review_visit *visit, void *context)
 {
-    json_t *args = json_object();
-    enum exit_code code = EXIT_OK;
-    bool more = true;
+    json_auto_t *args = json_object();
+    CLEANUP(pages_done) struct pages pages = pages_of(session, "review.list", args);
 
-    while (more && code == EXIT_OK) {
-        json_t *page = NULL;
-        const json_t *review;
-        json_t *cursor;
-        size_t at;
+    while (pages_next(&pages)) {
+        const json_t *reviews = json_object_get(pages.reply, "reviews");
 
-        if ((code = session_request(session, "review.list", args, &page)) != EXIT_OK)
-            break;
-        cursor = json_object_get(page, "cursor");
-        more = cursor != NULL;
-        if (more)
-            (void)json_object_set(args, "cursor", cursor);
-        json_array_foreach(json_object_get(page, "reviews"), at, review)
-        {
-            if (code == EXIT_OK)
-                code = visit(session, review, context);
-        }
-        json_decref(page);
+        for (size_t i = 0; i < json_array_size(reviews) && pages.code == EXIT_OK; i++)
+            pages.code = visit(session, json_array_get(reviews, i), context);
     }
-    json_decref(args);
-    return code;
+    return pages.code;
 }
 
 /* --- side by side ------------------------------------------------------------------------- */

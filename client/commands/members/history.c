@@ -37,20 +37,14 @@ static bool merge(json_t *report, json_t *page)
 
 static enum exit_code fetch(struct session *session, json_t *args, json_t *report)
 {
-    for (;;) {
-        json_auto_t *page = NULL;
-        const enum exit_code code = session_request(session, "members.history", args, &page);
+    CLEANUP(pages_done) struct pages pages = pages_of(session, "members.history", args);
 
-        if (code != EXIT_OK)
-            return code;
-        if (!merge(report, page)) {
+    while (pages_next(&pages))
+        if (!merge(report, pages.reply)) {
             report_error(session_options(session), "try again", "out of memory");
             return EXIT_FAILED;
         }
-        if (json_object_get(page, "cursor") == NULL)
-            return EXIT_OK;
-        (void)json_object_set(args, "cursor", json_object_get(page, "cursor"));
-    }
+    return pages.code;
 }
 
 /* --- pieces of text ----------------------------------------------------------------------- */

@@ -90,37 +90,25 @@ static void warn_of_revoked(const struct options *options, const json_t *page, j
     }
 }
 
-/* Request one page.  If there are more, put the next page's cursor in args. */
-static enum exit_code ask_page(struct session *session, json_t *args, json_int_t left,
-                               json_t *undated, json_t *revoked, struct slice *out_members,
-                               bool *out_more)
+/* Request the next page, with at most `left` members, and print its warnings. */
+static bool ask_page(struct pages *pages, json_int_t left, json_t *undated, json_t *revoked)
 {
+    const struct options *options = session_options(pages->session);
     const json_int_t limit = left < CONTROL_PAGE_ROWS_MAX ? left : CONTROL_PAGE_ROWS_MAX;
-    json_t *result = NULL;
-    json_t *cursor;
-    enum exit_code code;
 
-    (void)json_object_set_new(args, "limit", json_integer(limit));
-    code = session_request_rows(session, "members.list", args, "by", "members", &result,
-                                out_members);
-    if (code != EXIT_OK)
-        return code;
-    note_dates_seen(result, undated);
-    warn_of_revoked(session_options(session), result, revoked);
-    withheld_warn(session_options(session), result,
-                  "This list cannot select those members by country.");
-    if (json_is_true(json_object_get(result, "incomplete")))
+    (void)json_object_set_new(pages->args, "limit", json_integer(limit));
+    if (!pages_next(pages))
+        return false;
+    note_dates_seen(pages->reply, undated);
+    warn_of_revoked(options, pages->reply, revoked);
+    withheld_warn(options, pages->reply, "This list cannot select those members by country.");
+    if (json_is_true(json_object_get(pages->reply, "incomplete")))
         report_warning(
-            session_options(session),
+            options,
             "this list may be incomplete, because some changes have not reached this "
             "node yet. To see the progress: %s status",
-            session_options(session)->program);
-    cursor = json_object_get(result, "cursor");
-    *out_more = cursor != NULL && !json_is_null(cursor);
-    if (*out_more)
-        (void)json_object_set(args, "cursor", cursor);
-    json_decref(result);
-    return EXIT_OK;
+            options->program);
+    return true;
 }
 
 /* Members are shown in the order of their last change.  In that order, the daemon repeats a
@@ -226,26 +214,24 @@ static enum exit_code list_pages(struct session *session, json_t *args, json_int
                                  struct table *table, bool *out_more)
 {
     CLEANUP(member_list_done) struct member_list list = { .table = table, .limit = limit };
+    CLEANUP(pages_done) struct pages pages = pages_of(session, "members.list", args);
     const bool is_long = limit > SHORT_LIST_MAX;
     json_auto_t *undated = json_object();
     json_auto_t *revoked = json_object();
     enum status status = is_long ? sorter_new(SORTER_MEMORY / 4, &list.order) : OK;
 
+    pages.newer = "by";
+    pages.rows_key = "members";
     if (is_long)
         (void)json_object_set_new(args, "by", json_string("id"));
     else
         list.seen = json_object();
-    for (bool more = true; more && list.count <= limit && status == OK;) {
-        struct slice members = SLICE_NONE;
-        /* Request one extra member to find out whether there are more. */
-        const enum exit_code code =
-            ask_page(session, args, is_long ? limit : limit - list.count + 1, undated, revoked,
-                     &members, &more);
-
-        if (code != EXIT_OK)
-            return code;
-        status = add_page(&list, members);
-    }
+    /* Request one extra member to find out whether there are more. */
+    while (list.count <= limit && status == OK &&
+           ask_page(&pages, is_long ? limit : limit - list.count + 1, undated, revoked))
+        status = add_page(&list, pages.rows);
+    if (pages.code != EXIT_OK)
+        return pages.code;
     if (is_long && status == OK)
         status = show_sorted(&list);
     if (status != OK)

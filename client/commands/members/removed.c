@@ -36,25 +36,20 @@ static bool has_only_known_options(const struct options *options, json_t *args)
 /* Fetch up to `limit` members, and find out whether there are more. */
 static enum exit_code fetch(struct list *members, json_t *args, json_int_t limit, bool *more)
 {
-    (void)json_object_del(args, "limit");
-    while (!*more && members->code == EXIT_OK) {
-        json_auto_t *page = NULL;
-        const enum exit_code code =
-            session_request(members->session, "members.removed", args, &page);
-        const json_t *rows = json_object_get(page, "members");
+    CLEANUP(pages_done)
+    struct pages pages = pages_of(members->session, "members.removed", args);
 
-        if (code != EXIT_OK)
-            return code;
+    (void)json_object_del(args, "limit");
+    while (!*more && members->code == EXIT_OK && pages_next(&pages)) {
+        const json_t *rows = json_object_get(pages.reply, "members");
+
         for (size_t i = 0; i < json_array_size(rows); i++)
             if (members->count < (uint64_t)limit)
                 list_add(members, json_array_get(rows, i));
             else
                 *more = true;
-        if (json_object_get(page, "cursor") == NULL)
-            break;
-        (void)json_object_set(args, "cursor", json_object_get(page, "cursor"));
     }
-    return members->code;
+    return pages.code != EXIT_OK ? pages.code : members->code;
 }
 
 enum exit_code removed_list(struct session *session, json_t *args, json_int_t rows_default)

@@ -95,20 +95,18 @@ enum exit_code transfer_batch_run(struct session *session, const char *command,
     size_t at = 0;
 
     progress_begin(&progress, session_options(session), "transfers", json_array_size(ids));
-    for (bool more = true; more;) {
-        json_auto_t *page = NULL;
-        enum exit_code code;
+    do {
+        CLEANUP(pages_done) struct pages pages = pages_of(session, command, request);
 
         at = take_ids(request, ids, at);
-        if ((code = session_request(session, command, request, &page)) != EXIT_OK)
-            return code;
-        add_page(total, page);
-        progress_update(&progress, (uint64_t)(json_count(total, "offered") +
-                                              json_count(total, "answered")));
-        more = at < json_array_size(ids) ||
-               (json_text(page, "cursor")[0] != '\0' &&
-                json_object_set(request, "cursor", json_object_get(page, "cursor")) == 0);
-    }
+        while (pages_next(&pages)) {
+            add_page(total, pages.reply);
+            progress_update(&progress, (uint64_t)(json_count(total, "offered") +
+                                                  json_count(total, "answered")));
+        }
+        if (pages.code != EXIT_OK)
+            return pages.code;
+    } while (at < json_array_size(ids));
     return EXIT_OK;
 }
 

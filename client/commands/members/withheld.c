@@ -77,26 +77,20 @@ static enum exit_code count_pages(struct session *session, json_t *args, bool by
                                   json_t *groups)
 {
     const struct options *options = session_options(session);
+    CLEANUP(pages_done) struct pages pages = pages_of(session, "members.list", args);
 
     (void)json_object_set_new(args, "by", json_string("id")); /* count each member once */
-    for (;;) {
-        json_auto_t *page = NULL;
-        const enum exit_code code =
-            session_request_newer(session, "members.list", args, "by", &page);
-
-        if (code != EXIT_OK)
-            return code;
-        if (json_is_true(json_object_get(page, "incomplete")))
+    pages.newer = "by";
+    while (pages_next(&pages)) {
+        if (json_is_true(json_object_get(pages.reply, "incomplete")))
             report_warning(
                 options,
                 "these figures are incomplete, because some changes have not reached "
                 "this node yet. To see the progress: %s status",
                 options->program);
-        count_members(json_object_get(page, "members"), by_month, groups);
-        if (json_text(page, "cursor")[0] == '\0')
-            return EXIT_OK;
-        (void)json_object_set(args, "cursor", json_object_get(page, "cursor"));
+        count_members(json_object_get(pages.reply, "members"), by_month, groups);
     }
+    return pages.code;
 }
 
 static enum exit_code print_groups(const struct options *options, json_t *groups)

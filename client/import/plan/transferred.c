@@ -60,17 +60,11 @@ static enum exit_code fetch(struct import *import,
                             struct transferred *transferred)
 {
     json_auto_t *args = json_object();
-    enum exit_code exit_code = EXIT_OK;
-    bool more = true;
+    CLEANUP(pages_done) struct pages pages = pages_of(import->session, "members.removed", args);
 
-    while (exit_code == EXIT_OK && more) {
-        json_auto_t *page = NULL;
-        const json_t *members;
+    while (!interrupted() && pages_next(&pages)) {
+        const json_t *members = json_object_get(pages.reply, "members");
 
-        exit_code = interrupted()
-                        ? EXIT_FAILED
-                        : session_request(import->session, "members.removed", args, &page);
-        members = json_object_get(page, "members");
         for (size_t i = 0; i < json_array_size(members); i++) {
             json_t *member = json_array_get(members, i);
 
@@ -78,11 +72,9 @@ static enum exit_code fetch(struct import *import,
                 !(add(transferred, member, "name") && add(transferred, member, "email")))
                 return state_no_memory(import);
         }
-        more = json_is_string(json_object_get(page, "cursor"));
-        if (more && json_object_set(args, "cursor", json_object_get(page, "cursor")) != 0)
-            return state_no_memory(import);
     }
-    return exit_code;
+    /* After Ctrl-C, pages may be missing although no request has failed. */
+    return pages.ended || pages.code != EXIT_OK ? pages.code : EXIT_FAILED;
 }
 
 enum exit_code transferred_fetch(struct import *import, struct transferred *transferred)
