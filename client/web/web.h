@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* web.h - Serve the web UI: its static files and the JSON API that its scripts use.
  *
- * `chapterctl web` (commands/web/web.c) passes these handlers to the HTTP server.  They reach the
- * daemon through its control socket like any other client.  This process has neither the node's
- * keys nor its database. */
+ * `chapterctl web` (commands/web/web.c) passes these handlers to the HTTP server.  They reach
+ * the daemon through its control socket like any other client.  This process has neither the
+ * node's keys nor its database. */
 #ifndef CHAPTERCTL_WEB_H
 #define CHAPTERCTL_WEB_H
 
