@@ -42,6 +42,7 @@ IGNORED = re.compile("|".join((
     r"\d{4}-\d\d-\d\d(T\d\d:\d\d:\d\dZ| \d\d:\d\d UTC)",  # time
     r"\b\d+ (s|min|h|d|seconds?)\b",  # duration
     r"\b[\d,]+ bytes\b",  # size of a file that holds random values
+    r"(?<![\d.])\d+\.\d+\.\d+(?![\d.])",  # version of chapterd
     r"\buid \d+",  # the user who runs the test
 )))
 

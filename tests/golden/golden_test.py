@@ -341,6 +341,9 @@ COMMANDS = [
     ("long-socket", "long", ["status"], 2),
 ]
 
+with open(os.path.join(HERE, "..", "..", "CMakeLists.txt")) as project:
+    VERSION = re.search(r"project\(chapterd VERSION (\S+)", project.read())[1]
+
 WORDS = [
     (r"\b0063640[-0-9a-f]{29}|(?<=\"member\":\").{14}8[-0-9a-f]{21}", "NEW-ID"),
     (r"(was imported on |backup \S+ of )20\d\d-\d\d-\d\d\b", r"\1TODAY"),
@@ -370,6 +373,7 @@ WORDS = [
     (r"(chapterd_\w*(?:total|seconds|bytes)(?:\{[^}]*\})?(?:\",\"value\":| ))\d+", r"\1N"),
     (r"(the disk has )\d+( MiB free, and the store uses )\d+", r"\1N\2N"),
     (r"(?m)^(libraries\.\S+ +)\S.*$", r"\1VERSION"),
+    (r"(?<![\d.])%s(?![\d.])" % re.escape(VERSION), "X.Y.Z"),
     (r"(sandbox\"?: ?\"?)(seccomp, landlock|seccomp|landlock|none)", r"\1SANDBOX"),
     (r"(?<=\"libraries\":)\{[^}]*\}",
      lambda m: re.sub(r":\"[^\"]*\"", ':"VERSION"', m.group())),
