@@ -79,4 +79,5 @@ chapterd-pg copies the data that the local chapterd daemon may see into a
 PostgreSQL database and keeps it up to date.  Use the database for mailing
 lists, reports and maps.")
 file(GLOB CPACK_DEBIAN_PG_PACKAGE_CONTROL_EXTRA ${PROJECT_SOURCE_DIR}/client/pg/package/*)
+include(${CMAKE_CURRENT_LIST_DIR}/version.cmake)
 include(CPack)
