@@ -1,33 +1,22 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* field.c - Define the standard member fields, with their default tiers and valid values.
+/* field.c - Look up and validate the standard member fields (fields.h).
  *
  * A validation message follows the field's name in a sentence.  client/po/update finds these
  * messages by their first word, which must be "is", "must" or "contains". */
 #include <string.h>
 
 #include "proto/country.h"
+#include "proto/fields.h"
 #include "proto/record.h"
 
 #define RULE(name, tier, organization_tier, form, size_max)                                    \
     {                                                                                          \
-        name, sizeof(name) - 1, tier, organization_tier, form, size_max                        \
+        name, sizeof(name) - 1, TIER_##tier, TIER_##organization_tier, FIELD_##form, size_max  \
     }
-/* name, default tier, default tier for organizations, format, maximum size in bytes */
-static const struct field_rule rules[] = {
-    RULE("city", TIER_CHAPTER, TIER_CHAPTER, FIELD_TEXT, 128),
-    RULE("country", TIER_FEDERATION, TIER_FEDERATION, FIELD_COUNTRY, 2),
-    RULE("email", TIER_HQ, TIER_HQ, FIELD_EMAIL, 254),
-    RULE("expires", TIER_FEDERATION, TIER_FEDERATION, FIELD_DATE, 10),
-    RULE("external_id", TIER_CHAPTER, TIER_CHAPTER, FIELD_TEXT, 128),
-    RULE("joined", TIER_FEDERATION, TIER_FEDERATION, FIELD_DATE, 10),
-    RULE("kind", TIER_FEDERATION, TIER_FEDERATION, FIELD_KIND, 16),
-    RULE("language", TIER_HQ, TIER_HQ, FIELD_LANGUAGE, 35),
-    RULE("name", TIER_HQ, TIER_FEDERATION, FIELD_TEXT, 256),
-    RULE("notes", TIER_CHAPTER, TIER_CHAPTER, FIELD_TEXT, 8192),
-    RULE("phone", TIER_CHAPTER, TIER_CHAPTER, FIELD_TEXT, 64),
-    RULE("status", TIER_FEDERATION, TIER_FEDERATION, FIELD_STATUS, 16),
-    RULE("updated", TIER_FEDERATION, TIER_FEDERATION, FIELD_TIME, 20),
-};
+#define X(name, exported, shown, inherited, single, validated, ...)                            \
+    FIELD_IF_##validated(RULE(name, __VA_ARGS__), )
+static const struct field_rule rules[] = { FIELD_TABLE(X) };
+#undef X
 #undef RULE
 
 /* The rule for fields that this version does not know.  They are not shared with other

@@ -112,8 +112,8 @@ struct field_rule {
     enum field_form form;
     size_t size_max;
 };
-/* Look up a standard field.  Returns NULL for any other field, whose default tier is
- * chapter. */
+/* Look up a validated field of fields.h.  Returns NULL for any other field, whose default tier
+ * is chapter. */
 const struct field_rule *field_rule_of(struct slice name);
 const struct field_rule *field_rules(size_t *out_count);
 /* Validate a field's text.  Returns OK, or INVALID with a static message in *out_reason. */

@@ -7,6 +7,7 @@
 
 #include "client/output/json.h"
 #include "client/output/report.h"
+#include "proto/fields.h"
 #include "proto/record.h"
 #include "proto/words.h"
 
@@ -22,8 +23,7 @@ void warnings_report_unknown(const struct options *options, const json_t *fields
     {
         struct suggestion suggestion = words_suggest(name);
 
-        if (strcmp(name, "id") == 0 || strcmp(name, "mail") == 0 ||
-            field_rule_of(slice_of_text(name)) != NULL)
+        if (words_contain(FIELDS_ALL "id", name))
             continue;
         for (size_t i = 0; i < count; i++)
             words_offer(&suggestion, rules[i].name);

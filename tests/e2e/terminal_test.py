@@ -370,6 +370,9 @@ def test_mistyped_fields_are_told():
         record = out.split()[-1]
         code, _, err = f.hq.ctl("members", "edit", record, "nam=Cid")
         check("did you mean name?" in err, err)
+        err = f.hq.ctl("members", "edit", record, "tags=board", "mail=no", "renewal_note_amount=20",
+                       "renewal_note_date=last spring")[2]
+        check("warning" not in err, "standard fields without a rule: " + err)
         check(f.hq.ctl("-q", "members", "edit", record, "nam=")[2] == "", "-q")
         _, _, err = f.hq.ctl("--json", "members", "edit", record, "nam=Dan")
         check(err.startswith('{"warning":'), err)

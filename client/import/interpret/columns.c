@@ -14,11 +14,9 @@
 #include "client/base/language.h"
 #include "client/csv/write.h"
 #include "client/import/text.h"
+#include "proto/fields.h"
 
-const char *const columns_canonical[] = { "id",    "external_id", "kind",    "name",
-                                          "email", "country",     "city",    "language",
-                                          "phone", "joined",      "expires", "status",
-                                          "notes" };
+const char *const columns_canonical[] = { FIELDS_EXPORTED };
 const size_t columns_canonical_count = sizeof columns_canonical / sizeof columns_canonical[0];
 
 bool column_is_daemons(const char *name)

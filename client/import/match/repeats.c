@@ -12,11 +12,11 @@
 #include "client/import/match/row_store.h"
 #include "client/import/state.h"
 #include "proto/date.h"
+#include "proto/fields.h"
 #include "proto/text_key.h"
 
 /* The fields that the latest row takes from an earlier one if its own cell is empty. */
-static const char *const details[] = { "external_id", "kind",     "email", "country",
-                                       "city",        "language", "phone", "notes" };
+static const char *const details[] = { FIELDS_INHERITED };
 #define DETAIL_COUNT (sizeof details / sizeof details[0])
 #define ANSWERED (1u << DETAIL_COUNT) /* the row says whether the person wants mail */
 

@@ -12,7 +12,9 @@
 #include "client/base/language.h"
 #include "client/import/text.h"
 #include "proto/country.h"
+#include "proto/fields.h"
 #include "proto/record.h"
+#include "proto/words.h"
 
 /* The left sides, besides the kinds of column and the country codes. */
 static const struct left_side {
@@ -205,9 +207,7 @@ enum status map_check(struct slice line, char out_reason[MAP_REASON_SIZE])
 /* Check whether a line gives the column for a field that takes only one. */
 static bool names_field(const struct map_line *line)
 {
-    return is_among(slice_of_text(line->left),
-                    "id, external_id, kind, name, first_name, last_name, email, country, city, "
-                    "language, phone, joined, expires, status");
+    return words_contain(FIELDS_SINGLE "id first_name last_name", line->left);
 }
 
 enum status map_add_answers(struct column_map *map, const json_t *answers,
