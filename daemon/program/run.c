@@ -16,6 +16,7 @@
 #include "daemon/program/proxy_settings.h"
 #include "daemon/program/reload.h"
 #include "daemon/program/service.h"
+#include "daemon/sync/hello.h"
 #include "daemon/turn/backup.h"
 #include "daemon/turn/commit.h"
 #include "daemon/turn/config.h"
@@ -212,6 +213,8 @@ static int turn_until_stopped(struct run *run, struct node *node)
         }
     }
     notify_stopping();
+    if (node->self->is_hq && hello_store_versions(node) != OK)
+        log_event(LOG_WARNING, "event=versions_not_stored");
     store_abort(&node->turn->txn);
     if (store_end_log(node->turn->store) != OK) {
         log_event(LOG_ERROR,

@@ -18,6 +18,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/meta.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -307,6 +308,45 @@ static void take_entries(struct node *node, const struct link *link, struct wire
     memset(&entry, 0, sizeof entry);
     memcpy(entry.origin, hello.code, CODE_SIZE);
     vector_show_own_head(node, link, index, &entry);
+}
+
+static uint32_t stored_version(struct node *node, const char *code,
+                               char out_name[META_NAME_SIZE])
+{
+    struct store_txn *txn = turn_read(node);
+    uint64_t version = 0;
+
+    (void)snprintf(out_name, META_NAME_SIZE, META_VERSION "%s", code);
+    return txn != NULL && store_get_meta_uint(txn, out_name, &version) == OK ? (uint32_t)version
+                                                                             : 0;
+}
+
+enum status hello_store_versions(struct node *node)
+{
+    struct store_txn *txn = &node->turn->txn;
+    char name[META_NAME_SIZE];
+    enum status status = OK;
+
+    for (uint32_t i = 0; i < node->feeds->replica.peer_count && status == OK; i++) {
+        const uint32_t version = node->links->contacts[i].software;
+
+        if (version != 0 && version != stored_version(node, node->feeds->peers[i]->code, name))
+            status = turn_write(node) == NULL ? node->turn->error
+                                              : store_put_meta_uint(txn, name, version);
+    }
+    return status == OK && store_writes(txn) != 0 ? store_commit_turn(txn) : status;
+}
+
+uint32_t hello_version_of(struct node *node, const char *code)
+{
+    const uint32_t peer = feeds_find_peer(node, code);
+    char name[META_NAME_SIZE];
+
+    if (strcmp(code, node->self->code) == 0)
+        return CHAPTERD_VERSION_NUMBER;
+    if (peer != NO_PEER && node->links->contacts[peer].software != 0)
+        return node->links->contacts[peer].software;
+    return stored_version(node, code, name);
 }
 
 bool hello_take(struct node *node, struct link *link, struct slice message, bool *out_first)

@@ -86,6 +86,8 @@
 /* HQ: [[code, key, other key, time], ...]: hq/token_use.c */
 #define META_TOKEN_USES "token_uses"
 
+#define META_VERSION "version." /* HQ: + code: that chapter's version when HQ last stopped */
+
 #define META_TIERS "tiers"                   /* {field: tier}, as the chapter configured */
 #define META_TIERS_MINIMAL "tiers_minimal"   /* 1: the preset "minimal" applies */
 #define META_TIERS_FOLLOWED "tiers_followed" /* [field]: those whose tier a recovery set */

@@ -93,8 +93,8 @@ class Peer:
 
     # --- messages -------------------------------------------------------------------------
 
-    def hello(self, entries=(), reply=False):
-        return pack([HELLO, 1, 0, self.federation, self.code, reply, list(entries)])
+    def hello(self, entries=(), reply=False, software=0):
+        return pack([HELLO, 1, software << 32, self.federation, self.code, reply, list(entries)])
 
     def want(self, request, origin, epoch=0, since=0, tiers=1, credit=16):
         return pack([WANT, request, origin, epoch, since, bytes(32), tiers, credit])

@@ -278,6 +278,7 @@ def check_invitation(f, browser):
     f.join("be", listen=False, token=token)
     browser.press("Chapters", "nav a")
     browser.sees("tr", "Belgique\tUp to date")
+    browser.sees("tbody td[data-title='Version']", f.hq.json("version")["version"])
 
 
 def test_funding_and_invitation():

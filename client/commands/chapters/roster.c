@@ -24,7 +24,8 @@ static const struct table_column chapter_columns[] = {
     { "REGION", "region", NULL, COLUMN_IF_USED, 2 },
     { "TYPE", "type", NULL, COLUMN_IF_USED, 1 },
     { "DISSOLVED", "dissolved", NULL, COLUMN_IF_USED, 4 },
-    { "INTO", "into", NULL, COLUMN_IF_USED, 3 }
+    { "INTO", "into", NULL, COLUMN_IF_USED, 3 },
+    { "VERSION", "version", NULL, 0, 3 }
 };
 
 /* Print the reply's notes as warnings, and remove them from it. */

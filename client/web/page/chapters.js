@@ -115,7 +115,7 @@ function drawName(row) {
 }
 
 /* Draw nodes with their total.  Chapters beyond `most` share one row, so that the rows still add up. */
-export function drawChapters(page, nodes, most = Infinity) {
+export function drawChapters(page, nodes, { most = Infinity, versions = false } = {}) {
     const chapters = nodes.filter((node) => node.chapter !== "hq");
     const direct = nodes.filter((node) => node.chapter === "hq" && node.counted > 0);
     const rest = chapters.length > most + 1 ? chapters.slice(most) : [];
@@ -134,6 +134,7 @@ export function drawChapters(page, nodes, most = Infinity) {
          (row) => isInTouch(row) ? row.head_time?.slice(0, 10) : null],
         nodes.some((node) => node.listRead) &&
         [_("List last read"), (row) => row.listRead, "detail screen-only", (row) => row.source?.last_read?.slice(0, 10) ?? null],
+        versions && [_("Version"), (row) => row.entry?.version, "detail screen-only"],
         [_("Members"), (row) => !row.left_out && members(row, "counted"), "figure"],
         nodes.some((node) => node.apart > 0) &&
         [_("Not in the total"), (row) => row.apart > 0 && members(row, "apart"), "figure"],
@@ -160,7 +161,7 @@ export async function showChapters(main, page) {
             el("select", { id: "region", onchange }, ["", ...regions].map((name) =>
                 el("option", { value: name, selected: name === region }, name || _("All regions")))))));
         update(list, region && el("p", { class: "print-only" }, fill(_("Region: {name}"), { name: region })),
-               drawChapters(page, shown) ||
+               drawChapters(page, shown, { versions: page.isHq }) ||
                noRows(region ? _("This region has no chapters.") : _("No chapter has joined yet.")));
     };
 

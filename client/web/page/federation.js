@@ -68,7 +68,7 @@ function drawChapterList(page, { nodes, chapters }) {
         el("div", { class: "apart" }, el("h2", {}, _("Chapters")),
            way && el("a", { href: way[0], class: "screen-only" }, way[1])),
         chapters.length === 0 ? noRows(_("No chapter has joined yet."))
-            : el("div", { class: isLong && "screen-only" }, drawChapters(page, nodes, CHAPTERS_SHOWN)),
+            : el("div", { class: isLong && "screen-only" }, drawChapters(page, nodes, { most: CHAPTERS_SHOWN })),
         isLong && el("div", { class: "print-only" }, drawChapters(page, nodes))];
 }
 

@@ -132,7 +132,7 @@ static void answer(struct request *request, struct mp_writer *writer, const char
 {
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "chapter");
-    about_write_chapter(writer, &roster_find(request->node, code)->entry);
+    about_write_chapter(writer, request->node, &roster_find(request->node, code)->entry);
     roster_write_notes(request, writer);
     mp_map_end(writer, map);
 }

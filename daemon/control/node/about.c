@@ -6,6 +6,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/own/history.h"
+#include "daemon/sync/hello.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/config.h"
 #include "daemon/turn/log.h"
@@ -27,8 +28,13 @@ static const char *state_name(enum chapter_state state)
     return names[state];
 }
 
-void about_write_chapter(struct mp_writer *writer, const struct roster_entry *entry)
+void about_write_chapter(struct mp_writer *writer, struct node *node,
+                         const struct roster_entry *entry)
 {
+    const uint32_t software =
+        entry->state == CHAPTER_REVOKED ? 0 : hello_version_of(node, entry->code);
+    char version[VERSION_TEXT_SIZE];
+
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "address", entry->address);
     mp_write_key_uint(writer, "bytes_max", entry->bytes_max);
@@ -50,6 +56,7 @@ void about_write_chapter(struct mp_writer *writer, const struct roster_entry *en
     mp_write_key_text(writer, "type", entry->is_group ? "group" : "chapter");
     value_write_key_uint_if(writer, "until_epoch", entry->until_epoch != 0, entry->until_epoch);
     value_write_key_uint_if(writer, "until_seq", entry->until_seq != 0, entry->until_seq);
+    value_write_key_string(writer, "version", value_version(software, version));
     mp_map_end(writer, map);
 }
 
@@ -61,7 +68,7 @@ enum status control_chapters_list(struct request *request, struct mp_writer *wri
     mp_write_text(writer, "chapters");
     mp_write_array(writer, node->roster->count);
     for (size_t i = 0; i < node->roster->count; i++)
-        about_write_chapter(writer, &node->roster->list[i]->entry);
+        about_write_chapter(writer, request->node, &node->roster->list[i]->entry);
     mp_map_end(writer, map);
     return OK;
 }
@@ -75,7 +82,7 @@ enum status control_chapters_show(struct request *request, struct mp_writer *wri
         return request_unknown_chapter(request, code);
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "chapter");
-    about_write_chapter(writer, &place->entry);
+    about_write_chapter(writer, request->node, &place->entry);
     mp_map_end(writer, map);
     return OK;
 }

@@ -7,9 +7,11 @@
 #define CHAPTERD_CONTROL_NODE_ABOUT_H
 
 struct mp_writer;
+struct node;
 struct roster_entry;
 
 /* Write the map of a chapter, as specified in proto/CONTROL.md. */
-void about_write_chapter(struct mp_writer *writer, const struct roster_entry *entry);
+void about_write_chapter(struct mp_writer *writer, struct node *node,
+                         const struct roster_entry *entry);
 
 #endif
