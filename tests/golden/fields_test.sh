@@ -51,17 +51,14 @@ place proto/PROTOCOL.md "the table of fields" '/^| Field | Default tier/,/^$/' '
 place client/doc/chapterctl.1.md "the table of fields" '/^| `id` | A UUID/,/^$/' '`@`' "$editable"
 place client/doc/import.md "the list of standard columns" '/^id, external_id/' '\b@\b' "$exported"
 place client/doc/chapterd-pg.8.md "the table member" '/^| `member` |/' '`@`' "$validated"
-
-# help TEXT: the source file of a help text
-help() {
-    grep -rl --include='*.[ch]' "$1" client/commands
-}
-
-place "$(help 'The standard columns')" "the help of import" '/The standard columns/,/required/' \
+place client/commands/members/members.c "the help of members add" '/The standard fields/,/required/' \
+    '\b@\b' "$editable"
+place client/commands/import_export/files.c "the help of import" '/The standard columns/,/required/' \
     '\b@\b' "$exported"
 
 # The web UI must not treat a field as standard that the table lacks.
-for field in $(sed -n '/^const names/,/^}/s/^ *\([a-z_]*\): .*/\1/p' $page/fields.js | grep -vxF "$all"); do
+labelled=$(sed -n '/^const names/,/^}/s/^ *\([a-z_]*\): .*/\1/p' $page/fields.js)
+for field in $(echo "$labelled" | grep -vxF "$all"); do
     echo "proto/fields.h: the table lacks the field $field of $page/fields.js"
     failed=1
 done

@@ -11,14 +11,12 @@
 #include "client/output/report.h"
 #include "client/output/table.h"
 #include "client/session/warnings.h"
+#include "proto/fields.h"
 #include "proto/record.h"
 
 #define LAPSE_SECONDS_EXTRA 60
 
-static const char *const member_order[] = { "id",      "chapter",  "kind",    "status",
-                                            "name",    "email",    "country", "city",
-                                            "phone",   "language", "joined",  "expires",
-                                            "updated", "seq",      NULL };
+static const char *const member_order[] = { FIELDS_SHOWN, NULL };
 
 /* --- one member ------------------------------------------------------------------------ */
 
@@ -128,8 +126,11 @@ static void drop_nulls(json_t *fields)
 COMMAND(members_add, "members", "add", "[--again] FIELD=VALUE...",
         "add a member to this chapter", WORDS(1, INT_MAX),
         "Prints the new member's id. The standard fields are name, email, kind, status,\n"
-        "country, city, language, phone, joined, expires, external_id and notes. Only\n"
-        "name is required. Fields with other names stay in this chapter.\n"
+        "country, city, language, phone, joined, expires, external_id, notes, tags, mail,\n"
+        "renewal_note_amount and renewal_note_date. Only name is required.\n"
+        "\n"
+        "mail=no unsubscribes the member. By default, HQ sees that along with the e-mail\n"
+        "address, and fields that are not standard stay in this chapter.\n"
         "\n"
         "The command warns if this chapter has a member with the same e-mail address,\n"
         "external id or name, or if the join date is in the future.\n"
