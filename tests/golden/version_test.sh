@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
-# Check that a package of a later commit upgrades that of an earlier one, however its sources were
-# obtained.  A small project with its own history stands in for the real one.
+# Check that the changelog has a section for this version, and that a package of a later commit
+# upgrades that of an earlier one, however its sources were obtained.
+# A small project with its own history stands in for the real one.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 work=$(mktemp -d)
@@ -14,6 +15,9 @@ fail() {
     exit 1
 }
 
+release=$(sed -n 's/^project(chapterd VERSION \([0-9.]*\) .*/\1/p' "$root/CMakeLists.txt")
+[ "$(awk '$1 == "##" { print $2; exit }' "$root/CHANGELOG.md")" = "${release:?}" ] ||
+    fail "CHANGELOG.md does not begin with the section \"## $release\""
 grep -q '^include(.*/version.cmake)' "$root/daemon/package/package.cmake" ||
     fail "package.cmake does not include version.cmake"
 
