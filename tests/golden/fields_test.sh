@@ -46,6 +46,8 @@ place client/import/languages/headers.h HOLDS_TABLE '/define HOLDS_TABLE/,/^$/' 
 place client/import/plan/preview_columns.c "the list of meanings" '/^} meanings/,/^}/' 'HOLDS_@]' \
     "$(echo "$exported mail" | tr '[:lower:]' '[:upper:]')"
 place client/import/languages/en.txt "the section [column]" '/^\[column\]/,/^\[/' '^@ =' "$exported mail"
+place daemon/control/search/search_query.c searched_fields '/ searched_fields.*= {/,/};/' '"@"' \
+    "$(rows '$9 == "TEXT" && $1 != "notes"')" # the notes are searched like a custom field
 place client/pg/tables.c "write_member()" '/^static void write_member/,/^}/' '"@"' "$validated"
 place proto/PROTOCOL.md "the table of fields" '/^| Field | Default tier/,/^$/' '`@`' "$all"
 place client/doc/chapterctl.1.md "the table of fields" '/^| `id` | A UUID/,/^$/' '`@`' "$editable"
