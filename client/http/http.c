@@ -538,10 +538,35 @@ static void http_free(struct http *http)
     free(http);
 }
 
+/* libmicrohttpd could open the socket itself, but it does not tell why that fails. */
+static enum status open_listener(const struct address *address, int *out_fd)
+{
+    const int on = 1;
+    const int fd =
+        socket(address->socket.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    enum status status;
+
+    if (fd < 0)
+        return DENIED;
+    (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+    if (address->is_v6)
+        (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof on);
+    if (bind(fd, &address->socket.any, sizeof address->socket) == 0 &&
+        listen(fd, SOMAXCONN) == 0) {
+        *out_fd = fd;
+        return OK;
+    }
+    status = errno == EADDRINUSE ? ADDRESS_IN_USE : DENIED;
+    (void)close(fd);
+    return status;
+}
+
 enum status http_open(const struct http_settings *settings, struct http **out)
 {
     struct address address;
     struct http *http;
+    enum status status;
+    int listener;
 
     if (!read_address(settings->host, settings->port, &address) ||
         (!address.is_loopback && !settings->anywhere))
@@ -554,21 +579,23 @@ enum status http_open(const struct http_settings *settings, struct http **out)
     http->settings = *settings;
     if (settings->idle_ms == 0)
         http->settings.idle_ms = IDLE_MS;
-    /* Without MHD_USE_ITC, the library would close the connections beyond its limit. */
-    errno = 0;
-    http->daemon = MHD_start_daemon(
-        MHD_USE_ITC | MHD_ALLOW_SUSPEND_RESUME | (address.is_v6 ? MHD_USE_IPv6 : MHD_NO_FLAG),
-        settings->port, NULL, NULL, on_request, http, MHD_OPTION_SOCK_ADDR, &address.socket.any,
-        MHD_OPTION_CONNECTION_LIMIT, (unsigned)IDLE_CONNECTIONS_MAX,
-        MHD_OPTION_CONNECTION_MEMORY_LIMIT, CONNECTION_MEMORY, MHD_OPTION_NOTIFY_COMPLETED,
-        on_completed, http, MHD_OPTION_NOTIFY_CONNECTION, on_connection, http,
-        MHD_OPTION_UNESCAPE_CALLBACK, unescape, NULL, MHD_OPTION_END);
-    if (http->daemon != NULL) {
-        *out = http;
-        return OK;
+    if ((status = open_listener(&address, &listener)) != OK) {
+        http_free(http);
+        return status;
     }
-    http_free(http);
-    return errno == EADDRINUSE ? ADDRESS_IN_USE : errno == ENOMEM ? NO_MEMORY : DENIED;
+    /* Without MHD_USE_ITC, the library would close the connections beyond its limit. */
+    http->daemon = MHD_start_daemon(
+        MHD_USE_ITC | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL, on_request, http,
+        MHD_OPTION_LISTEN_SOCKET, listener, MHD_OPTION_CONNECTION_LIMIT,
+        (unsigned)IDLE_CONNECTIONS_MAX, MHD_OPTION_CONNECTION_MEMORY_LIMIT, CONNECTION_MEMORY,
+        MHD_OPTION_NOTIFY_COMPLETED, on_completed, http, MHD_OPTION_NOTIFY_CONNECTION,
+        on_connection, http, MHD_OPTION_UNESCAPE_CALLBACK, unescape, NULL, MHD_OPTION_END);
+    if (http->daemon == NULL) { /* some versions of the library have closed the listener */
+        http_free(http);
+        return NO_MEMORY;
+    }
+    *out = http;
+    return OK;
 }
 
 /* Wait for a client or a thread.  MHD_run_wait() would sleep through a resumed connection. */
