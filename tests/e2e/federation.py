@@ -34,6 +34,7 @@ SAMPLES = os.path.join(os.path.dirname(__file__), "..", "samples")
 # HQ's is answered within 5 s; what was cleared is said again every minute.
 MENDED, HEARD, CLEARED = 30, 60, 100
 PR_SET_PDEATHSIG = 1
+SHUT_OUT = ("suspended", "revoked")
 LOGS_MAX = 8  # that a failure shows
 SIGNS_OF_DEFECTS = ("bug: ", "Assertion", "Sanitizer", "runtime error", "event=fork ",
                     "event=diverged", "event=copy_damaged", "event=recovering",
@@ -439,15 +440,42 @@ class Federation:
             wait_until(lambda: all(x["state"] == "up" for x in node.status()["peers"]), HEARD,
                        "all links of " + node.code)
 
-    def hq_has_all(self, seconds=MENDED, without=()):
-        """Waits until HQ has tier hq, too, of each feed (but those of without), and has counted
-        persons: what reached it over others brings neither names nor e-mail addresses."""
-        def behind():
-            return ["%s %d of %d" % (x["chapter"], x["hq_seq"], x["seq"])
-                    for x in self.hq.ask("status")["feeds"]
-                    if x["hq_seq"] != x["seq"] and x["chapter"] not in without]
+    def own_positions(self, without=()):
+        """Return the (epoch, seq) of each running chapter's own feed.  Leave out a copy that HQ has
+        replaced, because HQ no longer takes its changes."""
+        positions = {}
+        for node in self.running():
+            if node is self.hq or node.code in without:
+                continue
+            status = node.ask("status")
+            code = status["node"]["chapter"]
+            if not any(alarm["code"] == "superseded" for alarm in status["alarms"]):
+                positions.update({code: (x["epoch"], x["seq"]) for x in status["feeds"]
+                                  if x["chapter"] == code and code not in without})
+        return positions
 
-        wait_until(lambda: not behind(), seconds, "HQ has tier hq of all feeds", 0.05)
+    def hq_has_all(self, seconds=MENDED, without=()):
+        """Wait until HQ has every change that the running chapters have made so far, has the names
+        and addresses in all feeds, and has counted the persons.  Ignore the chapters in without,
+        and the new changes of a chapter that HQ has suspended or revoked."""
+        wanted = self.own_positions(without)
+        behind = {}
+
+        def has_all():
+            feeds = {x["chapter"]: x for x in self.hq.ask("status")["feeds"]}
+            behind.clear()
+            for code, x in feeds.items():
+                position = (x["epoch"], x["seq"])
+                if x["hold_reason"] not in SHUT_OUT and position < wanted.get(code, position):
+                    behind[code] = "%s, not %s" % (position, wanted[code])
+                elif x["hq_seq"] != x["seq"] and code not in without:
+                    behind[code] = "names up to %d of %d" % (x["hq_seq"], x["seq"])
+            return not behind
+
+        try:
+            wait_until(has_all, seconds, "HQ has all changes", 0.05)
+        except Failed as failed:
+            raise Failed("%s: %s" % (failed, behind)) from None
         wait_until(lambda: self.hq.ask("counts")["persons"] is not None, seconds,
                    "HQ has counted the persons")
 
