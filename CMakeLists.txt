@@ -50,6 +50,10 @@ include_directories(${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/include
 
 # Dependencies; tests/packages names the Debian packages.
 find_package(PkgConfig REQUIRED)
+# These two have an -isystem flag, which CMake treats differently when it comes from the cache.
+# Without a new search, configuring a second time would recompile a third of the sources.
+unset(ZMQ_FOUND CACHE)
+unset(CZMQ_FOUND CACHE)
 
 # msgpack-c has had two names, each as a CMake package and as a pkg-config file.
 find_package(msgpack-c CONFIG QUIET)
