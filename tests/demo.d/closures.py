@@ -64,7 +64,8 @@ def merge(screen, society, lyon, total):
     with screen.step("merger", "Lyon merges with France"):
         run_shown(screen, lyon, "members", "transfer", "--all", "--to", "fr")
         accept_all(screen, society, france)
-        society.wait(lambda: not lyon.json("members", "transfers"), "the transfers to end", pause=0.1)
+        society.wait(lambda: not lyon.json("members", "transfers"), "the transfers to end",
+                     pause=0.1)
         finish(screen, society, lyon, france, total)
 
 

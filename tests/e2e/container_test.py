@@ -331,7 +331,8 @@ def test_healthy_when_offline():
         clock, wrapper = c.dir / "clock", c.bin / "chapterd"
         set_clock(clock)
         daemon = wrapper.rename(c.bin / "daemon")
-        wrapper.write_text(f'#!/bin/sh\nexec {shlex.join(clock_prefix(BIN, clock))} "{daemon}" "$@"\n')
+        command = shlex.join([*clock_prefix(BIN, clock), str(daemon)])
+        wrapper.write_text(f'#!/bin/sh\nexec {command} "$@"\n')
         wrapper.chmod(0o755)
         c.start().ready()
         month = 30 * 86400
