@@ -55,14 +55,6 @@ def signed_figures(node):
              for key in ("series", "group_series")])
 
 
-def sign(f, date):
-    """HQ restarts, so that no chapter has to wait for its next heartbeat."""
-    f.hq.stop()
-    f.pass_to(date)
-    f.hq.start()
-    f.signed(date)
-
-
 def fill(f):
     """Ann is in two chapters and the group, Bob in one chapter and the group."""
     fr, be, chess = (f.join(code) for code in ("fr", "be", "chess"))
@@ -104,7 +96,8 @@ def check_regions(f):
         hq.ctl("chapters", "edit", code, "--region", "West")
     equal(pairs(hq.ask("counts", by="region")["rows"]), [("West", 5), (None, 4)])
     f.agree()
-    sign(f, JULY)
+    f.pass_to(JULY)
+    f.signed(JULY)
     wait_until(lambda: hq.ask("counts", date=JULY)["groups_current"], HEARD, "the group's tally")
     f.agree()
 
@@ -161,7 +154,8 @@ def check_revoked(f):
 def check_change_of_type(f):
     hq = f.hq
     f.nodes["chess"].stop()
-    sign(f, AUGUST)
+    f.pass_to(AUGUST)
+    f.signed(AUGUST)
     point = hq.ask("trend")["points"][-1]
     equal([point[key] for key in ("memberships", "groups", "groups_missing")], [8, 2, 1])
     says(hq, ["counts", "--at", AUGUST], "1 interest group has no tally for that date")

@@ -2,12 +2,15 @@
 """A federation whose clocks the test moves (clocks.c), so that its days are the same at each run."""
 
 import datetime
+import glob
 import os
 import time
 from unittest import mock
 
 from clocks import clock_environment, clock_prefix, set_clock
-from federation import BIN, HEARD, Federation, wait_until
+from federation import BIN, HEARD, SLOW, Federation, check, wait_until
+
+ROUND_S = 30
 
 
 def seconds_of(moment):
@@ -15,18 +18,34 @@ def seconds_of(moment):
     return datetime.datetime.fromisoformat(moment).replace(tzinfo=datetime.timezone.utc).timestamp()
 
 
+def is_idle(pid):
+    """Check whether every thread of a process waits for a message or a timer."""
+    try:
+        for path in glob.glob("/proc/%d/task/*/stat" % pid):
+            with open(path) as stat:
+                if stat.read().rsplit(")", 1)[1].split()[0] != "S":
+                    return False
+    except OSError:  # a thread has just ended
+        return False
+    return True
+
+
 class Dated(Federation):
-    """with Dated() as f: ...; f.pass_to("2031-07-01"); f.signed("2031-07-01")"""
+    """with Dated() as f: ...; f.pass_to("2031-07-01"); f.signed("2031-07-01")
+
+    With begins=None, the clocks start at the real time."""
 
     def __init__(self, name="Testing Society", begins="2031-06-20 12:00"):
         super().__init__(name)
-        self.ahead = int(seconds_of(begins) - time.time())
+        self.ahead = int(seconds_of(begins) - time.time()) if begins else 0
         self.passed = 0
+        self.skipped = 0  # the part of passed in which the machines were awake
         self.wrong = {}  # code -> seconds
 
     def write_clock(self, code):
         path = os.path.join(self.dir, code + ".clock")
-        set_clock(path, wall=self.ahead + self.wrong.get(code, 0), boot=self.passed)
+        set_clock(path, wall=self.ahead + self.wrong.get(code, 0), boot=self.passed,
+                  monotonic=self.skipped)
         return path
 
     def run_under(self, node):
@@ -52,6 +71,40 @@ class Dated(Federation):
         self.wrong[code] = seconds
         self.write_clock(code)
 
+    def now(self):
+        """Return the daemons' monotonic time."""
+        return time.monotonic() + self.skipped
+
+    def skip_a_second(self):
+        """Move all clocks on, if the daemons have nothing to do but wait.  No message is on its way
+        then, so a busy machine makes none of them late."""
+        nodes = self.running()
+        if not all(is_idle(node.process.pid) for node in 2 * nodes):
+            return
+        self.ahead += 1
+        self.passed += 1
+        self.skipped += 1
+        for code in self.nodes:
+            self.write_clock(code)
+        self.ask_all("version", nodes)  # each wakes up and looks at its timers
+
+    def hurry_until(self, question, seconds, text):
+        """Wait like wait_until(), but skip the time in which nothing happens."""
+        deadline = self.now() + seconds * SLOW
+
+        def answered():
+            if answer := question():
+                return answer
+            check(self.now() <= deadline, "%s: not within %.0f s" % (text, seconds * SLOW))
+            self.skip_a_second()
+            return None
+
+        return wait_until(answered, seconds, text, 0.015)
+
+    def hurry_to(self, moment):
+        """Wait until now() has reached that moment."""
+        self.hurry_until(lambda: self.now() >= moment, moment - self.now() + HEARD, "time passes")
+
     def signed(self, date, missing=(), at=None):
         """The day at a node (HQ), once it is open and exactly those are missing."""
         def there():
@@ -59,4 +112,6 @@ class Dated(Federation):
             day = (at or self.hq).ask("days.show", date=date)
             return day if day["opened"] and day["missing"] == sorted(missing) else None
 
-        return wait_until(there, HEARD, "the tallies of " + date, 0.05)
+        # After a long sleep, the allowance for drift makes HQ's first summary look late (R15.11).
+        # The chapter's answer corrects that, so it may take two rounds.
+        return self.hurry_until(there, HEARD + ROUND_S, "the tallies of " + date)

@@ -1,17 +1,16 @@
 # SPDX-License-Identifier: MPL-2.0
 """chapterctl explain: each cause that real processes can be brought to, soon after it happened
-(a feed counts as stale only 90 s later) and, with CHAPTERD_TEST_LONG, once it is stale."""
+(a feed counts as stale only 90 s later) and once it is stale."""
 
 import os
 import shutil
-import time
 
 from clocks import clock_prefix, set_clock
-from federation import (BIN, HEARD, MENDED, SLOW, Failed, Federation, Node, Slowed, check,
-                        fit_marker, main, wait_until)
+from dated import Dated
+from federation import (BIN, HEARD, MENDED, Failed, Federation, Node, Slowed, check, fit_marker,
+                        main, wait_until)
 from proxy import Proxied
 
-LONG = os.environ.get("CHAPTERD_TEST_LONG")
 FIELDS = {"chapter", "name", "state", "head", "behind_changes", "behind_seconds", "heard_seconds",
           "fresh_seconds", "own", "cause", "text", "remedy", "path"}
 
@@ -42,7 +41,10 @@ def becomes(node, chapter, cause, seconds, *texts):
         return seen["last"]["cause"] == cause
 
     try:
-        wait_until(is_so, seconds, "", 0.1)
+        if isinstance(node.federation, Dated):
+            node.federation.hurry_until(is_so, seconds, "")
+        else:
+            wait_until(is_so, seconds, "", 0.1)
     except Failed as failed:
         raise Failed("explain %s at %s is to be %s%s; the last: %s" % (
             chapter, node.code, cause, failed, seen.get("last"))) from None
@@ -116,36 +118,35 @@ def test_unknown_and_not_yet_here():
 
 
 def test_killed_chapter():
-    with Federation() as f:
+    with Dated(begins=None) as f:
         fr, lu, qc = f.join("fr"), f.join("lu", listen=False), f.join("qc", listen=False)
         settled(f)
         fr.kill()
         qc.kill()
-        killed = time.monotonic()
+        killed = f.now()
         # lu dials fr: the lost link tells at once, or, if a last beat came over others after that,
         # when the next one does not come; long before it counts as stale
         result = becomes_unreachable(lu, fr, "stale in")
         # 90 s after a beat of HQ that fr has heard: each may be 30 s old
         check(result["state"] == "current" and
-              29 - (time.monotonic() - killed) < result["fresh_seconds"] <= 90, result)
+              29 - (f.now() - killed) < result["fresh_seconds"] <= 90, result)
         check(path_of(result, "fr")[0]["state"] == "connecting", result)
-        check(path_of(result, "fr")[0]["since_seconds"] <= time.monotonic() - killed + 1, result)
+        check(path_of(result, "fr")[0]["since_seconds"] <= f.now() - killed + 1, result)
         check("chapterd run" in result["remedy"] and "at fr:" in result["remedy"], result)
         # HQ was dialled by fr: it looks every 10 s whether that connection is still there
         result = becomes(f.hq, "fr", "unreachable", 45, "connected to this node", "silent")
         check(path_of(result, "fr")[0]["state"] == "down", result)
-        check(path_of(result, "fr")[0]["since_seconds"] <= time.monotonic() - killed + 1, result)
+        check(path_of(result, "fr")[0]["since_seconds"] <= f.now() - killed + 1, result)
         wait_until(lambda: {p["chapter"]: p["state"] for p in f.hq.status()["peers"]}
                    == {"fr": "down", "qc": "down", "lu": "up"}, 20, "who is gone is down at HQ")
         # nobody dials qc, and lu never had a link with it
         result = becomes(lu, "qc", "unreachable", 90, "no connected node has heard from")
         check(not path_of(result, "qc") and path_of(result, "hq")[0]["state"] == "up", result)
         becomes(lu, "hq", "none", HEARD)
-        if LONG:
-            time.sleep(max(0, killed + 92 * SLOW - time.monotonic()))
-            for node in (lu, f.hq):
-                result = explain(node, "fr")
-                check((result["cause"], result["state"]) == ("unreachable", "stale"), result)
+        f.hurry_to(killed + 92)
+        for node in (lu, f.hq):
+            result = explain(node, "fr")
+            check((result["cause"], result["state"]) == ("unreachable", "stale"), result)
         fr.start()
         qc.start()
         for node in (lu, f.hq):
@@ -154,22 +155,21 @@ def test_killed_chapter():
 
 
 def test_hq_away():
-    with Federation() as f:
+    with Dated(begins=None) as f:
         fr, lu = f.join("fr"), f.join("lu", listen=False)
         settled(f)
         f.hq.kill()
-        killed = time.monotonic()
+        killed = f.now()
         result = becomes_unreachable(lu, f.hq, "keep working without")
         check(result["state"] == "current", result)
         becomes(lu, "lu", "hq-away", 10, "still reach the other chapters")
         wait_until(lambda: explain(lu, "lu")["remedy"].startswith("at hq: chapterctl status"), HEARD,
                    "why HQ does not answer")
         becomes(lu, "fr", "none", HEARD)  # proven by HQ's last beat
-        if LONG:
-            time.sleep(max(0, killed + 100 * SLOW - time.monotonic()))
-            check(explain(lu, "hq")["state"] == "stale", "hq")
-            result = becomes(lu, "fr", "hq-away", 10, "is withholding")
-            check(result["state"] == "current", result)
+        f.hurry_to(killed + 100)
+        check(explain(lu, "hq")["state"] == "stale", "hq")
+        result = becomes(lu, "fr", "hq-away", 10, "is withholding")
+        check(result["state"] == "current", result)
         fr.kill()
         for chapter in ("fr", "lu"):
             becomes(lu, chapter, "alone", 20, "tried 2 addresses without an answer")

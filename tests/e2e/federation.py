@@ -33,6 +33,7 @@ SAMPLES = os.path.join(os.path.dirname(__file__), "..", "samples")
 # within 2 s of it, and a want without an answer is given up after 5 s; a beat comes every 30 s, and
 # HQ's is answered within 5 s; what was cleared is said again every minute.
 MENDED, HEARD, CLEARED = 30, 60, 100
+PAUSE_S, LONGEST_PAUSE_S = 0.02, 0.25  # between two questions of a wait
 PR_SET_PDEATHSIG = 1
 SHUT_OUT = ("suspended", "revoked")
 LOGS_MAX = 8  # that a failure shows
@@ -96,16 +97,18 @@ def check(condition, text):
         raise Failed(text)
 
 
-def wait_until(question, seconds, text, pause=0.02):
-    """The first true answer of question(); fails with text when the time is over."""
-    deadline = time.monotonic() + seconds * SLOW
+def wait_until(question, seconds, text, pause=PAUSE_S):
+    """Return the first true answer of question(), or fail with text when the time is over.  Unless
+    the pause is below the default, it grows in a long wait, which leaves the cores to other tests."""
+    begun = time.monotonic()
     while True:
         answer = question()
         if answer:
             return answer
-        if time.monotonic() > deadline:
+        waited = time.monotonic() - begun
+        if waited > seconds * SLOW:
             raise Failed("%s: not within %.0f s" % (text, seconds * SLOW))
-        time.sleep(pause)
+        time.sleep(max(pause, min(waited / 10, LONGEST_PAUSE_S)) if pause >= PAUSE_S else pause)
 
 
 def differences(views, nodes):
@@ -154,7 +157,12 @@ class Node:
 
     def answers(self):
         self.has_not_ended()
-        return os.path.exists(self.socket) and self.ctl("-t", "1", "version", check=False)[0] == 0
+        with socket.socket(socket.AF_UNIX) as probe:  # ZeroMQ would keep trying
+            probe.settimeout(1)
+            if probe.connect_ex(self.socket) != 0:
+                return False
+        with Control(self.socket) as control, contextlib.suppress(Silent):
+            return bool(control.ask("version", 1))
 
     def has_not_ended(self):
         if self.process.poll() is not None:

@@ -6,6 +6,7 @@ import os
 import signal
 import time
 
+from dated import Dated
 from federation import HEARD, Federation, check, main, wait_until
 from terminal_test import Terminal
 
@@ -71,7 +72,7 @@ def test_own_members_lead():
 
 
 def test_who_is_away_and_what_hq_lacks():
-    with Federation() as f:
+    with Dated(begins=None) as f:
         fr, lu, qc = f.join("fr"), f.join("lu", listen=False), f.join("qc", listen=False)
         f.agree()
         f.all_current()
@@ -94,10 +95,10 @@ def test_who_is_away_and_what_hq_lacks():
         wait_until(lambda: lu.status()["node"]["at_hq"]["behind_changes"] == 0, 40,
                    "HQ has it, and lu knows", 0.2)
         # until it was silent for 35 s it is current, and nothing is to be waited for
-        wait_until(lambda: f.hq.json("wait")["away"] == ["qc"], HEARD, "qc is named", 0.5)
+        f.hurry_until(lambda: f.hq.json("wait")["away"] == ["qc"], HEARD, "qc is named")
         # the other chapters learn it from HQ, a round later
-        wait_until(lambda: "did not wait for these silent nodes: qc" in fr.ctl("wait")[1], HEARD,
-                   "in the text, too", 0.5)
+        f.hurry_until(lambda: "did not wait for these silent nodes: qc" in fr.ctl("wait")[1], HEARD,
+                      "in the text, too")
 
 
 if __name__ == "__main__":
