@@ -13,17 +13,17 @@ set(test_environment LC_ALL=C.UTF-8 PYTHONDONTWRITEBYTECODE=1
     CHAPTERD_BIN=${PROJECT_BINARY_DIR}/bin CHAPTERD_TEST_SLOWNESS=${slowness}
     http_proxy= https_proxy= HTTPS_PROXY= all_proxy= ALL_PROXY= no_proxy= NO_PROXY=)
 
+include(schedule.cmake)
+
 # chapterd_register_test(name labels command...): register a command with ctest.
-# A test takes two of ctest's job slots by default.  Tests that mostly wait take one, and tests
-# that keep several processes busy take four.
 function(chapterd_register_test name labels)
     add_test(NAME ${name} COMMAND ${ARGN})
-    set_tests_properties(${name} PROPERTIES LABELS "${labels}" ENVIRONMENT "${test_environment}"
-        PROCESSORS 2 SKIP_RETURN_CODE 77)
+    set_tests_properties(${name} PROPERTIES ENVIRONMENT "${test_environment}" SKIP_RETURN_CODE 77)
+    schedule_test(${name} "${labels}")
 endfunction()
 
 # chapterd_add_tests(label libraries): build and register each *_test.c in the current directory.
-# For example, feed_test.c becomes the test <label>_feed.
+# For example, feed_test.c becomes the test <label>_feed.  Further arguments name slow tests.
 add_custom_target(units) # builds only the unit tests
 function(chapterd_add_tests label libraries)
     file(GLOB sources CONFIGURE_DEPENDS *_test.c)
@@ -37,7 +37,11 @@ function(chapterd_add_tests label libraries)
         target_link_libraries(${name} PRIVATE ${libraries} PkgConfig::CMOCKA)
         # The tests read protocol vectors and examples from the source tree.
         target_compile_definitions(${name} PRIVATE CHAPTERD_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-        chapterd_register_test(${name} ${label} ${name})
+        if(name IN_LIST ARGN)
+            chapterd_register_test(${name} "${label};slow" ${name})
+        else()
+            chapterd_register_test(${name} ${label} ${name})
+        endif()
         # cmocka exits with 0 after a skip.  That must not count as a pass (see skips.h).
         set_tests_properties(${name} PROPERTIES FAIL_REGULAR_EXPRESSION " SKIPPED ")
     endforeach()

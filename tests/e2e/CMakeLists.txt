@@ -4,7 +4,7 @@
 
 # These files run only with tests/run --full.
 set(slow_files merger churn claims crash hostile_peer idle long_line outside parents pg_once pg_stalls
-    api_generated container host source_fetch
+    api_generated container host model source_fetch
     dissolve_aftermath pg_chapters same_answer silence size trouble unreachable upgrade
     web_actions web_days web_download web_federation web_frame web_import web_member web_problems
     web_proxy web_settings web_signin web_table)
@@ -32,9 +32,12 @@ set(quick_keys test_of_a_chapter test_of_hq test_by_the_recovery_key)
 set(quick_moves test_hq_moves test_a_chapter_moves)
 set(quick_operator test_for_good_is_asked_for test_own_members_lead)
 set(quick_pg test_tables_and_proof)
+set(quick_pg_lists test_views_wait_for_the_whole_copy)
 set(quick_shut_out test_revoked)
 set(quick_source test_an_unchanged_list_writes_nothing test_a_doubtful_list_stops
     test_the_schedule_and_what_hq_sees)
+set(quick_spreadsheet test_cells_of_a_workbook test_cells_of_libreoffice test_which_sheet
+    test_files_of_other_kinds test_bounds test_memory)
 set(quick_privacy test_preset)
 set(quick_strangers test_more_strangers_than_descriptors)
 set(quick_terminal test_tables_align_and_fit test_colours test_watch)
@@ -68,24 +71,6 @@ function(e2e_set property value)
     list(TRANSFORM ARGN PREPEND e2e_)
     set_tests_properties(${ARGN} PROPERTIES ${property} ${value})
 endfunction()
-
-# These tests mostly wait for the daemons' timers, so more of them can run at once.
-e2e_set(PROCESSORS 1 check_test claims_test days_test days_test_slow doctor_test doctor_test_slow
-    epoch_test epoch_test_slow erase_test erase_test_slow erase_reach_test erase_reach_test_slow
-    clock_test clock_test_slow explain_test explain_test_slow feeds_test
-    idle_test keys_test keys_test_slow moves_test moves_test_slow operator_test operator_test_slow
-    long_line_test silence_test terminal_test terminal_test_slow transfers_test transfers_test_slow
-    unreachable_test watchdog_test behind_proxy_test long_line_test quiet_test resume_test
-    slow_status_test container_test trust_test_slow)
-# These keep several processes busy.
-e2e_set(PROCESSORS 4 crash_test faults_test_slow hostile_test_slow import_test_slow upgrade_test)
-# These measure speed or overload the machine, so they run alone.
-e2e_set(RUN_SERIAL TRUE churn_test hostile_peer_test parents_test size_test strangers_test
-    strangers_test_slow)
-# The longest tests start first, so that none of them is left to run alone at the end.
-e2e_set(COST 300 explain_test_slow long_line_test silence_test)
-e2e_set(COST 100 epoch_test_slow guides_test idle_test unreachable_test
-    quiet_test resume_test slow_status_test)
 
 # These have 86 daemons, and their own timeouts add up to more than the usual limit.
 e2e_set(TIMEOUT 900 churn_test size_test)

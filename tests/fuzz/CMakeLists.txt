@@ -19,16 +19,18 @@ foreach(source IN LISTS sources)
     else()
         add_executable(fuzz_${name} ${source} replay.c)
         set(effort --rounds=2000)
+        set(labels fuzz)
         if(name MATCHES "^(node|settings)$") # each input runs a node or writes files
             set(effort --rounds=30)
         elseif(name MATCHES "^(list|sheet)$") # each input is unzipped or decoded many times
             set(effort --rounds=100)
+            set(labels fuzz slow)
         elseif(name MATCHES "^(backup|store)$") # each input creates a store
             set(effort --rounds=30 --step=16)
         elseif(name STREQUAL reply) # each input runs a chapterctl command
             set(effort --rounds=4 --step=64)
         endif()
-        chapterd_register_test(fuzz_${name} fuzz fuzz_${name} ${effort} ${corpus})
+        chapterd_register_test(fuzz_${name} "${labels}" fuzz_${name} ${effort} ${corpus})
     endif()
     target_link_libraries(fuzz_${name} PRIVATE proto)
     add_dependencies(fuzzers fuzz_${name})

@@ -3,7 +3,6 @@
 # target update-golden to rewrite those files.
 list(APPEND test_environment CHAPTERD_SERVICE=${PROJECT_BINARY_DIR}/daemon/chapterd.service)
 chapterd_register_test(golden_cli golden /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/golden_test.py)
-set_tests_properties(golden_cli PROPERTIES RUN_SERIAL TRUE) # a delay can change the output
 add_custom_target(update-golden
     COMMAND ${CMAKE_COMMAND} -E env ${test_environment} CHAPTERD_UPDATE_GOLDEN=1
         /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/golden_test.py

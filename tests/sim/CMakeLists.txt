@@ -26,22 +26,15 @@ target_link_libraries(sim_bugs PRIVATE proto PkgConfig::LMDB PkgConfig::SODIUM
     UNISTRING::UNISTRING PkgConfig::ZSTD m)
 target_link_options(sim_bugs PRIVATE ${sim_link_options})
 
-# With sanitizers, a seed takes ten times as long.
-set(sim_seeds 400)
-if(instrumented)
-    set(sim_seeds 150)
-endif()
-chapterd_register_test(sim_seeds sim sim --seeds ${sim_seeds})
-math(EXPR sim_dissolutions "${sim_seeds} / 4")
-chapterd_register_test(sim_dissolutions sim sim --dissolutions --seeds ${sim_dissolutions})
+# .ci/run runs more seeds of both kinds.
+chapterd_register_test(sim_seeds sim sim --seeds 150)
+chapterd_register_test(sim_dissolutions sim sim --dissolutions --seeds 37)
 # Each file in cases/ is a plan that once failed.
 file(GLOB sim_cases CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/cases/*.plan)
 chapterd_register_test(sim_cases sim sim --case ${sim_cases})
 chapterd_register_test(sim_again sim
     ${CMAKE_CURRENT_SOURCE_DIR}/again_test.sh $<TARGET_FILE:sim> $<TARGET_FILE:chapterd>)
 set_tests_properties(sim_seeds sim_dissolutions sim_cases sim_again PROPERTIES TIMEOUT 900)
-set_tests_properties(sim_seeds PROPERTIES PROCESSORS 4 COST 200)
-set_tests_properties(sim_dissolutions PROPERTIES PROCESSORS 4)
 
 # 500 nodes take minutes, so README.md has that command.
 if(NOT instrumented)
@@ -56,5 +49,5 @@ if(NOT instrumented)
     chapterd_register_test(sim_bugs "sim;slow" sim_bugs --bugs --seeds 2500)
     set_tests_properties(sim_bugs_build PROPERTIES FIXTURES_SETUP sim_bugs)
     set_tests_properties(sim_bugs PROPERTIES FIXTURES_REQUIRED sim_bugs)
-    set_tests_properties(sim_bugs_build sim_bugs PROPERTIES PROCESSORS 4 TIMEOUT 1800)
+    set_tests_properties(sim_bugs_build sim_bugs PROPERTIES TIMEOUT 1800)
 endif()
