@@ -21,9 +21,15 @@ case "$*" in
 "--quiet enable --now chapterd.service")
     mkdir -p /run/chapterd
     ln -sfn /var/lib/chapterd/control.sock /run/chapterd/control.sock
+    : >>{dir}/log
+    starts=$(grep -c event=ready {dir}/log)
     setpriv --reuid {user} --regid {user} --clear-groups --inh-caps {caps} --ambient-caps {caps} \\
         {dir}/bin/chapterd run --dir /var/lib/chapterd >>{dir}/log 2>&1 </dev/null &
-    echo $! >{dir}/pid ;;
+    echo $! >{dir}/pid
+    # The unit has Type=notify, so systemctl returns only when the daemon is ready.
+    while [ "$(grep -c event=ready {dir}/log)" = "$starts" ]; do
+        kill -0 $! && sleep 0.05 || exit 1
+    done ;;
 *) exit 1 ;;
 esac
 """
