@@ -201,8 +201,11 @@ class Node:
 
     def ask(self, command, seconds=10, **arguments):
         """A request of the control protocol: its result.  What chapterctl costs is saved."""
+        return self.ask_through(self.control, command, seconds, **arguments)
+
+    def ask_through(self, control, command, seconds=10, **arguments):
         try:
-            return self.control.ask(command, seconds * SLOW, **arguments)
+            return control.ask(command, seconds * SLOW, **arguments)
         except (Refused, Silent) as error:
             raise Failed("%s: %s" % (self.code, error)) from None
 
@@ -218,7 +221,10 @@ class Node:
         wait_until(self.has_roster, MENDED, self.code + " has HQ's roster")
 
     def status(self):
-        return self.json("status")
+        """Return what `chapterctl --json status` prints, without the cost of a process.  The
+        connection is a new one, so any thread may call this."""
+        with Control(self.socket) as control:
+            return self.ask_through(control, "status")
 
     def feeds(self):
         """Origin -> (epoch, seq, digest), of every feed that has a head."""
