@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-# Decides in which build .ci/run runs each test, and which tests start first or run alone.  Each
+# Decides which tests .ci/run also runs with sanitizers, and which start first or run alone.  Each
 # list holds patterns that match whole names of tests.  README.md explains the labels.
 
 # Long series and benchmarks, which only .ci/run --full and tests/run --full run.
@@ -15,22 +15,21 @@ set(unsanitized_tests style samples "unit_(checker|pages|reader)" ".*bench"
     "e2e_web_(actions|days|download|federation|frame|import|member)_test"
     "e2e_web_(problems|proxy|settings|signin|table|year)_test.*")
 
-# .ci/run runs a slow test with sanitizers, and any other end-to-end test without them.  These run
-# in both builds.  The first group brings data from a file, a client or a peer to a parser.  The
-# second has limits on memory that do not hold with sanitizers.
-set(twice_tests "released.*" golden_cli
+# With sanitizers, .ci/run runs the tests in C that are not slow, and these.  They bring data from a
+# file, a client or a peer to a parser.  --full adds the others.
+set(sanitized_tests "fuzz_.*" store_transport_many "released.*" golden_cli
     "e2e_(hostile|strangers|input|packed|faults|epoch|resume|behind_proxy|feeds|redo)_test"
     "e2e_(import|import_header|import_languages|import_steps|text_files)_test"
     "e2e_(workbook|spreadsheet|source|config|library|metrics|pg|backups)_test"
     "e2e_(api|api_changes|api_members|web|web_server|bulk|member_table)_test"
     "e2e_(days|transfers|erase|dissolve|seats|doctor|versions)_test"
-    "e2e_(hostile|input)_test_slow" e2e_size_test)
+    "e2e_(hostile_peer|source_fetch|silence)_test" "e2e_(hostile|input|spreadsheet)_test_slow")
 
 # These measure speed or overload the machine, so they run alone.
 set(serial_tests "e2e_(churn|hostile_peer|parents|size)_test" e2e_strangers_test_slow e2e_bench)
 
 # The longest tests start first, so that none of them is left to run alone at the end.
-set(longest_tests store_power store_transport_line "e2e_(explain|epoch|operator)_test_slow"
+set(longest_tests store_power store_transport_line "e2e_(explain|epoch|import|operator)_test_slow"
     "e2e_(silence|long_line|idle|pg_stalls|unreachable|crash|quiet|resume|slow_status)_test"
     "e2e_(guides|behind_proxy|demo|trust|web_year|web_member|web_federation|web_days)_test")
 
@@ -46,22 +45,17 @@ endfunction()
 
 # schedule_test(name labels): give a test its labels and its place in a run.
 function(schedule_test name labels)
-    foreach(list long unsanitized twice serial longest)
+    foreach(list long unsanitized sanitized serial longest)
         is_listed(${name} ${list}_tests)
         set(${list} ${listed})
     endforeach()
-    set(slow FALSE)
-    if("slow" IN_LIST labels)
-        set(slow TRUE)
+    if(long)
+        list(APPEND labels long)
     endif()
-
     if(unsanitized)
         list(APPEND labels unsanitized)
-    elseif(NOT long AND (slow OR twice OR NOT name MATCHES "^(e2e|golden)_"))
+    elseif(sanitized OR labels MATCHES "^(unit|store|sim)$")
         list(APPEND labels ci-sanitized)
-    endif()
-    if(slow AND NOT long AND (unsanitized OR twice))
-        list(APPEND labels ci-release)
     endif()
 
     # Tests of daemons often wait, so they start before the short tests that keep a core busy.

@@ -75,8 +75,6 @@ endfunction()
 # These have 86 daemons, and their own timeouts add up to more than the usual limit.
 e2e_set(TIMEOUT 900 churn_test size_test)
 if(CMAKE_C_FLAGS MATCHES "sanitize")
-    # Sanitizers make each crash several times slower, so run a tenth of the crashes.
-    set_property(TEST e2e_crash_test APPEND PROPERTY ENVIRONMENT CHAPTERD_CRASH=0.1)
     # Importing long lists with sanitizers takes minutes on a busy machine.
     e2e_set(TIMEOUT 1200 import_test_slow)
 endif()

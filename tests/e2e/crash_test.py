@@ -5,8 +5,8 @@ after; refused there with EIO and ENOSPC; and without memory for its own code.
 
 Nodes of a real federation look on, so that what was said before it was durable shows as a fork.
 Positions are drawn from CHAPTERD_CRASH_SEED (1).  CHAPTERD_CRASH=3 takes three times as many of
-them, 0.1 a tenth (with sanitizers, whose word is looked for in all that the daemons said),
-CHAPTERD_CRASH=all each call of each stage at each moment."""
+them, and CHAPTERD_CRASH=all each call of each stage at each moment.  The default is 1 with
+CHAPTERD_TEST_LONG, and otherwise 0.1."""
 
 import os
 import random
@@ -19,7 +19,7 @@ from crash_made import Made
 from federation import Failed, Federation, check, die_with_parent, main
 
 SEED = os.environ.get("CHAPTERD_CRASH_SEED", "1")
-SHARE = os.environ.get("CHAPTERD_CRASH", "1")
+SHARE = os.environ.get("CHAPTERD_CRASH", "1" if os.environ.get("CHAPTERD_TEST_LONG") else "0.1")
 KILLED_MIN = round(300 * (1 if SHARE == "all" else min(1, float(SHARE))))
 STARVED_FOR = (1, 50)  # allocations
 

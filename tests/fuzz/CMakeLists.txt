@@ -18,7 +18,10 @@ foreach(source IN LISTS sources)
             -timeout=5 ${finds} ${corpus})
     else()
         add_executable(fuzz_${name} ${source} replay.c)
-        set(effort --rounds=2000)
+        set(effort --rounds=200)
+        if(instrumented) # most faults of a parser show only with sanitizers
+            set(effort --rounds=2000)
+        endif()
         set(labels fuzz)
         if(name MATCHES "^(node|settings)$") # each input runs a node or writes files
             set(effort --rounds=30)

@@ -27,8 +27,8 @@ target_link_libraries(sim_bugs PRIVATE proto PkgConfig::LMDB PkgConfig::SODIUM
 target_link_options(sim_bugs PRIVATE ${sim_link_options})
 
 # .ci/run runs more seeds of both kinds.
-chapterd_register_test(sim_seeds sim sim --seeds 150)
-chapterd_register_test(sim_dissolutions sim sim --dissolutions --seeds 37)
+chapterd_register_test(sim_seeds sim sim --seeds 50)
+chapterd_register_test(sim_dissolutions sim sim --dissolutions --seeds 12)
 # Each file in cases/ is a plan that once failed.
 file(GLOB sim_cases CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/cases/*.plan)
 chapterd_register_test(sim_cases sim sim --case ${sim_cases})
