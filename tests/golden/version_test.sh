@@ -45,7 +45,7 @@ END
 # upgrades SOURCES CASE: build a package, and compare its version with that of the previous one.
 previous=0.1.0-1~deb12
 upgrades() {
-    { [ -d "$1/build" ] || cmake -S "$1" -B "$1/build" -G Ninja; } >log 2>&1 || fail "$(cat log)"
+    { [ -d "$1/build" ] || cmake -S "$1" -B "$1/build"; } >log 2>&1 || fail "$(cat log)"
     (cd "$1/build" && cmake --build . && cpack -G DEB) >log 2>&1 || fail "$(cat log)"
     set -- "$2" "$1"/build/chapterd_*.deb
     [ $# = 2 ] || fail "$1: the build directory has several packages"
