@@ -21,6 +21,9 @@ except ImportError:
     webdriver = None
 
 DRIVER = shutil.which("chromedriver")
+# The same engine as chromium, which is used otherwise, at a lower cost.  Debian's script in /usr/bin
+# would leave the browser running when the driver ends it.
+HEADLESS_SHELL = "/usr/lib/chromium/chromium-headless-shell"
 MISSING = webdriver is None or DRIVER is None
 PICTURES = os.environ.get("CHAPTERD_PICTURES")
 AXE = os.path.join(os.path.dirname(__file__), "../../build/axe/node_modules/axe-core/axe.min.js")
@@ -164,6 +167,8 @@ class Browser:
 @contextlib.contextmanager
 def start_driver():
     wishes = webdriver.ChromeOptions()
+    if os.path.exists(HEADLESS_SHELL):
+        wishes.binary_location = HEADLESS_SHELL
     for wish in ("--headless=new", "--disable-gpu", "--disable-dev-shm-usage", "--lang=en",
                  "--hide-scrollbars", "--disable-background-networking", "--disable-component-update"):
         wishes.add_argument(wish)
