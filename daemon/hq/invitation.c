@@ -170,9 +170,11 @@ enum status invitation_of(struct node *node, const char *code,
     struct store_txn *txn = turn_read(node);
     uint8_t hash[HASH_SIZE];
     struct slice value;
-    enum status status =
-        txn == NULL ? node->turn->error : store_next_invite(txn, NULL, hash, &value);
+    enum status status;
 
+    if (txn == NULL)
+        return node->turn->error;
+    status = store_next_invite(txn, NULL, hash, &value);
     while (status == OK) {
         struct invitation invitation;
 
