@@ -152,7 +152,9 @@ class Node:
 
     def ctl(self, *args, stdin=None, seconds=120):
         """What chapterctl prints.  Failed if its exit code is not 0."""
-        status, output, errors = self.society.run(self.argv(*args), stdin, seconds)
+        # On a busy machine, one daemon among 86 can need more than chapterctl's usual timeout.
+        argv = self.argv("-t", str(ANSWER_SECONDS), *args)
+        status, output, errors = self.society.run(argv, stdin, seconds)
         if status != 0 and self.process is not None:
             self.has_not_ended()
         check(status == 0, "chapterctl %s at %s failed with exit code %s:\n%s" % (

@@ -166,13 +166,13 @@ def test_false_claims():
     for program, script, complaint, deaths, *options in (
             ("chapterctl", "%s \"$@\" | sed 's/\"persons\":490/\"persons\":491/'",
              "HQ counts 491 persons, but the sample data has 490", "No daemon died."),
-            ("chapterctl", "case $2$4 in lu/*status) %s \"$@\" | sed 's/\"digest\":\"[0-9a-f]/"
+            ("chapterctl", "case $2$6 in lu/*status) %s \"$@\" | sed 's/\"digest\":\"[0-9a-f]/"
              "\"digest\":\"x/' ;; *) %s \"$@\" ;; esac", "not in sync", "No daemon died.",
              "--patience", "3"),
             ("chapterd", "case $1$3 in runlu) exit 3 ;; esac\nexec %s \"$@\"",
              "The daemon of lu ended unexpectedly",
              "The daemon of lu died: it exited with status 3."),
-            ("chapterctl", "case $4 in verify) echo not JSON ;; *) exec %s \"$@\" ;; esac",
+            ("chapterctl", "case $6 in verify) echo not JSON ;; *) exec %s \"$@\" ;; esac",
              "JSONDecodeError", "No daemon died.")):
         with tempfile.TemporaryDirectory() as directory, \
                 Run(*options, bin_directory=replaced(directory, program, script)) as run:
