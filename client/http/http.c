@@ -15,6 +15,7 @@
 #include <unistd.h>
 #include <zlib.h>
 
+#include "client/base/time.h"
 #include "client/http/idle.h"
 #include "client/http/linger.h"
 
@@ -27,12 +28,14 @@
 #define CONNECTION_MEMORY (4 * HEADERS_SIZE_MAX)
 #define BODIES_SIZE_MAX ((size_t)128 * 1024 * 1024) /* for all pending large bodies */
 #define CLOSING_MS 50
+#define LAST_ANSWERS_MS 5000 /* a client that does not read delays a stop by this much */
 
 struct http {
     struct MHD_Daemon *daemon;
     struct http_settings settings;
     size_t bodies_size;
     size_t deferred_count;
+    size_t sending_count;
     bool is_closing;
     int finished[2]; /* a pipe, into which each thread writes the address of its exchange */
     struct idle idle;
@@ -45,6 +48,7 @@ struct http_exchange {
     size_t size; /* from Content-Length */
     size_t filled;
     bool is_refused; /* `answer` is sent when the body has been discarded */
+    bool is_sending; /* the library has the handler's answer */
     struct http *http;
     /* The rest is for a deferred request.  Its connection is suspended while the thread
      * runs. */
@@ -472,6 +476,8 @@ static enum MHD_Result finish(struct http *http, struct http_request *request,
         start_deferred(exchange);
         return MHD_YES;
     }
+    exchange->is_sending = true;
+    http->sending_count++;
     if (out.body == NULL)
         return send_error(http, request, MHD_HTTP_INTERNAL_SERVER_ERROR, "out of memory");
     return send_answer(request->connection, &out);
@@ -522,6 +528,8 @@ static void on_completed(void *context, struct MHD_Connection *connection, void 
         free(end_deferred(exchange).body);
     else if (exchange->is_refused)
         free(exchange->answer.body);
+    if (exchange->is_sending)
+        http->sending_count--;
     http->bodies_size -= counted_size(exchange->size);
     free(exchange->body);
     free(exchange);
@@ -638,7 +646,9 @@ void http_close(struct http **http)
     (*http)->is_closing = true;
     while ((*http)->deferred_count != 0)
         http_serve(*http, CLOSING_MS);
-    http_serve(*http, 0); /* sends the last answers */
+    const int64_t deadline_ms = time_monotonic_ms() + LAST_ANSWERS_MS;
+    while ((*http)->sending_count != 0 && time_monotonic_ms() < deadline_ms)
+        http_serve(*http, CLOSING_MS);
     MHD_stop_daemon((*http)->daemon);
     http_free(*http);
     *http = NULL;

@@ -99,7 +99,7 @@ struct http;
 enum status http_open(const struct http_settings *settings, struct http **out) MUST_CHECK;
 /* Serve requests for up to this long.  The handler is called from this function. */
 void http_serve(struct http *http, int milliseconds);
-/* Wait for the deferred requests, and stop. */
+/* Wait for the deferred requests, allow a few seconds for sending the answers, and stop. */
 void http_close(struct http **http);
 
 /* Check for a loopback address such as 127.0.0.1, ::1 or localhost. */
