@@ -14,9 +14,10 @@ from skips import skip, skip_all
 
 try:
     from selenium import webdriver
-    from selenium.common.exceptions import StaleElementReferenceException
+    from selenium.common.exceptions import ElementClickInterceptedException, StaleElementReferenceException
     from selenium.webdriver.chrome.service import Service
     from selenium.webdriver.common.keys import Keys
+    from selenium.webdriver.support.expected_conditions import alert_is_present
 except ImportError:
     webdriver = None
 
@@ -35,6 +36,19 @@ const dropped = new DataTransfer();
 dropped.items.add(new File([bytes], name));
 document.querySelector(".drop").dispatchEvent(
     new DragEvent("drop", { dataTransfer: dropped, bubbles: true, cancelable: true }));"""
+# The driver clicks on a position.  If a banner or a late answer moves the element at that moment, the
+# click lands elsewhere.  Discard such a click, and keep window.clickTarget until one arrives.
+AIM = """window.clickTarget = arguments[0];
+window.checkClick ??= (event) => {
+    if (window.clickTarget?.contains(event.target)) {
+        window.clickTarget = null;
+    } else if (window.clickTarget && event.isTrusted) {
+        event.preventDefault();
+        event.stopImmediatePropagation();
+    }
+};
+addEventListener("click", window.checkClick, true);
+arguments[0].scrollIntoView({ block: "center" });"""
 
 
 class Browser:
@@ -57,15 +71,21 @@ class Browser:
                           "%s with \"%s\"" % (selector, text), 0.05)[0]
 
     def press(self, text, selector="button:enabled, a, summary"):
+        """Click on an element, and try again if the page has moved, covered or redrawn it."""
         def pressed():
-            with contextlib.suppress(StaleElementReferenceException):  # it was drawn anew
+            with contextlib.suppress(ElementClickInterceptedException, StaleElementReferenceException):
                 found = self.sees(selector, text)
-                self.driver.execute_script("arguments[0].scrollIntoView({ block: 'center' })", found)
+                self.driver.execute_script(AIM, found)
                 found.click()
-                return True
+                return self.driver.execute_script("return !window.clickTarget")
 
         wait_until(pressed, 60, "pressing " + text)
         self.clicks += 1
+
+    def decline_to_leave(self, text, selector):
+        """Follow a link, and answer the browser's question with Cancel.  press() would close that question."""
+        self.sees(selector, text).send_keys(Keys.ENTER)
+        wait_until(lambda: alert_is_present()(self.driver), 60, "a question before leaving").dismiss()
 
     def choose(self, selector, value):
         """Of a list or a calendar."""

@@ -7,6 +7,7 @@ from federation import Federation, check
 PAGE_BYTES_MAX = 300000
 PAGES = ("federation", "chapters", "chapter/fr", "regions", "funding", "members", "changes",
          "transfers", "removed", "lists", "days", "seats", "settings", "status")
+MOVE_DURING_CLICK = """addEventListener("mousedown", () => { document.body.style.paddingTop = "60px"; }, { once: true })"""
 
 
 def visit(browser, path):
@@ -38,5 +39,14 @@ def test_frame():
             browser.sees("h1", "no encontrada")
 
 
+def test_press_while_the_page_moves():
+    """The other tests rely on this, because a banner can appear at any moment."""
+    with Federation() as f, browser_of(f.hq) as browser:
+        browser.open("member/" + f.hq.add(name="Ann")["id"])
+        browser.driver.execute_script(MOVE_DURING_CLICK)
+        browser.press("Erase permanently", "main button")
+        browser.sees("dialog label", "I understand")
+
+
 if __name__ == "__main__":
-    run(test_frame)
+    run(test_press_while_the_page_moves, test_frame)
