@@ -119,7 +119,7 @@ enum chapterd_code chapterd_counts(struct chapterd_client *client, const char *b
  * country, kind, status and search.  A NULL filter selects all members.
  *
  * Pass a NULL cursor for the first page.  If the answer contains a cursor, pass it to get the
- * next page. */
+ * next page.  A page may be short or even empty and still have a cursor. */
 enum chapterd_code chapterd_members(struct chapterd_client *client, const char *const *filter,
                                     const char *cursor,
                                     const struct chapterd_value **out_answer);

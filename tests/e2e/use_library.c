@@ -101,7 +101,8 @@ static void members_in_pages(void)
         cursor = text_of(answer, "cursor");
         pages++;
     } while (*cursor != '\0');
-    CHECK(count == MANY && pages == 2);
+    CHECK(count == MANY);
+    CHECK(pages > 1); /* a busy daemon ends a page early, so there may be more than two */
 }
 
 static void many_removals(void)
