@@ -38,7 +38,8 @@ document.querySelector(".drop").dispatchEvent(
     new DragEvent("drop", { dataTransfer: dropped, bubbles: true, cancelable: true }));"""
 # The driver clicks on a position.  If a banner or a late answer moves the element at that moment, the
 # click lands elsewhere.  Discard such a click, and keep window.clickTarget until one arrives.
-AIM = """window.clickTarget = arguments[0];
+# An option is selected directly, without a position.
+AIM = """window.clickTarget = arguments[0].matches("option") ? null : arguments[0];
 window.checkClick ??= (event) => {
     if (window.clickTarget?.contains(event.target)) {
         window.clickTarget = null;
