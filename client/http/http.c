@@ -591,7 +591,7 @@ enum status http_open(const struct http_settings *settings, struct http **out)
         http_free(http);
         return status;
     }
-    /* Without MHD_USE_ITC, the library would close the connections beyond its limit. */
+    /* With MHD_USE_ITC, resuming a connection ends the next wait. */
     http->daemon = MHD_start_daemon(
         MHD_USE_ITC | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL, on_request, http,
         MHD_OPTION_LISTEN_SOCKET, listener, MHD_OPTION_CONNECTION_LIMIT,
@@ -606,8 +606,9 @@ enum status http_open(const struct http_settings *settings, struct http **out)
     return OK;
 }
 
-/* Wait for a client or a thread.  MHD_run_wait() would sleep through a resumed connection. */
-static void wait_for_work(struct http *http, int milliseconds)
+/* MHD_run_wait() would sleep through a resumed connection.  MHD_run() would accept and close a
+ * connection beyond the limit, instead of leaving it in the kernel's queue. */
+void http_serve(struct http *http, int milliseconds)
 {
     MHD_UNSIGNED_LONG_LONG due_ms;
     MHD_socket last = http->finished[0];
@@ -625,15 +626,11 @@ static void wait_for_work(struct http *http, int milliseconds)
                &reading);
     if (MHD_get_timeout(http->daemon, &due_ms) == MHD_YES && due_ms < (unsigned)milliseconds)
         milliseconds = (int)due_ms;
-    (void)select(last + 1, &reading, &writing, &failing,
-                 &(struct timeval){ milliseconds / 1000, milliseconds % 1000 * 1000L });
-}
-
-void http_serve(struct http *http, int milliseconds)
-{
-    wait_for_work(http, milliseconds);
+    if (select(last + 1, &reading, &writing, &failing,
+               &(struct timeval){ milliseconds / 1000, milliseconds % 1000 * 1000L }) < 0)
+        return; /* after a signal, the sets do not say what is ready */
     resume_finished(http);
-    (void)MHD_run(http->daemon);
+    (void)MHD_run_from_select(http->daemon, &reading, &writing, &failing);
     linger_discard(&http->linger);
     idle_close_expired(&http->idle, http->settings.idle_ms);
 }

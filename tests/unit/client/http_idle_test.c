@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* http_idle_test.c - Check that a slow request costs no other client its connection. */
+/* http_idle_test.c - Check that a busy server costs no waiting client its connection. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "client/http/http.h"
+#include "client/http/idle.h"
 
 #define IDLE_MS 2000
 #define LARGE_SIZE ((size_t)32 * 1024 * 1024) /* more than a socket's buffers hold */
@@ -123,6 +124,26 @@ static void keeps_waiting_clients(void **state)
     http_close(&http);
 }
 
+static void queues_clients_beyond_the_limit(void **state)
+{
+    struct http_settings settings = { .host = "127.0.0.1",
+                                      .port = (uint16_t)(30000 + getpid() % 2000),
+                                      .handler = answer };
+    struct http *http = NULL;
+    int clients[IDLE_CONNECTIONS_MAX + 3];
+
+    (void)state;
+    while (http_open(&settings, &http) == ADDRESS_IN_USE)
+        settings.port++;
+    for (size_t i = 0; i < sizeof clients / sizeof clients[0]; i++)
+        clients[i] = connect_to(http, settings.port);
+    for (size_t i = 0; i < sizeof clients / sizeof clients[0]; i++)
+        send_text(clients[i], "GET /" END "\r\n");
+    for (size_t i = 0; i < sizeof clients / sizeof clients[0]; i++)
+        assert_true(finish(http, clients[i]) > 0);
+    http_close(&http);
+}
+
 static void answer_late(void *context, const struct http_request *request,
                         struct http_answer *out)
 {
@@ -163,6 +184,7 @@ static void wakes_for_a_deferred_answer(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = { cmocka_unit_test(keeps_waiting_clients),
+                                        cmocka_unit_test(queues_clients_beyond_the_limit),
                                         cmocka_unit_test(wakes_for_a_deferred_answer) };
 
     alarm(120); /* in case the silent connection is never closed */
