@@ -58,11 +58,6 @@ foreach(source IN LISTS sources)
     elseif(name STREQUAL settings)
         target_link_libraries(fuzz_${name} PRIVATE program node transport io core)
     elseif(name STREQUAL node)
-        file(GLOB simulator CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/sim/sim_*.c)
-        target_sources(fuzz_${name} PRIVATE ${simulator}
-            ${PROJECT_SOURCE_DIR}/daemon/io/transport/backoff.c)
-        target_link_libraries(fuzz_${name} PRIVATE node io core PkgConfig::SODIUM)
-        target_link_options(fuzz_${name} PRIVATE
-            -Wl,--wrap=crypto_sign_verify_detached,--wrap=malloc,--wrap=calloc,--wrap=realloc)
+        target_link_libraries(fuzz_${name} PRIVATE simulator)
     endif()
 endforeach()

@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: MPL-2.0
 # The simulator runs the daemon's code with a simulated network, clock, randomness and crashes.
-file(GLOB sim_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.c)
+file(GLOB sim_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/sim_*.c)
 list(APPEND sim_sources ${PROJECT_SOURCE_DIR}/daemon/io/transport/backoff.c)
 set(sim_link_options -Wl,--wrap=crypto_sign_verify_detached
     -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
 
-add_executable(sim ${sim_sources})
-target_link_libraries(sim PRIVATE node io core proto PkgConfig::SODIUM)
-target_link_options(sim PRIVATE ${sim_link_options})
+# The fuzzer of a whole node uses these objects too.
+add_library(simulator OBJECT ${sim_sources})
+target_link_libraries(simulator PUBLIC node io core proto PkgConfig::SODIUM)
+target_link_options(simulator PUBLIC ${sim_link_options})
+add_executable(sim sim.c)
+target_link_libraries(sim PRIVATE simulator)
 
 # sim_bugs is the simulator with the deliberate bugs of proto/bug.h.  It compiles the daemon's
 # sources a second time, so it is built only on request.
@@ -16,7 +19,7 @@ get_target_property(core_sources core SOURCES)
 get_target_property(io_sources io SOURCES)
 list(FILTER io_sources EXCLUDE REGEX "/(sandbox[a-z_]*|clock|fault)\\.c$") # the simulator has its own
 set(bugs_sources ${node_sources} ${core_sources} ${io_sources})
-add_executable(sim_bugs EXCLUDE_FROM_ALL ${sim_sources} ${bugs_sources})
+add_executable(sim_bugs EXCLUDE_FROM_ALL sim.c ${sim_sources} ${bugs_sources})
 target_compile_definitions(sim_bugs PRIVATE CHAPTERD_BUGS)
 set_source_files_properties(sim.c PROPERTIES
     COMPILE_DEFINITIONS SIM_CASES="${CMAKE_CURRENT_SOURCE_DIR}/cases")
