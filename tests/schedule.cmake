@@ -17,13 +17,21 @@ set(unsanitized_tests style samples "unit_(checker|pages|reader)" ".*bench"
 
 # With sanitizers, .ci/run runs the tests in C that are not slow, and these.  They bring data from a
 # file, a client or a peer to a parser.  --full adds the others.
-set(sanitized_tests "fuzz_.*" store_transport_many "released.*" golden_cli
+set(sanitized_tests "fuzz_.*" "released.*" golden_cli
     "e2e_(hostile|strangers|input|packed|faults|epoch|resume|behind_proxy|feeds|redo)_test"
     "e2e_(import|import_header|import_languages|import_steps|text_files)_test"
     "e2e_(workbook|spreadsheet|source|config|library|metrics|pg|backups)_test"
     "e2e_(api|api_changes|api_members|web|web_server|bulk|member_table)_test"
     "e2e_(days|transfers|erase|dissolve|seats|doctor|versions)_test"
-    "e2e_(hostile_peer|source_fetch|silence)_test" "e2e_(hostile|input|spreadsheet)_test_slow")
+    e2e_input_test_slow)
+
+# .ci/run runs these slow tests only with sanitizers.  Each makes the same checks in both builds.
+set(sanitized_only_tests "fuzz_(list|sheet)" store_transport_many
+    "e2e_(hostile_peer|source_fetch|silence)_test" "e2e_(hostile|spreadsheet)_test_slow")
+
+# These tests in C take minutes with sanitizers, so only --full runs them that way.  Smaller tests
+# reach the same modules.
+set(heavy_tests sim_cases "store_(erase|jobs|search_index)")
 
 # These measure speed or overload the machine, so they run alone.
 set(serial_tests "e2e_(churn|hostile_peer|parents|size)_test" e2e_strangers_test_slow e2e_bench)
@@ -45,7 +53,7 @@ endfunction()
 
 # schedule_test(name labels): give a test its labels and its place in a run.
 function(schedule_test name labels)
-    foreach(list long unsanitized sanitized serial longest)
+    foreach(list long unsanitized sanitized sanitized_only heavy serial longest)
         is_listed(${name} ${list}_tests)
         set(${list} ${listed})
     endforeach()
@@ -54,7 +62,9 @@ function(schedule_test name labels)
     endif()
     if(unsanitized)
         list(APPEND labels unsanitized)
-    elseif(sanitized OR labels MATCHES "^(unit|store|sim)$")
+    elseif(sanitized_only)
+        list(APPEND labels ci-sanitized sanitized-only)
+    elseif(sanitized OR (labels MATCHES "^(unit|store|sim)$" AND NOT heavy))
         list(APPEND labels ci-sanitized)
     endif()
 

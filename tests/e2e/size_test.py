@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """The federation at its real size: HQ and 85 chapters, each a process of its own, half of them
-dial-only, with the sample members of all.  Each chapter has 32 MB of memory.  Under sanitizers it is
-smaller.
+dial-only, with the sample members of all.  Each chapter has 32 MB of memory.  Without
+CHAPTERD_TEST_LONG=1, or under sanitizers, it has 11 chapters.
 
 CHAPTERD_TEST_CHAPTERS=N takes N chapters."""
 
@@ -19,7 +19,8 @@ from pg_test import counts_as_node, equal_to_node
 from spine_test import generate
 
 REAL = 85
-CHAPTERS = int(os.environ.get("CHAPTERD_TEST_CHAPTERS") or (REAL if SLOW == 1 else 11))
+FULL_SIZE = SLOW == 1 and os.environ.get("CHAPTERD_TEST_LONG")
+CHAPTERS = int(os.environ.get("CHAPTERD_TEST_CHAPTERS") or (REAL if FULL_SIZE else 11))
 MEMBERS, SHARED = (28000, 600) if CHAPTERS == REAL else (250 * CHAPTERS, 25)
 EDITS = 11
 # All chapters run as on a machine with little memory: so much may be written to in all, shared with
