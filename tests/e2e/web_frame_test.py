@@ -7,7 +7,9 @@ from federation import Federation, check
 PAGE_BYTES_MAX = 300000
 PAGES = ("federation", "chapters", "chapter/fr", "regions", "funding", "members", "changes",
          "transfers", "removed", "lists", "days", "seats", "settings", "status")
-MOVE_DURING_CLICK = """addEventListener("mousedown", () => { document.body.style.paddingTop = "60px"; }, { once: true })"""
+MOVE_DURING_CLICK = """addEventListener("mousedown", () => {
+    document.body.style.paddingTop = "60px";
+}, { once: true })"""
 
 
 def visit(browser, path):
