@@ -30,23 +30,26 @@ commit() {
     cat >origin/CMakeLists.txt <<END
 cmake_minimum_required(VERSION 3.22)
 project(chapterd VERSION $1 LANGUAGES NONE)
-install(FILES version.cmake DESTINATION share)
+add_custom_target(program ALL COMMAND cp \${PROJECT_SOURCE_DIR}/program .)
+install(FILES \${PROJECT_BINARY_DIR}/program DESTINATION share)
 set(CPACK_PACKAGE_CONTACT test)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_RELEASE 1~deb12)
 include(version.cmake)
 include(CPack)
 END
+    echo "$2" >>origin/program
     git -C origin add .
     GIT_COMMITTER_DATE="$2 +0000" git -C origin -c user.name=test -c user.email=test@example.org \
-        commit -q --allow-empty -m change
+        commit -q -m change
 }
 
 # upgrades SOURCES CASE: build a package, and compare its version with that of the previous one.
 previous=0.1.0-1~deb12
 upgrades() {
     { [ -d "$1/build" ] || cmake -S "$1" -B "$1/build"; } >log 2>&1 || fail "$(cat log)"
-    (cd "$1/build" && cmake --build . && cpack -G DEB) >log 2>&1 || fail "$(cat log)"
+    (cd "$1/build" && cpack -G DEB) >log 2>&1 || fail "$(cat log)"
+    cmp -s "$1/program" "$1/build/program" || fail "$2: the package has an earlier build"
     set -- "$2" "$1"/build/chapterd_*.deb
     [ $# = 2 ] || fail "$1: the build directory has several packages"
     version=$(dpkg-deb -f "$2" Version)
@@ -78,9 +81,16 @@ git -C clone pull -q
 upgrades clone "a clone after an archive"
 
 mkdir copy
-cp origin/CMakeLists.txt origin/version.cmake copy
+cp origin/CMakeLists.txt origin/version.cmake origin/program copy
 upgrades copy "a copy without history"
 
 commit 0.10.0 2020-01-05T10:00:00
 git -C clone pull -q
 upgrades clone "the next release"
+
+# A guessed version could be higher than that of a later commit.
+echo damaged >clone/.git/HEAD
+if (cd clone/build && cpack -G DEB) >log 2>&1; then
+    fail "A package was built although git could not read the history."
+fi
+grep -q 'git could not read' log || fail "$(cat log)"
