@@ -36,7 +36,7 @@ class Chapter:
         """Copy the programs to where the user can read them, and create the volume."""
         self.bin = self.dir / "bin"
         self.bin.mkdir()
-        for name in "chapterd", "chapterctl":
+        for name in "chapterd", "chapterctl", "libclocks.so":
             shutil.copy(Path(BIN, name), self.bin)
         for name in "container-start", "container-health":
             shutil.copy(PACKAGE / name, self.bin)
@@ -331,7 +331,7 @@ def test_healthy_when_offline():
         clock, wrapper = c.dir / "clock", c.bin / "chapterd"
         set_clock(clock)
         daemon = wrapper.rename(c.bin / "daemon")
-        command = shlex.join([*clock_prefix(BIN, clock), str(daemon)])
+        command = shlex.join([*clock_prefix(c.bin, clock), str(daemon)])
         wrapper.write_text(f'#!/bin/sh\nexec {command} "$@"\n')
         wrapper.chmod(0o755)
         c.start().ready()
