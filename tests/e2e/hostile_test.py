@@ -10,6 +10,7 @@ import struct
 import threading
 import time
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 
 from federation import HEARD, MENDED, SLOW, Failed, Federation, check, main, wait_until
 from proxy import Proxied
@@ -20,6 +21,10 @@ SEED = int(os.environ.get("CHAPTERD_TEST_SEED", "20260101"))
 
 
 # --- flipped bytes --------------------------------------------------------------------------
+
+FLIPS_MIN = 10
+BATCH_SIZE = 20  # few enough members to be published as an event
+BATCHES_MIN, BATCHES_MAX = 50, 3000
 
 
 class Ledger:
@@ -41,22 +46,18 @@ class Ledger:
         with self.lock:
             self.versions.setdefault(record, set()).add((fields["country"], fields["joined"]))
 
-    def write(self, rounds, until):
-        n = 0
-        while n < rounds and time.monotonic() < until:
-            n += 1
-            operations = []
-            for i in range(20):
-                record = str(uuid.UUID(int=self.random.getrandbits(128), version=4))
-                if self.stored and self.random.random() < 0.3:
-                    record = self.random.choice(self.stored)
-                fields = self.fields(n * 20 + i)
-                self.note(record, fields)
-                operations.append({"op": "put", "id": record, "fields": fields})
-            results = self.node.apply(operations)
-            check(all(r["ok"] for r in results), results[:1])
-            self.stored.extend(operation["id"] for operation in operations)
-            time.sleep(0.02)
+    def write_batch(self, batch):
+        operations = []
+        for n in range(batch * BATCH_SIZE, (batch + 1) * BATCH_SIZE):
+            record = str(uuid.UUID(int=self.random.getrandbits(128), version=4))
+            if self.stored and self.random.random() < 0.3:
+                record = self.random.choice(self.stored)
+            fields = self.fields(n)
+            self.note(record, fields)
+            operations.append({"op": "put", "id": record, "fields": fields})
+        results = self.node.apply(operations)
+        check(len(results) == BATCH_SIZE and all(r["ok"] for r in results), results[:1])
+        self.stored.extend(operation["id"] for operation in operations)
 
     def import_file(self, path, rows):
         with open(path, "w") as file:
@@ -87,31 +88,31 @@ class Ledger:
 
 def test_flipped_bytes():
     def write():
-        """How many bytes pass in a given time depends on the machine."""
-        ledger.write(150, time.monotonic() + 10)
-        until = time.monotonic() + 60
-        while f.proxy.flipped < 10 and time.monotonic() < until:
-            ledger.write(10, until)
+        """Count batches instead of seconds, so that a slow machine sends just as many bytes."""
+        for batch in range(BATCHES_MAX):
+            if batch >= BATCHES_MIN and f.proxy.flipped >= FLIPS_MIN:
+                break
+            ledger.write_batch(batch)
+            time.sleep(0.02)  # a node that has lost a chunk needs seconds to ask again
 
-    with Proxied(SEED) as f:
+    with Proxied(SEED) as f, ThreadPoolExecutor(1) as pool:
         fr, lu, qc = f.join("fr"), f.join("lu", listen=False), f.join("qc", listen=False)
         f.agree()
         ledger = Ledger(fr)
         f.proxy.flip_every = 128 << 10
-        writer = threading.Thread(target=write, daemon=True)
-        writer.start()
+        writer = pool.submit(write)
         ledger.import_file(os.path.join(f.dir, "m.csv"), 2000)
         compared = 0
-        while writer.is_alive():
+        while not writer.done():
             for node in (lu, qc, f.hq):
                 compared += ledger.compare(node)
                 for feed in node.status()["feeds"]:
                     check(feed["state"] in ("current", "behind", "stale"),
                           "%s at %s: %s" % (feed["chapter"], node.code, feed["state"]))
             time.sleep(0.3)
-        writer.join()
+        writer.result()
         f.proxy.flip_every = 0
-        check(f.proxy.flipped >= 10, "only %d bytes were flipped" % f.proxy.flipped)
+        check(f.proxy.flipped >= FLIPS_MIN, "only %d bytes were flipped" % f.proxy.flipped)
         f.agree(40)
         for node in f.running():
             ledger.compare(node, whole=True)
