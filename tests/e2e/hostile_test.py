@@ -93,7 +93,7 @@ def test_flipped_bytes():
             if batch >= BATCHES_MIN and f.proxy.flipped >= FLIPS_MIN:
                 break
             ledger.write_batch(batch)
-            time.sleep(0.02)  # a node that has lost a chunk needs seconds to ask again
+            time.sleep(0.02)  # do not use up the batches while a node waits for a lost chunk
 
     with Proxied(SEED) as f, ThreadPoolExecutor(1) as pool:
         fr, lu, qc = f.join("fr"), f.join("lu", listen=False), f.join("qc", listen=False)
