@@ -33,6 +33,12 @@ def add_chapter(society, code, place, neighbor):
     return chapter
 
 
+def wait_for_hq(screen, society):
+    """HQ refuses to dissolve a chapter into another while that chapter's changes are arriving."""
+    agree(screen, society)
+    society.wait(lambda: has_names(society.hq), "HQ to receive the names", pause=0.1)
+
+
 def accept_all(screen, society, receiver):
     society.wait(lambda: sum(x["waits"] for x in receiver.json("members", "transfers")) == MEMBERS,
                  "the offers to reach " + receiver.place, pause=0.1)
@@ -66,6 +72,7 @@ def merge(screen, society, lyon, total):
         accept_all(screen, society, france)
         society.wait(lambda: not lyon.json("members", "transfers"), "the transfers to end",
                      pause=0.1)
+        wait_for_hq(screen, society)
         finish(screen, society, lyon, france, total)
 
 
@@ -95,8 +102,7 @@ def play(screen, society):
     with screen.step("two more", "Two more chapters join, with %d members each" % MEMBERS):
         lyon = add_chapter(society, "lyon", "Lyon", society.nodes["fr"])
         montreal = add_chapter(society, "mtl", "Montréal", society.nodes["qc"])
-        agree(screen, society)
-        society.wait(lambda: has_names(society.hq), "HQ to receive the names", pause=0.1)
+        wait_for_hq(screen, society)
         regions = collections.Counter()
         for row in society.hq.json("counts", "--by", "chapter")["rows"]:
             regions[society.nodes[row["key"]].region] += row["memberships"]
