@@ -2,8 +2,8 @@
 /* addresses.c - Collect the hashes of this chapter's e-mail addresses, and search them. */
 #include "daemon/transfers/addresses.h"
 #include "daemon/own/history.h"
+#include "daemon/own/trail.h"
 #include "daemon/records/persons.h"
-#include "daemon/transfers/trail.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* adoption.c - Look up an id among all feeds' members, erasures, departures and transfers. */
 #include "daemon/transfers/adoption.h"
+#include "daemon/own/trail.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
-#include "daemon/transfers/trail.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* trail.c - Write and read arrivals and departures (R24.12). */
-#include "daemon/transfers/trail.h"
+#include "daemon/own/trail.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
