@@ -3,7 +3,7 @@ add_subdirectory(core)
 add_subdirectory(io)
 
 # The layers, from top to bottom.  A layer calls only the layers below it.
-set(layers control erasure dissolution transfers governance recovery hq days members own sync
+set(layers control audit erasure dissolution transfers governance recovery hq days members own sync
     records trust turn)
 list(TRANSFORM layers APPEND /*.c OUTPUT_VARIABLE patterns)
 

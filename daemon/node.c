@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* node.c - Open a node, run its event loop and close it.  Start reading at node_turn(). */
 #include "daemon/node.h"
+#include "daemon/audit/audit.h"
 #include "daemon/control/history/history_index.h"
 #include "daemon/control/search/search_index.h"
 #include "daemon/control/server.h"
@@ -286,7 +287,7 @@ static void set_limits(struct node_config *config)
     X(reach_probe) X(broadcast_tree) X(hints) X(tier_config) X(announcement) X(horizon)        \
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(retained_offers)         \
     X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(fetch_progress)    \
-    X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch)               \
+    X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) X(audit)      \
     X(dissolution) X(list_source) X(list_reports) X(lapse_survey) X(history_index)             \
     X(tag_example) X(transfers)
 /* clang-format on */
@@ -357,6 +358,7 @@ void node_close(struct node **node_pointer)
     search_index_drop_all(node);
     history_index_done(node->history_index);
     dissolution_done(node);
+    audit_done(node->audit);
     lapse_survey_stop(node->lapse_survey);
     persons_done(node->persons);
     jobs_drop_all(node);
@@ -564,6 +566,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, days_next_ms(node));
     due = earliest(due, sweep_next_ms(node));
     due = earliest(due, verify_next_ms(node));
+    due = earliest(due, audit_next_ms(node));
     due = earliest(due, horizon_next_ms(node));
     due = earliest(due, keys_next_ms(node));
     due = earliest(due, address_next_ms(node));
@@ -664,6 +667,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             lapse_turn(node);
             sweep_turn(node);
             verify_turn(node);
+            node->turn->more |= audit_turn(node);
             node->turn->more |= jobs_turn(node);
             purge_prepare(node);
         }

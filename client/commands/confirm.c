@@ -202,6 +202,7 @@ bool confirm_close(struct session *session, const char *date)
         return true;
     day_note_expired(options, chapters);
     day_note_unknown(options, day);
+    day_note_alarms(options, day);
     (void)snprintf(
         subject, sizeof subject,
         "%s has %" JSON_INTEGER_FORMAT " %s, and %zu %s no valid signed count. It has %s. "

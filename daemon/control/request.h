@@ -170,7 +170,7 @@ struct request {
     const char *clock_doubt; /* why the clock was in doubt when the lapses began, or NULL */
     int64_t greeted_ms;      /* when a hello was sent to the peer; 0: not yet */
     uint64_t hellos;         /* the hello counter at that time */
-    uint64_t asked;          /* the compaction counter when one was requested */
+    uint64_t asked;          /* identifies the compaction or audit that it waits for */
     uint64_t backup_bytes;   /* the size of the finished backup; 0: not finished */
     int32_t backup_date;     /* the date in its name, if the daemon chose the name */
 };

@@ -26,11 +26,16 @@ static bool begins_with(struct slice name, const char *text)
     return name.size >= strlen(text) && memcmp(name.data, text, strlen(text)) == 0;
 }
 
+bool authors_name_lapses(struct slice name)
+{
+    return slice_is_text(name, "daily job") || begins_with(name, "count of ");
+}
+
 bool authors_name_automatic(struct slice name)
 {
     return slice_is_text(name, HISTORY_BY_TRANSFER) ||
-           slice_is_text(name, ERASED_BY_RECOVERY) || slice_is_text(name, "daily job") ||
-           slice_is_text(name, "tiers") || begins_with(name, "count of ");
+           slice_is_text(name, ERASED_BY_RECOVERY) || slice_is_text(name, "tiers") ||
+           authors_name_lapses(name);
 }
 
 bool authors_name_reserved(struct slice name)

@@ -12,6 +12,8 @@ struct node;
 
 #define AUTHOR_SIZE 32 /* a name and its NUL */
 
+/* Return true if the name stands for a job that lapses members. */
+bool authors_name_lapses(struct slice name);
 /* Return true if the name stands for a job of the daemon rather than a person. */
 bool authors_name_automatic(struct slice name);
 /* Return true if the daemon itself uses this name.  Some of these names have a special meaning

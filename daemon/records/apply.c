@@ -470,6 +470,8 @@ enum status apply_advance(struct node *node, uint32_t index, unsigned tiers,
     bool moves_horizon = false;
     enum status status;
 
+    if (!only_changes_members(node, index, tiers, head))
+        pending_work_audit(node, index);
     node->pending_work->member_rows[index] = 0;
     FOR_TIERS (tier, tiers) {
         status = signed_head_set(&feed->stored.tier[tier].head, envelope);

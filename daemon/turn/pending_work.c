@@ -42,3 +42,9 @@ void pending_work_recount(struct node *node, uint32_t feed, unsigned tiers)
     node->pending_work->recount[feed] |= tiers;
     node->pending_work->recount_due = true;
 }
+
+void pending_work_audit(struct node *node, uint32_t feed)
+{
+    node->pending_work->audit[feed] = true;
+    node->pending_work->audit_due = true;
+}

@@ -40,6 +40,8 @@ struct pending_work {
     bool compact_waits;   /* the compaction that is due waits only for those heads */
     unsigned recount[ORIGINS_MAX]; /* by feed: the tiers whose local rows may be damaged */
     bool recount_due;              /* some entry of `recount` is set */
+    bool audit[ORIGINS_MAX];       /* by feed: the audit must scan it */
+    bool audit_due;                /* some entry of `audit` is set */
     bool dial_due;     /* a dialled link came up or went down, so review the peers */
     int64_t cut_at_ms; /* when to disconnect peers that left the roster; 0: none did */
 };
@@ -54,5 +56,7 @@ void pending_work_beat(struct node *node, int64_t spacing_ms);
 void pending_work_vector(struct node *node, int64_t after_ms);
 /* Schedule a recount of the local rows of a feed in these tiers. */
 void pending_work_recount(struct node *node, uint32_t feed, unsigned tiers);
+/* Have the audit scan the members of a feed again. */
+void pending_work_audit(struct node *node, uint32_t feed);
 
 #endif

@@ -10,6 +10,7 @@
 struct pending_work;
 struct peer_limits;
 struct announcement;
+struct audit;
 struct beats;
 struct calendar;
 struct census;
@@ -121,6 +122,7 @@ struct node {
     struct new_backup *new_backup;
     struct compaction *compaction;
     struct daily *daily;
+    struct audit *audit;
     struct server *server;
     struct search_index *search_index;
     struct history_index *history_index;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_notes.c - Report changed rates, and expired memberships that were counted. */
 #include "client/commands/days/day_notes.h"
+#include "client/commands/status/alarm.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -105,6 +106,16 @@ void day_note_groups(const struct options *options, const json_t *day)
     }
     if (json_array_size(groups) != 0)
         print_note(options, note);
+}
+
+void day_note_alarms(const struct options *options, const json_t *day)
+{
+    const json_t *alarms = json_object_get(day, "alarms");
+
+    if (json_array_size(alarms) != 0)
+        print_note(options, "these problems affect the count if they exist on the count date:");
+    for (size_t i = 0; i < json_array_size(alarms); i++)
+        alarm_print(options, json_array_get(alarms, i));
 }
 
 void day_note_closed_twice(const struct options *options, const json_t *day)

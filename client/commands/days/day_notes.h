@@ -22,6 +22,8 @@ void day_note_former_rates(const struct options *options, const json_t *day);
 void day_note_expired(const struct options *options, const json_t *chapters);
 /* Name the chapters in "lapses_unknown", whose figures may include expired memberships. */
 void day_note_unknown(const struct options *options, const json_t *day);
+/* Print the alarms about members who are counted wrongly. */
+void day_note_alarms(const struct options *options, const json_t *day);
 /* Print a note if HQ signed two results, which may differ in their figures or rates. */
 void day_note_closed_twice(const struct options *options, const json_t *day);
 /* Name the interest groups that a count date or its dues leave out. */

@@ -251,6 +251,7 @@ static enum exit_code print_day(const struct options *options, const json_t *day
         day_note_former_rates(options, day);
         day_note_expired(options, chapters);
         day_note_unknown(options, day);
+        day_note_alarms(options, day);
         day_note_groups(options, day);
         return print_figures(options, day, detail);
     }
@@ -267,6 +268,7 @@ static enum exit_code print_day(const struct options *options, const json_t *day
         print_remarks(json_array_get(chapters, i), json_text(day, "date"));
     day_note_expired(options, chapters);
     day_note_unknown(options, day);
+    day_note_alarms(options, day);
     for (size_t i = 0; i < json_array_size(missing); i++)
         if (whole || strcmp(state_of(day), "closed") == 0)
             print_missing(json_array_get(missing, i), day);

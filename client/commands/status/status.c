@@ -8,6 +8,7 @@
 
 #include "client/base/time.h"
 #include "client/commands/command.h"
+#include "client/commands/status/alarm.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -416,27 +417,13 @@ static void print_node(const struct options *options, const json_t *node)
                    json_text(node, "sandbox"));
 }
 
-static void print_alarm(const struct options *options, const json_t *alarm)
-{
-    char *remedy = report_remedy_here(options, json_text(alarm, "remedy"));
-
-    if (options->color)
-        fputs("\033[31m", stdout);
-    print_wrapped("  ! ", json_text(alarm, "text"));
-    if (options->color)
-        fputs("\033[0m", stdout);
-    if (remedy != NULL && remedy[0] != '\0')
-        print_wrapped("    try: ", remedy);
-    free(remedy);
-}
-
 static void print_alarms(const struct options *options, const json_t *alarms, bool brief)
 {
     const size_t count = json_array_size(alarms);
     const size_t shown = brief && count > ALARMS_BRIEF ? ALARMS_BRIEF : count;
 
     for (size_t i = 0; i < shown; i++)
-        print_alarm(options, json_array_get(alarms, i));
+        alarm_print(options, json_array_get(alarms, i));
     if (shown < count)
         printf("  ! and %zu more (-v lists them all)\n", count - shown);
 }

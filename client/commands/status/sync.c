@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "client/commands/command.h"
+#include "client/commands/status/alarm.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/progress.h"
@@ -216,13 +217,33 @@ static enum exit_code print_verified(const struct options *options, const json_t
                                differences);
 }
 
+static enum exit_code print_findings(const struct options *options, const json_t *result)
+{
+    static const struct table_column columns[] = {
+        { "PROBLEM", "code", NULL, 0, 0 },
+        { "CHAPTER", "chapter", NULL, 0, 0 },
+        { "ID", "id", NULL, 0, 0 },
+        { "SECOND RECORD", "other_id", NULL, 0, 0 },
+    };
+    const json_t *alarms = json_object_get(result, "alarms");
+    const json_t *findings = json_object_get(result, "findings");
+
+    for (size_t i = 0; i < json_array_size(alarms); i++)
+        alarm_print(options, json_array_get(alarms, i));
+    if (!options->verbose || options->form != OUTPUT_TEXT || json_array_size(findings) == 0)
+        return EXIT_OK;
+    return table_print_objects(options, columns, sizeof columns / sizeof columns[0], findings);
+}
+
 COMMAND(verify, "verify", "", "[--deep] [--against hq|CHAPTER]",
         "check that this node's data is complete and unaltered", COMMAND_READS, WORDS(0, 0),
         "Compares this node's copy of each chapter's data with the checksum that the\n"
         "chapter signed. If any copy differs, the command names the chapter and the\n"
         "exit code is 4.\n"
         "\n"
-        "  --deep          recompute the checksums from the stored records\n"
+        "  --deep          recompute the checksums from the stored records, and report\n"
+        "                  faulty members, such as duplicates (-v lists each one). These\n"
+        "                  do not change the exit code.\n"
         "  --against NODE  also compare with another node (hq or a chapter's code)\n"
         "\n"
         "Example:\n"
@@ -247,7 +268,7 @@ static enum exit_code run_verify(struct session *session, struct arguments argum
               json_count(result, "ok") < json_count(result, "origins");
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
-    else
-        code = print_verified(options, result);
+    else if ((code = print_verified(options, result)) == EXIT_OK)
+        code = print_findings(options, result);
     return code == EXIT_OK && differs ? EXIT_DIFFERENCES : code;
 }

@@ -15,7 +15,8 @@ const tones = { blocking: "bad", connection: "warn", urgent: "warn", reminders: 
 const links = [
     [["backup-due", "roll-unsaved", "live-copy"], "#/settings", _("Make a backup")],
     [["approval-waiting"], "#/invitations", _("Show invitations")],
-    [["transfers-waiting", "transfers-refused", "transfers-unanswered", "counted-twice", "counted-nowhere"],
+    [["transfers-waiting", "transfers-refused", "transfers-unanswered", "counted-twice", "counted-nowhere",
+      "transfer-stuck"],
      "#/transfers", _("View transfers")],
     [["term-ended", "term-ending", "officers-lost"], "#/seats", _("Show officers")],
     [["amounts-lost"], "#/funding", _("Show funding")],
@@ -26,6 +27,8 @@ function drawLink(code) {
 
     return href !== undefined && [" ", el("a", { href }, text)];
 }
+
+const drawMemberLink = (id) => id !== undefined && [" ", el("a", { href: `#/member/${id}` }, _("Show member"))];
 
 function sayAlarm(text, { code, values: { chapter, name, count = 0, date: day } = {} }) {
     const shown = code?.startsWith("term-") ? officerTitle(name) : name || chapter;
@@ -51,7 +54,8 @@ export function problemsOf(alarms) {
         const problem = isEffect ? problems[0] : problems.at(-1);
 
         if (!isEffect && (problem.lines.length === 0 || alarm.values?.name || alarm.values?.date)) {
-            problem.lines.push([sayAlarm(text, alarm), problem.lines.length === 0 && drawLink(alarm.code)]);
+            problem.lines.push([sayAlarm(text, alarm), problem.lines.length === 0 && drawLink(alarm.code),
+                                drawMemberLink(alarm.values?.member)]);
         }
         problem.details.push(...[alarm.text, alarm.remedy].filter(Boolean));
     }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day.js - Show one count date: its warnings, its election, its dues and each chapter's count. */
+import { drawProblems, problemsOf } from "./alarms.js";
 import { closeDay, editDay, withdrawDay } from "./day_dialogs.js";
 import { drawNotes, note, noteClosedTwice, notesOfExpired, notesOfRates, notesOfSigning } from "./day_notes.js";
 import { countColumns, describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
@@ -142,7 +143,8 @@ async function drawSummary(day, page, nameOf, redraw) {
         drawNotes(noteClosedTwice(day), notesOfExpired(day.chapters, day.lapses_unknown, nameOf),
                   notesOfSigning(day, nameOf), await notesOfRates(day),
                   page.isHq && day.large_rates && note(_("A chapter with an older version of chapterd cannot"
-                    + " show rates this large. It is counted as usual, and sees its dues after an upgrade.")))];
+                    + " show rates this large. It is counted as usual, and sees its dues after an upgrade."))),
+        drawProblems(problemsOf(day.alarms ?? []))];
 }
 
 export async function showDay(main, page, when) {

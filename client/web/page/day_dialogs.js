@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_dialogs.js - Declare, edit, withdraw and close a count date at headquarters. */
+import { drawProblems, problemsOf } from "./alarms.js";
 import { moneyOf, readAmount, typedAmount } from "./amounts.js";
 import { drawNotes, noteChapters, notesOfExpired, notesOfSigning } from "./day_notes.js";
 import { describeRates, isMonthly, purposeOf, purposes, types } from "./day_terms.js";
@@ -145,6 +146,7 @@ export async function closeDay(when, nameOf) {
                await describeRates(day)),
             drawNotes(noteChapters(_("{names}: no valid signed count. Headquarters will use its own count,"
               + " from the last changes that it received."), day.missing, nameOf),
-                      notesOfExpired(day.chapters, day.lapses_unknown, nameOf), notesOfSigning(day, nameOf))],
+                      notesOfExpired(day.chapters, day.lapses_unknown, nameOf), notesOfSigning(day, nameOf)),
+            drawProblems(problemsOf(day.alarms ?? []))],
     });
 }

@@ -5,6 +5,7 @@
  * and which chapters are missing. */
 #include "daemon/control/days/day.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/diagnosis/audit_report.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/request.h"
 #include "daemon/control/subtotals.h"
@@ -455,6 +456,11 @@ enum status day_show(struct request *request, struct mp_writer *writer)
         return request_store_error(request, status);
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "affiliates", sum.active[KIND_AFFILIATE - 1]);
+    /* The findings are about today's members, so only the request that closes a date shows them
+     * with its final figures. */
+    audit_report_write(
+        node, held.day.closed && request->asked == 0 ? AUDIT_SHOW_NONE : AUDIT_SHOW_MISCOUNTED,
+        writer);
     mp_write_text(writer, "chapters");
     mp_write_array(writer, sum.lines);
     for (size_t i = 0; i < held.day.result.count; i++) {

@@ -2,6 +2,7 @@
 /* day_at_hq.c - Handle "days.open" and "days.close", which only HQ may run. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
+#include "daemon/control/diagnosis/audit_report.h"
 #include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
@@ -24,6 +25,7 @@
 #include <string.h>
 
 #define OPEN_WAIT_MS 120000
+#define AUDIT_WAIT_MS 3000 /* well below a client's timeout; the last findings serve after it */
 
 enum status day_may_act(struct request *request)
 {
@@ -236,5 +238,8 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
         (status = check_without(request, &held.day, without)) != OK ||
         (status = check_dues(request, &held.day, without)) != OK)
         return status;
+    request->due_ms = request->arrived_ms + AUDIT_WAIT_MS;
+    if (!audit_report_is_fresh(request) && turn_now(node) < request->due_ms)
+        return AGAIN;
     return day_answer(request, result_close(node, &held.day, without), writer);
 }

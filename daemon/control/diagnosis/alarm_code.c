@@ -22,6 +22,7 @@ void alarm_code_write(struct mp_writer *writer, struct alarm_code code, const ch
     if (code.count != 0)
         mp_write_key_uint(writer, "count", code.count);
     write_if_set(writer, "date", code.date);
+    write_if_set(writer, "member", code.member);
     write_if_set(writer, "name", code.name);
     mp_map_end(writer, values);
     mp_map_end(writer, map);

@@ -12,8 +12,9 @@
 struct alarm_code {
     const char *code;
     const char *chapter;
-    const char *name; /* of that chapter, or of a database or a seat */
-    const char *date; /* YYYY-MM-DD */
+    const char *name;   /* of that chapter, or of a database or a seat */
+    const char *date;   /* YYYY-MM-DD */
+    const char *member; /* the id of the first member concerned */
     uint64_t count;
 };
 

@@ -3,12 +3,12 @@
 #include "daemon/control/diagnosis/alarms.h"
 #include "daemon/control/diagnosis/alarm_code.h"
 #include "daemon/control/diagnosis/at_hq.h"
+#include "daemon/control/diagnosis/audit_report.h"
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/losses.h"
-#include "daemon/control/diagnosis/notices.h"
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/diagnosis/sources.h"
 #include "daemon/control/request.h"
@@ -665,7 +665,7 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
     about_followed(node, &alarms);
     about_surplus(request->node, &alarms);
     about_days(request->node, &alarms);
-    alarms.count += notices_write_alarms(request->node, &alarms.list);
+    alarms.count += audit_report_write_alarms(request->node, AUDIT_SHOW_ALL, &alarms.list);
     about_store(node, &alarms);
     alarms.count += backups_write_alarms(request->node, &alarms.list);
     alarms.count += sources_write_alarms(request->node, &alarms.list);

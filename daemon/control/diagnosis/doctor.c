@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* doctor.c - Handle "doctor": look for current and upcoming problems, and suggest fixes.
  *
- * The checks cover the machine and its network.  "status" and "explain" cover the feeds. */
+ * The checks cover the machine, its network and the members.  "status" and "explain" cover
+ * the feeds. */
 #include "chapterd/version.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/diagnosis/audit_report.h"
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/cause_own.h"
 #include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/diagnosis/path.h"
+#include "daemon/control/listing.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/io/place.h"
@@ -190,6 +193,31 @@ static void look_readers(struct diagnosis *diagnosis)
          "file keeps growing until the process releases it.",
          reader.pid, (unsigned long long)reader.commits_since,
          words_plural(reader.commits_since, "commit", "commits"));
+}
+
+/* Repeat the alarms of the last audit. */
+static void look_members(struct diagnosis *diagnosis)
+{
+    CLEANUP(listing_done) struct listing alarms = { 0 };
+    struct mp_reader reader;
+
+    listing_init(&alarms);
+    alarms.count = audit_report_write_alarms(diagnosis->node, AUDIT_SHOW_ALL, &alarms.items);
+    if (alarms.items.status != OK) {
+        diagnosis->list.status = alarms.items.status;
+        return;
+    }
+    mp_reader_init(&reader, mp_writer_bytes(&alarms.items));
+    for (size_t i = 0; i < alarms.count; i++) {
+        const struct slice alarm = mp_read_raw(&reader, CONTROL_SIZE_MAX);
+        char remedy[CONTROL_TEXT_SIZE];
+        struct slice text;
+
+        if (mp_map_get_text(alarm, "remedy", &text) &&
+            slice_copy_text(text, remedy, sizeof remedy) &&
+            mp_map_get_text(alarm, "text", &text))
+            tell(diagnosis, "members", remedy, "%.*s", (int)text.size, (const char *)text.data);
+    }
 }
 
 /* --- other nodes -------------------------------------------------------------------------- */
@@ -415,6 +443,7 @@ enum status control_doctor(struct request *request, struct mp_writer *writer)
     look_readers(&diagnosis);
     look_versions(&diagnosis);
     look_backup(&diagnosis);
+    look_members(&diagnosis);
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "findings");
     mp_write_array(writer, diagnosis.count);

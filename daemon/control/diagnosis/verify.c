@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* verify.c - Handle "verify": check the local copy of each feed against its signed head.
  *
- * The command can also compare this node's position in each feed with a peer's. */
+ * The command can also compare this node's position in each feed with a peer's, and report
+ * the findings of a new audit. */
 #include "daemon/records/verify.h"
+#include "daemon/audit/audit.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/diagnosis/audit_report.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
@@ -184,6 +187,7 @@ static void write_result(struct request *request, struct mp_writer *writer)
     const struct verify_result *result = request->verified;
     const struct node *node = request->node;
     const bool against = ARGUMENT(request, against)->given;
+    const bool deep = ARGUMENT(request, deep)->flag;
     size_t differences = result->difference_count;
     uint64_t bad = result->difference_count;
 
@@ -195,7 +199,9 @@ static void write_result(struct request *request, struct mp_writer *writer)
                    !differs_locally(result, node->feeds->list[i]->replica.feed.origin);
         }
     const size_t map = mp_map_begin(writer);
-    mp_write_key_bool(writer, "deep", ARGUMENT(request, deep)->flag);
+    if (deep)
+        audit_report_write(request->node, AUDIT_SHOW_ALL, writer);
+    mp_write_key_bool(writer, "deep", deep);
     mp_write_text(writer, "differences");
     mp_write_array(writer, differences);
     for (size_t i = 0; i < result->difference_count; i++)
@@ -203,6 +209,8 @@ static void write_result(struct request *request, struct mp_writer *writer)
     for (uint32_t i = 0; against && i < node->feeds->replica.feed_count; i++)
         if (!stands_alike(request, i))
             write_unlike(writer, request, i);
+    if (deep)
+        audit_report_write_findings(node, writer);
     mp_write_key_uint(writer, "members", result->members);
     mp_write_key_uint(writer, "ok", bad < result->origins ? result->origins - bad : 0);
     mp_write_key_uint(writer, "origins", result->origins);
@@ -228,7 +236,10 @@ enum status control_verify(struct request *request, struct mp_writer *writer)
     }
     if (!request->job_done)
         return AGAIN;
-    if (request->verified == NULL)
+    if (ARGUMENT(request, deep)->flag && !audit_report_is_fresh(request))
+        return AGAIN;
+    if (request->verified == NULL ||
+        (ARGUMENT(request, deep)->flag && request->node->audit->failed))
         return request_error(request, NO_MEMORY, "try again", "%s", status_text(NO_MEMORY));
     if (against->given && (status = hear_other(request)) != OK)
         return status;

@@ -1,0 +1,269 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* audit.c - Schedule the audit's passes, and run their stages in slices. */
+#include "daemon/audit/audit.h"
+#include "daemon/audit/items.h"
+#include "daemon/audit/member_checks.h"
+#include "daemon/audit/trail_checks.h"
+#include "daemon/records/today.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/pending_work.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define SLICE_WORK 1024  /* records read in one turn */
+#define SLICE_PAUSE_MS 4 /* unless a request is waiting */
+#define SETTLE_MS 1000   /* related changes of other feeds arrive meanwhile */
+#define WORK_PER_PAUSE_MS 20
+
+/* --- the stages, which take one step in a feed and return false at its end ---------------- */
+
+static bool checks_fields(const struct node *node, uint32_t feed)
+{
+    return (node->self->is_hq || feed == node->feeds->own) &&
+           !node->feeds->list[feed]->replica.revoked;
+}
+
+static bool scan_rows(struct node *node, struct audit_pass *pass)
+{
+    const struct store_feed *stored = &node->feeds->list[pass->feed]->stored;
+    const bool fields = checks_fields(node, pass->feed);
+    const bool trails = trail_checks_apply(node, pass->feed);
+    const uint64_t limit = pass->work + SLICE_WORK;
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    struct change row;
+
+    if (!(fields || trails) || stored->tier[TIER_FEDERATION].generation == 0 ||
+        store_cursor_open(&node->turn->txn, stored->tier[TIER_FEDERATION].generation,
+                          TIERS_BOTH, pass->at, &cursor) != OK)
+        return false;
+    for (; pass->work < limit; pass->work++) {
+        if (store_cursor_next(&cursor, &row) != OK)
+            return false;
+        pass->at = row.seq;
+        if (row.type != RECORD_MEMBER || !(row.tiers & TIERS_FEDERATION) ||
+            value_is_removal(row.value[TIER_FEDERATION]))
+            continue;
+        if (trails)
+            trail_checks_scan(node, pass->feed, row.id);
+        if (fields && (row.tiers == TIERS_BOTH ||
+                       typed_records_get(node, pass->feed, RECORD_MEMBER, row.id, &row)))
+            member_checks_scan(node, pass->feed, &row);
+    }
+    return true;
+}
+
+static bool scan_feed(struct node *node, struct audit_pass *pass)
+{
+    if (!pass->begun) {
+        if (!pass->scans || !node->pending_work->audit[pass->feed])
+            return false;
+        node->pending_work->audit[pass->feed] = false;
+        items_done(&node->audit->suspects[pass->feed]);
+    }
+    return scan_rows(node, pass);
+}
+
+static bool read_history(struct node *node, struct audit_pass *pass)
+{
+    struct store_history_entry entry;
+
+    pass->scan_work = pass->work;
+    if (pass->feed != node->feeds->own || pass->lapsed.count == 0 ||
+        store_next_history(&node->turn->txn, pass->at, &entry) != OK)
+        return false;
+    pass->at = entry.number;
+    member_checks_read_history(node, &entry);
+    return true;
+}
+
+static bool judge_transfer(struct node *node, struct audit_pass *pass)
+{
+    struct change record;
+
+    if (!pass->begun)
+        pass->transfers = typed_records_of(node, pass->feed, RECORD_TRANSFER);
+    if (!typed_records_next(&pass->transfers, &record))
+        return false;
+    trail_checks_transfer(node, pass->feed, &record);
+    return true;
+}
+
+static bool judge_suspect(struct node *node, struct audit_pass *pass)
+{
+    const struct audit_list *suspects = &node->audit->suspects[pass->feed];
+    const size_t index = (size_t)pass->at++;
+    struct change member;
+
+    if (index >= suspects->count)
+        return false;
+    const struct audit_item *suspect = &suspects->items[index];
+
+    if (!typed_records_get(node, pass->feed, RECORD_MEMBER, suspect->id, &member))
+        return true;
+    if (suspect->rule == AUDIT_MEMBER_TWICE || suspect->rule == AUDIT_ERASED_PRESENT)
+        trail_checks_judge(node, pass->feed, index);
+    else if (checks_fields(node, pass->feed))
+        member_checks_judge(node, *suspect, &member);
+    return true;
+}
+
+typedef bool audit_stage(struct node *node, struct audit_pass *pass);
+
+static audit_stage *const stages[] = { scan_feed, read_history, judge_transfer, judge_suspect };
+
+#define STAGES (sizeof stages / sizeof stages[0])
+
+/* --- the pass ----------------------------------------------------------------------------- */
+
+static void mark_all(struct node *node)
+{
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++)
+        pending_work_audit(node, feed);
+}
+
+static void pass_done(struct audit_pass *pass)
+{
+    id_table_done(&pass->numbers);
+    id_table_done(&pass->lapsed);
+    id_table_done(&pass->moving);
+    id_table_done(&pass->people);
+    id_table_done(&pass->reported);
+    items_done(&pass->findings);
+    memset(pass, 0, sizeof *pass);
+}
+
+static void begin_pass(struct node *node, struct audit *audit)
+{
+    struct audit_pass *pass = &audit->pass;
+
+    pass->stage = 1;
+    pass->hurried = audit->asked;
+    if (audit->asked)
+        mark_all(node);
+    pass->scans = audit->asked || turn_now(node) >= audit->scan_at_ms;
+    node->pending_work->audit_due &= !pass->scans;
+    audit->scan_planned &= !pass->scans;
+    audit->asked = false;
+    audit->again_ms = 0;
+    audit->commits = node->turn->counters.turns;
+}
+
+/* The data of a recovering node is incomplete, and nobody can correct it yet. */
+static void step(struct node *node, struct audit_pass *pass)
+{
+    pass->work++;
+    pass->begun = !node->signing->recovering && stages[pass->stage - 1](node, pass);
+    if (pass->begun)
+        return;
+    id_table_done(&pass->numbers);
+    pass->at = 0;
+    if (++pass->feed >= node->feeds->replica.feed_count) {
+        pass->feed = 0;
+        pass->stage++;
+    }
+}
+
+static int compare_findings(const void *a, const void *b)
+{
+    const struct audit_item *one = a;
+    const struct audit_item *two = b;
+
+    if (one->rule != two->rule)
+        return one->rule < two->rule ? -1 : 1;
+    if (one->feed != two->feed)
+        return one->feed < two->feed ? -1 : 1;
+    return memcmp(one->id, two->id, ID_SIZE);
+}
+
+/* The pauses grow with the work, so the audit takes only a small share of the time. */
+static void end_pass(struct node *node, struct audit *audit)
+{
+    struct audit_pass *pass = &audit->pass;
+
+    audit->passes++;
+    audit->failed = pass->failed;
+    audit->at_ms = turn_now(node) + SETTLE_MS +
+                   (int64_t)((pass->work - pass->scan_work) / WORK_PER_PAUSE_MS);
+    if (pass->scans)
+        audit->scan_at_ms = audit->at_ms + (int64_t)(pass->scan_work / WORK_PER_PAUSE_MS);
+    if (pass->failed) {
+        mark_all(node);
+    } else {
+        const struct audit_list found = pass->findings;
+
+        if (found.count != 0)
+            qsort(found.items, found.count, sizeof *found.items, compare_findings);
+        pass->findings = audit->findings;
+        audit->findings = found;
+    }
+    pass_done(pass);
+}
+
+/* --- the turn ----------------------------------------------------------------------------- */
+
+int64_t audit_next_ms(const struct node *node)
+{
+    const struct audit *audit = node->audit;
+    int64_t due_ms = node->pending_work->audit_due ? audit->scan_at_ms : INT64_MAX;
+
+    if (audit->asked || audit->pass.hurried)
+        return 0;
+    if (audit->pass.stage != 0 ||
+        (audit->findings.count != 0 && audit->commits != node->turn->counters.turns))
+        return audit->at_ms;
+    if (audit->again_ms != 0 && audit->again_ms < due_ms)
+        due_ms = audit->again_ms;
+    return due_ms > audit->at_ms ? due_ms : audit->at_ms;
+}
+
+bool audit_turn(struct node *node)
+{
+    struct audit *audit = node->audit;
+    struct audit_pass *pass = &audit->pass;
+    const int64_t now = turn_now(node);
+
+    /* daily.c makes sure that there is a turn after midnight. */
+    if (audit->date != today_by_clock() || audit->recovering != node->signing->recovering) {
+        audit->date = today_by_clock();
+        audit->recovering = node->signing->recovering;
+        mark_all(node);
+    }
+    if (node->pending_work->audit_due && !audit->scan_planned) {
+        audit->scan_planned = true;
+        if (audit->scan_at_ms < now + SETTLE_MS)
+            audit->scan_at_ms = now + SETTLE_MS;
+    }
+    if (node->turn->failed || now < audit_next_ms(node) || turn_read(node) == NULL)
+        return false;
+    if (pass->stage == 0)
+        begin_pass(node, audit);
+    const uint64_t limit = pass->work + SLICE_WORK;
+    const bool hurried = pass->hurried;
+
+    while (pass->stage <= STAGES && pass->work < limit && !pass->failed)
+        step(node, pass);
+    audit->at_ms = now + SLICE_PAUSE_MS;
+    if (pass->stage > STAGES || pass->failed)
+        end_pass(node, audit);
+    return hurried;
+}
+
+uint64_t audit_ask(struct node *node)
+{
+    struct audit *audit = node->audit;
+
+    audit->asked = true;
+    return audit->passes + (audit->pass.stage != 0 ? 2 : 1);
+}
+
+void audit_done(struct audit *audit)
+{
+    pass_done(&audit->pass);
+    items_done(&audit->findings);
+    for (size_t feed = 0; feed < ORIGINS_MAX; feed++)
+        items_done(&audit->suspects[feed]);
+}

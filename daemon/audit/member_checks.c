@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* member_checks.c - Find repeated numbers, missing names and wrong lapses. */
+#include "daemon/audit/member_checks.h"
+#include "daemon/audit/items.h"
+#include "daemon/members/authors.h"
+#include "daemon/members/imports.h"
+#include "daemon/records/persons.h"
+#include "daemon/records/today.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/pending_work.h"
+#include "daemon/turn/turn.h"
+#include "proto/date.h"
+
+#include <string.h>
+
+/* Get the tiers that this node holds.  Returns false if one cannot be read. */
+static bool read_values(struct node *node, uint32_t feed, const struct change *member,
+                        struct slice values[TIERS_ALL])
+{
+    enum status status = OK;
+
+    values[TIER_FEDERATION] = member->value[TIER_FEDERATION];
+    values[TIER_HQ] = member->tiers & TIERS_HQ ? member->value[TIER_HQ] : SLICE_NONE;
+    values[TIER_CHAPTER] = SLICE_NONE;
+    if (feed == node->feeds->own)
+        status = store_get_private(&node->turn->txn, member->id, &values[TIER_CHAPTER]);
+    return status == OK || status == NOT_FOUND;
+}
+
+bool member_checks_is_active(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE])
+{
+    struct member_facts facts = { .status = MEMBER_NONE };
+    struct change member;
+
+    if (typed_records_get(node, feed, RECORD_MEMBER, id, &member))
+        member_facts_of(member.value[TIER_FEDERATION], &facts);
+    return facts.status == MEMBER_ACTIVE;
+}
+
+/* Numbers are compared like addresses, without regard to case or surrounding spaces. */
+static bool number_of(const struct slice values[TIERS_ALL], uint8_t out_key[PERSON_HASH_SIZE])
+{
+    return persons_email_hash(history_text(values, "external_id"), out_key);
+}
+
+/* A chapter may keep names to itself, so no other node can tell. */
+static bool is_nameless(struct node *node, uint32_t feed, const struct slice values[TIERS_ALL])
+{
+    if (feed != node->feeds->own)
+        return false;
+    const struct slice name = history_text(values, "name");
+
+    return name.size == 0 || slice_is_text(name, "(name unknown)"); /* R25.9 */
+}
+
+static bool is_lapsed(const struct slice values[TIERS_ALL])
+{
+    return member_status_of(history_text(values, "status")) == MEMBER_LAPSED;
+}
+
+static bool is_lapsed_early(const struct slice values[TIERS_ALL], int32_t *out_expires)
+{
+    return is_lapsed(values) && date_parse(history_text(values, "expires"), out_expires) &&
+           *out_expires >= today_by_clock();
+}
+
+/* --- suspects ----------------------------------------------------------------------------- */
+
+/* A second entry in the table says that the number's first holder is a suspect already. */
+static void scan_number(struct audit *audit, uint32_t feed, const uint8_t id[ID_SIZE],
+                        const uint8_t key[PERSON_HASH_SIZE])
+{
+    struct id_table *numbers = &audit->pass.numbers;
+    const struct id_entry *first = id_table_next(numbers, key, NULL);
+    const bool is_second = first != NULL && id_table_next(numbers, key, first) == NULL;
+
+    if (is_second)
+        items_suspect(audit, items_make(AUDIT_NUMBER_TWICE, feed, first->id));
+    if (first != NULL)
+        items_suspect(audit, items_make(AUDIT_NUMBER_TWICE, feed, id));
+    if (first == NULL || is_second)
+        items_index(audit, numbers, key, id);
+}
+
+void member_checks_scan(struct node *node, uint32_t feed, const struct change *member)
+{
+    struct audit *audit = node->audit;
+    struct slice values[TIERS_ALL];
+    uint8_t key[PERSON_HASH_SIZE];
+    int32_t expires;
+
+    if (!read_values(node, feed, member, values))
+        return;
+    if (number_of(values, key))
+        scan_number(audit, feed, member->id, key);
+    if (is_nameless(node, feed, values))
+        items_suspect(audit, items_make(AUDIT_NAMELESS, feed, member->id));
+    if (!is_lapsed_early(values, &expires))
+        return;
+    struct audit_item suspect = items_make(AUDIT_LAPSED_PAID_UP, feed, member->id);
+
+    suspect.seq = member->seq;
+    if (feed == node->feeds->own)
+        items_index(audit, &audit->pass.lapsed, member->id,
+                    &(struct audit_position){ feed, audit->suspects[feed].count });
+    items_suspect(audit, suspect);
+}
+
+static bool is_undo(struct store_txn *txn, const struct import_mark *mark)
+{
+    struct import import;
+
+    return mark->kind == MARK_CHANGED &&
+           (mark->bulk ? imports_get_bulk : imports_get)(txn, mark->import, &import) == OK &&
+           (import.undoes != 0 || import.action == BULK_UNDO);
+}
+
+/* The last change of a member who was not yet lapsed is the one that lapsed them. */
+void member_checks_read_history(struct node *node, const struct store_history_entry *stored)
+{
+    struct audit_pass *pass = &node->audit->pass;
+    struct history_entry entry;
+    struct audit_item *suspect;
+    struct import_mark mark;
+
+    if (!history_read_head(stored->value, &entry) ||
+        (suspect = items_find(node->audit, &pass->lapsed, entry.id)) == NULL ||
+        !history_read(stored->value, &entry))
+        return;
+    if (import_mark_read(&entry, &mark)) {
+        if (stored->number == pass->lapse_entry + 1)
+            suspect->automatic = is_undo(&node->turn->txn, &mark);
+    } else if (history_holds_member(&entry) && !is_lapsed(entry.before)) {
+        /* A recovery or a transfer only repeats a change whose author is unknown here. */
+        suspect->automatic = authors_name_lapses(entry.who);
+        pass->lapse_entry = stored->number;
+    }
+}
+
+/* --- findings ----------------------------------------------------------------------------- */
+
+/* The table's newest entry for a number is an active holder, if there has been one. */
+static void judge_number(struct node *node, struct audit_item suspect,
+                         const uint8_t key[PERSON_HASH_SIZE])
+{
+    struct id_table *numbers = &node->audit->pass.numbers;
+    const struct id_entry *holder = id_table_next(numbers, key, NULL);
+    const bool is_active = member_checks_is_active(node, suspect.feed, suspect.id);
+
+    if (holder != NULL && memcmp(holder->id, suspect.id, ID_SIZE) != 0) {
+        memcpy(suspect.other, holder->id, ID_SIZE);
+        suspect.miscounted =
+            is_active && member_checks_is_active(node, suspect.feed, holder->id);
+        items_report(node->audit, suspect);
+    }
+    if (holder == NULL || (is_active && !suspect.miscounted))
+        items_index(node->audit, numbers, key, suspect.id);
+}
+
+/* A clock that was ahead leaves a time of change after the expiry date.  That evidence needs no
+ * history, so it survives a restore and HQ can see it. */
+static void judge_lapse(struct node *node, struct audit_item suspect,
+                        const struct change *member, int32_t expires)
+{
+    uint64_t updated_s = 0;
+
+    if (member->seq != suspect.seq) /* a person may have set the status since the scan */
+        pending_work_audit(node, suspect.feed);
+    (void)mp_map_get_uint(member->value[TIER_FEDERATION], "updated", &updated_s);
+    if (!suspect.automatic && (int64_t)(updated_s / DATE_SECONDS) <= expires)
+        return;
+    suspect.miscounted = true;
+    if (today_doubt(node) == TODAY_TRUSTED || today_doubt(node) == TODAY_UNCONFIRMED)
+        items_report(node->audit, suspect);
+    else
+        items_postpone(node, AUDIT_RETRY_MS);
+}
+
+void member_checks_judge(struct node *node, struct audit_item suspect,
+                         const struct change *member)
+{
+    struct slice values[TIERS_ALL];
+    uint8_t key[PERSON_HASH_SIZE];
+    int32_t expires;
+
+    if (!read_values(node, suspect.feed, member, values))
+        return;
+    if (suspect.rule == AUDIT_NUMBER_TWICE && number_of(values, key))
+        judge_number(node, suspect, key);
+    else if (suspect.rule == AUDIT_NAMELESS && is_nameless(node, suspect.feed, values))
+        items_report(node->audit, suspect);
+    else if (suspect.rule == AUDIT_LAPSED_PAID_UP && is_lapsed_early(values, &expires))
+        judge_lapse(node, suspect, member, expires);
+}

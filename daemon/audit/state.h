@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* state.h - Define what the audit keeps in memory.  None of it is stored. */
+#ifndef CHAPTERD_AUDIT_STATE_H
+#define CHAPTERD_AUDIT_STATE_H
+
+#include "daemon/own/typed_records.h"
+#include "daemon/transfers/id_table.h"
+
+enum audit_rule {
+    AUDIT_NUMBER_TWICE,
+    AUDIT_MEMBER_TWICE,
+    AUDIT_ERASED_PRESENT,
+    AUDIT_NAMELESS,
+    AUDIT_LAPSED_PAID_UP,
+    /* The rules above are about members, and these are about transfers. */
+    AUDIT_TRANSFER_STUCK, /* the old chapter can end the transfer */
+    AUDIT_HANDOVER_STUCK, /* the receiver of a dissolved chapter's member must answer */
+    AUDIT_RULES
+};
+
+/* A member or a transfer that breaks a rule (a finding), or that might (a suspect). */
+struct audit_item {
+    enum audit_rule rule;
+    uint32_t feed; /* of the chapter that can correct it */
+    uint8_t id[ID_SIZE];
+    uint32_t other_feed;    /* of the second record, or of the transfer's other chapter */
+    uint8_t other[ID_SIZE]; /* the second record of a duplicate */
+    uint64_t seq;           /* of the member when the feed was scanned */
+    bool miscounted;        /* a finding that makes the number of active members wrong */
+    bool automatic;         /* a lapsed suspect whom no person marked as lapsed */
+};
+
+struct audit_list {
+    struct audit_item *items;
+    size_t count, capacity;
+};
+
+struct audit_pass {
+    size_t stage; /* from 1; 0 between passes */
+    uint32_t feed;
+    bool begun;  /* the stage has begun to read that feed */
+    uint64_t at; /* the last row or history entry, or the next suspect */
+    struct typed_records transfers;
+    uint64_t lapse_entry; /* the latest history entry that lapsed a suspect */
+    bool scans;           /* the pass renews the suspects of the feeds that have changed */
+    bool hurried;         /* a request is waiting for the pass */
+    bool failed;          /* memory ran out */
+    uint64_t work, scan_work;
+    struct id_table numbers;  /* hash of an external id -> member, for one feed */
+    struct id_table lapsed;   /* member -> position among this chapter's suspects */
+    struct id_table moving;   /* members whose open transfer explains a second record */
+    struct id_table people;   /* id on a trail -> position of a suspect with that trail */
+    struct id_table reported; /* id of a finding -> its feed and rule */
+    struct audit_list findings;
+};
+
+struct audit {
+    struct audit_list findings;              /* of the last pass, sorted by rule, feed and id */
+    struct audit_list suspects[ORIGINS_MAX]; /* by feed */
+    struct audit_pass pass;
+    uint64_t passes; /* how many have ended */
+    bool failed;     /* the last one ran out of memory, so `findings` is older */
+    bool asked;
+    bool scan_planned;  /* `scan_at_ms` lets the changes that call for a scan settle */
+    bool recovering;    /* this node was recovering in the last turn */
+    int32_t date;       /* on which all feeds were last marked for a scan */
+    uint64_t commits;   /* the count of commits when the last pass began */
+    int64_t at_ms;      /* the earliest time for the next slice */
+    int64_t scan_at_ms; /* the earliest time for the next scan */
+    int64_t again_ms;   /* when time alone may change the findings; 0: never */
+};
+
+#endif

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* audit_report.h - Word the audit's findings, with one alarm for each rule and chapter.
+ *
+ * "status", "doctor", "verify" and the count dates share these texts.  They give ids and no
+ * personal data, because all users in the control socket's group may read them. */
+#ifndef CHAPTERD_CONTROL_DIAGNOSIS_AUDIT_REPORT_H
+#define CHAPTERD_CONTROL_DIAGNOSIS_AUDIT_REPORT_H
+
+#include "proto/mp.h"
+
+struct node;
+struct request;
+
+enum audit_selection { AUDIT_SHOW_NONE, AUDIT_SHOW_MISCOUNTED, AUDIT_SHOW_ALL };
+
+/* Start a pass for the request, unless it has one.  Returns true once that pass has ended. */
+bool audit_report_is_fresh(struct request *request);
+/* Write the alarms, including those of notices_write_alarms().  Returns their number. */
+size_t audit_report_write_alarms(struct node *node, enum audit_selection selection,
+                                 struct mp_writer *writer);
+/* Write the key "alarms" and their list. */
+void audit_report_write(struct node *node, enum audit_selection selection,
+                        struct mp_writer *writer);
+/* Write the key "findings" and a list of the single findings. */
+void audit_report_write_findings(const struct node *node, struct mp_writer *writer);
+
+#endif
