@@ -36,6 +36,16 @@ void transfer_mark_id(struct transfer *transfer)
         transfer->id[ID_SIZE - TRANSFER_PAIR_SIZE + i] = (uint8_t)(pair >> (56 - 8 * i));
 }
 
+void transfer_derive_id(struct transfer *transfer, uint8_t attempt)
+{
+    uint8_t input[16 + ID_SIZE + 1] = "chapterd pass 1";
+
+    memcpy(input + 16, transfer->member, ID_SIZE);
+    input[16 + ID_SIZE] = attempt;
+    crypto_generichash(transfer->id, ID_SIZE, input, sizeof input, NULL, 0);
+    transfer_mark_id(transfer);
+}
+
 void transfer_new_member(const struct transfer *transfer, uint8_t out_id[ID_SIZE])
 {
     uint8_t input[16 + ID_SIZE] = "chapterd move 1";
@@ -89,10 +99,12 @@ void transfer_write(struct mp_writer *writer, const struct transfer *transfer,
 {
     const bool old = strcmp(origin, transfer->from) == 0;
     const bool has_for = old && transfer->dissolved[0] != '\0';
+    const bool has_salt =
+        has_box(transfer) && !sodium_is_zero(transfer->salt, TRANSFER_SALT_SIZE);
     const bool has_without = has_box(transfer) && transfer->without.size != 0;
 
     mp_write_map(writer, 5u + (has_box(transfer) ? 3 : 0) + (transfer->why != WHY_NONE) +
-                             has_for + has_without);
+                             has_for + has_salt + has_without);
     if (!old)
         mp_write_key_uint(writer, "answers", transfer->answers);
     if (has_box(transfer))
@@ -104,6 +116,8 @@ void transfer_write(struct mp_writer *writer, const struct transfer *transfer,
         write_bin(writer, "key", transfer->key, KEY_SIZE);
     if (old)
         write_bin(writer, "member", transfer->member, ID_SIZE);
+    if (has_salt)
+        write_bin(writer, "salt", transfer->salt, TRANSFER_SALT_SIZE);
     if (has_box(transfer))
         write_bin(writer, "sealed", transfer->sealed.data, transfer->sealed.size);
     mp_write_key_uint(writer, "since", transfer->since);
@@ -170,6 +184,7 @@ static bool read_old(struct slice value, struct transfer *transfer)
         return false;
     if (!has_box(transfer))
         return transfer->state == TRANSFER_WITHDRAWN || transfer->state == TRANSFER_REFUSED;
+    (void)get_bin(value, "salt", transfer->salt, TRANSFER_SALT_SIZE);
     mp_reader_init(&reader, mp_map_get(value, "sealed"));
     transfer->sealed = mp_read_bin(&reader, TRANSFER_SEALED_MAX);
     return transfer->sealed.size > crypto_box_SEALBYTES && read_without(value, transfer) &&
@@ -241,9 +256,32 @@ static void write_label(struct mp_writer *writer, const struct transfer *transfe
     mp_write_bin(writer, transfer->id, ID_SIZE);
 }
 
-enum status transfer_seal(struct transfer *transfer, const uint8_t federation[HASH_SIZE],
-                          struct slice fields, uint8_t box[TRANSFER_SEALED_MAX])
+/* A box has the layout and the nonce of crypto_box_seal(), which would discard the one-time
+ * secret key.  Its first bytes are the one-time public key. */
+static void nonce_of(const struct transfer *transfer, const uint8_t box[KEY_SIZE],
+                     uint8_t out_nonce[crypto_box_NONCEBYTES])
 {
+    uint8_t keys[2 * KEY_SIZE];
+
+    memcpy(keys, box, KEY_SIZE);
+    memcpy(keys + KEY_SIZE, transfer->key, KEY_SIZE);
+    crypto_generichash(out_nonce, crypto_box_NONCEBYTES, keys, sizeof keys, NULL, 0);
+}
+
+static void derive_one_time_key(const struct transfer *transfer, const uint8_t sender[KEY_SIZE],
+                                uint8_t out_secret[KEY_SIZE])
+{
+    uint8_t input[16 + TRANSFER_SALT_SIZE] = "chapterd seal 1";
+
+    memcpy(input + 16, transfer->salt, TRANSFER_SALT_SIZE);
+    crypto_generichash(out_secret, KEY_SIZE, input, sizeof input, sender, KEY_SIZE);
+}
+
+static enum status seal(struct transfer *transfer, const uint8_t federation[HASH_SIZE],
+                        const uint8_t one_time[KEY_SIZE], struct slice fields,
+                        uint8_t box[TRANSFER_SEALED_MAX])
+{
+    uint8_t nonce[crypto_box_NONCEBYTES];
     uint8_t plain[TRANSFER_PLAIN_MAX];
     struct mp_writer writer;
     size_t size = 0;
@@ -254,17 +292,47 @@ enum status transfer_seal(struct transfer *transfer, const uint8_t federation[HA
     if (fields.size > TRANSFER_FIELDS_MAX ||
         sodium_pad(&size, plain, writer.size, TRANSFER_PADDING, sizeof plain) != 0)
         return TOO_LARGE;
-    if (crypto_box_seal(box, plain, size, transfer->key) != 0)
+    crypto_scalarmult_base(box, one_time);
+    nonce_of(transfer, box, nonce);
+    if (crypto_box_easy(box + KEY_SIZE, plain, size, nonce, transfer->key, one_time) != 0)
         return INVALID;
     transfer->sealed = slice_of(box, size + crypto_box_SEALBYTES);
     return OK;
 }
 
-bool transfer_open(const struct transfer *transfer, const uint8_t federation[HASH_SIZE],
-                   const uint8_t secret[KEY_SIZE], uint8_t plain[TRANSFER_PLAIN_MAX],
-                   struct slice *out_fields)
+enum status transfer_seal(struct transfer *transfer, const uint8_t federation[HASH_SIZE],
+                          struct slice fields, uint8_t box[TRANSFER_SEALED_MAX])
+{
+    uint8_t one_time[KEY_SIZE];
+    enum status status;
+
+    randombytes_buf(one_time, sizeof one_time);
+    status = seal(transfer, federation, one_time, fields, box);
+    sodium_memzero(one_time, sizeof one_time);
+    return status;
+}
+
+enum status transfer_seal_reopenable(struct transfer *transfer,
+                                     const uint8_t federation[HASH_SIZE],
+                                     const uint8_t sender[KEY_SIZE], struct slice fields,
+                                     uint8_t box[TRANSFER_SEALED_MAX])
+{
+    uint8_t one_time[KEY_SIZE];
+    enum status status;
+
+    randombytes_buf(transfer->salt, TRANSFER_SALT_SIZE);
+    derive_one_time_key(transfer, sender, one_time);
+    status = seal(transfer, federation, one_time, fields, box);
+    sodium_memzero(one_time, sizeof one_time);
+    return status;
+}
+
+static bool open_box(const struct transfer *transfer, const uint8_t federation[HASH_SIZE],
+                     const uint8_t *public_key, const uint8_t secret[KEY_SIZE],
+                     uint8_t plain[TRANSFER_PLAIN_MAX], struct slice *out_fields)
 {
     const struct slice sealed = transfer->sealed;
+    uint8_t nonce[crypto_box_NONCEBYTES];
     uint8_t bytes[LABEL_SIZE_MAX];
     struct mp_writer label;
     struct mp_reader reader;
@@ -272,8 +340,11 @@ bool transfer_open(const struct transfer *transfer, const uint8_t federation[HAS
 
     mp_writer_init(&label, bytes, sizeof bytes);
     write_label(&label, transfer, federation);
-    if (sealed.size <= crypto_box_SEALBYTES || sealed.size > TRANSFER_SEALED_MAX ||
-        crypto_box_seal_open(plain, sealed.data, sealed.size, transfer->key, secret) != 0 ||
+    if (sealed.size <= crypto_box_SEALBYTES || sealed.size > TRANSFER_SEALED_MAX)
+        return false;
+    nonce_of(transfer, sealed.data, nonce);
+    if (crypto_box_open_easy(plain, sealed.data + KEY_SIZE, sealed.size - KEY_SIZE, nonce,
+                             public_key, secret) != 0 ||
         sodium_unpad(&size, plain, sealed.size - crypto_box_SEALBYTES, TRANSFER_PADDING) != 0 ||
         !slice_begins(slice_of(plain, size), mp_writer_bytes(&label)))
         return false;
@@ -281,4 +352,24 @@ bool transfer_open(const struct transfer *transfer, const uint8_t federation[HAS
     *out_fields =
         mp_read_raw_map(&reader, TRANSFER_FIELDS_MAX, RECORD_FIELDS_MAX, FIELD_NAME_MAX);
     return mp_reader_finish(&reader) == OK;
+}
+
+bool transfer_open(const struct transfer *transfer, const uint8_t federation[HASH_SIZE],
+                   const uint8_t secret[KEY_SIZE], uint8_t plain[TRANSFER_PLAIN_MAX],
+                   struct slice *out_fields)
+{
+    return open_box(transfer, federation, transfer->sealed.data, secret, plain, out_fields);
+}
+
+bool transfer_reopen(const struct transfer *transfer, const uint8_t federation[HASH_SIZE],
+                     const uint8_t sender[KEY_SIZE], uint8_t plain[TRANSFER_PLAIN_MAX],
+                     struct slice *out_fields)
+{
+    uint8_t one_time[KEY_SIZE];
+    bool opened;
+
+    derive_one_time_key(transfer, sender, one_time);
+    opened = open_box(transfer, federation, transfer->key, one_time, plain, out_fields);
+    sodium_memzero(one_time, sizeof one_time);
+    return opened;
 }

@@ -2,7 +2,7 @@
 /* transfer.h - Encode the records that transfer a member from one chapter to another.
  *
  * Each of the two chapters publishes its own record of the transfer, under the same id.  The
- * old chapter's record carries the member's fields in a box that only the new chapter can
+ * old chapter's record carries the member's fields in a box that only the two chapters can
  * decrypt.  daemon/transfers/ reads and writes these records, and daemon/core/transfer.c
  * decides the next step.  The protocol calls this record type "move". */
 #ifndef CHAPTERD_PROTO_TRANSFER_H
@@ -34,6 +34,8 @@ enum transfer_why { WHY_NONE, WHY_DECLINED, WHY_UNREADABLE, WHY_UNFIT, WHY_COUNT
 #define TRANSFER_PAIR_SIZE 4    /* the last bytes of an id, which identify the two chapters */
 #define TRANSFER_WITHOUT_MAX 32 /* fields that one transfer can leave out */
 #define TRANSFER_NAME_HASH_SIZE 8
+#define TRANSFER_SALT_SIZE 16
+#define TRANSFER_ATTEMPTS 16 /* derived ids for one member and one pair of chapters */
 
 struct transfer {
     uint8_t id[ID_SIZE];
@@ -49,7 +51,8 @@ struct transfer {
     struct slice without;      /* hashes of the names of the fields that the box leaves out */
     struct slice sealed;       /* the box; empty if there is none */
     uint8_t key[KEY_SIZE];     /* the public key for which the box is sealed */
-    uint64_t asked_ms;         /* when it asked if the new chapter is online; 0: not yet */
+    uint8_t salt[TRANSFER_SALT_SIZE]; /* for transfer_reopen(); zeros if there is none */
+    uint64_t asked_ms; /* when it asked if the new chapter is online; 0: not yet */
     /* Only in the new chapter's record. */
     /* the sequence number of the old chapter's record that this one answers */
     uint64_t answers;
@@ -60,6 +63,9 @@ const char *transfer_why_name(enum transfer_why why);
 
 /* Turn the random bytes in transfer->id into an id that is tied to these two chapters. */
 void transfer_mark_id(struct transfer *transfer);
+/* Derive transfer->id from the member and the two chapters, so that a node can find the
+ * transfer's result without its record (R24.4). */
+void transfer_derive_id(struct transfer *transfer, uint8_t attempt);
 /* Derive the member's id at the new chapter.  The id is deterministic, so a restored node that
  * admits the member again does not create a duplicate. */
 void transfer_new_member(const struct transfer *transfer, uint8_t out_id[ID_SIZE]);
@@ -87,5 +93,14 @@ enum status transfer_seal(struct transfer *transfer, const uint8_t federation[HA
 bool transfer_open(const struct transfer *transfer, const uint8_t federation[HASH_SIZE],
                    const uint8_t secret[KEY_SIZE], uint8_t plain[TRANSFER_PLAIN_MAX],
                    struct slice *out_fields);
+/* Do the same as transfer_seal(), but let the owner of the `sender` secret open the box too. */
+enum status transfer_seal_reopenable(struct transfer *transfer,
+                                     const uint8_t federation[HASH_SIZE],
+                                     const uint8_t sender[KEY_SIZE], struct slice fields,
+                                     uint8_t box[TRANSFER_SEALED_MAX]) MUST_CHECK;
+/* Do the same as transfer_open(), with the secret of the chapter that sealed the box. */
+bool transfer_reopen(const struct transfer *transfer, const uint8_t federation[HASH_SIZE],
+                     const uint8_t sender[KEY_SIZE], uint8_t plain[TRANSFER_PLAIN_MAX],
+                     struct slice *out_fields);
 
 #endif

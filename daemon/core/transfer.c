@@ -5,6 +5,11 @@
 
 #define LATE_ANSWERS_MIN 3 /* fewer may be due to a restart or a backlog, and not to the link */
 
+bool transfer_has_arrived(const struct transfer_view *view)
+{
+    return view->has_arrival || view->is_at_new || view->new.state == TRANSFER_ARRIVED;
+}
+
 bool transfer_is_twice(const struct transfer_view *view)
 {
     return view->old.state == TRANSFER_WITHDRAWN && view->is_at_old && view->is_at_new;
@@ -12,7 +17,8 @@ bool transfer_is_twice(const struct transfer_view *view)
 
 bool transfer_waits(const struct transfer_view *view)
 {
-    return view->new.state == TRANSFER_NONE && !view->is_at_new && !view->other_revoked &&
+    return view->new.state == TRANSFER_NONE && !transfer_has_arrived(view) &&
+           !view->other_revoked &&
            (view->old.state == TRANSFER_OFFERED || view->old.state == TRANSFER_RELEASED);
 }
 
@@ -74,7 +80,7 @@ static enum transfer_step after_offer(const struct transfer_view *view)
     if (!view->is_at_old)
         return STEP_END;
     /* A restore lost the record of the release. */
-    if (view->new.state == TRANSFER_ARRIVED || view->is_at_new)
+    if (transfer_has_arrived(view))
         return STEP_RELEASE;
     if (view->new.state == TRANSFER_REFUSED || view->other_revoked)
         return STEP_NOTE_REFUSAL;
@@ -93,9 +99,12 @@ static enum transfer_step after_offer(const struct transfer_view *view)
 
 static enum transfer_step after_release(const struct transfer_view *view)
 {
+    /* Even after the arrival, if the new chapter has lost the member's fields (R24.16). */
+    const bool needs_box = view->new.state == TRANSFER_TAKEN && !view->other_revoked;
+
     if (view->is_at_old)
         return STEP_NOTE_RETURN;
-    if (view->new.state == TRANSFER_ARRIVED || view->is_at_new || BUG(MOVER_FORGOTTEN))
+    if ((transfer_has_arrived(view) && !needs_box) || BUG(MOVER_FORGOTTEN))
         return STEP_END;
     if (view->new.state == TRANSFER_REFUSED || view->other_revoked)
         return STEP_NOTE_REFUSAL;
@@ -142,6 +151,8 @@ enum transfer_step transfer_next_at_new(const struct transfer_view *view)
     if (view->other_revoked)
         return STEP_END;
     if (view->other_seq < view->new.answers) /* a restored node has not caught up yet */
+        return STEP_WAIT;
+    if (old == TRANSFER_NONE && taken && view->lacks_fields) /* R24.16 */
         return STEP_WAIT;
     if (old == TRANSFER_OFFERED)
         return taken && view->new.answers != view->old.seq ? STEP_ANSWER : STEP_WAIT;

@@ -45,6 +45,8 @@ enum transfer_step {
 struct transfer_view {
     struct transfer old, new; /* the two records; the state is TRANSFER_NONE if one is absent */
     bool is_at_old, is_at_new; /* which chapters have the member, in any status */
+    bool has_arrival;   /* the new chapter has had the member, who may have left it since */
+    bool lacks_fields;  /* this node is the new chapter, and a recovery cost it the fields */
     bool key_fits;      /* the member's data is encrypted to the new chapter's current key */
     bool other_current; /* the other chapter's feed is up to date here */
     bool other_behind;  /* this node knows of changes of that feed that it lacks */
@@ -81,6 +83,8 @@ uint64_t transfer_patience_ms(unsigned late);
 
 enum transfer_step transfer_next_at_old(const struct transfer_view *view);
 enum transfer_step transfer_next_at_new(const struct transfer_view *view);
+/* Check whether the new chapter has ever taken the member in. */
+bool transfer_has_arrived(const struct transfer_view *view);
 /* Check whether the member is in both chapters, because the old chapter's operator restored the
  * member and the new chapter also added them. */
 bool transfer_is_twice(const struct transfer_view *view);

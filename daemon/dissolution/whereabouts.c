@@ -111,10 +111,10 @@ void whereabouts_list_receivers(struct node *node, struct receivers *out_receive
     }
 }
 
-/* Check whether a chapter imported the member under the same id.  An import that was undone
- * leaves only its arrival. */
-static enum status check_same_id(struct node *node, uint32_t feed,
-                                 const struct trail_stop *here, const struct trail_stop *there)
+/* Check whether a chapter has taken the member in and has not given them up.  An import that
+ * was undone, or a transfer that was taken back, leaves only its arrival. */
+static enum status check_kept(struct node *node, uint32_t feed, const struct trail_stop *here,
+                              const struct trail_stop *there)
 {
     struct trail_stop other;
     struct slice erasure;
@@ -132,6 +132,19 @@ static enum status check_same_id(struct node *node, uint32_t feed,
     return status == NOT_FOUND ? trail_follow(node, RECORD_DEPARTURE, there, &other) : status;
 }
 
+/* Return the membership that results if the chapter itself transfers the member.  The
+ * revocation may have discarded the record of that. */
+static struct trail_stop after_own_transfer(const struct trail_stop *here, const char *to)
+{
+    struct transfer transfer = { .seq = 0 };
+
+    memcpy(transfer.from, here->chapter, CODE_SIZE);
+    memcpy(transfer.to, to, CODE_SIZE);
+    memcpy(transfer.member, here->member, ID_SIZE);
+    transfer_derive_id(&transfer, 0);
+    return whereabouts_after(&transfer);
+}
+
 enum status whereabouts_search(struct node *node, const struct receivers *receivers,
                                const struct trail_stop *here, bool offers_too,
                                struct trail_stop *out_there)
@@ -145,7 +158,11 @@ enum status whereabouts_search(struct node *node, const struct receivers *receiv
         if (strcmp(code, here->chapter) == 0)
             continue;
         *out_there = whereabouts_stop(code, here->member);
-        status = check_same_id(node, receivers->feeds[i], here, out_there);
+        status = check_kept(node, receivers->feeds[i], here, out_there);
+        if (status != NOT_FOUND)
+            continue;
+        *out_there = after_own_transfer(here, code);
+        status = check_kept(node, receivers->feeds[i], here, out_there);
         if (status != NOT_FOUND || !offers_too)
             continue;
         custody_offer(here->chapter, here->member, code, &offer);

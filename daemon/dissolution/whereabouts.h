@@ -34,7 +34,8 @@ enum status whereabouts_former_fields(struct node *node, const struct trail_stop
  * still lacks the member's fields there, and NOT_FOUND if none has. */
 
 enum status whereabouts_check(struct node *node, const struct trail_stop *there) MUST_CHECK;
-/* Look for the member under the same id and, if `offers_too`, under the ids of all offers. */
+/* Look for the member under the same id, as transferred by their chapter and, if `offers_too`,
+ * under the ids of all offers. */
 enum status whereabouts_search(struct node *node, const struct receivers *receivers,
                                const struct trail_stop *here, bool offers_too,
                                struct trail_stop *out_there) MUST_CHECK;

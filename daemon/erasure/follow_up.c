@@ -10,7 +10,7 @@
 #include "daemon/own/typed_records.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/erased.h"
-#include "daemon/transfers/stranded.h"
+#include "daemon/transfers/departures.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
@@ -103,9 +103,10 @@ static enum status look_at_departure(struct node *node, const struct change *rec
     struct change member;
     struct slice value;
     uint8_t id[ID_SIZE];
+    const enum status repaired = departures_repair(node, record);
 
-    if (stranded_is(node, record))
-        return stranded_take_back(node, record);
+    if (repaired != NOT_FOUND)
+        return repaired;
     if (!trail_read_departure(record, id, &later) ||
         erased_record(node, feeds_find(node, later.chapter), later.member, &value) != OK ||
         typed_records_read(node, node->feeds->own, RECORD_MEMBER, id, &member) != NOT_FOUND)

@@ -6,6 +6,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/transfer.h"
 
 #include <sodium.h>
 #include <string.h>
@@ -25,15 +26,16 @@ static void mask(enum record_type type, const uint8_t member[ID_SIZE], uint8_t o
 }
 
 static enum status put(struct node *node, enum record_type type, const uint8_t member[ID_SIZE],
-                       struct trail_stop other, bool names_member, bool saw_arrival)
+                       struct trail_stop other, bool names_member, bool saw_arrival,
+                       const struct slice *without)
 {
-    uint8_t bytes[128];
+    uint8_t bytes[128 + TRANSFER_WITHOUT_MAX * TRANSFER_NAME_HASH_SIZE];
     uint8_t id[ID_SIZE];
     struct mp_writer writer;
 
     mask(type, member, other.member);
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_map(&writer, 2u + names_member + saw_arrival);
+    mp_write_map(&writer, 2u + names_member + saw_arrival + (without != NULL));
     if (saw_arrival)
         mp_write_key_bool(&writer, "arrival", true);
     mp_write_key_text(&writer, "chapter", other.chapter);
@@ -43,6 +45,10 @@ static enum status put(struct node *node, enum record_type type, const uint8_t m
     }
     mp_write_text(&writer, "other");
     mp_write_bin(&writer, other.member, ID_SIZE);
+    if (without != NULL) {
+        mp_write_text(&writer, "without");
+        mp_write_bin(&writer, without->data, without->size);
+    }
     ASSERT(writer.status == OK);
     erased_record_id(type, member, id);
     return typed_records_put(node, type, id, mp_writer_bytes(&writer), SLICE_NONE);
@@ -51,18 +57,23 @@ static enum status put(struct node *node, enum record_type type, const uint8_t m
 enum status trail_put(struct node *node, enum record_type type, const uint8_t member[ID_SIZE],
                       const struct trail_stop *other)
 {
-    const enum status status = put(node, type, member, *other, type == RECORD_DEPARTURE, false);
+    const enum status status =
+        put(node, type, member, *other, type == RECORD_DEPARTURE, false, NULL);
 
     return status == TOO_LARGE ? OK : status;
 }
 
-enum status trail_depart(struct node *node, const uint8_t member[ID_SIZE],
-                         const struct trail_stop *later)
+enum status trail_depart(struct node *node, const struct transfer *transfer)
 {
     struct trail_stop former;
-    const bool saw_arrival = trail_follow(node, RECORD_ARRIVAL, later, &former) == OK;
-    const enum status status = put(node, RECORD_DEPARTURE, member, *later, true, saw_arrival);
+    struct trail_stop later;
+    enum status status;
 
+    memcpy(later.chapter, transfer->to, CODE_SIZE);
+    transfer_new_member(transfer, later.member);
+    status = put(node, RECORD_DEPARTURE, transfer->member, later, true,
+                 trail_follow(node, RECORD_ARRIVAL, &later, &former) == OK,
+                 transfer->state == TRANSFER_RELEASED ? &transfer->without : NULL);
     return status == TOO_LARGE ? OK : status;
 }
 
@@ -116,7 +127,7 @@ enum status trail_forget(struct node *node, const uint8_t member[ID_SIZE])
 
     if (status != OK)
         return status == NOT_FOUND ? OK : status;
-    return put(node, RECORD_DEPARTURE, member, later, false, false);
+    return put(node, RECORD_DEPARTURE, member, later, false, false, NULL);
 }
 
 bool trail_is_forgotten(struct node *node, const struct trail_stop *stop)

@@ -13,6 +13,7 @@
 #define TRAIL_STOPS_MAX 64
 
 struct node;
+struct transfer;
 
 /* One membership of a person. */
 struct trail_stop {
@@ -26,8 +27,7 @@ enum status trail_put(struct node *node, enum record_type type, const uint8_t me
                       const struct trail_stop *other) MUST_CHECK;
 /* Write a departure at the end of a transfer, and note whether the arrival is there
  * (R24.15). */
-enum status trail_depart(struct node *node, const uint8_t member[ID_SIZE],
-                         const struct trail_stop *later) MUST_CHECK;
+enum status trail_depart(struct node *node, const struct transfer *transfer) MUST_CHECK;
 /* Get the membership before (RECORD_ARRIVAL) or after (RECORD_DEPARTURE) the given one.
  * Returns NOT_FOUND if that chapter has no such record. */
 enum status trail_follow(struct node *node, enum record_type type,

@@ -12,6 +12,7 @@
 #include "daemon/records/erased.h"
 #include "daemon/records/retained.h"
 #include "daemon/records/rows.h"
+#include "daemon/recovery/rescue.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -76,12 +77,16 @@ static enum status reissue(struct node *node, const struct change *offered, unsi
     const struct slice hq = hq_value(offered, tiers, held);
     const struct slice federation = offered->value[TIER_FEDERATION];
     struct change change = { .type = offered->type };
+    enum status status;
 
     memcpy(change.id, offered->id, ID_SIZE);
     memcpy(values[0], federation.data, federation.size);
     memcpy(values[1], hq.data, hq.size);
     change.value[TIER_FEDERATION] = slice_of(values[0], federation.size);
     change.value[TIER_HQ] = slice_of(values[1], hq.size);
+    if (change.type == RECORD_CHAPTER &&
+        (status = rescue_members(node, change.value[TIER_FEDERATION])) != OK)
+        return status;
     if ((node->tier_config->count != 0 || node->tier_config->minimal) &&
         change.type == RECORD_MEMBER && !value_is_removal(change.value[TIER_FEDERATION]))
         return reissue_narrowed(node, &change, out_seq);

@@ -178,7 +178,9 @@ int64_t transfers_next_ms(const struct node *node)
     if (schedule->is_held)
         return schedule->looked_ms +
                (node->pending_work->transfers_known ? LOOK_INTERVAL_MS : LOOK_SPACING_MS);
-    if (schedule->any && !node->pending_work->transfers_known && look_ms < due_ms)
+    if (((schedule->any && !node->pending_work->transfers_known) ||
+         lost_fields_pending(node)) &&
+        look_ms < due_ms)
         due_ms = look_ms;
     return purge_ms < due_ms ? purge_ms : due_ms;
 }
@@ -214,6 +216,9 @@ void transfers_turn(struct node *node)
     schedule->is_held = signing_ready(node, &error, &remedy) != OK || day_start_holds(node) ||
                         lapse_holds(node);
     if (schedule->is_held)
+        return;
+    schedule->more = lost_fields_slice(node);
+    if (schedule->more)
         return;
     for (uint32_t i = 0; schedule->any && i < node->feeds->replica.feed_count; i++)
         if (i != node->feeds->own)

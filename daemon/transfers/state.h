@@ -8,6 +8,7 @@
 #include "daemon/core/transfer.h"
 #include "daemon/transfers/boxes.h"
 #include "daemon/transfers/by_member.h"
+#include "daemon/transfers/lost_fields.h"
 
 /* A zeroed struct is ready for addresses_read(). */
 struct addresses {
@@ -45,6 +46,7 @@ struct schedule {
 struct transfers {
     struct schedule schedule;
     struct by_member by_member;
+    struct lost_fields lost_fields;
     struct addresses addresses; /* while a batch is being accepted */
     int64_t logged_ms;          /* when the present count of log lines began */
     unsigned logged;

@@ -4,6 +4,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/own/history.h"
 #include "daemon/records/calendar.h"
+#include "daemon/records/erased.h"
 #include "daemon/sync/beats.h"
 #include "daemon/transfers/state.h"
 #include "daemon/trust/roster.h"
@@ -85,6 +86,7 @@ void transfer_view_take(struct node *node, const struct transfer *transfer,
     const struct roster_node *place = roster_find(node, transfer->to);
     struct transfer_view view = { .now_ms = (uint64_t)clock_wall_ms() };
     uint8_t member[ID_SIZE];
+    uint8_t arrival[ID_SIZE];
     struct change record;
 
     get_record(node, transfer, transfer->from, &view);
@@ -92,6 +94,10 @@ void transfer_view_take(struct node *node, const struct transfer *transfer,
     transfer_new_member(transfer, member);
     view.is_at_old = has(node, transfer->from, RECORD_MEMBER, view.old.member, &view, &record);
     view.is_at_new = has(node, transfer->to, RECORD_MEMBER, member, &view, &record);
+    erased_record_id(RECORD_ARRIVAL, member, arrival);
+    view.has_arrival = has(node, transfer->to, RECORD_ARRIVAL, arrival, &view, &record);
+    view.lacks_fields = view.is_at_new && transfer_view_is_incoming(node, &view) &&
+                        transfer_view_lacks_fields(node, member, arrival);
     view.key_fits =
         place != NULL && memcmp(place->entry.curve_key, view.old.key, KEY_SIZE) == 0;
     view.day_is_near = is_day_near(node, transfer->to);
@@ -222,6 +228,25 @@ bool transfer_view_member(struct node *node, const uint8_t id[ID_SIZE],
     return get_private(node, id, &out_values[TIER_CHAPTER]);
 }
 
+bool transfer_view_lacks_fields(struct node *node, const uint8_t member[ID_SIZE],
+                                const uint8_t record[ID_SIZE])
+{
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+    struct slice values[TIERS_ALL];
+    struct store_offered recovered;
+    struct store_row row;
+
+    if (!transfer_view_member(node, member, values))
+        return false;
+    if (history_text(values, "name").size == 0)
+        return true;
+    /* An organization's name is public, and it may never have had a field in tier hq. */
+    return values[TIER_HQ].size <= 1 &&
+           store_get_row(&node->turn->txn, generation, record, &row) == OK &&
+           store_get_offered(&node->turn->txn, record, &recovered) == OK &&
+           recovered.put_seq == row.seq[TIER_FEDERATION];
+}
+
 bool transfer_view_fields(struct node *node, const struct transfer_view *view,
                           uint8_t buffer[TRANSFER_PLAIN_MAX], struct slice *out_fields)
 {
@@ -239,8 +264,12 @@ bool transfer_view_fields(struct node *node, const struct transfer_view *view,
     values[TIER_HQ] = member.value[TIER_HQ];
     values[TIER_CHAPTER] = SLICE_NONE;
     mp_writer_init(&writer, buffer, TRANSFER_FIELDS_MAX);
-    if (!get_private(node, here ? transfer->member : transfer->id, &values[TIER_CHAPTER]) ||
-        (!here && values[TIER_CHAPTER].size == 0) || history_fields(values, &writer) != OK)
+    if (!get_private(node, here ? transfer->member : transfer->id, &values[TIER_CHAPTER]))
+        return false;
+    if (!here && values[TIER_CHAPTER].size == 0) /* lost in a restore */
+        return transfer_reopen(transfer, node->self->federation,
+                               node->self->identity.curve_secret, buffer, out_fields);
+    if (history_fields(values, &writer) != OK)
         return false;
     *out_fields = mp_writer_bytes(&writer);
     return true;

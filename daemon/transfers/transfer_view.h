@@ -38,6 +38,10 @@ bool transfer_view_of_member(struct node *node, const uint8_t member[ID_SIZE],
 /* Get the values of all tiers of one of this chapter's members. */
 bool transfer_view_member(struct node *node, const uint8_t id[ID_SIZE],
                           struct slice out_values[TIERS_ALL]);
+/* Check whether a recovery has cost one of this chapter's members their fields in tier hq.
+ * `record` is the id of the arrival or the offer that was written while they had them. */
+bool transfer_view_lacks_fields(struct node *node, const uint8_t member[ID_SIZE],
+                                const uint8_t record[ID_SIZE]);
 /* Get the transferred fields as a map in `buffer`.  At the old chapter, these are the member's
  * current fields, or the fields at the time of release.  At the new chapter, they come from the
  * sealed box.  Returns false if they are too large or unavailable. */

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* transfers.c - Carry out the steps of transferring a member to another chapter.
  *
- * Between release and arrival, the member is in no feed.  The old chapter cannot open the box
- * that it sealed, so during that time it keeps the fields in tier chapter, under the transfer's
- * id. */
+ * Between release and arrival, the member is in no feed.  The box leaves some fields out, so
+ * during that time the old chapter keeps them all in tier chapter, under the transfer's id. */
 #include "daemon/transfers/transfers.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
@@ -125,23 +124,16 @@ void transfers_leave_out(struct transfer *transfer, const struct transfer_offer 
     transfer->without = slice_of(hashes, offer->without_count * sizeof hashes[0]);
 }
 
-/* Write the transfer record, with the member's current fields sealed for the current key. */
-static enum status put_sealed(struct node *node, const struct transfer_view *view,
-                              enum transfer_state state, struct write_result *result)
+/* Write the transfer record, with the fields sealed for the current key. */
+static enum status put_box(struct node *node, struct transfer transfer, struct slice fields,
+                           enum transfer_state state, struct write_result *result)
 {
-    const struct roster_node *place = roster_find(node, view->old.to);
-    struct transfer transfer = view->old;
-    uint8_t all[TRANSFER_PLAIN_MAX];
+    const struct roster_node *place = roster_find(node, transfer.to);
     uint8_t sent[TRANSFER_PLAIN_MAX];
     uint8_t box[TRANSFER_SEALED_MAX];
     struct mp_writer writer;
-    struct slice fields;
     enum status status;
 
-    if (!transfer_view_fields(node, view, all, &fields))
-        return refuse(
-            result,
-            "the member's fields are too large to transfer (more than 15 KiB in total)");
     if (place == NULL)
         return refuse(result, "that chapter is not in the federation's roster");
     memcpy(transfer.key, place->entry.curve_key, KEY_SIZE);
@@ -151,11 +143,39 @@ static enum status put_sealed(struct node *node, const struct transfer_view *vie
     transfer_write_fields(&writer, &transfer, fields);
     if (BUG(LEFT_OUT_NOT_KEPT))
         fields = mp_writer_bytes(&writer);
-    if (transfer_seal(&transfer, node->self->federation, mp_writer_bytes(&writer), box) != OK)
+    if (transfer_seal_reopenable(&transfer, node->self->federation,
+                                 node->self->identity.curve_secret, mp_writer_bytes(&writer),
+                                 box) != OK)
         return refuse(result, "the member's data cannot be encrypted with that chapter's key");
     if ((status = put(node, transfer, state)) != OK || state != TRANSFER_RELEASED)
         return status;
     return turn_check(node, store_put_private(&node->turn->txn, transfer.id, fields));
+}
+
+/* Do the same with the member's current fields. */
+static enum status put_sealed(struct node *node, const struct transfer_view *view,
+                              enum transfer_state state, struct write_result *result)
+{
+    uint8_t buffer[TRANSFER_PLAIN_MAX];
+    struct slice fields;
+
+    if (!transfer_view_fields(node, view, buffer, &fields))
+        return refuse(
+            result,
+            "the member's fields are too large to transfer (more than 15 KiB in total)");
+    /* Neither chapter could put such a member into its list after the release. */
+    if (mp_map_get(fields, "name").size == 0 && !transfer_has_arrived(view))
+        return refuse(result, "the member's name was lost in a recovery. Enter it with "
+                              "chapterctl members edit, and then transfer the member");
+    return put_box(node, view->old, fields, state, result);
+}
+
+enum status transfers_resend(struct node *node, const struct transfer *transfer,
+                             struct slice fields)
+{
+    struct write_result result;
+
+    return put_box(node, *transfer, fields, TRANSFER_RELEASED, &result);
 }
 
 enum status transfers_wipe_later(struct node *node)
@@ -185,21 +205,21 @@ static bool was_released(const struct transfer_view *view)
 
 static bool has_arrived(const struct transfer_view *view)
 {
-    return was_released(view) && (view->is_at_new || view->new.state == TRANSFER_ARRIVED);
+    return was_released(view) && transfer_has_arrived(view);
 }
 
 /* Remove the transfer record, and record the departure if the member has left. */
 static enum status end_at_old(struct node *node, const struct transfer_view *view,
                               bool has_left)
 {
-    const enum status status = put_unsealed(node, &view->old, TRANSFER_NONE);
-    struct trail_stop later;
+    uint8_t without[TRANSFER_WITHOUT_MAX * TRANSFER_NAME_HASH_SIZE];
+    struct transfer ended = view->old;
+    enum status status;
 
-    if (status != OK || !has_left)
-        return status;
-    memcpy(later.chapter, view->old.to, CODE_SIZE);
-    transfer_new_member(&view->old, later.member);
-    return trail_depart(node, view->old.member, &later);
+    if (ended.without.size != 0) /* it points into the store */
+        ended.without.data = memcpy(without, ended.without.data, ended.without.size);
+    status = put_unsealed(node, &ended, TRANSFER_NONE);
+    return status == OK && has_left ? trail_depart(node, &ended) : status;
 }
 
 static enum status release(struct node *node, const struct transfer_view *view,
@@ -232,6 +252,31 @@ static enum status take_back(struct node *node, const struct transfer_view *view
     return status == OK ? put_unsealed(node, &transfer, state) : status;
 }
 
+/* Check whether an earlier transfer with this id is over.  If only a restore has made this node
+ * forget one, the same id continues it, and the member cannot arrive twice. */
+static bool is_spent(struct node *node, const struct transfer *transfer)
+{
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+    struct transfer_view view;
+    struct store_row row;
+
+    transfer_view_take(node, transfer, &view);
+    return !view.is_at_new &&
+           (transfer_has_arrived(&view) || view.new.state == TRANSFER_REFUSED ||
+            store_get_row(&node->turn->txn, generation, transfer->id, &row) == OK);
+}
+
+static void choose_id(struct node *node, struct transfer *transfer)
+{
+    for (uint8_t attempt = 0; attempt < TRANSFER_ATTEMPTS; attempt++) {
+        transfer_derive_id(transfer, attempt);
+        if (!is_spent(node, transfer))
+            return;
+    }
+    randombytes_buf(transfer->id, ID_SIZE);
+    transfer_mark_id(transfer);
+}
+
 enum status transfers_offer(struct node *node, const uint8_t member[ID_SIZE],
                             const struct transfer_offer *offer, struct write_result *result)
 {
@@ -249,8 +294,7 @@ enum status transfers_offer(struct node *node, const uint8_t member[ID_SIZE],
     memcpy(view.old.from, node->self->code, CODE_SIZE);
     memcpy(view.old.to, offer->to, CODE_SIZE);
     memcpy(view.old.member, member, ID_SIZE);
-    randombytes_buf(view.old.id, ID_SIZE);
-    transfer_mark_id(&view.old);
+    choose_id(node, &view.old);
     transfers_leave_out(&view.old, offer, without);
     memcpy(result->id, view.old.id, ID_SIZE);
     return put_sealed(node, &view, TRANSFER_OFFERED, result);
@@ -332,9 +376,8 @@ static enum status answer(struct node *node, const struct transfer_view *view,
     return put(node, transfer, state);
 }
 
-/* Add the offered fields that a member lacks, if a recovery may have emptied tier hq. */
-static enum status refill(struct node *node, const uint8_t member[ID_SIZE],
-                          struct slice offered)
+enum status transfers_refill(struct node *node, const uint8_t member[ID_SIZE],
+                             struct slice offered)
 {
     uint8_t missing[TRANSFER_PLAIN_MAX];
     struct slice last = SLICE_NONE;
@@ -343,8 +386,7 @@ static enum status refill(struct node *node, const uint8_t member[ID_SIZE],
     struct mp_writer writer;
     enum status status;
 
-    if ((status = batch_open(node)) != OK || (status = write_load(node, member)) != OK ||
-        node->batch->scratch.old[TIER_HQ].size > 1)
+    if ((status = batch_open(node)) != OK || (status = write_load(node, member)) != OK)
         return turn_check(node, status);
     mp_reader_init_validated(&reader, offered);
     mp_writer_init(&writer, missing, sizeof missing);
@@ -370,17 +412,20 @@ static enum status take_in(struct node *node, const struct transfer_view *view,
     struct write_op op = { .again = true }; /* the operator confirmed this when accepting */
     uint8_t buffer[TRANSFER_PLAIN_MAX];
     uint8_t member[ID_SIZE];
+    struct slice values[TIERS_ALL];
     struct trail_stop former;
     enum status status = OK;
 
-    if (!transfer_view_fields(node, view, buffer, &op.fields))
-        return view->new.state == TRANSFER_ARRIVED
+    if (!transfer_view_fields(node, view, buffer, &op.fields) ||
+        (view->has_arrival && !view->is_at_new))
+        return transfer_has_arrived(view)
                    ? answer(node, view, TRANSFER_ARRIVED, WHY_NONE)
                    : answer(node, view, TRANSFER_REFUSED, WHY_UNREADABLE);
     transfer_new_member(&view->old, member);
-    if (view->is_at_new)
-        status = refill(node, member, op.fields);
-    else if ((status = write_member(node, op, member, result)) == REFUSED)
+    if (view->lacks_fields ||
+        (transfer_view_member(node, member, values) && values[TIER_HQ].size <= 1))
+        status = transfers_refill(node, member, op.fields);
+    else if (!view->is_at_new && (status = write_member(node, op, member, result)) == REFUSED)
         return answer(node, view, TRANSFER_REFUSED, WHY_UNFIT);
     if (status != OK || (status = answer(node, view, TRANSFER_ARRIVED, WHY_NONE)) != OK)
         return status;
@@ -468,7 +513,7 @@ enum status transfers_step(struct node *node, struct transfer_view *view,
         status = release(node, view, &result);
         break;
     }
-    /* The member's fields have grown too large for the box since the offer. */
+    /* The member's fields have grown too large, or have been lost, since the offer. */
     if (status != OK && !node->turn->failed && view->is_at_old)
         return take_back(node, view, TRANSFER_REFUSED, WHY_UNFIT, &result);
     return status;

@@ -65,8 +65,14 @@ enum status transfers_make_room(struct node *node) MUST_CHECK;
 enum status transfers_step(struct node *node, struct transfer_view *view,
                            enum transfer_step step);
 enum status transfers_refuse(struct node *node, const struct transfer_view *view) MUST_CHECK;
+/* Add those of the fields that one of this chapter's members lacks. */
+enum status transfers_refill(struct node *node, const uint8_t member[ID_SIZE],
+                             struct slice offered) MUST_CHECK;
+/* Write a finished transfer as released again, with these fields (R24.16). */
+enum status transfers_resend(struct node *node, const struct transfer *transfer,
+                             struct slice fields) MUST_CHECK;
 /* Return true if the member was released and will never arrive, and this node has lost the
- * member's fields in a restore. */
+ * member's fields together with the key to its box. */
 bool transfers_is_lost(struct node *node, const struct transfer_view *view);
 /* Withdraw a transfer.  A member who was already released is put back, unless they are lost. */
 enum status transfers_withdraw(struct node *node, const struct transfer_view *view,

@@ -271,11 +271,37 @@ def test_restored_and_then_refused():
         fr.start()
         lu.start()
         sees(fr, "refused")
-        words = ("members", "transfers", "withdraw", transfer, "--confirm")
-        wait_until(lambda: "members add" in " ".join(fr.ctl(*words, check=False)[2].split()), HEARD,
-                   "to be entered again", 0.2)
+        wait_until(lambda: own(fr), HEARD, "back from the box")
+        answer(fr, "withdraw", transfer)
+        ends_at(fr, lu)
+
+
+def test_lost_fields_are_sent_again():
+    """Only the old chapter's history still has them.  What was left out stays behind."""
+    with Dated() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        members = [fr.add(**FIELDS)["id"],
+                   fr.add(name="Band", kind="organization", email="band@example.org")["id"]]
+        f.agree()
+        backup = os.path.join(f.dir, "backup")
+        lu.ctl("backup", backup)
+        f.hq.stop()
+        fr.ctl("members", "transfer", members[0], "--to", "lu", "--without", "notes")
+        fr.ctl("members", "transfer", members[1], "--to", "lu")
+        sees(lu, "offered", "offered")
+        answer(lu, "accept", "all")
         sees(fr)
         sees(lu)
+        lu.kill()
+        shutil.rmtree(lu.dir)
+        f.daemon("restore", backup, "--dir", lu.dir)
+        lu.start()
+        f.hq.start()
+        wait_until(lambda: {x.get("email") for x in own(lu)} == {FIELDS["email"], "band@example.org"},
+                   CLEARED, "both addresses are back")
+        moved = lu.json("members", "show", next(x["id"] for x in own(lu) if x["name"] == FIELDS["name"]))
+        check(moved["shoe"] == "44" and "notes" not in moved and not own(fr), moved)
+        sees(fr)
 
 
 def test_nowhere_and_twice_are_said():
@@ -335,4 +361,5 @@ if __name__ == "__main__":
          test_nobody_is_let_go_to_who_has_just_left, test_refused_withdrawn_erased,
          test_back_from_a_chapter_that_became_full, test_nowhere_and_twice_are_said,
          test_a_day_counts_a_mover_once, test_known_email_taken_id_and_last_place,
-         test_an_erasure_covers_the_box, test_restored_and_then_refused)
+         test_an_erasure_covers_the_box, test_restored_and_then_refused,
+         test_lost_fields_are_sent_again)

@@ -37,7 +37,10 @@ file(GLOB sim_cases CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/cases/*.plan)
 chapterd_register_test(sim_cases sim sim --case ${sim_cases})
 chapterd_register_test(sim_again sim
     ${CMAKE_CURRENT_SOURCE_DIR}/again_test.sh $<TARGET_FILE:sim> $<TARGET_FILE:chapterd>)
-set_tests_properties(sim_seeds sim_dissolutions sim_cases sim_again PROPERTIES TIMEOUT 900)
+chapterd_register_test(sim_transfer_grid sim
+    ${CMAKE_CURRENT_SOURCE_DIR}/transfer_grid_test.sh $<TARGET_FILE:sim>)
+set_tests_properties(sim_seeds sim_dissolutions sim_cases sim_again sim_transfer_grid
+    PROPERTIES TIMEOUT 900)
 
 # 500 nodes take minutes, so README.md has that command.
 if(NOT instrumented)

@@ -7,6 +7,7 @@
 #include "daemon/turn/feeds.h"
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_batches.h"
+#include "tests/sim/sim_residents.h"
 
 #define MOVERS_MAX 4
 #define ASK_AGAIN_MS 300
@@ -287,9 +288,14 @@ void sim_transfers_check(int index)
     sim_batches_check(index);
 }
 
+/* R24.10: around a count date, a transfer may rest for that long. */
 int64_t sim_transfers_patience_ms(void)
 {
-    return sim_transfers_settled() ? 0 : 2 * CLOCKS_APART_S * 1000;
+    bool relocates = false;
+
+    for (size_t k = 0; k < residents.count; k++)
+        relocates |= residents.list[k].relocated && world.hits[FAULT_MIDNIGHT] != 0;
+    return sim_transfers_settled() && !relocates ? 0 : 2 * CLOCKS_APART_S * 1000;
 }
 
 bool sim_transfers_settled(void)

@@ -66,6 +66,27 @@ static void test_a_box_is_of_one_move(void **state)
     assert_int_equal(transfer_seal(&transfer, federation, slice_of_text("\x80"), box), INVALID);
 }
 
+static void test_the_sender_opens_its_box(void **state)
+{
+    const struct slice sent = slice_of_text("\x81\xa4name\xa1Z");
+    struct transfer transfer = sealed_transfer();
+    uint8_t sender[KEY_SIZE] = { 1 };
+    uint8_t first[KEY_SIZE];
+    struct slice fields;
+
+    (void)state;
+    assert_int_equal(transfer_seal_reopenable(&transfer, federation, sender, sent, box), OK);
+    memcpy(first, box, KEY_SIZE);
+    assert_int_equal(transfer_seal_reopenable(&transfer, federation, sender, sent, box), OK);
+    assert_memory_not_equal(first, box, KEY_SIZE); /* the one-time key */
+    assert_int_equal(
+        crypto_box_seal_open(plain, box, transfer.sealed.size, transfer.key, secret), 0);
+    assert_true(transfer_reopen(&transfer, federation, sender, plain, &fields));
+    assert_true(slice_equal(fields, sent));
+    sender[5] ^= 1;
+    assert_false(transfer_reopen(&transfer, federation, sender, plain, &fields));
+}
+
 static void test_the_largest_fits_a_record(void **state)
 {
     struct transfer transfer = sealed_transfer();
@@ -74,6 +95,7 @@ static void test_the_largest_fits_a_record(void **state)
     memset(transfer.from, 'a', CODE_SIZE - 1);
     memset(transfer.to, 'b', CODE_SIZE - 1);
     transfer_mark_id(&transfer);
+    transfer.salt[0] = 1;
     transfer.since = transfer.asked_ms = UINT64_MAX;
     transfer.without = slice_of(plain, TRANSFER_WITHOUT_MAX * TRANSFER_NAME_HASH_SIZE);
     assert_int_equal(
@@ -206,6 +228,8 @@ static void test_steps(void **state)
         OLD(RELEASED, REFUSED, 0, NOTE_REFUSAL),
         OLD(RELEASED, TAKEN, AT_OLD, NOTE_RETURN),
         OLD(RELEASED, ARRIVED, 0, END),
+        OLD(RELEASED, TAKEN, AT_NEW, WAIT),
+        OLD(RELEASED, TAKEN, AT_NEW | REVOKED, END),
         OLD(WITHDRAWN, TAKEN, AT_OLD, WAIT),
         OLD(WITHDRAWN, ARRIVED, AT_OLD | AT_NEW, WAIT),
         OLD(WITHDRAWN, ARRIVED, AT_NEW, END),
@@ -308,6 +332,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_box_is_of_one_move),
+        cmocka_unit_test(test_the_sender_opens_its_box),
         cmocka_unit_test(test_the_largest_fits_a_record),
         cmocka_unit_test(test_each_says_only_its_own),
         cmocka_unit_test(test_steps),

@@ -72,7 +72,7 @@ static enum status withdraw(struct node *node, struct undo *undo, const uint8_t 
         (view.old.state != TRANSFER_OFFERED && view.old.state != TRANSFER_REFUSED))
         return tell_if_gone(node, undo, member);
     /* After a restore, this node may not know yet that it has released the member. */
-    if (view.is_at_new || view.new.state == TRANSFER_ARRIVED) {
+    if (transfer_has_arrived(&view)) {
         tell_accepted(undo, member);
         return OK;
     }

@@ -87,7 +87,7 @@ static enum status withdraw(struct request *request, const struct transfer_view 
                               "the transfer is already withdrawn. It stays in the list while "
                               "the member might also be at %s.",
                               view->old.to);
-    if (released && (view->is_at_new || view->new.state == TRANSFER_ARRIVED))
+    if (released && transfer_has_arrived(view))
         return request_refuse(request, REFUSAL("transfer-arrived"), REFUSED,
                               "ask that chapter to transfer the member back",
                               "the member has already arrived at %s", view->old.to);
@@ -114,7 +114,8 @@ static enum status decide(struct request *request, const struct transfer_view *v
     if (!transfer_view_is_incoming(node, view))
         return request_error(request, REFUSED, TRANSFERS_LISTER " withdraw ID",
                              "only %s can accept or refuse this transfer", view->old.to);
-    if (!transfer_waits(view) && (view->new.state != TRANSFER_TAKEN || view->is_at_new))
+    if (!transfer_waits(view) &&
+        (view->new.state != TRANSFER_TAKEN || transfer_has_arrived(view)))
         return request_refuse(request, REFUSAL("transfer-settled"), REFUSED, TRANSFERS_LISTER,
                               "that transfer is no longer waiting for an answer");
     status = accepts != NULL ? transfers_accept(node, view, accepts, result)

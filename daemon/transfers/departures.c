@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* departures.c - Compare a departure with both feeds, and put the member where they belong. */
+#include "daemon/transfers/departures.h"
+#include "daemon/members/lapse.h"
+#include "daemon/members/undo.h"
+#include "daemon/own/history.h"
+#include "daemon/own/trail.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/own/write.h"
+#include "daemon/records/day_start.h"
+#include "daemon/transfers/lost_fields.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/log.h"
+#include "daemon/turn/state.h"
+#include "proto/bug.h"
+
+#include <string.h>
+
+/* Check whether a revocation has discarded the arrival. */
+static bool is_stranded(struct node *node, const struct trail_stop *later)
+{
+    const uint32_t index = feeds_find(node, later->chapter);
+    const struct node_feed *feed = index == NO_PEER ? NULL : node->feeds->list[index];
+    struct trail_stop former;
+
+    return feed != NULL && feed->replica.revoked &&
+           !replica_end_missed(&feed->replica, TIER_FEDERATION) && !feed->building &&
+           !BUG(STRANDED_FORGOTTEN) &&
+           trail_follow(node, RECORD_ARRIVAL, later, &former) == NOT_FOUND;
+}
+
+/* Check whether a recovery has brought back the departure, but not the member's removal. */
+static bool is_left_over(struct node *node, const uint8_t member[ID_SIZE],
+                         uint64_t departed_seq, const struct trail_stop *later)
+{
+    struct trail_stop former;
+    struct change record;
+
+    return feeds_own_mark(node)->epoch > 1 &&
+           typed_records_get(node, node->feeds->own, RECORD_MEMBER, member, &record) &&
+           record.seq < departed_seq &&
+           trail_follow(node, RECORD_ARRIVAL, later, &former) == OK;
+}
+
+static enum status remove_again(struct node *node, const uint8_t member[ID_SIZE])
+{
+    struct write_op op = {
+        .type = RECORD_MEMBER, .remove = true, .transfers = true, .has_id = true
+    };
+    struct write_result result;
+
+    memcpy(op.id, member, ID_SIZE);
+    return write_apply(node, &op, HISTORY_BY_TRANSFER, &result);
+}
+
+static enum status take_back(struct node *node, const uint8_t member[ID_SIZE],
+                             struct trail_stop later)
+{
+    struct write_result result;
+    enum status status;
+
+    if ((status = undo_transfer(node, member, &result)) != OK)
+        return status;
+    if (result.status == OK)
+        log_event(LOG_NOTICE, "event=transfer_undone to=%s", later.chapter);
+    else
+        log_event(LOG_WARNING,
+                  "event=transfer_lost to=%s remedy=\"HQ revoked that chapter before it "
+                  "learned of a transfer, and the member could not be restored here. Check "
+                  "that everyone who moved there is still a member somewhere.\"",
+                  later.chapter);
+    /* Without the key `arrival`, the departure is not looked at again. */
+    return trail_put(node, RECORD_DEPARTURE, member, &later);
+}
+
+enum status departures_repair(struct node *node, const struct change *departure)
+{
+    struct trail_stop later;
+    uint8_t member[ID_SIZE];
+    bool stranded;
+
+    if (mp_map_get(departure->value[TIER_FEDERATION], "arrival").size == 0 ||
+        !trail_read_departure(departure, member, &later))
+        return NOT_FOUND;
+    stranded = is_stranded(node, &later);
+    if (!stranded && !is_left_over(node, member, departure->seq, &later)) {
+        lost_fields_note_departure(node, departure);
+        return NOT_FOUND;
+    }
+    if (day_start_holds(node) || lapse_holds(node))
+        return AGAIN;
+    return stranded ? take_back(node, member, later) : remove_again(node, member);
+}
