@@ -8,6 +8,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/tiers_follow.h"
+#include "daemon/own/trail.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/retained.h"
@@ -200,16 +201,37 @@ static bool outlasts_horizon(struct node *node, const struct change *row,
 {
     const uint32_t mine = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
     uint8_t arrival[ID_SIZE];
+    struct store_offered offered;
     struct store_row found;
 
     if (row->type != RECORD_MEMBER)
         return retained_outlasts_horizon(node->self->code, row);
-    if (!node->self->is_hq || value_is_removal(row->value[TIER_FEDERATION]) ||
-        BUG(TAKEN_IN_BEHIND_HORIZON))
+    if (value_is_removal(row->value[TIER_FEDERATION]) || BUG(TAKEN_IN_BEHIND_HORIZON))
         return false;
     erased_record_id(RECORD_ARRIVAL, row->id, arrival);
+    /* The arrival of an edited member is the earlier row, so it has just been put again. */
     return store_get_row(&node->turn->txn, state->generation, arrival, &found) == OK &&
-           store_get_row(&node->turn->txn, mine, arrival, &found) == NOT_FOUND;
+           (store_get_row(&node->turn->txn, mine, arrival, &found) == NOT_FOUND ||
+            (store_get_offered(&node->turn->txn, arrival, &offered) == OK &&
+             offered.epoch != 0 && offered.put_seq != 0));
+}
+
+/* R24.17: check whether the row is of a member who has left since that state. */
+static bool has_left_since(struct node *node, const struct change *row,
+                           const struct store_retained *state)
+{
+    const struct trail_stop here = trail_here(node, row->id);
+    uint8_t departure[ID_SIZE];
+    struct trail_stop later;
+    struct store_row found;
+    bool is_member = false;
+
+    if (row->type != RECORD_MEMBER || value_is_removal(row->value[TIER_FEDERATION]) ||
+        trail_is_member(node, &here, &is_member) != OK || is_member ||
+        trail_follow(node, RECORD_DEPARTURE, &here, &later) != OK)
+        return false;
+    erased_record_id(RECORD_DEPARTURE, row->id, departure);
+    return store_get_row(&node->turn->txn, state->generation, departure, &found) == NOT_FOUND;
 }
 
 static enum status judge_surplus(struct node *node, const struct change *row,
@@ -230,7 +252,8 @@ static enum status judge_surplus(struct node *node, const struct change *row,
     if (is_by_another_key(node, row))
         return OK;
     /* R21.24 a */
-    if (out->erased && !value_is_removal(row->value[TIER_FEDERATION]))
+    if ((out->erased && !value_is_removal(row->value[TIER_FEDERATION])) ||
+        has_left_since(node, row, state))
         return OK;
     status = store_get_row(&node->turn->txn, mine->generation, row->id, &out->row);
     if (status != OK && status != NOT_FOUND)
@@ -292,6 +315,8 @@ static enum status look_at(struct node *node, const struct change *row,
     if ((state->flags & RETAINED_OWN) &&
         ((status = erased_recall(node, row)) != OK || (status = drop_private(node, row)) != OK))
         return status;
+    if (has_left_since(node, row, state))
+        return store_put_private(&node->turn->txn, row->id, SLICE_NONE);
     if ((status = judge_surplus(node, row, state, &outlook)) != OK)
         return status;
     switch (outlook.verdict) {
