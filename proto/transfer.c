@@ -102,9 +102,10 @@ void transfer_write(struct mp_writer *writer, const struct transfer *transfer,
     const bool has_salt =
         has_box(transfer) && !sodium_is_zero(transfer->salt, TRANSFER_SALT_SIZE);
     const bool has_without = has_box(transfer) && transfer->without.size != 0;
+    const bool has_into = transfer->merges && transfer->state == TRANSFER_TAKEN;
 
     mp_write_map(writer, 5u + (has_box(transfer) ? 3 : 0) + (transfer->why != WHY_NONE) +
-                             has_for + has_salt + has_without);
+                             has_for + has_into + has_salt + has_without);
     if (!old)
         mp_write_key_uint(writer, "answers", transfer->answers);
     if (has_box(transfer))
@@ -112,6 +113,8 @@ void transfer_write(struct mp_writer *writer, const struct transfer *transfer,
     if (has_for)
         mp_write_key_text(writer, "for", transfer->dissolved);
     mp_write_key_text(writer, "from", transfer->from);
+    if (has_into)
+        write_bin(writer, "into", transfer->into, ID_SIZE);
     if (has_box(transfer))
         write_bin(writer, "key", transfer->key, KEY_SIZE);
     if (old)
@@ -194,6 +197,7 @@ static bool read_old(struct slice value, struct transfer *transfer)
 
 static bool read_new(struct slice value, struct transfer *transfer)
 {
+    transfer->merges = get_bin(value, "into", transfer->into, ID_SIZE);
     return transfer->state >= TRANSFER_TAKEN &&
            mp_map_get_uint(value, "answers", &transfer->answers);
 }

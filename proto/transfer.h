@@ -56,6 +56,8 @@ struct transfer {
     /* Only in the new chapter's record. */
     /* the sequence number of the old chapter's record that this one answers */
     uint64_t answers;
+    bool merges; /* on arrival, the member is merged with the member `into` */
+    uint8_t into[ID_SIZE];
 };
 
 const char *transfer_state_name(enum transfer_state state);

@@ -54,6 +54,8 @@
     X("members.history", "id cursor", false)                                                   \
     X("members.removed", "search cursor limit", false)                                         \
     X("members.lapse", "confirm", true)                                                        \
+    X("members.merge", "id member", true)                                                      \
+    X("members.merge_preview", "id member", false)                                             \
     X("members.remove", "ids confirm bulk", true)                                              \
     X("members.renew", "ids date years confirm amount paid bulk", true)                        \
     X("members.restore", "id", true)                                                           \

@@ -61,6 +61,10 @@
       TAKES(ids) | TAKES(name), WRITES)                                                        \
     X("members.remove", control_members_remove, TAKES(bulk) | TAKES(confirm) | TAKES(ids),     \
       TAKES(ids), WRITES)                                                                      \
+    X("members.merge", control_members_merge, TAKES(id) | TAKES(member),                       \
+      TAKES(id) | TAKES(member), WRITES)                                                       \
+    X("members.merge_preview", control_members_merge_preview, TAKES(id) | TAKES(member),       \
+      TAKES(id), READS)                                                                        \
     X("members.select", control_members_select, TAKES(ids), TAKES(ids), READS)                 \
     X("bulk.begin", control_bulk_begin, TAKES(kind) | TAKES(name), TAKES(kind), WRITES)        \
     X("bulk.limits", control_bulk_limits, TAKES(count), 0, READS)                              \

@@ -241,6 +241,7 @@ static void end_walk(struct node *node, enum dissolution_obstacle obstacle)
     feed->found = walk->found;
     feed->found.obstacle = obstacle;
     feed->known = true;
+    feed->merges = feed->merges && obstacle != OBSTACLE_NONE;
     feed->again = feed->again && obstacle != OBSTACLE_NONE;
     feed->walked_at = walk->started_at;
     dissolution->at_ms = turn_now(node) + (int64_t)(walk->work / WORK_PER_MS);
@@ -313,6 +314,7 @@ static void begin_walk(struct node *node, uint32_t feed, const struct roster_ent
     dissolution_done(node);
     memset(walk, 0, sizeof *walk);
     walk->feed = feed;
+    walk->handover.merges = node->dissolution->feeds[feed].merges;
     walk->handover.again = node->dissolution->feeds[feed].again;
     walk->started_at = position_of(node, feed);
     memcpy(walk->found.receiver, chapter->into, CODE_SIZE);
@@ -478,10 +480,11 @@ enum status dissolution_decide(struct node *node, const char *code, const char *
     return write_entry(node, &entry);
 }
 
-void dissolution_offer_again(struct node *node, uint32_t feed)
+void dissolution_offer_again(struct node *node, uint32_t feed, bool merges)
 {
     dissolution_restart(node);
-    node->dissolution->feeds[feed].again = true;
+    node->dissolution->feeds[feed].again = !merges;
+    node->dissolution->feeds[feed].merges = merges;
 }
 
 const struct dissolution_findings *dissolution_findings(const struct node *node, uint32_t feed)

@@ -36,6 +36,7 @@ struct dissolution_feed {
     struct dissolution_findings found; /* by the last walk */
     bool known;                        /* no command or rewrite has outdated `found` */
     bool again;                        /* the operator wants refused members offered again */
+    bool merges;                       /* the operator wants them merged with direct members */
     uint64_t walked_at; /* the sum of this feed's and HQ's sequence numbers at that walk */
     int64_t behind_since_ms;
     int64_t moved_ms; /* when a walk last found more members who have moved */
@@ -75,8 +76,8 @@ void dissolution_restart(struct node *node);
  * for the user. */
 enum status dissolution_decide(struct node *node, const char *code, const char *into,
                                const char **out_error) MUST_CHECK;
-/* Have the refused members of a dissolved chapter offered again. */
-void dissolution_offer_again(struct node *node, uint32_t feed);
+/* Have the refused members of a dissolved chapter offered again, or else merged at HQ. */
+void dissolution_offer_again(struct node *node, uint32_t feed, bool merges);
 /* Return what the last walk found, or NULL if that is out of date. */
 const struct dissolution_findings *dissolution_findings(const struct node *node, uint32_t feed);
 

@@ -4,6 +4,7 @@
 #include "daemon/hq/custody.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/lapse.h"
+#include "daemon/members/merge.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
@@ -263,8 +264,11 @@ static enum status take_in(struct node *node, struct handover *handover,
         return status;
     if (!handover->addresses.complete || day_start_holds(node) || lapse_holds(node))
         return AGAIN;
+    const bool merges =
+        handover->merges && addresses_find_person(node, &handover->addresses, op.fields, same);
+
     /* The member is already here if a full feed kept HQ from recording the move. */
-    if (!handover->again &&
+    if (!handover->again && !merges &&
         addresses_find(node, &handover->addresses, op.fields, offer->dissolved, same) &&
         memcmp(same, offer->member, ID_SIZE) != 0)
         return OK;
@@ -274,7 +278,8 @@ static enum status take_in(struct node *node, struct handover *handover,
     if (result.status != OK)
         return result.status == TOO_LARGE ? TOO_LARGE : OK;
     *out_state = HANDOVER_OVER;
-    return whereabouts_note_move(node, &here, NULL);
+    status = whereabouts_note_move(node, &here, NULL);
+    return status == OK && merges ? merge_arrival(node, same, offer->member) : status;
 }
 
 enum status handover_begin(struct node *node, const struct roster_entry *chapter,

@@ -24,6 +24,7 @@ struct handover {
     struct receivers receivers;
     struct addresses addresses; /* of HQ's own members, if HQ is the receiver */
     bool again;                 /* the operator overrules refusals */
+    bool merges;                /* HQ merges the people whom it already has */
 };
 
 /* Find HQ's offer of the member to any chapter.  Returns NOT_FOUND if there is none. */

@@ -12,6 +12,7 @@
 #include "daemon/own/fields.h"
 #include "daemon/own/history.h"
 #include "daemon/own/horizon.h"
+#include "daemon/own/merges.h"
 #include "daemon/own/trail.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
@@ -478,8 +479,8 @@ static enum status was_member(struct node *node, const uint8_t id[ID_SIZE], bool
     return status;
 }
 
-enum status erase_member(struct node *node, const uint8_t id[ID_SIZE], const char *who,
-                         struct write_result *out_result)
+static enum status erase_record(struct node *node, const uint8_t id[ID_SIZE], const char *who,
+                                struct write_result *out_result)
 {
     const struct write_scratch *scratch;
     enum erased_how erased = ERASED_NOT;
@@ -512,4 +513,18 @@ enum status erase_member(struct node *node, const uint8_t id[ID_SIZE], const cha
     if (scratch->exists && scratch->type != RECORD_MEMBER)
         return refuse(out_result, REFUSED, "that id does not belong to a member");
     return turn_check(node, erase(node, id, who, &out_result->seq));
+}
+
+/* The records that were merged into the member go first, so that the member's purge covers
+ * them. */
+enum status erase_member(struct node *node, const uint8_t id[ID_SIZE], const char *who,
+                         struct write_result *out_result)
+{
+    const struct trail_stop here = trail_here(node, id);
+    struct merged_records merged = { .count = 0 };
+    enum status status = turn_check(node, merges_collect(node, &here, &merged));
+
+    while (status == OK && merged.count != 0)
+        status = erase_record(node, merged.list[--merged.count].member, who, out_result);
+    return status == OK ? erase_record(node, id, who, out_result) : status;
 }

@@ -2,6 +2,7 @@
 /* remains_chapters.c - Follow an erased person's trail, and say what each chapter has done. */
 #include "daemon/erasure/remains_chapters.h"
 #include "daemon/dissolution/whereabouts.h"
+#include "daemon/own/merges.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/trust/roster.h"
@@ -60,6 +61,11 @@ static void add_later(const struct remains_search *search, const struct trail_st
 
     if (!holds && roster_is_dissolved(search->node, later->chapter))
         add_own_computer(search, "later_chapter", later);
+    else if (strcmp(later->chapter, search->here.chapter) == 0 &&
+             merges_kept(search->node, search->here.member, (uint8_t[ID_SIZE]){ 0 }) == OK)
+        remains_add(
+            search, remains_at_chapter("merged", later, "", remedy),
+            "This record was merged into another one, which still has the person's data.");
     else
         remains_add(
             search, remains_at_chapter("later_chapter", revoked ? &at_hq : later, "", remedy),
@@ -325,4 +331,21 @@ enum status remains_find_former_chapters(const struct remains_search *search)
     else if (count == 0 && status == NOT_FOUND)
         return find_untraced_chapter(search);
     return status == NOT_FOUND ? OK : status;
+}
+
+enum status remains_find_merged_chapters(const struct remains_search *search)
+{
+    struct merged_records merged = { .count = 0 };
+    enum status status = merges_collect_earlier(search->node, &search->here, &merged);
+
+    for (size_t i = 0; i < merged.count && status == OK; i++) {
+        struct remains_search branch = *search;
+        struct trail_stop former;
+
+        branch.here = merged.list[i];
+        erased_record_id(RECORD_ERASURE, branch.here.member, branch.record);
+        if (trail_follow(search->node, RECORD_ARRIVAL, &branch.here, &former) == OK)
+            status = remains_find_former_chapters(&branch);
+    }
+    return status;
 }

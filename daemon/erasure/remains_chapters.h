@@ -10,5 +10,7 @@
 enum status remains_find_later_chapter(const struct remains_search *search) MUST_CHECK;
 enum status remains_find_receiver(const struct remains_search *search) MUST_CHECK;
 enum status remains_find_former_chapters(const struct remains_search *search) MUST_CHECK;
+/* Report the former chapters of the records that were merged into the person's. */
+enum status remains_find_merged_chapters(const struct remains_search *search) MUST_CHECK;
 
 #endif

@@ -7,6 +7,7 @@
  * The fields are nil if the row was skipped.  The rows contain personal data, so they are
  * deleted when the person is erased. */
 #include "daemon/members/reviews.h"
+#include "daemon/members/merge.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/expiry.h"
@@ -186,7 +187,8 @@ static enum status write(struct node *node, const struct review *review, bool sa
 
     memcpy(op.id, same ? review->member : review->id, ID_SIZE);
     if ((status = import_of(node, review->import, who, &import)) != OK ||
-        (status = imports_apply(node, &import, &op, who, out_result)) != OK ||
+        (status = same ? merge_row(node, &import, &op, who, out_result)
+                       : imports_apply(node, &import, &op, who, out_result)) != OK ||
         out_result->status != OK)
         return status;
     *out_import = import.number;

@@ -5,6 +5,7 @@
 #include "daemon/members/undo.h"
 #include "daemon/members/tagging.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/merges.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/expiry.h"
@@ -118,10 +119,12 @@ static enum status remove_added(struct node *node, struct undo *undo,
 {
     const struct write_scratch *scratch = &node->batch->scratch;
     struct write_op op = op_on(mark->id);
+    uint8_t merged[ID_SIZE];
 
     if (!scratch->exists || scratch->removed)
         return OK;
-    if (!history_has_hash(scratch->old, mark->hash)) {
+    if (!history_has_hash(scratch->old, mark->hash) ||
+        merges_latest(node, mark->id, merged) == OK) {
         tell(undo, mark->id, scratch->old, "changed",
              "was edited after the import added this member");
         return OK;
@@ -243,7 +246,8 @@ static size_t sort_fields(struct undo *undo, const struct import_mark *mark,
     for (size_t i = 0; i < count; i++) {
         struct undo_left left = { .field = mp_read_key(&reader, &last),
                                   .name = history_field(now, slice_of_text("name")),
-                                  .reason = "was changed after the import",
+                                  .reason = mark->bulk ? "was changed later"
+                                                       : "was changed after the import",
                                   .code = "changed" };
         const struct slice made = mp_read_raw(&reader, SIZE_MAX);
 
@@ -279,7 +283,8 @@ static enum status put_fields_back(struct node *node, struct undo *undo,
                                               : "was removed later");
         return OK;
     }
-    if (undo->undone.action != BULK_NONE && any_field_stays(mark, change, scratch->old))
+    if (undo->undone.action != BULK_NONE && undo->undone.action != BULK_MERGE &&
+        any_field_stays(mark, change, scratch->old))
         return undo_edited(node, undo, mark->id);
     if ((count = sort_fields(undo, mark, change, scratch->old, fields)) == 0)
         return OK;

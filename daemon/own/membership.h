@@ -45,6 +45,7 @@ enum membership_warning {
     WARNING_STILL_LAPSED, /* the write names an expiry date, but the member stays lapsed */
     WARNING_STATUS_KEPT,  /* the member is paid up, but stays pending, suspended or left */
     WARNING_OVERDUE,      /* the member is active, but the expiry date has passed */
+    WARNING_END_GAINED,   /* a merge gave an end date to a membership without one */
     WARNING_CUT_OFF,      /* an unsubscription cannot reach HQ during a suspension */
     WARNING_MAIL_KEPT,    /* another program's record did not end an unsubscription */
     WARNING_COUNT

@@ -108,7 +108,7 @@ static bool explains_removal(enum record_type type, struct slice value)
     struct slice state;
 
     if (type == RECORD_DEPARTURE)
-        return value.size != 0 && !value_is_removal(value);
+        return mp_map_get(value, "chapter").size != 0;
     return type == RECORD_TRANSFER && mp_map_get_text(value, "state", &state) &&
            slice_is_text(state, transfer_state_name(TRANSFER_RELEASED));
 }

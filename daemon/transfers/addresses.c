@@ -8,6 +8,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
+#include "proto/text_key.h"
 
 #define FAMILY_MAX 32 /* bounds the work for an address that very many members share */
 
@@ -79,6 +80,36 @@ static bool is_family(struct node *node, const uint8_t member[ID_SIZE], struct s
            !slice_equal(offered, name);
 }
 
+static bool is_same_name(struct slice one, struct slice other)
+{
+    uint64_t keys[2];
+
+    return text_key_name(one, &keys[0]) && text_key_name(other, &keys[1]) && keys[0] == keys[1];
+}
+
+bool addresses_find_person(struct node *node, const struct addresses *addresses,
+                           struct slice fields, uint8_t out_member[ID_SIZE])
+{
+    const struct id_entry *entry = NULL;
+    uint8_t hash[PERSON_HASH_SIZE];
+    struct slice name;
+
+    if (!hash_email(fields, hash) || !mp_map_get_text(fields, "name", &name))
+        return false;
+    for (size_t i = 0;
+         i < FAMILY_MAX && (entry = id_table_next(&addresses->table, hash, entry)) != NULL;
+         i++) {
+        struct slice values[TIERS_ALL];
+
+        if (transfer_view_member(node, entry->id, values) &&
+            is_same_name(history_text(values, "name"), name)) {
+            memcpy(out_member, entry->id, ID_SIZE);
+            return true;
+        }
+    }
+    return false;
+}
+
 bool addresses_find(struct node *node, const struct addresses *addresses, struct slice fields,
                     const char *family_from, uint8_t out_member[ID_SIZE])
 {
@@ -86,6 +117,8 @@ bool addresses_find(struct node *node, const struct addresses *addresses, struct
     uint8_t hash[PERSON_HASH_SIZE];
     size_t family = 0;
 
+    if (addresses_find_person(node, addresses, fields, out_member))
+        return true;
     if (!hash_email(fields, hash))
         return false;
     while ((entry = id_table_next(&addresses->table, hash, entry)) != NULL) {

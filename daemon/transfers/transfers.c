@@ -5,6 +5,7 @@
  * during that time the old chapter keeps them all in tier chapter, under the transfer's id. */
 #include "daemon/transfers/transfers.h"
 #include "daemon/io/clock.h"
+#include "daemon/members/merge.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/history.h"
@@ -421,6 +422,8 @@ static enum status take_in(struct node *node, const struct transfer_view *view,
         return transfer_has_arrived(view)
                    ? answer(node, view, TRANSFER_ARRIVED, WHY_NONE)
                    : answer(node, view, TRANSFER_REFUSED, WHY_UNREADABLE);
+    if (view->new.merges && merge_is_erased(node, view->new.into))
+        return answer(node, view, TRANSFER_REFUSED, WHY_DECLINED);
     transfer_new_member(&view->old, member);
     if (view->lacks_fields ||
         (transfer_view_member(node, member, values) && values[TIER_HQ].size <= 1))
@@ -433,7 +436,9 @@ static enum status take_in(struct node *node, const struct transfer_view *view,
     node->transfers->addresses.awaited -= node->transfers->addresses.awaited != 0;
     memcpy(former.chapter, view->old.from, CODE_SIZE);
     memcpy(former.member, view->old.member, ID_SIZE);
-    return trail_put(node, RECORD_ARRIVAL, member, &former);
+    status = trail_put(node, RECORD_ARRIVAL, member, &former);
+    return status == OK && view->new.merges ? merge_arrival(node, view->new.into, member)
+                                            : status;
 }
 
 /* Get the size of this node's feed once the accepted members have arrived, except for the
@@ -454,6 +459,7 @@ enum status transfers_accept(struct node *node, const struct transfer_view *view
 {
     struct write_usage usage = { .records = 0 };
     struct write_op op = { .again = how->again, .trial = true, .usage = &usage };
+    struct transfer_view taken = *view;
     uint8_t buffer[TRANSFER_PLAIN_MAX];
     uint8_t member[ID_SIZE];
     enum status status;
@@ -468,10 +474,13 @@ enum status transfers_accept(struct node *node, const struct transfer_view *view
     if ((status = usage_after(node, how->addresses->awaited, &usage)) != OK ||
         (status = write_member(node, op, member, result)) != OK)
         return status;
-    if (!how->again && addresses_find(node, how->addresses, op.fields,
-                                      how->families ? view->old.from : NULL, result->id))
+    taken.new.merges = how->into != NULL;
+    if (taken.new.merges)
+        memcpy(taken.new.into, how->into, ID_SIZE);
+    else if (!how->again && addresses_find(node, how->addresses, op.fields,
+                                           how->families ? view->old.from : NULL, result->id))
         return EXISTS;
-    if ((status = answer(node, view, TRANSFER_TAKEN, WHY_NONE)) == OK)
+    if ((status = answer(node, &taken, TRANSFER_TAKEN, WHY_NONE)) == OK)
         how->addresses->awaited++;
     return status;
 }

@@ -23,6 +23,7 @@ struct transfer_offer {
 struct transfer_acceptance {
     bool again;    /* also a person who was erased here, or whose e-mail address is in use */
     bool families; /* members from one chapter may share an address if their names differ */
+    const uint8_t *into;         /* the member with whom to merge the person, or NULL */
     struct addresses *addresses; /* must be complete */
 };
 

@@ -7,7 +7,7 @@ set(slow_files merger churn claims crash hostile_peer idle long_line outside par
     api_generated container host model source_fetch
     dissolve_aftermath pg_chapters same_answer silence size trouble unreachable upgrade
     web_actions web_days web_download web_federation web_frame web_import web_member web_problems
-    web_proxy web_settings web_signin web_table)
+    web_merge web_proxy web_settings web_signin web_table)
 
 # Only the listed cases of these files run by default.  The others form e2e_NAME_test_slow.
 set(quick_api_changes test_a_copy_stays_equal test_long_polling)
@@ -27,6 +27,7 @@ set(quick_faults test_absent_chapter_catches_up_cheaply test_hq_away test_clone_
 set(quick_hostile test_a_tap_reads_nothing test_nonsense_at_the_control_socket)
 set(quick_import test_separators_and_marks test_encodings test_modes test_an_export_comes_back
     test_rejected_rows_can_be_mended)
+set(quick_merge test_by_hand test_on_arrival)
 set(quick_input test_rows_that_cannot_be_taken test_values_and_words test_tokens)
 set(quick_keys test_of_a_chapter test_of_hq test_by_the_recovery_key)
 set(quick_moves test_hq_moves test_a_chapter_moves)

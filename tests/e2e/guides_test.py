@@ -223,12 +223,8 @@ def close_a_chapter(f, page):
     wait_for_transfers(fr, 3)
     page.run("accept all", status=1)
     wait_for_transfers(fr, 1)
-    page.run("refuse all")
-    wait_until(lambda: f.hq.ask("chapters.dissolve", chapter="lu")["refused"], CLEARED,
-               "HQ hears of the refusal")
-    wait_until(lambda: len(f.hq.json("members", "list", "--chapter", "lu")) == 1, CLEARED,
-               "only the refused member is left")
-    page.run("dissolve lu --purge")
+    page.run("merge all")
+    page.run("dissolve lu --wait")
     check("Luc Schmit" in members_of(fr), "a closure passes the members on")
 
 

@@ -131,7 +131,8 @@ def test_actions():
             wait_until(lambda: len(browser.all("#incoming li")) == 1, 60, "one transfer is left")
             browser.fits("transfers")
             browser.press("Accept", "#incoming li button")
-            confirm(browser, "Accept anyway", "The transfer of Member 0 was accepted.")
+            browser.press("Add as a new member", "dialog label")
+            confirm(browser, "Accept", "The transfer of Member 0 was accepted.")
 
 
 def test_undo_after_a_restore():

@@ -209,7 +209,7 @@ static bool preview(struct session *session, json_t *args, bool dry_run,
 }
 
 COMMAND(chapters_dissolve, "chapters", "dissolve",
-        "CHAPTER [--into CHAPTER] [--dry-run] [--wait S] [--again] [--purge]",
+        "CHAPTER [--into CHAPTER] [--dry-run] [--wait S] [--again] [--merge] [--purge]",
         "close a chapter, and pass on or delete its members (HQ)", WORDS(1, 1),
         "Revokes the chapter and deletes its members from every node. With --into, the\n"
         "members are first offered to another chapter. The chapter's own node need not\n"
@@ -219,12 +219,15 @@ COMMAND(chapters_dissolve, "chapters", "dissolve",
         "  --dry-run       only show what would happen\n"
         "  --wait S        wait up to S seconds for the end, or else exit with code 4\n"
         "  --again         offer the members who were refused again\n"
+        "  --merge         with --into hq: merge each member who has the name and e-mail\n"
+        "                  address of a direct member\n"
         "  --purge         delete the members whom no chapter has accepted\n"
         "\n"
         "Example:\n"
         "  chapterctl chapters dissolve be --into lu\n",
         RULES({ "--into", "to", ARGUMENT_CODE }, { "--again", "again", ARGUMENT_FLAG },
-              { "--purge", "purge", ARGUMENT_FLAG }, { "--dry-run", "dry_run", ARGUMENT_FLAG },
+              { "--merge", "merge", ARGUMENT_FLAG }, { "--purge", "purge", ARGUMENT_FLAG },
+              { "--dry-run", "dry_run", ARGUMENT_FLAG },
               { "--wait", "wait", ARGUMENT_MILLISECONDS }));
 
 static enum exit_code run_chapters_dissolve(struct session *session, struct arguments arguments)
@@ -239,16 +242,19 @@ static enum exit_code run_chapters_dissolve(struct session *session, struct argu
     const bool waits = take_flag(arguments.args, "wait");
     const bool dry_run = take_flag(arguments.args, "dry_run");
     const bool again = take_flag(arguments.args, "again");
+    const bool merges = take_flag(arguments.args, "merge");
     const bool purges = take_flag(arguments.args, "purge");
 
-    if (again && purges) {
+    if (again + merges + purges > 1) {
         report_error(options, "chapterctl help chapters dissolve",
-                     "use either --again or --purge, but not both");
+                     "use only one of --again, --merge and --purge");
         return EXIT_USAGE;
     }
-    if (again || purges)
+    if (again || merges || purges)
         (void)json_object_set_new(arguments.args, "remaining",
-                                  json_string(again ? "offer" : "purge"));
+                                  json_string(again    ? "offer"
+                                              : merges ? "merge"
+                                                       : "purge"));
     (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[0]));
     if (!preview(session, arguments.args, dry_run, &code))
         return code;

@@ -107,11 +107,12 @@ static enum exit_code print_persons(const struct options *options, struct list *
         report_notice(options, "No one belongs to several chapters, apart from any people "
                                "marked with keep. Use --all to list those.");
     else
-        report_notice(
-            options,
-            "%zu %s to several chapters. Ask a chapter to remove its member, or accept this "
-            "with chapterctl members dupes keep ID.",
-            count, words_plural(count, "person belongs", "people belong"));
+        report_notice(options,
+                      "%zu %s to several chapters. Ask one chapter to transfer its member, and "
+                      "the other to answer with chapterctl members transfers merge ID. Or "
+                      "accept this with chapterctl members dupes keep ID. For two records in "
+                      "one chapter, use chapterctl members merge KEEP OTHER.",
+                      count, words_plural(count, "person belongs", "people belong"));
     return code;
 }
 
@@ -159,7 +160,8 @@ static enum exit_code keep(struct session *session, struct list *chosen, const c
 COMMAND(members_dupes, "members", "dupes", "[keep ID] [--all]",
         "find people who belong to several chapters (HQ)", WORDS(0, 2),
         "Lists active individuals who have the same e-mail address in more than one\n"
-        "chapter. The command does not transfer or remove anyone.\n"
+        "chapter. The command does not transfer or remove anyone. To join two records\n"
+        "within one chapter, use members merge.\n"
         "\n"
         "  keep ID  note that this person belongs to these chapters on purpose, and\n"
         "           stop listing them\n"

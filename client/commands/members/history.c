@@ -119,6 +119,9 @@ static void print_removal(const json_t *report, const char *chapter)
         print_line("This person was transferred from %s to another chapter, which holds its "
                    "own record under another id.",
                    chapter);
+    else if (says(report, "state", "merged"))
+        print_line("This record was merged into another record of the same person at %s.",
+                   chapter);
     else
         print_line("This person was removed from the member list of %s.", chapter);
     if (says(report, "removed", ""))

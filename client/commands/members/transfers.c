@@ -100,11 +100,12 @@ static enum exit_code answer_all(struct session *session, json_t *args, const ch
                        "offers may be on their way. Run the command again later.");
     code = transfer_batch_report_skipped(options, skipped);
     if (may_overrule(skipped))
-        report_notice(options,
-                      "Skipped transfers keep waiting. Run %s members transfers refuse ID for "
-                      "each person who is a member here already. To accept the others, run %s "
-                      "members transfers accept all --again.",
-                      options->program, options->program);
+        report_notice(
+            options,
+            "Skipped transfers keep waiting. To merge everyone who has the name and address of "
+            "a member, run %s members transfers merge all. If the name differs, use merge ID. "
+            "To accept the others as new members, run %s members transfers accept all --again.",
+            options->program, options->program);
     return code;
 }
 
@@ -127,12 +128,17 @@ static enum exit_code answer(struct session *session, json_t *args, const char *
 }
 
 COMMAND(members_transfers, "members", "transfers",
-        "[accept|refuse|withdraw ID|all] [--from CHAPTER] [--to CHAPTER] [--again] [--confirm]",
+        "[accept|merge|refuse|withdraw ID|all] [--from CHAPTER] [--to CHAPTER] [--again] "
+        "[--confirm]",
         "list, accept, refuse or withdraw transfers", WORDS(0, 2),
         "Without arguments, lists the transfers from and to this chapter. The new\n"
         "chapter can accept or refuse a transfer. The old chapter can withdraw it. ID\n"
         "is the id of the transfer, or the member's id at the old chapter. With all, the\n"
         "command names the members that it had to skip, and then exits with 1.\n"
+        "\n"
+        "merge accepts a person whom this chapter already has, and merges them into the\n"
+        "member with the same e-mail address. merge all does that only if the names are\n"
+        "the same too, and otherwise works like accept all.\n"
         "\n"
         "  --from CHAPTER  list or answer only the transfers from this chapter\n"
         "  --to CHAPTER    list or answer only the transfers to this chapter\n"
@@ -153,6 +159,7 @@ static enum exit_code run_members_transfers(struct session *session, struct argu
     static const struct {
         const char *word, *done;
     } answers[] = { { "accept", "accepted" },
+                    { "merge", "accepted" },
                     { "refuse", "refused" },
                     { "withdraw", "withdrawn" } };
     const struct options *options = session_options(session);
@@ -166,8 +173,9 @@ static enum exit_code run_members_transfers(struct session *session, struct argu
         (void)json_object_set_new(arguments.args, "answer", json_string(answers[i].word));
         return answer(session, arguments.args, arguments.words[1], answers[i].done);
     }
-    report_error(options, "chapterctl help members transfers",
-                 "members transfers takes either no arguments, or accept, refuse or withdraw "
-                 "followed by an ID or \"all\"");
+    report_error(
+        options, "chapterctl help members transfers",
+        "members transfers takes either no arguments, or accept, merge, refuse or withdraw "
+        "followed by an ID or \"all\"");
     return EXIT_USAGE;
 }

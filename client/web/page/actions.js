@@ -22,4 +22,5 @@ export const tagMembers = lazy("action_tag", "tag");
 export const copyAddresses = lazy("action_export", "copyAddresses");
 export const exportMembers = lazy("action_export", "exportFile");
 export const transferMembers = lazy("action_transfer", "transfer");
+export const mergeMembers = lazy("action_merge", "merge");
 export const removeMembers = lazy("action_remove", "remove");

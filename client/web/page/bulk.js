@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* bulk.js - Make a change to many members in several requests, report it, and undo it. */
 import { el, fill, fillText } from "./dom.js";
+import { fieldName } from "./fields.js";
 import { _, n_, number } from "./language.js";
 import { action, say, trouble } from "./message.js";
 import { addRefusals } from "./refusals.js";
@@ -12,6 +13,7 @@ const NAMES_SHOWN = 500;
 addRefusals({
     "bulk-expired": _("This change can no longer be undone."),
     "bulk-undone": _("Someone has undone this change in the meantime."),
+    "merge-not-last": _("The member has since been removed, transferred or merged again. Undo that first."),
 });
 
 /* Fill in a text that has the place {count}. */
@@ -110,7 +112,7 @@ function drawLeft(left) {
     };
 
     return Object.entries(groups).map(([code, textOf]) => {
-        const members = left.filter((member) => member.code === code);
+        const members = left.filter((member) => member.code === code && !member.field);
 
         return drawGroup(counted(textOf(members.length), members.length), members, code === "changed");
     });
@@ -146,6 +148,8 @@ async function undo({ bulk, time }, changed) {
     }
     say(describeUndo(total), error && action(_("Undo the rest"), () => undo({ bulk, time }, changed)),
         error && [drawNote(_("The undo is not finished.")), trouble(error)], drawLeft(total.left),
+        total.left.filter(({ field }) => field).map(({ field }) =>
+            drawNote(fill(_("\"{field}\" keeps its value because of a later change."), { field: fieldName(field) }))),
         total.accepted > 0 && drawNote(counted(
             n_("The other chapter had already accepted {count} member, who now stays with you. Let that chapter know.",
                "The other chapter had already accepted {count} members, who now stay with you. Let that chapter know.",

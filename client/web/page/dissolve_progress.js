@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* dissolve_progress.js - Show how far a chapter's dissolution has come, and the next step. */
-import { offerAgain, placeRemaining } from "./dissolve_dialog.js";
+import { mergeRemaining, offerAgain, placeRemaining } from "./dissolve_dialog.js";
 import { el, fill } from "./dom.js";
 import { _, date, locale, n_, number } from "./language.js";
 import { figures, mark } from "./pieces.js";
@@ -36,10 +36,10 @@ function textOf({ cause, offered, refused, held }) {
         return n_("{name} has yet to finish an earlier transfer of {held} member. Make sure that it is online.",
                   "{name} has yet to finish earlier transfers of {held} members. Make sure that it is online.", held);
     case "refused":
-        return n_("{name} has refused {refused} member. If it already has this person, tell it of a later"
-                  + " paid-until date or an unsubscription before you delete the record.",
-                  "{name} has refused {refused} members. If it already has these people, tell it of later"
-                  + " paid-until dates and unsubscriptions before you delete the records.", refused);
+        return n_("{name} has refused {refused} member. If it already has this person, repeat the offer,"
+                  + " so that it can merge the two records.",
+                  "{name} has refused {refused} members. If it already has these people, repeat the offer,"
+                  + " so that it can merge their records.", refused);
     case "hq-refused":
         return n_("Headquarters has not taken {refused} member. The e-mail address may be that of a direct"
                   + " member or of an erased person.",
@@ -91,6 +91,8 @@ export function drawDissolution({ dissolved, entry, members }, nodes, report, ac
                figures([_("Awaiting an answer"), report.offered || null], [_("Not accepted"), report.refused || null],
                        [_("In transfer"), report.held || null])]),
         isStuck && el("div", { class: "tools" },
-            act(_("Move or delete the remaining members"), placeRemaining, report.refused > 0 ? "main" : ""),
+            report.cause === "hq-refused" && act(_("Merge those with the same name and address"), mergeRemaining, "main"),
+            act(_("Move or delete the remaining members"), placeRemaining,
+                report.refused > 0 && report.cause !== "hq-refused" ? "main" : ""),
             REFUSALS.includes(report.cause) && act(_("Offer them again"), offerAgain)));
 }

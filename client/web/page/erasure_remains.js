@@ -16,6 +16,7 @@ const texts = {
     author: _("The history names this person as the author of changes to other members. The name disappears when that history expires."),
     former_chapter: _("The person's former chapter, {chapter}, has not finished erasing them. If this item stays, ask that chapter."),
     later_chapter: _("The person moved to {chapter}, which may still have their data. Ask that chapter to erase them too."),
+    merged: _("This record was merged into another one, which still has the person's data. Erase that member too."),
     excluded: _("{chapter} is suspended or has left the federation, and may still have the data. Ask that chapter to delete it."),
     dissolved: _("The computers of dissolved chapters may have an old copy of the details that all chapters could see."),
     cut_off: _("Headquarters and the other chapters still have the data. Tell headquarters about this erasure, and send them the address of this page."),

@@ -68,6 +68,9 @@ export function describeAbsence(report, nameOf) {
     if (isErased(report)) {
         return _("This person's data was erased.");
     }
+    if (report.state === "merged") {
+        return _("This record was merged into another record of the same person.");
+    }
     if (report.state !== "transferred") {
         return fill(_("This member was removed from {chapter}."), { chapter: nameOf(report.chapter) });
     }

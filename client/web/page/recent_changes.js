@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* recent_changes.js - List the recent renewals, tags, removals and transfers, each with its undo. */
+/* recent_changes.js - List the recent renewals, tags, merges, removals and transfers, each with its undo. */
 import { counted, undoButton } from "./bulk.js";
 import { el, fill, replace } from "./dom.js";
 import { _, n_, time } from "./language.js";
@@ -14,6 +14,7 @@ function describe({ kind, name, members, member_name: member }, nameOf) {
         renew: _("Renewal: {members}"),
         tag: _("Tag \"{name}\" added: {members}"),
         untag: _("Tag \"{name}\" removed: {members}"),
+        merge: _("Merge: {members}"),
         remove: _("Removal: {members}"),
         transfer: _("Transfer to {name}: {members}"),
     }[kind];
@@ -56,8 +57,8 @@ async function drawRecentChanges(page) {
         } while (answer.cursor && changes.length < wanted);
         replace(place,
                 el("p", { class: "lead" }, counted(
-                    n_("Renewals, tags, removals and transfers can be undone for {count} day. Later edits are kept.",
-                       "Renewals, tags, removals and transfers can be undone for {count} days. Later edits are kept.",
+                    n_("Renewals, tags, merges, removals and transfers can be undone for {count} day. Later edits are kept.",
+                       "Renewals, tags, merges, removals and transfers can be undone for {count} days. Later edits are kept.",
                        answer.days), answer.days)),
                 changes.length === 0 ? el("p", { class: "card" }, _("There are no recent changes."))
                     : el("ul", { class: "pasts" }, changes.map(

@@ -55,7 +55,8 @@ function drawButtons(member, redraw) {
 
 function drawTable(results, count, page, redraw) {
     const download = () => results.fetch(Infinity).then(() => results.members);
-    const reasonOf = ({ transferred, who }) => transferred ? _("Transferred to another chapter")
+    const reasonOf = ({ transferred, who, merged_into: kept }) => transferred ? _("Transferred to another chapter")
+        : kept ? el("a", { href: `#/member/${kept}` }, _("Merged into another record"))
         : who && !who.startsWith("uid ") ? fill(_("Removed by {name}"), { name: who }) : _("Removed");
 
     return table(_("Recently removed"), [

@@ -5,13 +5,14 @@ import { _, n_, number } from "./language.js";
 import { action, warn } from "./message.js";
 import { idsOf } from "./table_requests.js";
 
-/* [label, function in actions.js, whether it changes the members] */
+/* [label, function in actions.js, whether it changes the members, the number of members if that is fixed] */
 const ACTIONS = [
     [_("Renew"), "renewMembers", true],
     [_("Edit tags"), "tagMembers", true],
     [_("Copy e-mail addresses"), "copyAddresses", false],
     [_("Export"), "exportMembers", false],
     [_("Transfer"), "transferMembers", true],
+    [_("Merge"), "mergeMembers", true, 2],
     [_("Remove"), "removeMembers", true],
 ];
 
@@ -142,7 +143,8 @@ export class Selection {
         const here = this.#markRows();
         const count = this.#members.size;
         const own = [...this.#members.values()].every(({ chapter }) => chapter === this.#page.chapter);
-        const offered = ACTIONS.filter(([, , changes]) => !changes || (own && !this.#page.readOnly));
+        const offered = ACTIONS.filter(([, , changes, needed = count]) =>
+            needed === count && (!changes || (own && !this.#page.readOnly)));
 
         this.bar.hidden = count === 0;
         update(this.bar, count > 0 && [

@@ -1,20 +1,37 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* transfers.js - Show the incoming, outgoing and finished transfers, and answer them. */
+import { drawChoice, drawMerge } from "./action_merge.js";
 import { counted, drawFailures, drawNote } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { el, fill, replace, update } from "./dom.js";
 import { fieldName, fieldValue } from "./fields.js";
 import { _, n_, time } from "./language.js";
 import { follow } from "./live.js";
-import { action, say } from "./message.js";
+import { action, say, trouble } from "./message.js";
 import { backLink, heading } from "./pieces.js";
 import { ask, chapterNames, pages } from "./server.js";
 import { drawConsequences } from "./written.js";
 
 const PAGE_ROWS = 25;
-const CONFIRMABLE = ["email-taken", "matches-erased"];
 
 /* --- answers --- */
+
+/* Suggest merging the person with the member who has their e-mail address. */
+async function acceptKnown(id, name, reason) {
+    const preview = await ask("members.merge_preview", { id }).catch((error) => error);
+    const possible = !(preview instanceof Error);
+    const outcome = await openDialog({
+        title: fill(_("Is {name} the same person as this member?"), { name }),
+        content: [el("p", {}, reason),
+                  possible ? [drawMerge(preview, [[_("Existing member"), preview.keep], [_("In the transfer"), preview.other]]),
+                              drawChoice("answer", "merge", _("Same person: merge the records"), true)] : trouble(preview),
+                  drawChoice("answer", "accept", _("Add as a new member"), !possible)],
+        confirm: _("Accept"),
+        run: ({ answer }) => ask("transfers.answer", { id, answer, confirm: answer === "accept" }),
+    });
+
+    return outcome?.result;
+}
 
 async function accept({ id }, name) {
     const send = (confirm) => ask("transfers.answer", { id, answer: "accept", confirm });
@@ -22,7 +39,10 @@ async function accept({ id }, name) {
     try {
         return await send(false);
     } catch (error) {
-        if (!CONFIRMABLE.includes(error.cause)) {
+        if (error.cause === "email-taken") {
+            return acceptKnown(id, name, error.message);
+        }
+        if (error.cause !== "matches-erased") {
             throw error;
         }
         return (await openDialog({ title: fill(_("Accept {name} anyway?"), { name }), content: el("p", {}, error.message),
@@ -54,19 +74,21 @@ function drawAnswers(move, name, redraw) {
                     _("The transfer of {name} was withdrawn.")));
 }
 
-async function acceptAll(chapter) {
+async function acceptAll(chapter, answer = "accept") {
     const skipped = [];
     const warnings = new Map();
     let accepted = 0;
     let behind = false;
 
-    for await (const result of pages("transfers.answer_all", { answer: "accept", chapter })) {
+    for await (const result of pages("transfers.answer_all", { answer, chapter })) {
         accepted += result.answered;
         behind ||= result.behind;
         skipped.push(...result.skipped);
         result.warnings?.forEach((warning) => warnings.set(warning.code, warning));
     }
     say(counted(n_("{count} transfer was accepted.", "{count} transfers were accepted.", accepted), accepted),
+        answer === "accept" && skipped.some(({ cause }) => cause === "email-taken") &&
+            action(_("Merge those with the same name and address"), () => acceptAll(chapter, "merge")),
         drawFailures(skipped, false), skipped.length > 0 && drawNote(_("Answer the remaining transfers one by one.")),
         drawConsequences({ warnings: [...warnings.values()] }),
         behind && drawNote(_("More requests from that chapter may still be on their way.")));

@@ -15,6 +15,8 @@ export const warnings = {
     "status-kept": _("The membership is still not active, because a new date reactivates only"
       + " lapsed members. To count this member, choose \"Active\"."),
     "overdue": _("The date in \"Paid until\" has passed, so the membership is due to lapse."),
+    "end-gained": _("One of the two records has no end date. If this is a life member, empty \"Paid until\""
+      + " after the merge."),
     "cut-off": _("The unsubscription is saved here, but headquarters does not accept this"
       + " chapter's changes at the moment. Ask headquarters to stop writing to this address."),
 };

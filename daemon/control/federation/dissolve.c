@@ -31,6 +31,7 @@ struct plan {
     char into[CODE_SIZE]; /* "": the members are purged */
     bool decides;         /* the roster entry changes */
     bool again;           /* refused members are offered again */
+    bool merges;          /* but only in order to merge them with direct members */
 };
 
 /* --- checking ----------------------------------------------------------------------------- */
@@ -92,14 +93,19 @@ static enum status choose_receiver(struct request *request, struct plan *plan)
     const struct argument *remaining = ARGUMENT(request, remaining);
     const bool purges = slice_is_text(remaining->text, "purge");
 
-    plan->again = slice_is_text(remaining->text, "offer");
+    plan->merges = slice_is_text(remaining->text, "merge");
+    plan->again = plan->merges || slice_is_text(remaining->text, "offer");
     if (remaining->given && !purges && !plan->again)
-        return request_error(request, USAGE, HELP, "remaining must be offer or purge");
+        return request_error(request, USAGE, HELP, "remaining must be offer, merge or purge");
     if (purges && to->given)
         return request_error(request, USAGE, HELP,
                              "the members can be purged or passed on, but not both");
     if (!purges)
         memcpy(plan->into, to->given ? to->code : chapter->into, CODE_SIZE);
+    if (plan->merges && strcmp(plan->into, "hq") != 0)
+        return request_error(request, USAGE, HELP,
+                             "HQ merges only the members that it takes in itself. A chapter "
+                             "does so with members transfers merge all.");
     if (plan->again && plan->into[0] == '\0')
         return request_error(request, USAGE, HELP, "no chapter was offered the members of %s",
                              chapter->code);
@@ -232,7 +238,7 @@ static enum status carry_out(struct request *request, const struct plan *plan)
     if ((status = form_may_write(request, NULL)) != OK)
         return status;
     if (plan->again)
-        dissolution_offer_again(node, plan->feed);
+        dissolution_offer_again(node, plan->feed, plan->merges);
     if (!plan->decides)
         return OK;
     if (plan->into[0] != '\0' && is_still_sending(node, plan))

@@ -100,8 +100,9 @@ static void explain_refusal(struct node *node, const struct roster_entry *chapte
             "member or of an erased person",
             refused, members);
         SAY(wait->remedy,
-            "chapterctl members list --chapter %s   (then dissolve with --again to take them "
-            "anyway, or with --purge to delete them)",
+            "chapterctl members list --chapter %s   (then dissolve with --merge to merge those "
+            "whom HQ already has, with --again to take them anyway, or with --purge to delete "
+            "them)",
             chapter->code);
     } else if (receiver == NULL || receiver->entry.state == CHAPTER_REVOKED) {
         wait->cause = "revoked";
@@ -124,7 +125,8 @@ static void explain_refusal(struct node *node, const struct roster_entry *chapte
             members);
         SAY(wait->remedy,
             "chapterctl chapters dissolve %s --into CHAPTER   (or --again to repeat the offer, "
-            "or --purge to delete them)",
+            "so that the chapter can merge people whom it already has, or --purge to delete "
+            "them)",
             chapter->code);
     }
 }

@@ -8,6 +8,7 @@
 #include "daemon/days/rolls.h"
 #include "daemon/governance/offices.h"
 #include "daemon/members/reviews.h"
+#include "daemon/own/merges.h"
 #include "daemon/own/provisional.h"
 #include "daemon/own/trail.h"
 #include "daemon/records/erased.h"
@@ -138,34 +139,45 @@ enum status held_transfers(struct held *held)
     return each_feed(held, list_transfers);
 }
 
-/* Follow the arrivals to the earlier memberships, or the departures to the later ones. */
-static enum status list_trail(struct held *held, uint32_t feed, enum record_type type)
+static void list_membership(struct held *held, const struct trail_stop *stop, const char *when)
 {
-    struct trail_stop stop = trail_here(held->node, held->id);
+    struct mp_writer *writer = held_add(held, HELD_MEMBERSHIPS);
+
+    const size_t map = mp_map_begin(writer);
+    mp_write_key_text(writer, "chapter", stop->chapter);
+    if (roster_is_dissolved(held->node, stop->chapter))
+        mp_write_key_bool(writer, "dissolved", true);
+    value_write_key_uuid(writer, "id", stop->member);
+    mp_write_key_text(writer, "when", when);
+    mp_map_end(writer, map);
+}
+
+/* Follow the arrivals to the earlier memberships, or the departures to the later ones. */
+static enum status list_trail(struct held *held, struct trail_stop stop, enum record_type type)
+{
     enum status status = OK;
 
-    memcpy(stop.chapter, code_of(held, feed), CODE_SIZE);
     for (size_t i = 0;
          i < TRAIL_STOPS_MAX && (status = trail_follow(held->node, type, &stop, &stop)) == OK;
-         i++) {
-        struct mp_writer *writer = held_add(held, HELD_MEMBERSHIPS);
-
-        const size_t map = mp_map_begin(writer);
-        mp_write_key_text(writer, "chapter", stop.chapter);
-        if (roster_is_dissolved(held->node, stop.chapter))
-            mp_write_key_bool(writer, "dissolved", true);
-        value_write_key_uuid(writer, "id", stop.member);
-        mp_write_key_text(writer, "when", type == RECORD_ARRIVAL ? "earlier" : "later");
-        mp_map_end(writer, map);
-    }
+         i++)
+        list_membership(held, &stop, type == RECORD_ARRIVAL ? "earlier" : "later");
     return status == NOT_FOUND ? OK : status;
 }
 
 static enum status list_memberships(struct held *held, uint32_t feed)
 {
-    const enum status status = list_trail(held, feed, RECORD_ARRIVAL);
+    struct trail_stop stop = trail_here(held->node, held->id);
+    struct merged_records merged = { .count = 0 };
+    enum status status;
 
-    return status == OK ? list_trail(held, feed, RECORD_DEPARTURE) : status;
+    memcpy(stop.chapter, code_of(held, feed), CODE_SIZE);
+    if ((status = list_trail(held, stop, RECORD_ARRIVAL)) == OK)
+        status = merges_collect_earlier(held->node, &stop, &merged);
+    for (size_t i = 0; i < merged.count && status == OK; i++) {
+        list_membership(held, &merged.list[i], "earlier");
+        status = list_trail(held, merged.list[i], RECORD_ARRIVAL);
+    }
+    return status == OK ? list_trail(held, stop, RECORD_DEPARTURE) : status;
 }
 
 enum status held_memberships(struct held *held)

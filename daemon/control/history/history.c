@@ -34,6 +34,7 @@ struct answer {
     const struct node_feed *owner; /* the person's chapter; NULL if unknown */
     enum erased_how erased;
     bool departed;
+    bool merged; /* the departure leads to another record of the same chapter */
     struct tombstone_facts removal;
 };
 
@@ -83,8 +84,10 @@ static enum status find_ending(struct answer *answer)
         else if (status == NOT_FOUND &&
                  (status = trail_follow(node, RECORD_DEPARTURE, &stop, &stop)) == OK)
             answer->departed = true;
-        if (status == OK)
+        if (status == OK) {
             answer->owner = node->feeds->list[i];
+            answer->merged = strcmp(stop.chapter, answer->owner->replica.feed.origin) == 0;
+        }
     }
     return status == NOT_FOUND ? OK : status;
 }
@@ -192,6 +195,8 @@ static const char *state_of(const struct answer *answer)
         return "member";
     if (answer->erased != ERASED_NOT)
         return answer->erased == ERASED_PRESUMED ? "presumed_erased" : "erased";
+    if (answer->merged)
+        return "merged";
     if (answer->departed || held->progress.transferred != 0)
         return "transferred";
     return held->feed != NULL || held->progress.newer != 0 ? "removed" : "none";

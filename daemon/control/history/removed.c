@@ -11,6 +11,7 @@
 #include "daemon/control/search/search_query.h"
 #include "daemon/control/values.h"
 #include "daemon/members/undo.h"
+#include "daemon/own/merges.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
@@ -96,6 +97,7 @@ static enum status list_one(const struct page *page, uint64_t number, struct lis
     struct store_history_entry stored;
     struct history_entry entry;
     struct mp_writer *writer;
+    uint8_t keep[ID_SIZE];
     bool transferred;
     bool removal;
     const enum status status = store_next_history(page->txn, number - 1, &stored);
@@ -104,15 +106,19 @@ static enum status list_one(const struct page *page, uint64_t number, struct lis
         return status == OK ? STORE_DAMAGED : status;
     removal = history_is_removal(&entry);
     transferred = removal && slice_is_text(entry.who, HISTORY_BY_TRANSFER);
+    const bool merged = merges_kept(page->node, entry.id, keep) == OK;
+
     writer = listing_add(listing);
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", page->node->self->code);
     value_write_key_text(writer, "email", history_text(entry.before, "email"));
     value_write_key_uuid(writer, "id", entry.id);
+    if (merged)
+        value_write_key_uuid(writer, "merged_into", keep);
     value_write_key_text(writer, "name", history_text(entry.before, "name"));
     value_write_key_time(writer, "removed", removal ? stored.time_s : 0);
     mp_write_key_bool(writer, "restorable",
-                      removal && !transferred &&
+                      removal && !transferred && !merged &&
                           undo_removal_is_recent(page->node, stored.time_s));
     mp_write_key_bool(writer, "transferred", transferred);
     value_write_key_text(writer, "who", removal ? entry.who : SLICE_NONE);

@@ -8,6 +8,8 @@
 #include "daemon/control/values.h"
 #include "daemon/io/store.h"
 #include "daemon/members/imports.h"
+#include "daemon/members/merge.h"
+#include "daemon/own/merges.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/removals.h"
 #include "daemon/transfers/transfer_view.h"
@@ -24,7 +26,7 @@ enum status control_bulk_begin(struct request *request, struct mp_writer *writer
     while (action < BULK_ACTION_COUNT &&
            !slice_is_text(ARGUMENT(request, kind)->text, bulk_action_name(action)))
         action++;
-    if (action == BULK_ACTION_COUNT)
+    if (action == BULK_ACTION_COUNT || action == BULK_MERGE)
         return form_wrong(request, "kind", "must be renew, tag, untag, remove or transfer");
     if (subject.size >= IMPORT_FILE_SIZE ||
         (subject.size != 0 && memchr(subject.data, '\0', subject.size) != NULL))
@@ -78,15 +80,25 @@ static struct slice first_name(struct node *node, struct store_txn *txn,
 static void write_bulk(struct node *node, struct store_txn *txn, const struct import *record,
                        struct mp_writer *writer)
 {
-    const uint64_t members = record->changed + record->removed;
+    const bool is_merge = record->action == BULK_MERGE;
+    const uint64_t members = is_merge ? 1 : record->changed + record->removed;
+    struct history_entry other;
+    uint8_t keep[ID_SIZE];
+    const bool linked = is_merge && record->undone_from == 0 &&
+                        merge_removal(txn, record, &other) == OK &&
+                        merges_kept(node, other.id, keep) == OK;
 
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "bulk", record->number);
+    if (linked)
+        value_write_key_uuid(writer, "keep", keep);
     mp_write_key_text(writer, "kind", bulk_action_name(record->action));
     value_write_key_text(writer, "member_name",
                          members == 1 ? first_name(node, txn, record) : SLICE_NONE);
     mp_write_key_uint(writer, "members", members);
     value_write_key_text(writer, "name", slice_of_text(record->file));
+    if (linked)
+        value_write_key_uuid(writer, "other", other.id);
     mp_write_key_text(writer, "state",
                       record->undone_from == 0             ? "done"
                       : record->undone_from == BULK_UNDONE ? "undone"

@@ -9,6 +9,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
+#include "daemon/own/merges.h"
 #include "daemon/own/write.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
@@ -137,7 +138,9 @@ enum status control_review_list(struct request *request, struct mp_writer *write
     mp_writer_init_heap(&list, CONTROL_SIZE_MAX);
     while (count < LISTED_MAX && list.size < CONTROL_PAGE_SIZE &&
            (status = reviews_next(txn, after, &review)) == OK) {
-        if ((status = write_review(request->node, txn, &review, &list)) != OK)
+        if ((review.has_member &&
+             (status = merges_resolve(request->node, review.member)) != OK) ||
+            (status = write_review(request->node, txn, &review, &list)) != OK)
             break;
         memcpy(last, review.id, ID_SIZE);
         after = last;

@@ -6,6 +6,7 @@
 #include "daemon/control/server.h"
 #include "daemon/control/transfers/bulk_offers.h"
 #include "daemon/control/values.h"
+#include "daemon/members/merge.h"
 #include "daemon/members/reviews.h"
 #include "daemon/records/removals.h"
 #include "daemon/sync/list_reports.h"
@@ -206,7 +207,7 @@ static enum status answer_bulk_undo(struct node *node, struct undo *undo, struct
                                     struct mp_writer *writer)
 {
     const struct import *by = &undo->by;
-    const uint64_t made = by->added + by->changed;
+    const uint64_t made = undo->undone.undone_from == 0 ? 0 : by->added + by->changed;
     const bool repeated = undo->undone.undone_from == BULK_UNDONE;
     uint64_t accepted = 0;
     const enum status done = undo->undone.action == BULK_TRANSFER
@@ -236,6 +237,20 @@ static enum status answer_bulk_undo(struct node *node, struct undo *undo, struct
     return page->left.status;
 }
 
+static enum status separate(struct request *request, struct undo *undo)
+{
+    struct write_result result;
+    const enum status status =
+        merge_separate(request->node, &undo->undone, &undo->by, undo->who, &result);
+
+    if (status != OK || result.status == OK)
+        return status;
+    return request_refuse(request, fields_refusal(&result), result.status,
+                          "chapterctl members list --removed",
+                          "the merge was not undone: %s%s%s", result.field,
+                          result.field[0] == '\0' ? "" : " ", result.error);
+}
+
 enum status control_bulk_undo(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(page_done) struct page page = { .with_codes = true };
@@ -251,5 +266,7 @@ enum status control_bulk_undo(struct request *request, struct mp_writer *writer)
     request->ops = UNDO_CHANGES_MAX;
     mp_writer_init_heap(&page.left, CONTROL_SIZE_MAX);
     status = open_bulk_undo(request, &undo);
+    if (status == OK && undo.undone.action == BULK_MERGE && undo.undone.undone_from == 0)
+        status = separate(request, &undo);
     return status == OK ? answer_bulk_undo(request->node, &undo, &page, writer) : status;
 }

@@ -24,6 +24,10 @@ static const struct {
     [WARNING_OVERDUE] = { "overdue", "expires",
                           "the date in \"expires\" has passed. The member is active, but is "
                           "due to lapse at the next check for expired memberships." },
+    [WARNING_END_GAINED] = { "end-gained", "expires",
+                             "one of the merged records had no end date, and the result has "
+                             "the other's. If this is a life member, empty the field "
+                             "\"expires\"." },
     [WARNING_CUT_OFF] = { "cut-off", "mail",
                           "the unsubscription is saved here, but HQ does not accept this "
                           "chapter's changes at the moment. HQ's mailing lists keep the "

@@ -81,16 +81,6 @@ void transfer_reply_one(struct mp_writer *writer, struct node *node,
 enum status transfer_reply_explain(struct request *request, enum status status,
                                    const struct write_result *result)
 {
-    if (status == EXISTS) {
-        char id[UUID_TEXT_SIZE];
-
-        uuid_format(result->id, id);
-        return request_refuse(
-            request, REFUSAL("email-taken"), REFUSED,
-            TRANSFERS_LISTER
-            " accept ID --again   (if this is a different person; otherwise, refuse ID)",
-            "a member of this chapter already has that e-mail address: %s", id);
-    }
     if (status == TOO_LARGE || (status == REFUSED && result->status == TOO_LARGE))
         return request_refuse(
             request, REFUSAL("chapter-full"), status,

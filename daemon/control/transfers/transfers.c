@@ -4,6 +4,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/form.h"
 #include "daemon/control/members/consequences.h"
+#include "daemon/control/transfers/known_person.h"
 #include "daemon/control/transfers/transfer_reply.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
@@ -55,17 +56,24 @@ enum status control_transfers_list(struct request *request, struct mp_writer *wr
 
 enum answer { ANSWER_ACCEPT, ANSWER_REFUSE, ANSWER_WITHDRAW };
 
+/* The answer "merge" is a way to accept. */
+static bool asks_to_merge(const struct request *request)
+{
+    return slice_is_text(ARGUMENT(request, answer)->text, "merge");
+}
+
 static enum status read_answer(struct request *request, enum answer *out_answer)
 {
     static const char *const words[] = { "accept", "refuse", "withdraw" };
 
     for (enum answer answer = ANSWER_ACCEPT; answer <= ANSWER_WITHDRAW; answer++)
-        if (slice_is_text(ARGUMENT(request, answer)->text, words[answer])) {
+        if (slice_is_text(ARGUMENT(request, answer)->text, words[answer]) ||
+            (answer == ANSWER_ACCEPT && asks_to_merge(request))) {
             *out_answer = answer;
             return form_may_write(request, NULL);
         }
     return request_error(request, USAGE, "chapterctl help members transfers",
-                         "the answer must be accept, refuse or withdraw");
+                         "the answer must be accept, merge, refuse or withdraw");
 }
 
 static enum status withdraw(struct request *request, const struct transfer_view *view)
@@ -109,7 +117,6 @@ static enum status decide(struct request *request, const struct transfer_view *v
                           struct write_result *result)
 {
     struct node *node = request->node;
-    enum status status;
 
     if (!transfer_view_is_incoming(node, view))
         return request_error(request, REFUSED, TRANSFERS_LISTER " withdraw ID",
@@ -118,9 +125,9 @@ static enum status decide(struct request *request, const struct transfer_view *v
         (view->new.state != TRANSFER_TAKEN || transfer_has_arrived(view)))
         return request_refuse(request, REFUSAL("transfer-settled"), REFUSED, TRANSFERS_LISTER,
                               "that transfer is no longer waiting for an answer");
-    status = accepts != NULL ? transfers_accept(node, view, accepts, result)
-                             : transfers_refuse(node, view);
-    return transfer_reply_explain(request, status, result);
+    if (accepts != NULL)
+        return known_person_accept(request, view, *accepts, asks_to_merge(request), result);
+    return transfer_reply_explain(request, transfers_refuse(node, view), result);
 }
 
 /* A transfer can also be identified by the member's id at the old chapter. */

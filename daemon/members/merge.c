@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* merge.c - Write the changes of a merge, and of its undo.
+ *
+ * Part of a turn cannot be taken back, so a merge is validated before anything is written. */
+#include "daemon/members/merge.h"
+#include "daemon/members/merge_fields.h"
+#include "daemon/own/batch.h"
+#include "daemon/own/merges.h"
+#include "daemon/own/write.h"
+#include "daemon/records/erased.h"
+#include "daemon/records/removals.h"
+#include "daemon/turn/log.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+
+#include <string.h>
+
+#define FIELDS_SIZE_MAX (2 * TIERS_ALL * RECORD_SIZE_MAX)
+#define BY_ARRIVAL "merge on arrival" /* the author in the history */
+
+void merge_done(struct merge *merge)
+{
+    mp_writer_done(&merge->keep);
+    mp_writer_done(&merge->other);
+    mp_writer_done(&merge->merged);
+}
+
+static enum status refuse(struct write_result *result, struct refusal refusal,
+                          enum status status, const char *error)
+{
+    *result = (struct write_result){ .status = status, .error = error, .refusal = refusal };
+    return OK;
+}
+
+/* A merge and its undo write only values that the chapter has admitted before. */
+static struct write_op op_on(const uint8_t id[ID_SIZE], const struct mp_writer *fields)
+{
+    struct write_op op = { .again = true,
+                           .has_id = true,
+                           .type = RECORD_MEMBER,
+                           .remove = fields == NULL,
+                           .fields = fields == NULL ? SLICE_NONE : mp_writer_bytes(fields) };
+
+    memcpy(op.id, id, ID_SIZE);
+    return op;
+}
+
+/* Copy the fields of a present member. */
+static enum status load(struct node *node, const uint8_t id[ID_SIZE], struct mp_writer *fields,
+                        struct write_result *result)
+{
+    enum status status;
+
+    memset(result, 0, sizeof *result);
+    if ((status = batch_open(node)) != OK || (status = write_load(node, id)) != OK)
+        return turn_check(node, status);
+    const struct write_scratch *scratch = &node->batch->scratch;
+
+    if (!scratch->exists || scratch->removed || scratch->type != RECORD_MEMBER)
+        return write_belongs_elsewhere(node, id)
+                   ? refuse(result, REFUSAL("other-chapter"), REFUSED,
+                            "one of the records belongs to another chapter. Ask that chapter "
+                            "to transfer the member, and answer the transfer with merge.")
+                   : refuse(result, REFUSAL("no-member"), NOT_FOUND,
+                            "a record to merge is not among this chapter's members. It may "
+                            "have been removed, transferred or merged already.");
+    mp_writer_init_heap(fields, FIELDS_SIZE_MAX);
+    return turn_check(node, history_fields(scratch->old, fields));
+}
+
+/* --- planning ----------------------------------------------------------------------------- */
+
+static enum status plan(struct node *node, struct merge *merge, const uint8_t keep[ID_SIZE],
+                        struct write_result *result)
+{
+    const struct membership_dates dates = membership_dates(node);
+    enum status status = load(node, keep, &merge->keep, result);
+
+    if (status != OK || result->status != OK)
+        return status;
+    mp_writer_init_heap(&merge->merged, FIELDS_SIZE_MAX);
+    const unsigned warnings =
+        merge_fields(mp_writer_bytes(&merge->keep), mp_writer_bytes(&merge->other), false,
+                     &dates, &merge->merged);
+    struct write_op op = op_on(keep, &merge->merged);
+
+    op.trial = true;
+    if ((status = merge->merged.status) == OK)
+        status = write_apply(node, &op, "", result);
+    result->warnings |= warnings;
+    return turn_check(node, status);
+}
+
+enum status merge_plan(struct node *node, struct merge *merge, const uint8_t keep[ID_SIZE],
+                       const uint8_t other[ID_SIZE], struct write_result *out_result)
+{
+    if (memcmp(keep, other, ID_SIZE) == 0)
+        return refuse(out_result, REFUSAL("invalid"), USAGE,
+                      "a record cannot be merged with itself");
+    const enum status status = load(node, other, &merge->other, out_result);
+
+    return status == OK && out_result->status == OK ? plan(node, merge, keep, out_result)
+                                                    : status;
+}
+
+enum status merge_plan_arrival(struct node *node, struct merge *merge,
+                               const uint8_t keep[ID_SIZE], struct slice fields,
+                               struct write_result *out_result)
+{
+    mp_writer_init_heap(&merge->other, FIELDS_SIZE_MAX);
+    mp_write_raw(&merge->other, fields);
+    return merge->other.status == OK ? plan(node, merge, keep, out_result)
+                                     : turn_check(node, merge->other.status);
+}
+
+/* --- merging ------------------------------------------------------------------------------ */
+
+/* Nobody leaves or returns, so the guard against mass removals ignores the change. */
+static enum status apply(struct node *node, struct import *bulk, struct write_op op,
+                         const char *who, struct write_result *result)
+{
+    removals_pause(node, true);
+    const enum status status = imports_apply(node, bulk, &op, who, result);
+
+    removals_pause(node, false);
+    return status;
+}
+
+enum status merge_members(struct node *node, struct merge *merge, const uint8_t keep[ID_SIZE],
+                          const uint8_t other[ID_SIZE], const char *who,
+                          struct write_result *out_result)
+{
+    enum status status = merge_plan(node, merge, keep, other, out_result);
+
+    if (status != OK || out_result->status != OK)
+        return status;
+    if ((status = merges_link(node, keep, other)) == TOO_LARGE)
+        return refuse(out_result, REFUSAL("chapter-full"), TOO_LARGE,
+                      "this chapter has reached the size limit that HQ set, so it cannot "
+                      "record the merge; ask HQ to raise the limit");
+    /* The removal comes first, because it frees the external id. */
+    const struct write_op ops[] = { op_on(other, NULL), op_on(keep, &merge->merged) };
+
+    if (status == OK)
+        status = imports_begin_bulk(node, who, BULK_MERGE, SLICE_NONE, &merge->bulk);
+    for (size_t i = 0; i < sizeof ops / sizeof ops[0] && status == OK; i++) {
+        struct write_result written;
+
+        if ((status = apply(node, &merge->bulk, ops[i], who, &written)) == OK)
+            status = written.status; /* drop the turn rather than keep half a merge */
+    }
+    return status == OK ? imports_put(node, &merge->bulk) : turn_check(node, status);
+}
+
+enum status merge_arrival(struct node *node, const uint8_t keep[ID_SIZE],
+                          const uint8_t arrived[ID_SIZE])
+{
+    CLEANUP(merge_done) struct merge merge = { 0 };
+    struct write_result result;
+    uint8_t kept[ID_SIZE];
+    enum status status;
+
+    memcpy(kept, keep, ID_SIZE);
+    if ((status = merges_resolve(node, kept)) != OK ||
+        (status = merge_members(node, &merge, kept, arrived, BY_ARRIVAL, &result)) != OK)
+        return turn_check(node, status);
+    if (result.status != OK)
+        log_event(LOG_WARNING,
+                  "event=arrival_not_merged reason=\"%s\" remedy=\"If the person has two "
+                  "records now, run chapterctl members merge.\"",
+                  result.error);
+    return OK;
+}
+
+bool merge_is_erased(struct node *node, const uint8_t keep[ID_SIZE])
+{
+    enum erased_how erased = ERASED_NOT;
+
+    return turn_check(node, erased_find(node, ERASED_ID, slice_of(keep, ID_SIZE), &erased)) ==
+               OK &&
+           erased == ERASED_HERE && !erased_is_by_rule(node, keep);
+}
+
+enum status merge_row(struct node *node, struct import *import, const struct write_op *op,
+                      const char *who, struct write_result *out_result)
+{
+    const struct membership_dates dates = membership_dates(node);
+    CLEANUP(merge_done) struct merge merge = { 0 };
+    struct write_op put = *op;
+    enum status status;
+
+    if ((status = merges_resolve(node, put.id)) != OK ||
+        (status = load(node, put.id, &merge.keep, out_result)) != OK ||
+        out_result->status != OK)
+        return status;
+    mp_writer_init_heap(&merge.merged, FIELDS_SIZE_MAX);
+    const unsigned warnings =
+        merge_fields(op->fields, mp_writer_bytes(&merge.keep), true, &dates, &merge.merged);
+
+    put.fields = mp_writer_bytes(&merge.merged);
+    if ((status = merge.merged.status) == OK)
+        status = imports_apply(node, import, &put, who, out_result);
+    out_result->warnings |= warnings;
+    return status;
+}
+
+/* --- undoing ------------------------------------------------------------------------------ */
+
+enum status merge_removal(struct store_txn *txn, const struct import *bulk,
+                          struct history_entry *out_entry)
+{
+    struct store_history_entry stored;
+    const enum status status = store_next_history(txn, bulk->first - 2, &stored);
+
+    if (status != OK || stored.number != bulk->first - 1)
+        return status == OK ? NOT_FOUND : status;
+    return history_read(stored.value, out_entry) ? OK : STORE_DAMAGED;
+}
+
+enum status merge_separate(struct node *node, const struct import *bulk, struct import *by,
+                           const char *who, struct write_result *out_result)
+{
+    CLEANUP(merge_done) struct merge merge = { 0 };
+    struct history_entry removal;
+    uint8_t keep[ID_SIZE];
+    uint8_t latest[ID_SIZE];
+    enum status status;
+
+    mp_writer_init_heap(&merge.other, FIELDS_SIZE_MAX);
+    if ((status = merge_removal(&node->turn->txn, bulk, &removal)) == OK &&
+        (status = history_fields(removal.before, &merge.other)) == OK)
+        status = merges_kept(node, removal.id, keep);
+    if (status == NOT_FOUND)
+        return refuse(out_result, REFUSAL("bulk-expired"), NOT_FOUND,
+                      "the merged record has been erased or is back already");
+    if (status != OK || (status = load(node, keep, &merge.keep, out_result)) != OK)
+        return turn_check(node, status);
+    /* A later merge may rely on the values that this one brought. */
+    if (out_result->status != OK ||
+        (merges_latest(node, keep, latest) == OK && memcmp(latest, removal.id, ID_SIZE) != 0))
+        return refuse(out_result, REFUSAL("merge-not-last"), REFUSED,
+                      "the member has since been removed, transferred or merged again. Undo "
+                      "that first.");
+    if ((status = merges_unlink(node, removal.id)) == OK &&
+        (status = apply(node, by, op_on(removal.id, &merge.other), who, out_result)) == OK &&
+        out_result->status != OK)
+        status = merges_link(node, keep, removal.id);
+    return turn_check(node, status);
+}

@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* merge_fields.c - Choose the value of each field when two records become one. */
+#include "daemon/members/merge_fields.h"
+#include "proto/date.h"
+
+#include <strings.h>
+
+/* One of the two maps, and its next field in order of name. */
+struct side {
+    enum member_status status;
+    int32_t joined, expires;
+    bool unsubscribed;
+    struct mp_reader reader;
+    size_t left;
+    struct slice name;
+    struct slice raw; /* size 0 after the last field */
+};
+
+static struct slice text_in(struct slice fields, const char *name)
+{
+    struct slice text;
+
+    return mp_map_get_text(fields, name, &text) ? text : SLICE_NONE;
+}
+
+static int32_t date_in(struct slice fields, const char *name, int32_t otherwise)
+{
+    int32_t date;
+
+    return date_parse(text_in(fields, name), &date) ? date : otherwise;
+}
+
+/* Return the current field's value, and go to the next field. */
+static struct slice take(struct side *side)
+{
+    const struct slice raw = side->raw;
+    struct slice last = side->name;
+
+    side->raw = SLICE_NONE;
+    if (side->left != 0) {
+        side->left--;
+        side->name = mp_read_key(&side->reader, &last);
+        side->raw = mp_read_raw(&side->reader, SIZE_MAX);
+    }
+    return raw;
+}
+
+static struct side side_of(struct slice fields)
+{
+    const struct slice mail = text_in(fields, "mail");
+    struct side side = { .status = member_status_of(text_in(fields, "status")),
+                         .joined = date_in(fields, "joined", INT32_MAX),
+                         .expires = date_in(fields, "expires", MEMBERSHIP_NO_DATE),
+                         .unsubscribed = mail.size == 2 &&
+                                         strncasecmp((const char *)mail.data, "no", 2) == 0,
+                         .name = SLICE_NONE };
+
+    mp_reader_init_validated(&side.reader, fields);
+    side.left = mp_read_map(&side.reader, SIZE_MAX);
+    (void)take(&side);
+    return side;
+}
+
+/* --- the membership ----------------------------------------------------------------------- */
+
+static bool is_endless(const struct side *side)
+{
+    return membership_is_endless(side->status, side->expires);
+}
+
+/* An active record without an end date is either a life member's or incomplete.  It outlasts a
+ * membership that is over, so that the person stays a member, but not one that is running. */
+static bool outlasts(const struct side *one, const struct side *other, int32_t today)
+{
+    const struct side *dated = is_endless(one) ? other : one;
+
+    if (one->expires == other->expires || is_endless(one) == is_endless(other))
+        return one->expires > other->expires;
+    return (dated->expires >= today) == (dated == one);
+}
+
+/* `latest` is the side whose end date the result has.  A merge lifts no suspension of the
+ * preferred record. */
+static enum member_status status_of(const struct side *preferred, const struct side *other,
+                                    const struct side *latest,
+                                    const struct membership_dates *dates)
+{
+    const bool same_end = preferred->expires == other->expires;
+    struct membership_change change = { .was = latest->status,
+                                        .expires = latest->expires,
+                                        .date_changed =
+                                            !same_end || preferred->status != other->status };
+
+    if (preferred->status == MEMBER_SUSPENDED)
+        return MEMBER_SUSPENDED;
+    /* A second application does not interrupt a membership. */
+    if ((change.was == MEMBER_PENDING || change.was == MEMBER_LAPSED) &&
+        (preferred->status == MEMBER_ACTIVE || other->status == MEMBER_ACTIVE))
+        change.was = MEMBER_ACTIVE;
+    return membership_status(&change, dates);
+}
+
+/* --- the fields --------------------------------------------------------------------------- */
+
+struct choice {
+    bool is_row;
+    bool others_join, others_end, others_mail;
+    enum member_status status; /* NONE: treat it like any other field */
+};
+
+static void write_field(struct mp_writer *writer, const struct choice *choice,
+                        struct slice name, struct slice preferred, struct slice other)
+{
+    const bool is_blank = preferred.size == 0 || slice_is_text(preferred, "\xa0");
+    const bool other_wins = slice_is_text(name, "expires")
+                                ? choice->others_end
+                                : (is_blank && other.size != 0) ||
+                                      (choice->others_join && slice_is_text(name, "joined")) ||
+                                      (choice->others_mail && slice_is_text(name, "mail"));
+    const struct slice raw = other_wins ? other : preferred;
+
+    if (choice->is_row && preferred.size == 0)
+        return;
+    mp_write_str(writer, name);
+    if (choice->status != MEMBER_NONE && slice_is_text(name, "status"))
+        mp_write_text(writer, member_status_name(choice->status));
+    else if (raw.size == 0)
+        mp_write_nil(writer);
+    else
+        mp_write_raw(writer, raw);
+}
+
+unsigned merge_fields(struct slice preferred, struct slice other, bool is_row,
+                      const struct membership_dates *dates, struct mp_writer *writer)
+{
+    struct side first = side_of(preferred);
+    struct side second = side_of(other);
+
+    if (is_row && mp_map_get(preferred, "expires").size == 0)
+        first.expires = second.expires;
+    const struct side *latest = outlasts(&second, &first, dates->today) ? &second : &first;
+    const struct choice choice = { .is_row = is_row,
+                                   .others_join = second.joined < first.joined,
+                                   .others_end = latest == &second,
+                                   .others_mail = second.unsubscribed,
+                                   .status = is_row && latest == &first
+                                                 ? MEMBER_NONE
+                                                 : status_of(&first, &second, latest, dates) };
+
+    const size_t map = mp_map_begin(writer);
+    while (first.raw.size != 0 || second.raw.size != 0) {
+        const int order = first.raw.size == 0    ? 1
+                          : second.raw.size == 0 ? -1
+                                                 : slice_compare(first.name, second.name);
+        const struct slice name = order <= 0 ? first.name : second.name;
+
+        write_field(writer, &choice, name, order <= 0 ? take(&first) : SLICE_NONE,
+                    order >= 0 ? take(&second) : SLICE_NONE);
+    }
+    mp_map_end(writer, map);
+    return latest->expires != MEMBERSHIP_NO_DATE && (is_endless(&first) || is_endless(&second))
+               ? 1u << WARNING_END_GAINED
+               : 0;
+}
