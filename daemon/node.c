@@ -24,9 +24,11 @@
 #include "daemon/own/address.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/horizon.h"
+#include "daemon/own/import_lock.h"
 #include "daemon/own/keys.h"
 #include "daemon/own/lapse_survey.h"
 #include "daemon/own/last_backup.h"
+#include "daemon/own/numbers.h"
 #include "daemon/own/retier.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/tiers_preset.h"
@@ -289,7 +291,7 @@ static void set_limits(struct node_config *config)
     X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(fetch_progress)    \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) X(audit)      \
     X(dissolution) X(list_source) X(list_reports) X(lapse_survey) X(history_index)             \
-    X(tag_example) X(transfers)
+    X(numbers) X(import_lock) X(tag_example) X(transfers)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;
@@ -360,6 +362,8 @@ void node_close(struct node **node_pointer)
     dissolution_done(node);
     audit_done(node->audit);
     lapse_survey_stop(node->lapse_survey);
+    numbers_done(node->numbers);
+    import_lock_done(node->import_lock);
     persons_done(node->persons);
     jobs_drop_all(node);
     serve_drop_all(node);

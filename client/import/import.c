@@ -39,6 +39,14 @@ static void tell_notices_early(struct import *import)
         tell_notices(import);
 }
 
+static enum exit_code lock_and_load(struct import *import, bool all)
+{
+    const enum exit_code exit_code =
+        import->apply ? lock_take(import->lock, import->options) : EXIT_OK;
+
+    return exit_code == EXIT_OK ? load_members(import, all) : exit_code;
+}
+
 /* Read the file, decide what its columns mean, and load the members to match it with. */
 static enum exit_code read_and_interpret(struct import *import)
 {
@@ -49,8 +57,8 @@ static enum exit_code read_and_interpret(struct import *import)
     if ((exit_code = open_list(import)) != EXIT_OK ||
         (exit_code = rows_decide(import)) != EXIT_OK)
         return exit_code;
-    return load_members(import, import->lapse || import->settings->compare ||
-                                    import->view.absent != NULL);
+    return lock_and_load(import, import->lapse || import->settings->compare ||
+                                     import->view.absent != NULL);
 }
 
 static enum exit_code match_and_plan(struct import *import)
@@ -74,16 +82,46 @@ static enum exit_code match_and_plan(struct import *import)
     return absent_check(import);
 }
 
+/* Match the file with the members as they are now, and plan its stale rows. */
+static enum exit_code plan_again(struct import *import)
+{
+    const uint64_t absent = import->counts.absent;
+    enum exit_code exit_code;
+
+    import->replans++;
+    import->counts.absent = 0;
+    repeats_free(&import->repeats);
+    requests_done(&import->requests);
+    if (join_init(&import->join, SORTER_MEMORY) != OK)
+        return state_no_memory(import);
+    if ((exit_code = lock_and_load(import, false)) == EXIT_OK &&
+        (exit_code = decide_matches(import)) == EXIT_OK)
+        exit_code = decide_stale_rows(import);
+    import->counts.absent = absent;
+    refusals_done(&import->stale);
+    if (exit_code != EXIT_OK && interrupted())
+        report_error(import->options, "run the same import again to make the remaining changes",
+                     "the import was interrupted");
+    return exit_code;
+}
+
 /* Send the changes.  In a dry run, the daemon only checks them. */
 static enum exit_code apply(struct import *import)
 {
     enum exit_code exit_code;
 
     tell_notices(import);
-    join_done(&import->join);
-    existing_done(&import->members);
-    if ((exit_code = send_planned(import)) != EXIT_OK || !import->apply ||
-        (exit_code = reviews_send(import)) != EXIT_OK)
+    import->counts.added = import->requests.prechecked[REQUEST_ADD];
+    import->counts.changed = import->requests.prechecked[REQUEST_CHANGE];
+    import->counts.lapsed = import->requests.prechecked[REQUEST_LAPSE];
+    precheck_note_unchecked(import);
+    do {
+        join_done(&import->join);
+        existing_done(&import->members);
+        exit_code = send_planned(import);
+    } while (exit_code == EXIT_OK && import->stale.count != 0 &&
+             (exit_code = plan_again(import)) == EXIT_OK);
+    if (exit_code != EXIT_OK || !import->apply || (exit_code = reviews_send(import)) != EXIT_OK)
         return exit_code;
     return remember_keep(import);
 }
@@ -170,6 +208,7 @@ static void conclude(struct import *import, enum exit_code exit_code, recall_att
 static enum exit_code attempt(struct session *session, const struct import_settings *settings,
                               struct recall *recall)
 {
+    CLEANUP(lock_done) struct lock lock = { 0 };
     struct options silent = { .quiet = true, .silent = true };
     struct import *import = calloc(1, sizeof *import);
     enum exit_code exit_code;
@@ -182,6 +221,7 @@ static enum exit_code attempt(struct session *session, const struct import_setti
     import->options = recall->trial ? &silent : session_options(session);
     import->settings = settings;
     import->recall = recall;
+    import->lock = settings->lock != NULL ? settings->lock : &lock;
     import->path = settings->path;
     import->fd = settings->fd;
     import->rejects.given = settings->rejects;
@@ -210,6 +250,7 @@ static enum exit_code attempt(struct session *session, const struct import_setti
     repeats_free(&import->repeats);
     requests_done(&import->requests);
     requests_done(&import->reviews);
+    refusals_done(&import->stale);
     questions_done(&import->questions);
     notices_done(&import->notices);
     free(import);

@@ -27,8 +27,9 @@ struct import_settings {
     const struct column_map *map; /* NULL: use the column names and any remembered map */
     const json_t *answers;        /* lines that are added to the map; may be NULL */
     const json_t *typed;          /* further lines, which even a dry run remembers */
-    bool prompts;  /* hold the notices back while a question can cause a restart */
-    bool asks_all; /* stop even for questions that only cost some rows */
+    bool prompts;      /* hold the notices back while a question can cause a restart */
+    bool asks_all;     /* stop even for questions that only cost some rows */
+    struct lock *lock; /* NULL, or the import lock if the caller holds it for several runs */
     struct import_view view;
     const char *remedy; /* for open questions; NULL: name the options of `import` */
 };

@@ -8,6 +8,8 @@
 #define CHAPTERCTL_STATE_H
 
 #include "client/csv/file.h"
+#include "client/import/apply/lock.h"
+#include "client/import/apply/refusals.h"
 #include "client/import/interpret/values.h"
 #include "client/import/match/join.h"
 #include "client/import/notices.h"
@@ -81,6 +83,9 @@ struct import {
     struct import_requests requests;      /* for all rows */
     struct import_requests reviews;       /* rows that need a review, with --apply */
     uint64_t number;                      /* the daemon's import number; 0: none yet */
+    struct lock *lock;
+    struct import_refusals stale; /* rows about people whom someone else has just changed */
+    unsigned replans;             /* how often such rows have been planned again */
 
     struct preview *preview;
     struct notices notices;

@@ -58,9 +58,14 @@ void warnings_add_duplicates(struct session *session, json_t *result)
 {
     const char *id = json_text(result, "id");
     json_auto_t *reply = session_look_up(session, "members.similar", "id", id);
+    json_t *known = json_object_get(result, "warnings");
     const json_t *similar;
     size_t at;
 
+    /* The daemon's own warning of this kind lacks the other member's name. */
+    for (at = json_array_size(known); reply != NULL && at-- > 0;)
+        if (strcmp(json_text(json_array_get(known, at), "code"), "likely-duplicate") == 0)
+            (void)json_array_remove(known, at);
     json_array_foreach(json_object_get(reply, "similar"), at, similar)
     {
         const json_t *member = json_object_get(similar, "member");

@@ -18,6 +18,7 @@
 #include <sodium.h>
 #include <unistd.h>
 
+#include "client/import/apply/lock.h"
 #include "client/import/read/kind.h"
 #include "client/output/json.h"
 #include "client/source/download.h"
@@ -205,6 +206,7 @@ static enum source_stop import_list(struct source_run *run, int fd)
     const json_t *stored = json_object_get(run->source, "options");
     struct options options = *session_options(run->session);
     CLEANUP(session_close) struct session *session = NULL;
+    CLEANUP(lock_done) struct lock lock = { 0 };
     json_auto_t *answers = json_array();
     struct import_settings settings = { .path = SOURCE_AUTHOR, .fd = fd };
     enum source_stop stop = judge_file(fd);
@@ -215,12 +217,15 @@ static enum source_stop import_list(struct source_run *run, int fd)
     options.quiet |= run->unattended;
     (void)json_array_extend(answers, json_object_get(stored, "answer"));
     (void)json_array_extend(answers, run->answers);
-    if (!import_settings_read(&options, stored, &settings) ||
+    /* No other import may come between the check of the list and its changes. */
+    if ((!run->dry && lock_take(&lock, &options) != EXIT_OK) ||
+        !import_settings_read(&options, stored, &settings) ||
         session_open(&options, &session) != OK ||
         (settings.rejects = fopen("/dev/null", "we")) == NULL)
         return STOP_FAILED;
     settings.apply = false;
     settings.force = true;
+    settings.lock = &lock;
     settings.answers = answers;
     session_act_for(session, SOURCE_AUTHOR);
     stop = check_and_apply(run, session, settings);

@@ -170,11 +170,10 @@ static void on_notices(void *context, struct import *import)
 static void check_removed(struct import_preview *preview, struct import *import,
                           const struct csv_row *row)
 {
-    if (!preview->knows_removed &&
-        transferred_fetch_removed(import, &preview->removed) != EXIT_OK)
+    if (!preview->knows_removed && removed_fetch(import, &preview->removed) != EXIT_OK)
         preview->failed = true;
     preview->knows_removed = true;
-    if (transferred_match(&preview->removed, import, row))
+    if (removed_match(&preview->removed, import, row))
         add_notice(preview, &(struct notice){ row->line, NULL, "adds-removed", "" });
 }
 
@@ -310,7 +309,7 @@ bool import_preview_init(struct import_preview *preview)
 
 void import_preview_done(struct import_preview *preview)
 {
-    transferred_done(&preview->removed);
+    removed_done(&preview->removed);
     json_decref(preview->object);
     json_decref(preview->totals);
     preview->object = preview->totals = NULL;

@@ -10,7 +10,7 @@
 #include <jansson.h>
 
 #include "client/import/import.h"
-#include "client/import/plan/transferred.h"
+#include "client/import/plan/removed.h"
 
 /* The object has the following keys.  The lists of rows and notices are limited in length.
  *
@@ -38,7 +38,7 @@ struct import_preview {
     uint64_t shown[PLAN_REJECT + 1]; /* rows per action */
     uint64_t asked;                  /* rows that wait for a review */
     uint64_t noticed;                /* offset of the next notice */
-    struct transferred removed;      /* members removed after the file was saved */
+    struct removed removed;          /* members removed after the file was saved */
     bool knows_removed;
     bool failed; /* out of memory, or a request failed */
 };

@@ -3,8 +3,8 @@
 #ifndef CHAPTERD_AUDIT_STATE_H
 #define CHAPTERD_AUDIT_STATE_H
 
+#include "daemon/own/id_table.h"
 #include "daemon/own/typed_records.h"
-#include "daemon/transfers/id_table.h"
 
 enum audit_rule {
     AUDIT_NUMBER_TWICE,

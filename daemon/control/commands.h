@@ -74,7 +74,8 @@
     X("members.removed", control_members_removed,                                              \
       TAKES(chapter) | TAKES(cursor) | TAKES(limit) | TAKES(search), 0, READS)                 \
     X("members.apply", control_members_apply,                                                  \
-      TAKES(brief) | TAKES(confirm) | TAKES(import) | TAKES(ops), TAKES(ops), WRITES)          \
+      TAKES(brief) | TAKES(confirm) | TAKES(import) | TAKES(ops) | TAKES(plan), TAKES(ops),    \
+      WRITES)                                                                                  \
     X("members.save", control_members_save,                                                    \
       TAKES(again) | TAKES(by) | TAKES(confirm) | TAKES(fields) | TAKES(id) | TAKES(remove) |  \
           TAKES(versions),                                                                     \
@@ -127,6 +128,7 @@
     X("import.edits", control_import_edits, TAKES(cursor) | TAKES(since), TAKES(since), READS) \
     X("import.limits", control_import_limits, 0, 0, READS)                                     \
     X("import.list", control_import_list, 0, 0, READS)                                         \
+    X("import.lock", control_import_lock, 0, 0, READS)                                         \
     X("import.undo", control_import_undo, TAKES(cursor) | TAKES(import) | TAKES(time),         \
       TAKES(import), WRITES)                                                                   \
     X("log", control_log,                                                                      \

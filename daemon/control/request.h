@@ -95,6 +95,7 @@ enum argument_form {
     X(order, FORM_LIST)                                                                        \
     X(outcome, FORM_TEXT)                                                                      \
     X(paid, FORM_DATE)                                                                         \
+    X(plan, FORM_UINT)                                                                         \
     X(position, FORM_TEXT)                                                                     \
     X(private, FORM_BOOL)                                                                      \
     X(read_only, FORM_BOOL)                                                                    \

@@ -6,9 +6,9 @@
 #include "daemon/members/lapse.h"
 #include "daemon/members/merge.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/gate.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
-#include "daemon/own/write.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/rows.h"
 #include "daemon/transfers/transfers.h"
@@ -273,7 +273,7 @@ static enum status take_in(struct node *node, struct handover *handover,
         memcmp(same, offer->member, ID_SIZE) != 0)
         return OK;
     memcpy(op.id, offer->member, ID_SIZE);
-    if ((status = write_apply(node, &op, HISTORY_BY_TRANSFER, &result)) != OK)
+    if ((status = gate_apply(node, &op, HISTORY_BY_TRANSFER, &result)) != OK)
         return status;
     if (result.status != OK)
         return result.status == TOO_LARGE ? TOO_LARGE : OK;
@@ -334,7 +334,7 @@ static enum status refill(struct node *node, const struct change *row)
     transfer_write_fields(&writer, &(struct transfer){ .seq = 0 }, mp_writer_bytes(&merged));
     op.fields = mp_writer_bytes(&writer);
     memcpy(op.id, row->id, ID_SIZE);
-    return write_apply(node, &op, HISTORY_BY_TRANSFER, &result);
+    return gate_apply(node, &op, HISTORY_BY_TRANSFER, &result);
 }
 
 enum status handover_refill(struct node *node, const struct roster_entry *chapter)

@@ -10,12 +10,13 @@
 #include "daemon/members/reviews.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/gate.h"
 #include "daemon/own/history.h"
 #include "daemon/own/horizon.h"
 #include "daemon/own/merges.h"
 #include "daemon/own/trail.h"
-#include "daemon/own/write.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/gone.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/roster.h"
@@ -100,7 +101,10 @@ static enum status note_version(struct node *node, const uint8_t id[ID_SIZE],
     for (int tier = 0; tier < TIERS_ALL; tier++)
         if (mp_map_get_text(values[tier], "name", &text))
             (void)slice_copy_text(text, name, sizeof name);
-    if ((status = erased_note_traits(node, id, values, who)) != OK || name[0] == '\0')
+    /* Someone who did not ask to be erased may simply rejoin, so only lists are checked. */
+    status = strcmp(who, ERASED_BY_RULE) == 0 ? gone_note(node, id, values, false)
+                                              : erased_note_traits(node, id, values, who);
+    if (status != OK || name[0] == '\0')
         return status;
     return files_forget_name(node, name);
 }
@@ -354,9 +358,11 @@ enum status erase_prepare_office(struct node *node, const uint8_t id[ID_SIZE])
 
 static enum status remove_it(struct node *node, const uint8_t id[ID_SIZE], uint64_t *out_seq)
 {
-    static const uint8_t nil[] = { 0xc0 };
     const struct write_scratch *scratch = &node->batch->scratch;
-    struct change change = { .type = RECORD_MEMBER };
+    struct write_op op = {
+        .remove = true, .erases = true, .has_id = true, .type = RECORD_MEMBER
+    };
+    struct write_result result;
     enum status status;
 
     *out_seq = scratch->old_seq;
@@ -366,11 +372,9 @@ static enum status remove_it(struct node *node, const uint8_t id[ID_SIZE], uint6
         *out_seq = feeds_own(node)->stored.tier[TIER_FEDERATION].horizon;
         return tell_anew(node);
     }
-    memcpy(change.id, id, ID_SIZE);
-    change.value[TIER_FEDERATION] = slice_of(nil, sizeof nil);
-    change.value[TIER_HQ] = slice_of(nil, sizeof nil);
-    status = write_put(node, &change);
-    *out_seq = change.seq;
+    memcpy(op.id, id, ID_SIZE);
+    status = gate_apply(node, &op, "", &result);
+    *out_seq = result.seq;
     return status;
 }
 

@@ -16,7 +16,8 @@
  * map of fields, followed by the id of the transfer. */
 #include "daemon/members/imports.h"
 #include "daemon/own/batch.h"
-#include "daemon/own/write.h"
+#include "daemon/own/gate.h"
+#include "daemon/own/membership.h"
 #include "daemon/records/expiry.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
@@ -434,8 +435,9 @@ bool import_mark_read(const struct history_entry *entry, struct import_mark *out
 
 /* --- changes ------------------------------------------------------------------------------ */
 
-enum status imports_apply(struct node *node, struct import *import, const struct write_op *op,
-                          const char *who, struct write_result *out_result)
+static enum status apply_marked(struct node *node, struct import *import,
+                                const struct write_op *op, const char *who,
+                                struct write_result *out_result)
 {
     struct write_op imported = *op;
     uint64_t before = 0;
@@ -443,7 +445,7 @@ enum status imports_apply(struct node *node, struct import *import, const struct
     enum status status;
 
     if (import == NULL)
-        return write_apply(node, op, who, out_result);
+        return gate_apply(node, op, who, out_result);
     if (turn_write(node) == NULL)
         return node->turn->error;
     if ((status = store_last_history(&node->turn->txn, &before)) != OK)
@@ -451,7 +453,7 @@ enum status imports_apply(struct node *node, struct import *import, const struct
     /* A range has one author for the changes and their marks. */
     if (import->action == BULK_NONE && strcmp(who, import->who) == 0)
         imported.import = import->number;
-    status = write_apply(node, &imported, who, out_result);
+    status = gate_apply(node, &imported, who, out_result);
     if (status != OK || out_result->status != OK)
         return status;
     if (out_result->marked) {
@@ -462,4 +464,31 @@ enum status imports_apply(struct node *node, struct import *import, const struct
     if ((status = store_last_history(&node->turn->txn, &after)) == OK && after != before)
         status = append_mark(node, import, op, out_result->id);
     return turn_check(node, status);
+}
+
+enum status imports_apply(struct node *node, struct import *import, const struct write_op *op,
+                          const char *who, struct write_result *out_result)
+{
+    static const char no_number[] = "\x81\xab"
+                                    "external_id\xc0";
+    enum status status = apply_marked(node, import, op, who, out_result);
+
+    while (status == OK && out_result->status == AGAIN) {
+        struct write_op clear = { .exact = true,
+                                  .has_id = true,
+                                  .type = RECORD_MEMBER,
+                                  .planned = op->planned,
+                                  .fields = slice_of_text(no_number) };
+
+        memcpy(clear.id, out_result->number_holder, ID_SIZE);
+        if ((status = apply_marked(node, import, &clear, who, out_result)) != OK ||
+            out_result->status != OK)
+            break;
+        status = apply_marked(node, import, op, who, out_result);
+        if (out_result->status == OK) {
+            out_result->warnings |= 1u << WARNING_NUMBER_MOVED;
+            memcpy(out_result->number_holder, clear.id, ID_SIZE);
+        }
+    }
+    return status;
 }

@@ -82,7 +82,7 @@ enum status imports_bulk_before(struct node *node, uint64_t before,
 /* Store an import's record.  Call this after each run of changes, so that the counts are
  * committed together with the changes. */
 enum status imports_put(struct node *node, const struct import *import) MUST_CHECK;
-/* Call write_apply() and mark the change as part of `import`, which may be NULL. */
+/* Call gate_apply() and mark the change as part of `import`, which may be NULL. */
 enum status imports_apply(struct node *node, struct import *import, const struct write_op *op,
                           const char *who, struct write_result *out_result) MUST_CHECK;
 /* Record that a bulk change has offered a member to another chapter. */

@@ -7,10 +7,10 @@
 #include "daemon/members/lapse.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/gate.h"
 #include "daemon/own/lapse_survey.h"
 #include "daemon/own/membership.h"
 #include "daemon/own/provisional.h"
-#include "daemon/own/write.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/signing.h"
@@ -186,7 +186,7 @@ static enum status set_status(struct node *node, struct write_op op, const uint8
     op.type = RECORD_MEMBER;
     op.fields = mp_writer_bytes(&writer);
     memcpy(op.id, id, ID_SIZE);
-    if ((status = write_apply(node, &op, who, out_result)) == OK && out_result->status != OK)
+    if ((status = gate_apply(node, &op, who, out_result)) == OK && out_result->status != OK)
         log_event(LOG_WARNING, "event=lapse_refused status=%s",
                   status_name(out_result->status));
     return status;

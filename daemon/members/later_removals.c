@@ -16,8 +16,7 @@ static enum status collect(void *context, uint64_t number, uint64_t time_s, stru
     (void)time_s;
     if (number <= removals->after)
         return AGAIN;
-    if (!history_read_head(value, &entry) || !history_is_removal(&entry) ||
-        (removals->only_transfers && !slice_is_text(entry.who, HISTORY_BY_TRANSFER)))
+    if (!history_read_head(value, &entry) || !history_is_removal(&entry))
         return OK;
     if (removals->count == removals->capacity) {
         const size_t capacity = removals->count == 0 ? CAPACITY_MIN : 2 * removals->count;

@@ -10,10 +10,9 @@
 
 struct store_txn;
 
-/* Set the first two members, and zero the others. */
+/* Set the first member, and zero the others. */
 struct later_removals {
     uint64_t after; /* the number of a history entry */
-    bool only_transfers;
     bool loaded;
     uint8_t (*ids)[ID_SIZE]; /* sorted */
     size_t count;

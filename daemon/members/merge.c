@@ -5,8 +5,8 @@
 #include "daemon/members/merge.h"
 #include "daemon/members/merge_fields.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/gate.h"
 #include "daemon/own/merges.h"
-#include "daemon/own/write.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/removals.h"
 #include "daemon/turn/log.h"
@@ -36,6 +36,7 @@ static enum status refuse(struct write_result *result, struct refusal refusal,
 static struct write_op op_on(const uint8_t id[ID_SIZE], const struct mp_writer *fields)
 {
     struct write_op op = { .again = true,
+                           .shares_number = true,
                            .has_id = true,
                            .type = RECORD_MEMBER,
                            .remove = fields == NULL,
@@ -86,7 +87,7 @@ static enum status plan(struct node *node, struct merge *merge, const uint8_t ke
 
     op.trial = true;
     if ((status = merge->merged.status) == OK)
-        status = write_apply(node, &op, "", result);
+        status = gate_apply(node, &op, "", result);
     result->warnings |= warnings;
     return turn_check(node, status);
 }

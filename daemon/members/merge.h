@@ -5,7 +5,7 @@
  * chapter already has.  A merge is a bulk change (imports.h) that removes one record and edits
  * the other.  merge_fields.h chooses the values, and own/merges.h keeps the link.
  *
- * The functions that take a struct write_result return OK after a refusal, as write_apply()
+ * The functions that take a struct write_result return OK after a refusal, as gate_apply()
  * does.  No member has then been changed. */
 #ifndef CHAPTERD_MEMBERS_MERGE_H
 #define CHAPTERD_MEMBERS_MERGE_H

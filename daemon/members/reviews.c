@@ -49,6 +49,7 @@ static enum status decode(const char *name, struct slice value, struct review *o
     out->time_s = mp_read_uint(&reader, UINT64_MAX);
     out->import = mp_read_uint(&reader, UINT64_MAX);
     out->has_member = !mp_take_nil(&reader);
+    memset(out->member, 0, ID_SIZE);
     if (out->has_member)
         mp_read_bin_exact(&reader, out->member, ID_SIZE);
     out->reason = mp_read_str(&reader, SIZE_MAX);
@@ -180,6 +181,7 @@ static enum status write(struct node *node, const struct review *review, bool sa
     struct write_op op = { .listed = true,
                            .whole_row = true,
                            .has_id = true,
+                           .other_than = review->member,
                            .type = RECORD_MEMBER,
                            .fields = review->fields };
     struct import import;

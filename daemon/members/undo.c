@@ -5,8 +5,9 @@
 #include "daemon/members/undo.h"
 #include "daemon/members/tagging.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/gate.h"
+#include "daemon/own/membership.h"
 #include "daemon/own/merges.h"
-#include "daemon/own/write.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/expiry.h"
 #include "daemon/turn/state.h"
@@ -29,6 +30,7 @@ void undo_done(struct undo *undo)
     free(undo->buffers);
     undo->buffers = NULL;
     later_removals_done(&undo->later);
+    returns_cache_done(&undo->cache);
 }
 
 static struct slice copy(uint8_t buffer[HISTORY_ENTRY_SIZE_MAX], struct slice bytes)
@@ -96,14 +98,41 @@ static void tell_refusal(struct node *node, struct undo *undo, const uint8_t id[
          result->error != NULL ? result->error : status_text(result->status));
 }
 
-static enum status apply(struct node *node, struct undo *undo, const struct write_op *op)
+/* Report a field that the gate has kept. */
+static void tell_kept(struct node *node, struct undo *undo, const struct write_op *op,
+                      const char *field, const char *reason)
+{
+    const struct slice *now = node->batch->scratch.old;
+    struct undo_left left = { .name = history_field(now, slice_of_text("name")),
+                              .field = slice_of_text(field),
+                              .now = history_field(now, slice_of_text(field)),
+                              .before = mp_map_get(op->fields, field),
+                              .reason = reason,
+                              .code = "changed" };
+
+    if (left.name.size == 0)
+        left.name = mp_map_get(op->fields, "name");
+    memcpy(left.id, op->id, ID_SIZE);
+    undo->visit(undo->context, &left);
+}
+
+static enum status apply(struct node *node, struct undo *undo, struct write_op *op)
 {
     struct write_result result;
-    const enum status status = imports_apply(node, &undo->by, op, undo->who, &result);
+    enum status status;
 
-    if (status == OK && result.status != OK)
+    op->cache = &undo->cache;
+    if ((status = imports_apply(node, &undo->by, op, undo->who, &result)) != OK)
+        return status;
+    if (result.status != OK) {
         tell_refusal(node, undo, op->id, &result);
-    return status;
+        return OK;
+    }
+    if (result.warnings & 1u << WARNING_RENEWAL_KEPT)
+        tell_kept(node, undo, op, "status", "stays, because the member has renewed since");
+    if (result.warnings & 1u << WARNING_NUMBER_DROPPED)
+        tell_kept(node, undo, op, "external_id", "now belongs to another member");
+    return OK;
 }
 
 static struct write_op op_on(const uint8_t id[ID_SIZE])
@@ -133,19 +162,18 @@ static enum status remove_added(struct node *node, struct undo *undo,
     return apply(node, undo, &op);
 }
 
-/* Check whether the absent member in the scratch area has been back since this removal.  For an
- * import only a transfer counts, because undoing its undo removes the members again. */
+/* Check whether the absent member in the scratch area has been back since this removal.  That
+ * does not count for an import, because undoing its undo removes the members again. */
 static enum status has_left_again(struct node *node, struct undo *undo,
                                   const struct history_entry *removal, bool *out_left)
 {
     const struct write_scratch *scratch = &node->batch->scratch;
     const bool is_import = undo->undone.action == BULK_NONE;
 
-    *out_left = scratch->old_seq != removal->seq;
-    if (scratch->exists && !(is_import && *out_left))
+    *out_left = !is_import && scratch->old_seq != removal->seq;
+    if (scratch->exists || is_import)
         return OK;
     undo->later.after = undo->undone.last;
-    undo->later.only_transfers = is_import;
     return later_removals_have(&undo->later, &node->turn->txn, removal->id, out_left);
 }
 
@@ -267,6 +295,16 @@ static size_t sort_fields(struct undo *undo, const struct import_mark *mark,
     return back;
 }
 
+static bool end_date_changed_since(const struct import_mark *mark,
+                                   const struct history_entry *change,
+                                   const struct slice now[TIERS_ALL])
+{
+    const struct slice field = slice_of_text("expires");
+
+    return fate_of(mp_map_get(mark->fields, "expires"), history_field(now, field),
+                   history_field(change->before, field)) == FIELD_STAYS;
+}
+
 static enum status put_fields_back(struct node *node, struct undo *undo,
                                    const struct import_mark *mark,
                                    const struct history_entry *change)
@@ -288,6 +326,8 @@ static enum status put_fields_back(struct node *node, struct undo *undo,
         return undo_edited(node, undo, mark->id);
     if ((count = sort_fields(undo, mark, change, scratch->old, fields)) == 0)
         return OK;
+    if (end_date_changed_since(mark, change, scratch->old))
+        op.age = AGE_OLDER;
     mp_writer_init(&writer, undo->buffers->fields, sizeof undo->buffers->fields);
     mp_write_map(&writer, count);
     for (size_t i = 0; i < count; i++) {
@@ -342,7 +382,7 @@ enum status undo_next(struct node *node, struct undo *undo)
 struct removal {
     const uint8_t *id;
     struct expiry_limit limit;
-    bool by_transfer; /* the removal must have been a transfer, instead of must not */
+    bool by_transfer; /* the removal must have been a transfer */
     bool found;
     uint8_t entry[HISTORY_ENTRY_SIZE_MAX];
     size_t size;
@@ -393,16 +433,9 @@ static enum status put_member_back(struct node *node, struct removal *removal, c
         out_result->error = "that member was removed here after the transfer";
         return OK;
     }
-    if (!removal->by_transfer && slice_is_text(entry.who, HISTORY_BY_TRANSFER)) {
-        out_result->status = REFUSED;
-        out_result->refusal = REFUSAL("moved-away");
-        out_result->error = "that member was transferred to another chapter and would be "
-                            "counted twice; ask that chapter to transfer them back";
-        return OK;
-    }
     op.fields = mp_writer_bytes(&writer);
-    op.again = removal->by_transfer;
-    return write_apply(node, &op, who, out_result);
+    op.again = op.transfers = removal->by_transfer;
+    return gate_apply(node, &op, who, out_result);
 }
 
 /* Refuse early if it is clear, without searching the history, that the member cannot be

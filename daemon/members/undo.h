@@ -9,6 +9,7 @@
 
 #include "daemon/members/imports.h"
 #include "daemon/members/later_removals.h"
+#include "daemon/own/returns.h"
 
 /* A change that is not reverted.  Values are raw MessagePack, with size 0 for none. */
 struct undo_left {
@@ -32,6 +33,7 @@ struct undo {
     /* undo_done() frees these. */
     struct undo_buffers *buffers;
     struct later_removals later;
+    struct returns_cache cache;
 };
 
 /* Revert one change, newest first, except for the parts that have been changed since.  Returns

@@ -28,6 +28,8 @@ struct own_batch {
     uint8_t random[4096]; /* for salts and ids, to avoid a system call for each */
     size_t random_left;
     struct uuid_maker ids;
+    char refusal[256]; /* the texts to which the last write_result may point */
+    char refusal_chapter[CODE_SIZE];
 };
 
 /* Return true if the turn has begun a batch that is not signed yet. */

@@ -204,6 +204,18 @@ struct field_edit fields_edit(struct write_scratch *scratch, const char *name)
                                     field->dropped ? SLICE_NONE : text_or_none(field->raw) };
 }
 
+void fields_revert(struct write_scratch *scratch, const char *name)
+{
+    struct write_field *field = find_field(scratch, slice_of_text(name));
+
+    if (field == NULL || !field->given)
+        return;
+    field->raw = field->old_raw;
+    field->tier = field->old_tier;
+    field->dropped = field->old_raw.size == 0;
+    field->given = false;
+}
+
 void fields_set_status(struct write_scratch *scratch, enum member_status status)
 {
     struct write_field *field = find_field(scratch, slice_of_text("status"));
@@ -258,7 +270,7 @@ bool fields_merge(struct write_scratch *scratch, struct slice fields,
     for (int tier = 0; tier < TIERS_ALL; tier++)
         take_old(scratch, (enum tier)tier);
     /* A recovery can lose a member's name.  That member must still lapse and renew. */
-    name_was_lost = scratch->exists && !scratch->removed && !field_is(scratch, "name", &name);
+    name_was_lost = fields_is_present(scratch) && !field_is(scratch, "name", &name);
     mp_reader_init(&reader, fields);
     count = mp_read_map(&reader, RECORD_FIELDS_MAX);
     for (size_t i = 0; i < count; i++) {
@@ -349,7 +361,7 @@ bool fields_pack(struct write_scratch *scratch, uint64_t now_s, bool *out_publis
                  bool *out_any, struct write_result *out_result)
 {
     static const char *const too_large = "the member's record would be larger than 16 KiB";
-    const bool present = scratch->exists && !scratch->removed;
+    const bool present = fields_is_present(scratch);
     uint8_t updated[9];
     struct mp_writer writer;
     bool published;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* fields.h - Validate an edit of a member and merge it with the member's existing fields.
  *
- * write.c calls this module for each member that is added or edited.  The result is one packed
+ * The gate calls this module for each member that is added or edited.  The result is one packed
  * value for each visibility level (tier): all nodes, headquarters only, or this chapter
  * only. */
 #ifndef CHAPTERD_OWN_FIELDS_H
@@ -15,7 +15,7 @@ struct write_result {
     enum status status;
     uint8_t id[ID_SIZE];
     uint64_t seq;
-    const char *error;              /* static message for the user if `status` is not OK */
+    const char *error;              /* if `status` is not OK; valid until the next write */
     char field[FIELD_NAME_MAX + 1]; /* the field that the error is about, or "" */
     struct refusal refusal;         /* the error's cause and limit, if it has a cause code */
     bool marked;                    /* the history already has the mark of write_op.import */
@@ -26,8 +26,10 @@ struct write_result {
     /* The outcome of the rule in membership.h. */
     enum member_status status_before; /* NONE for a new member */
     enum member_status status_after;
-    bool status_followed; /* the expiry date decided the status */
-    unsigned warnings;    /* one bit for each enum membership_warning */
+    bool status_followed;           /* the expiry date decided the status */
+    unsigned warnings;              /* one bit for each enum membership_warning */
+    uint8_t number_holder[ID_SIZE]; /* the other member, for a warning about the number */
+    char adopted_from[CODE_SIZE]; /* the revoked chapter that has this id (adoption.h), or "" */
 };
 
 struct write_field {
@@ -67,6 +69,11 @@ struct field_edit {
     struct slice text;
 };
 
+static inline bool fields_is_present(const struct write_scratch *scratch)
+{
+    return scratch->exists && !scratch->removed;
+}
+
 void fields_clear(struct write_scratch *scratch);
 /* Copy one tier's previous value out of the store's memory map. */
 void fields_keep(struct write_scratch *scratch, enum tier tier, struct slice value);
@@ -86,6 +93,8 @@ bool fields_merge(struct write_scratch *scratch, struct slice fields,
                   struct write_result *out_result);
 /* Describe a field after fields_merge(). */
 struct field_edit fields_edit(struct write_scratch *scratch, const char *name);
+/* Take back the edit of one field after fields_merge(). */
+void fields_revert(struct write_scratch *scratch, const char *name);
 /* Replace the status after fields_merge(). */
 void fields_set_status(struct write_scratch *scratch, enum member_status status);
 /* Pack the three tiers' values.  Sets `*out_any` if anything has changed.  Sets

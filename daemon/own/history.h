@@ -48,7 +48,7 @@ struct slice history_field(const struct slice values[TIERS_ALL], struct slice na
 /* Like history_field(), but return the field's text. */
 struct slice history_text(const struct slice values[TIERS_ALL], const char *name);
 /* Write all fields, except those that the daemon sets, as one map suitable for
- * write_apply(). */
+ * gate_apply(). */
 enum status history_fields(const struct slice values[TIERS_ALL],
                            struct mp_writer *writer) MUST_CHECK;
 /* Hash a version's fields, ignoring their tiers and `updated`, so that versions can be

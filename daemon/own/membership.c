@@ -123,7 +123,7 @@ void membership_apply(struct node *node, struct write_scratch *scratch,
     /* own/lapse_rule.h needs the day on which a past date was entered, in any tier. */
     scratch->sets_updated = change.date_changed && result->status_after == MEMBER_ACTIVE &&
                             has_ended(expiry, &dates);
-    result->warnings =
+    result->warnings |=
         expiry_warnings(&change, expires.given, expiry, result->status_after, &dates);
     if (joined.given && dates.by_clock != 0 && date_of(joined.text) > dates.by_clock)
         result->warnings |= 1u << WARNING_JOINS_LATER;

@@ -2,7 +2,7 @@
 /* membership.h - Decide how a member's status follows the expiry date, and how long a renewal
  * runs.
  *
- * write.c applies this rule to every addition and edit of a member, whichever program sent it.
+ * The gate applies this rule to every addition and edit of a member, whichever program sent it.
  * Undo, restore and lapsing bypass it.  An import's preview gets the rule's answers through the
  * command "members.status_rule".  members/lapse.h lapses members as time passes. */
 #ifndef CHAPTERD_OWN_MEMBERSHIP_H
@@ -41,13 +41,20 @@ struct membership_source {
 
 /* Things that the writer should know, although the write succeeded. */
 enum membership_warning {
-    WARNING_JOINS_LATER,  /* the join date is in the future */
-    WARNING_STILL_LAPSED, /* the write names an expiry date, but the member stays lapsed */
-    WARNING_STATUS_KEPT,  /* the member is paid up, but stays pending, suspended or left */
-    WARNING_OVERDUE,      /* the member is active, but the expiry date has passed */
-    WARNING_END_GAINED,   /* a merge gave an end date to a membership without one */
-    WARNING_CUT_OFF,      /* an unsubscription cannot reach HQ during a suspension */
-    WARNING_MAIL_KEPT,    /* another program's record did not end an unsubscription */
+    WARNING_JOINS_LATER,    /* the join date is in the future */
+    WARNING_STILL_LAPSED,   /* the write names an expiry date, but the member stays lapsed */
+    WARNING_STATUS_KEPT,    /* the member is paid up, but stays pending, suspended or left */
+    WARNING_OVERDUE,        /* the member is active, but the expiry date has passed */
+    WARNING_END_GAINED,     /* a merge gave an end date to a membership without one */
+    WARNING_CUT_OFF,        /* an unsubscription cannot reach HQ during a suspension */
+    WARNING_MAIL_KEPT,      /* another program's record did not end an unsubscription */
+    WARNING_RENEWAL_KEPT,   /* an older record did not replace the status and the expiry date */
+    WARNING_ENDS_EARLIER,   /* another program's record has shortened the membership */
+    WARNING_LAPSES_PAID,    /* another program's record has lapsed a paid-up member */
+    WARNING_RENAMED,        /* a write by number has changed the member's name */
+    WARNING_NUMBER_SHARED,  /* another member has the same number */
+    WARNING_NUMBER_MOVED,   /* another member has lost the number */
+    WARNING_NUMBER_DROPPED, /* the member did not get their former number back */
     WARNING_COUNT
 };
 

@@ -4,9 +4,9 @@
 #include "daemon/own/retier.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/gate.h"
 #include "daemon/own/horizon.h"
 #include "daemon/own/tiers.h"
-#include "daemon/own/write.h"
 #include "daemon/records/day_start.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -78,7 +78,7 @@ static enum status put_anew(struct node *node, const uint8_t id[ID_SIZE])
     enum status status;
 
     memcpy(op.id, id, ID_SIZE);
-    if ((status = write_apply(node, &op, "tiers", &result)) != OK)
+    if ((status = gate_apply(node, &op, "tiers", &result)) != OK)
         return status;
     if (result.status != OK) {
         node->tier_config->refused++;

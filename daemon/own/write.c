@@ -1,22 +1,19 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* write.c - Validate, merge, number and store this node's own changes, one at a time.
+/* write.c - Number and store this node's own changes, one at a time.
  *
- * write_put() creates the rows of this node's feed.  Rows are also written by records/apply.c,
+ * put_row() creates the rows of this node's feed.  Rows are also written by records/apply.c,
  * sync/staging.c, recovery/retained_offers.c and recovery/rejoin.c. */
 #include "daemon/own/write.h"
 #include "daemon/core/census.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
-#include "daemon/own/expected.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/history.h"
 #include "daemon/own/lapse_survey.h"
-#include "daemon/own/membership.h"
 #include "daemon/own/provisional.h"
 #include "daemon/own/tiers.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
-#include "daemon/records/erased.h"
 #include "daemon/records/expiry.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/removals.h"
@@ -82,7 +79,7 @@ static const struct slice *old_member(const struct write_scratch *scratch)
     return whole ? scratch->old : NULL;
 }
 
-enum status write_put(struct node *node, struct change *change)
+static enum status put_row(struct node *node, struct change *change)
 {
     struct own_batch *batch = node->batch;
     struct node_feed *own = feeds_own(node);
@@ -125,6 +122,12 @@ enum status write_put(struct node *node, struct change *change)
     if (batch->changes >= TURN_WRITES_MAX || batch->bytes >= EVENT_FILL_SIZE)
         return batch_sign(node);
     return OK;
+}
+
+enum status write_put(struct node *node, struct change *change)
+{
+    ASSERT(change->type != RECORD_MEMBER);
+    return put_row(node, change);
 }
 
 enum status write_load(struct node *node, const uint8_t id[ID_SIZE])
@@ -180,16 +183,6 @@ bool write_belongs_elsewhere(struct node *node, const uint8_t id[ID_SIZE])
 bool write_held_by_current(struct node *node, const uint8_t id[ID_SIZE])
 {
     return is_in_other_feed(node, id, false);
-}
-
-/* A member whom this chapter has removed may since have been taken in by another chapter. */
-static bool is_taken(struct node *node, const struct write_op *op)
-{
-    const struct write_scratch *scratch = &node->batch->scratch;
-
-    if (!op->has_id || op->transfers || (scratch->exists && !scratch->removed))
-        return false;
-    return is_in_other_feed(node, op->id, !op->adopts && !scratch->exists);
 }
 
 /* R23.1: part of the limit is reserved for tallies, offices and transfers. */
@@ -273,8 +266,7 @@ static bool take_room(const struct node *node, bool new_member, struct write_usa
     return true;
 }
 
-/* `trials` is the size that earlier trials have reached, or NULL for the feed's real size. */
-static bool is_over_quota(const struct node *node, bool new_member, struct write_usage *trials)
+bool write_is_over_quota(const struct node *node, bool new_member, struct write_usage *trials)
 {
     struct write_usage real = usage_of(node->batch->sum);
 
@@ -325,170 +317,54 @@ static enum status record_put(struct node *node, const struct write_op *op, cons
     return store_append_addition(&node->turn->txn, &addition);
 }
 
-static enum status result_error(struct write_result *result, struct refusal refusal,
-                                enum status status, const char *error)
+static enum status put_again(struct node *node, struct change change, uint64_t *out_seq)
 {
-    result->status = status;
-    result->error = error;
-    result->refusal = refusal;
-    return OK;
-}
-
-static enum status apply_removal(struct node *node, const struct write_op *op, const char *who,
-                                 struct write_result *out_result)
-{
-    static const uint8_t nil[] = { 0xc0 };
-    const struct write_scratch *scratch = &node->batch->scratch;
-    struct change change = { .type = scratch->type };
     enum status status;
 
-    if (!scratch->exists || scratch->removed)
-        return result_error(out_result, REFUSAL("no-member"), NOT_FOUND,
-                            "this chapter has no member with that id");
-    if (scratch->type != op->type)
-        return result_error(out_result, REFUSAL("no-member"), REFUSED,
-                            "that id does not belong to a member");
-    memcpy(change.id, op->id, ID_SIZE);
-    change.value[TIER_FEDERATION] = slice_of(nil, sizeof nil);
-    change.value[TIER_HQ] = slice_of(nil, sizeof nil);
-    if ((status = append_history(node, op->id, "remove", who, node->batch->seq + 1)) != OK ||
-        (status = store_put_private(&node->turn->txn, op->id, SLICE_NONE)) != OK ||
-        (status = write_put(node, &change)) != OK)
-        return status;
-    out_result->seq = change.seq;
-    return OK;
-}
-
-static const struct {
-    const char *field;
-    enum erased_kind kind;
-} traits[] = { { "email", ERASED_EMAIL },
-               { "external_id", ERASED_EXTERNAL_ID },
-               { "name", ERASED_NAME } };
-
-const char *write_erased_field(size_t index)
-{
-    return index < sizeof traits / sizeof traits[0] ? traits[index].field : NULL;
-}
-
-/* Find a field whose value matches an erased person.  The name is compared only for a new
- * member without an e-mail address or external id, where nothing else tells people apart. */
-static enum status find_erased(struct node *node, const struct write_op *op,
-                               const char **out_field, enum erased_how *out_erased)
-{
-    struct write_scratch *scratch = &node->batch->scratch;
-    const bool is_new = op->screen || !scratch->exists || scratch->removed;
-    bool told_apart = false;
-    enum status status = OK;
-
-    *out_erased = ERASED_NOT;
-    for (size_t i = 0; i < sizeof traits / sizeof traits[0] && status == OK; i++) {
-        struct slice text;
-
-        if ((traits[i].kind == ERASED_NAME && (told_apart || !is_new)) ||
-            !(op->screen ? mp_map_get_text(op->fields, traits[i].field, &text)
-                         : fields_new_text(scratch, traits[i].field, &text)) ||
-            text.size == 0)
-            continue;
-        told_apart = true;
-        status = erased_find(node, traits[i].kind, text, out_erased);
-        if (status == OK && *out_erased == ERASED_NOT && traits[i].kind == ERASED_NAME)
-            status = erased_find_respelled(node, text, out_erased);
-        if (status != OK || *out_erased != ERASED_NOT) {
-            *out_field = traits[i].field;
-            return status;
-        }
-    }
+    lapse_survey_stop(node->lapse_survey); /* the caller may have replaced the local fields */
+    status = append_history(node, change.id,
+                            value_is_removal(change.value[TIER_FEDERATION]) ? "remove again"
+                                                                            : "put again",
+                            "recovery", node->batch->seq + 1);
+    if (status == OK && (status = put_row(node, &change)) == OK)
+        *out_seq = change.seq;
     return status;
 }
 
-/* Refuse to add an erased person again by accident. */
-static enum status check_erased(struct node *node, const struct write_op *op,
-                                struct write_result *out_result)
+enum status write_admitted(struct node *node, const struct write_op *op, const char *who,
+                           bool published, struct write_result *result)
 {
-    enum erased_how erased;
-    const char *field = "";
-    const enum status status = find_erased(node, op, &field, &erased);
-
-    if (status != OK || erased == ERASED_NOT)
-        return status;
-    (void)slice_copy_text(slice_of_text(field), out_result->field, sizeof out_result->field);
-    return result_error(
-        out_result, REFUSAL("matches-erased"), REFUSED,
-        erased == ERASED_HERE
-            ? "matches a person who was erased from this chapter; if they have rejoined or "
-              "this is someone else, use chapterctl members add --again"
-            : "matches a person who was erased or removed after the restored copy was made; if "
-              "they have rejoined or this is someone else, use chapterctl members add --again");
-}
-
-static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
-                             const struct write_op *op, const char *who,
-                             struct write_result *out_result)
-{
-    struct write_scratch *scratch = &node->batch->scratch;
+    static const uint8_t nil[] = { 0xc0 };
+    const struct write_scratch *scratch = &node->batch->scratch;
+    const struct slice local = op->remove ? SLICE_NONE : fields_value(scratch, TIER_CHAPTER);
     struct change change = { .type = op->type };
-    /* A member released for a transfer must always fit, so transfers may use the reserve
-     * too. */
-    const bool may_use_reserve =
-        (scratch->exists && !scratch->removed) || (op->transfers && !op->trial);
-    bool published = false;
-    bool any = false;
-    enum status status;
+    enum status status = OK;
 
-    if (scratch->exists && scratch->type != op->type)
-        return result_error(out_result, REFUSAL("no-member"), REFUSED,
-                            "that id does not belong to a member");
-    if (!fields_merge(scratch, op->fields, out_result))
-        return OK;
-    if (!op->again &&
-        ((status = check_erased(node, op, out_result)) != OK || out_result->status != OK))
-        return status;
-    if (!op->exact)
-        membership_apply(node, scratch,
-                         (struct membership_source){ .listed = op->listed,
-                                                     .whole_row = op->whole_row,
-                                                     .renews = op->renews },
-                         out_result);
-    if (!fields_pack(scratch, op->updated_s != 0 ? op->updated_s : clock_wall_s(), &published,
-                     &any, out_result))
-        return OK;
-    out_result->seq = scratch->old_seq;
-    if (!any)
-        return OK;
-    if (published && is_over_quota(node, !may_use_reserve, op->usage))
-        return result_error(
-            out_result, REFUSAL("chapter-full"), TOO_LARGE,
-            "this chapter has reached the size limit that HQ set; ask HQ to raise it with "
-            "chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE");
-    if (op->trial)
-        return OK;
-    status = record_put(node, op, who, published ? node->batch->seq + 1 : scratch->old_seq,
-                        out_result);
-    if (status != OK)
-        return status;
+    if (op->recovered != NULL)
+        return put_again(node, *op->recovered, &result->seq);
+    result->seq = published ? node->batch->seq + 1 : scratch->old_seq;
+    if (!op->remove)
+        status = record_put(node, op, who, result->seq, result);
+    else if (!op->erases)
+        status = append_history(node, result->id, "remove", who, result->seq);
     /* Skip an unchanged value, because LMDB would rewrite its page anyway. */
-    status = BUG(PRIVATE_LOST) || slice_equal(fields_value(scratch, TIER_CHAPTER),
-                                              scratch->old[TIER_CHAPTER])
-                 ? OK
-                 : store_put_private(&node->turn->txn, id, fields_value(scratch, TIER_CHAPTER));
+    if (status == OK && !slice_equal(local, scratch->old[TIER_CHAPTER]) && !BUG(PRIVATE_LOST))
+        status = store_put_private(&node->turn->txn, result->id, local);
     if (status != OK)
         return status;
     if (!published) {
         lapse_survey_note(node, NULL);
         return OK;
     }
-    memcpy(change.id, id, ID_SIZE);
-    change.value[TIER_FEDERATION] = fields_value(scratch, TIER_FEDERATION);
-    change.value[TIER_HQ] = fields_value(scratch, TIER_HQ);
-    if ((status = write_put(node, &change)) != OK)
-        return status;
-    out_result->seq = change.seq;
-    return OK;
+    memcpy(change.id, result->id, ID_SIZE);
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
+        change.value[tier] =
+            op->remove ? slice_of(nil, sizeof nil) : fields_value(scratch, (enum tier)tier);
+    return put_row(node, &change);
 }
 
 /* R26.2: a UUIDv7 would tell every chapter when the member was entered. */
-static void make_id(struct node *node, uint8_t out_id[ID_SIZE])
+void write_make_id(struct node *node, uint8_t out_id[ID_SIZE])
 {
     uint8_t random[10];
 
@@ -502,45 +378,6 @@ static void make_id(struct node *node, uint8_t out_id[ID_SIZE])
     uuid_make_next(&node->batch->ids, (uint64_t)clock_wall_ms(), random, out_id);
 }
 
-enum status write_apply(struct node *node, const struct write_op *op, const char *who,
-                        struct write_result *out_result)
-{
-    enum erased_how erased = ERASED_NOT;
-    enum status status;
-
-    memset(out_result, 0, sizeof *out_result);
-    if ((status = batch_open(node)) != OK)
-        return turn_check(node, status);
-    if (op->screen)
-        return turn_check(node, check_erased(node, op, out_result));
-    if (op->has_id) {
-        memcpy(out_result->id, op->id, ID_SIZE);
-    } else {
-        if (op->remove)
-            return result_error(out_result, REFUSAL("no-member"), USAGE,
-                                "an id is needed to remove a member");
-        make_id(node, out_result->id);
-    }
-    if ((status = write_load(node, out_result->id)) != OK)
-        return turn_check(node, status);
-    /* R13.20 */
-    if (op->has_id &&
-        (status = erased_find(node, ERASED_ID, slice_of(op->id, ID_SIZE), &erased)) != OK)
-        return turn_check(node, status);
-    if (erased != ERASED_NOT && !BUG(ERASED_TAKEN_BACK))
-        return result_error(out_result, REFUSAL("erased"), op->remove ? NOT_FOUND : REFUSED,
-                            "that id belonged to an erased member and cannot be reused; a "
-                            "person who rejoins gets a new id");
-    if (is_taken(node, op))
-        return result_error(out_result, REFUSAL("other-chapter"), REFUSED,
-                            "that member belongs to another chapter");
-    if (op->expect.size != 0 && !expected_holds(&node->batch->scratch, op->expect, out_result))
-        return OK;
-    status = op->remove ? apply_removal(node, op, who, out_result)
-                        : apply_put(node, out_result->id, op, who, out_result);
-    return turn_check(node, status);
-}
-
 enum status write_whole(struct node *node, struct change *change)
 {
     enum status status;
@@ -549,26 +386,18 @@ enum status write_whole(struct node *node, struct change *change)
         return turn_check(node, status);
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
         node->batch->scratch.value_size[tier] = change->value[tier].size;
-    return is_over_quota(node, false, NULL) ? TOO_LARGE
-                                            : turn_check(node, write_put(node, change));
+    return write_is_over_quota(node, false, NULL) ? TOO_LARGE
+                                                  : turn_check(node, write_put(node, change));
 }
 
 enum status write_again(struct node *node, const struct change *change, uint64_t *out_seq)
 {
-    struct change again = *change;
     enum status status;
 
+    ASSERT(change->type != RECORD_MEMBER);
     if ((status = batch_open(node)) != OK || (status = write_load(node, change->id)) != OK)
         return status;
-    lapse_survey_stop(node->lapse_survey); /* the caller may have replaced the local fields */
-    status = append_history(node, change->id,
-                            value_is_removal(change->value[TIER_FEDERATION]) ? "remove again"
-                                                                             : "put again",
-                            "recovery", node->batch->seq + 1);
-    if (status != OK || (status = write_put(node, &again)) != OK)
-        return status;
-    *out_seq = again.seq;
-    return OK;
+    return put_again(node, *change, out_seq);
 }
 
 enum status write_roster(struct node *node, const struct roster_entry *entry)

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* write.h - Add, edit and remove this node's own records.
+/* write.h - Store this node's own records.
  *
- * Every local change goes through this module, whether it comes from a control command, a
- * background job or a recovery.  The module validates the change, gives it the next sequence
- * number and stores it in the current transaction.  batch.h then signs and publishes it. */
+ * The module gives each local change the next sequence number and stores it in the current
+ * transaction.  batch.h then signs and publishes it.  Members come here only through gate.h. */
 #ifndef CHAPTERD_OWN_WRITE_H
 #define CHAPTERD_OWN_WRITE_H
 
-#include "proto/record.h"
+#include "proto/paid_time.h"
 
 struct node;
+struct returns_cache;
 struct write_result;
 
 /* The size of this node's feed, or the room left in it, as HQ's limits measure it. */
@@ -18,17 +18,21 @@ struct write_usage {
     uint64_t bytes[TIERS_PUBLISHED];
 };
 
+/* A change to a member, and where it comes from. */
 struct write_op {
     bool remove;
-    bool again;     /* allow a put even if it matches an erased person */
+    bool again;     /* allow a put even if it matches an erased or moved person */
     bool trial;     /* only validate the put, without making it */
-    bool screen;    /* only check whether the fields of a new member match an erased person */
+    bool screen;    /* only check whether the fields of a new member match such a person */
     bool transfers; /* part of a transfer, so the id is prescribed */
-    bool adopts;    /* a revoked chapter may have the id (transfers/adoption.h) */
+    bool erases;    /* the removal is an erasure, and leaves no history */
     bool exact;     /* put back an earlier state, without the rule in membership.h */
     bool listed;    /* the put is a row of an imported list */
     bool whole_row; /* the fields include unchanged ones, so a repeated status means nothing */
     bool renews;    /* the put is a renewal, even if the expiry date stays the same */
+    bool planned;   /* the change is part of the plan that has the lock (import_lock.h) */
+    bool shares_number; /* a merge or its undo, in which two records may have one number */
+    enum record_age age;
     bool has_id;
     uint8_t id[ID_SIZE];
     uint64_t updated_s; /* the value for the field `updated`; 0: now */
@@ -39,18 +43,26 @@ struct write_op {
     /* NULL, or for a series of trials: the feed's size after the earlier ones, which a
      * successful trial updates */
     struct write_usage *usage;
+    /* NULL, or for a row that is known to be a newcomer: the member whom it resembled, or
+     * zeros */
+    const uint8_t *other_than;
+    const struct change *recovered; /* NULL, or the row that a recovery writes again */
+    struct returns_cache *cache;    /* may be NULL */
 };
 
-/* Add one change to the turn's batch.  Its result is final only once the turn is committed.
- * `who` is the author for the history, such as "uid 1000". */
-enum status write_apply(struct node *node, const struct write_op *op, const char *who,
-                        struct write_result *out_result);
+/* Store the change to the member in the scratch area, with its history.  Only the gate may call
+ * this.  `published` is false if only fields of tier chapter have changed. */
+enum status write_admitted(struct node *node, const struct write_op *op, const char *who,
+                           bool published, struct write_result *result) MUST_CHECK;
+void write_make_id(struct node *node, uint8_t out_id[ID_SIZE]);
+/* Check whether the record in the scratch area exceeds the feed's limits.  `trials` is the size
+ * that earlier trials have reached, or NULL for the feed's real size. */
+bool write_is_over_quota(const struct node *node, bool new_member, struct write_usage *trials);
 /* Write a roster entry as a change.  Only HQ may call this. */
 enum status write_roster(struct node *node, const struct roster_entry *entry) MUST_CHECK;
 /* Write a roster entry, sign it at once and put it into effect for the rest of the turn. */
 enum status write_entry(struct node *node, const struct roster_entry *entry) MUST_CHECK;
-/* Write a record again after a recovery, with a new sequence number.  The record is exactly
- * `change`, without merging.  Its values must not point into the store's map. */
+/* Do the work of gate_reissue() for a record that is not a member. */
 enum status write_again(struct node *node, const struct change *change,
                         uint64_t *out_seq) MUST_CHECK;
 /* Write or remove a record that is not a member, exactly as given and without a history entry.
@@ -59,15 +71,13 @@ enum status write_again(struct node *node, const struct change *change,
 enum status write_whole(struct node *node, struct change *change) MUST_CHECK;
 /* Load the current version of `id` into the batch's scratch area. */
 enum status write_load(struct node *node, const uint8_t id[ID_SIZE]) MUST_CHECK;
-/* Give the change the next sequence number and store it.  Its previous version must be in the
+/* Number and store a record that is not a member.  Its previous version must be in the
  * scratch area (see write_load()), and its values must not point into the store's map. */
 enum status write_put(struct node *node, struct change *change) MUST_CHECK;
 /* Get the size of the feed, including this turn's changes. */
 enum status write_usage(struct node *node, struct write_usage *out_usage) MUST_CHECK;
 /* Return how much a feed of this size may grow before a new member is refused. */
 struct write_usage write_room(const struct node *node, const struct write_usage *usage);
-/* Return the name of a field that can identify an erased person, or NULL after the last. */
-const char *write_erased_field(size_t index);
 /* Return true if `id` belongs to a member of another chapter. */
 bool write_belongs_elsewhere(struct node *node, const uint8_t id[ID_SIZE]);
 /* Return true if `id` belongs to a member of another chapter that is not revoked. */

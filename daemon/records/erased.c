@@ -355,8 +355,6 @@ enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
     size_t count = 0;
     enum status status = OK;
 
-    if (strcmp(who, ERASED_BY_RULE) == 0)
-        return OK;
     for (size_t i = 0; i < TRAITS; i++)
         for (int tier = 0; tier < TIERS_ALL; tier++) {
             struct slice text;
@@ -374,15 +372,25 @@ enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
     return status == OK && name[0] != '\0' ? note_name(node, id, name) : status;
 }
 
+void erased_draw_key(struct node *node)
+{
+    if (!node->erased->has_key)
+        randombytes_buf(node->erased->key, KEY_SIZE);
+    node->erased->has_key = true;
+}
+
+enum status erased_store_key(struct node *node)
+{
+    return store_put_meta(&node->turn->txn, META_ERASE_KEY,
+                          slice_of(node->erased->key, KEY_SIZE));
+}
+
 enum status erased_make_key(struct node *node)
 {
-    struct erased *erased = node->erased;
-
-    if (erased->has_key)
+    if (node->erased->has_key)
         return OK;
-    randombytes_buf(erased->key, KEY_SIZE);
-    erased->has_key = true;
-    return store_put_meta(&node->turn->txn, META_ERASE_KEY, slice_of(erased->key, KEY_SIZE));
+    erased_draw_key(node);
+    return erased_store_key(node);
 }
 
 enum status erased_seq(struct node *node, struct store_txn *txn, const uint8_t id[ID_SIZE],

@@ -50,13 +50,15 @@ enum erased_how {
 
 /* Create the hash key if there is none. The turn must have a write transaction. */
 enum status erased_make_key(struct node *node) MUST_CHECK;
+/* Do the same in two steps, of which only the second writes. */
+void erased_draw_key(struct node *node);
+enum status erased_store_key(struct node *node) MUST_CHECK;
 /* Record an erased id. seq is that of its tombstone, which this node's horizon must pass. */
 enum status erased_note_id(struct node *node, const uint8_t id[ID_SIZE], const char *who,
                            uint64_t seq) MUST_CHECK;
 /* Record the e-mail address, external id and name found in a member's values. A value of size 0
  * is absent. The values may point into the store, because all are read before anything is
- * written. `who` is "" or ERASED_BY_RECOVERY. With ERASED_BY_RULE nothing is recorded, because
- * that person did not ask to be erased and may simply rejoin. */
+ * written. `who` is "" or ERASED_BY_RECOVERY. */
 enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
                                const struct slice values[TIERS_ALL],
                                const char *who) MUST_CHECK;

@@ -6,10 +6,10 @@
  * cases. */
 #include "daemon/recovery/reissue.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/gate.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/tiers_follow.h"
 #include "daemon/own/trail.h"
-#include "daemon/own/write.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/retained.h"
 #include "daemon/records/rows.h"
@@ -68,7 +68,7 @@ static enum status reissue_narrowed(struct node *node, struct change *change, ui
         return status;
     change->value[TIER_FEDERATION] = narrowed[TIER_FEDERATION];
     change->value[TIER_HQ] = narrowed[TIER_HQ];
-    return write_again(node, change, out_seq);
+    return gate_reissue(node, change, out_seq);
 }
 
 static enum status reissue(struct node *node, const struct change *offered, unsigned tiers,
@@ -91,7 +91,7 @@ static enum status reissue(struct node *node, const struct change *offered, unsi
     if ((node->tier_config->count != 0 || node->tier_config->minimal) &&
         change.type == RECORD_MEMBER && !value_is_removal(change.value[TIER_FEDERATION]))
         return reissue_narrowed(node, &change, out_seq);
-    return write_again(node, &change, out_seq);
+    return gate_reissue(node, &change, out_seq);
 }
 
 static bool is_same(const struct change *offered, unsigned tiers, const struct store_row *held)

@@ -7,8 +7,8 @@
 #include "daemon/recovery/rejoin.h"
 #include "daemon/core/census.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/gate.h"
 #include "daemon/own/tiers_follow.h"
-#include "daemon/own/write.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/retained.h"
@@ -249,7 +249,7 @@ static enum status put_once_more(struct rejoin *rejoin, const uint8_t id[ID_SIZE
     change.value[TIER_FEDERATION] = slice_of(values[0], row.value[TIER_FEDERATION].size);
     change.value[TIER_HQ] = slice_of(values[1], last.size);
     note_refilled(&rejoin->report, &change);
-    if ((status = write_again(node, &change, &put.put_seq)) != OK)
+    if ((status = gate_reissue(node, &change, &put.put_seq)) != OK)
         return status;
     /* R21.24: this rewrite is not an edit, so a later version that a peer offers still
      * applies. */

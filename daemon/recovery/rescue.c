@@ -2,10 +2,10 @@
 /* rescue.c - Move members from beyond the end of a revoked feed into HQ's own feed. */
 #include "daemon/recovery/rescue.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/gate.h"
 #include "daemon/own/history.h"
 #include "daemon/own/trail.h"
 #include "daemon/own/typed_records.h"
-#include "daemon/own/write.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
@@ -35,7 +35,7 @@ static enum status take_in(struct node *node, const struct change *departure,
         return status;
     op.fields = mp_writer_bytes(&writer);
     memcpy(op.id, id, ID_SIZE);
-    return write_apply(node, &op, HISTORY_BY_TRANSFER, &result);
+    return gate_apply(node, &op, HISTORY_BY_TRANSFER, &result);
 }
 
 static enum status look_at(struct node *node, const struct roster_entry *chapter,

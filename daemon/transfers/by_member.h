@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_TRANSFERS_BY_MEMBER_H
 #define CHAPTERD_TRANSFERS_BY_MEMBER_H
 
-#include "daemon/transfers/id_table.h"
+#include "daemon/own/id_table.h"
 
 struct node;
 

@@ -3,10 +3,10 @@
 #include "daemon/transfers/departures.h"
 #include "daemon/members/lapse.h"
 #include "daemon/members/undo.h"
+#include "daemon/own/gate.h"
 #include "daemon/own/history.h"
 #include "daemon/own/trail.h"
 #include "daemon/own/typed_records.h"
-#include "daemon/own/write.h"
 #include "daemon/records/day_start.h"
 #include "daemon/transfers/lost_fields.h"
 #include "daemon/turn/feeds.h"
@@ -50,7 +50,7 @@ static enum status remove_again(struct node *node, const uint8_t member[ID_SIZE]
     struct write_result result;
 
     memcpy(op.id, member, ID_SIZE);
-    return write_apply(node, &op, HISTORY_BY_TRANSFER, &result);
+    return gate_apply(node, &op, HISTORY_BY_TRANSFER, &result);
 }
 
 static enum status take_back(struct node *node, const uint8_t member[ID_SIZE],

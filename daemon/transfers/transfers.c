@@ -8,10 +8,10 @@
 #include "daemon/members/merge.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/gate.h"
 #include "daemon/own/history.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/trail.h"
-#include "daemon/own/write.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/removals.h"
 #include "daemon/transfers/transfer_view.h"
@@ -77,7 +77,7 @@ static enum status write_member(struct node *node, struct write_op op,
     op.has_id = true;
     memcpy(op.id, id, ID_SIZE);
     removals_pause(node, true);
-    status = write_apply(node, &op, HISTORY_BY_TRANSFER, result);
+    status = gate_apply(node, &op, HISTORY_BY_TRANSFER, result);
     removals_pause(node, false);
     return status == OK && result->status != OK ? REFUSED : status;
 }

@@ -18,6 +18,9 @@
 #define META_HORIZON_MARKS "horizon_marks" /* [[day, sequence number], ...], ascending */
 #define META_DATABASE "db."                /* + name: erasure/databases.c */
 
+#define META_GONE "gone."          /* + hash, id of a departure: records/gone.c */
+#define META_GONE_READ "gone_read" /* 1: the transfers in the history have such notes */
+
 #define META_PURGE_DAY "purge_day"  /* last day (since 1970) on which purge_daily() ran */
 #define META_HORIZON_AGE "reached." /* + origin: records/horizon_age.c */
 

@@ -35,6 +35,8 @@ struct jobs;
 struct retained;
 struct lapse;
 struct lapse_survey;
+struct numbers;
+struct import_lock;
 struct links;
 struct day_start;
 struct today;
@@ -108,6 +110,8 @@ struct node {
     struct rotation *rotation;
     struct last_backup *last_backup;
     struct lapse_survey *lapse_survey;
+    struct numbers *numbers;
+    struct import_lock *import_lock;
     struct lapse *lapse;
     struct tag_example *tag_example;
 

@@ -7,10 +7,10 @@
 #include "daemon/io/store/state.h"
 #include "daemon/members/lapse.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/gate.h"
 #include "daemon/own/history.h"
 #include "daemon/own/lapse_survey.h"
 #include "daemon/own/trail.h"
-#include "daemon/own/write.h"
 #include "daemon/records/persons.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
@@ -114,7 +114,7 @@ static void put_member(struct hq *hq, unsigned member, unsigned address, int day
     mp_write_key_text(&writer, "name", "Somebody");
     mp_write_key_text(&writer, "status", active ? "active" : "lapsed");
     op.fields = mp_writer_bytes(&writer);
-    assert_ok(write_apply(hq->node, &op, "test", &result));
+    assert_ok(gate_apply(hq->node, &op, "test", &result));
     assert_ok(result.status);
 }
 
@@ -124,7 +124,7 @@ static void remove_member(struct hq *hq, unsigned member, const char *who)
     struct write_result result;
 
     op.remove = true;
-    assert_ok(write_apply(hq->node, &op, who, &result));
+    assert_ok(gate_apply(hq->node, &op, who, &result));
 }
 
 /* Let time pass, and finish the background work. */
@@ -227,7 +227,7 @@ static struct reply save(struct hq *hq, unsigned member)
     mp_write_text(&writer, "fields");
     mp_write_map(&writer, 2);
     write_numbered(&writer, "external_id", member);
-    mp_write_key_text(&writer, "name", "Saved");
+    mp_write_key_text(&writer, "name", "Somebody");
     return answer_to(hq, ask_raw(hq, "members.save", mp_writer_bytes(&writer)));
 }
 

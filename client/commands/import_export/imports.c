@@ -7,6 +7,7 @@
 
 #include "client/base/language.h"
 #include "client/commands/command.h"
+#include "client/commands/written.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -174,5 +175,6 @@ static enum exit_code run_members_restore(struct session *session, struct argume
         print_json(stdout, result);
     else
         print_line("restored %s", json_text(result, "id"));
+    written_warn(options, result, NULL);
     return code;
 }

@@ -13,7 +13,6 @@
 
 #include "client/base/interrupt.h"
 #include "client/base/language.h"
-#include "client/import/apply/precheck.h"
 #include "client/import/apply/refusals.h"
 #include "client/import/apply/rejects.h"
 #include "client/import/match/own.h"
@@ -21,9 +20,11 @@
 #include "client/import/read/rows.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
+#include "proto/words.h"
 
 #define BATCH_OPS_MAX 1024
 #define BATCH_SIZE_MAX ((size_t)512 * 1024)
+#define REPLANS_MAX 20 /* then a row that is still stale is rejected */
 #define BATCHES_UNDER_WAY 8
 _Static_assert(BATCHES_UNDER_WAY <= SESSION_WINDOW, "BATCHES_UNDER_WAY");
 
@@ -62,10 +63,21 @@ static struct batch *filled(struct application *application)
 
 /* --- answers ------------------------------------------------------------------------------ */
 
+/* A renewal or a removal that prevents a lapse counts as made after the import. */
+static bool is_overtaken(struct slice cause)
+{
+    char word[16];
+
+    return cause.size != 0 && slice_copy_text(cause, word, sizeof word) &&
+           words_contain("conflict no-member erased transferred merged", word);
+}
+
 static enum exit_code take_refusal(struct application *application, const struct batch *batch,
                                    struct slice failed)
 {
     struct slice error = slice_of_text("refused by the daemon");
+    struct import *import = application->import;
+    struct slice cause = SLICE_NONE;
     const struct operation *operation;
     enum status status;
     uint64_t at;
@@ -74,12 +86,16 @@ static enum exit_code take_refusal(struct application *application, const struct
         return own_malformed(application->import->session);
     operation = &batch->operations[at];
     application->done[operation->sort]--;
+    (void)mp_map_get_text(failed, "cause", &cause);
     if (operation->sort == REQUEST_LAPSE) {
-        application->lapses_refused++;
+        application->lapses_refused += !is_overtaken(cause);
         return EXIT_OK;
     }
     (void)mp_map_get_text(failed, "error", &error);
-    status = refusals_add(&application->refusals, operation->line, error);
+    status = refusals_add(slice_is_text(cause, "plan-stale") && import->replans < REPLANS_MAX
+                              ? &import->stale
+                              : &application->refusals,
+                          operation->line, error);
     return status == OK ? EXIT_OK : state_spool_failed(application->import, status);
 }
 
@@ -130,11 +146,14 @@ static enum exit_code receive_batch(struct application *application)
 
 static void write_args(struct application *application, size_t count)
 {
+    const uint64_t plan = application->import->apply ? application->import->lock->plan : 0;
     struct mp_writer *args = &application->args;
 
     mp_writer_reset(args);
     /* Count the keys here, because mp_map_end() would parse every operation. */
-    mp_write_map(args, application->import->apply ? 3 : application->after.size > 0 ? 2 : 1);
+    mp_write_map(args, application->import->apply    ? 3u + (plan != 0)
+                       : application->after.size > 0 ? 2
+                                                     : 1);
     if (application->import->apply) {
         mp_write_key_bool(args, "brief", true);
         mp_write_key_uint(args, "import", application->import->number);
@@ -145,6 +164,8 @@ static void write_args(struct application *application, size_t count)
     mp_write_text(args, "ops");
     mp_write_array(args, count);
     mp_write_part(args, &application->ops);
+    if (plan != 0)
+        mp_write_key_uint(args, "plan", plan);
 }
 
 static enum exit_code send_batch(struct application *application)
@@ -338,15 +359,11 @@ enum exit_code send_planned(struct import *import)
     enum exit_code exit_code;
     enum status status;
 
-    import->counts.added = import->requests.prechecked[REQUEST_ADD];
-    import->counts.changed = import->requests.prechecked[REQUEST_CHANGE];
-    import->counts.lapsed = import->requests.prechecked[REQUEST_LAPSE];
-    precheck_note_unchecked(import);
     if (requests_total(&import->requests) == 0)
         return EXIT_OK;
     if ((status = requests_order(&import->requests)) != OK)
         return state_spool_failed(import, status);
-    if (import->apply && (exit_code = begin(import)) != EXIT_OK)
+    if (import->apply && import->number == 0 && (exit_code = begin(import)) != EXIT_OK)
         return exit_code;
     application = calloc(1, sizeof *application);
     if (application == NULL)

@@ -38,6 +38,7 @@ struct match_verdict {
     bool number_differs; /* the external id is another member's, or the member has another */
     bool number_decides; /* the row matches by its external id despite other details */
     bool number_is_id;   /* the external id is the member's id, so it is not stored */
+    bool number_shared;  /* someone else on an earlier row has the same external id */
     bool unclear;        /* rejected because of another row for the same person (repeats.h) */
     bool same_mailbox;   /* the candidate has the row's e-mail address */
     bool review; /* if rejected: the user must decide between the candidate and a new member */

@@ -32,7 +32,8 @@ struct entry {
     int32_t joined; /* INT32_MAX if there is no date */
     unsigned has;   /* one bit for each valid detail, and ANSWERED */
     bool no_mail;
-    bool ended; /* the status is left or suspended */
+    bool shares_number; /* with the group's first row, which is someone else */
+    bool ended;         /* the status is left or suspended */
 };
 
 struct cursor {
@@ -308,6 +309,14 @@ static enum status identify(const struct repeats *repeats, bool successive,
     return OK;
 }
 
+static bool share_number(const struct repeats *repeats)
+{
+    const size_t column = repeats->import->columns.external_id;
+    const struct slice number = columns_cell(&repeats->one.row, column);
+
+    return number.size != 0 && slice_equal(number, columns_cell(&repeats->other.row, column));
+}
+
 /* Add the row whose entry is at this offset of repeats->rows. */
 static enum status add_to_group(struct repeats *repeats, struct group *group, uint64_t offset)
 {
@@ -317,12 +326,14 @@ static enum status add_to_group(struct repeats *repeats, struct group *group, ui
     enum status status;
 
     if ((status = get_entry(&repeats->rows, offset, &entry)) != OK ||
-        (status = spool_add(&repeats->entries, &entry, sizeof entry)) != OK ||
         (status = row_store_get(&repeats->rows, entry.offset,
                                 first ? &repeats->one : &repeats->other)) != OK ||
         (!first &&
          (status = identify(repeats, recency_successive(group->first.recency, entry.recency),
                             &identity)) != OK))
+        return status;
+    entry.shares_number = identity == SEVERAL && share_number(repeats);
+    if ((status = spool_add(&repeats->entries, &entry, sizeof entry)) != OK)
         return status;
     group->end = repeats->entries.size;
     if (first)
@@ -494,6 +505,8 @@ static enum status resolve_group(struct repeats *repeats, const struct group *gr
             status = add_outcome(repeats, entry.line, kind,
                                  entry.facts == group->first.facts ? group->differing
                                                                    : group->first.line);
+        if (kind == REPEAT_NONE && entry.shares_number)
+            status = add_outcome(repeats, entry.line, REPEAT_SHARED, group->first.line);
         if (status == OK && kind != REPEAT_LATEST &&
             (status = row_store_get(&repeats->rows, entry.offset, &repeats->one)) == OK)
             status = visit(repeats->import, &repeats->one.row);

@@ -37,6 +37,7 @@ enum repeat_kind {
     REPEAT_NONE,       /* the row is matched as usual */
     REPEAT_LATEST,     /* the row stands for the person */
     REPEAT_SUPERSEDED, /* other_line stands for the person */
+    REPEAT_SHARED,     /* someone else on an earlier row has the same member number */
     REPEAT_UNCLEAR     /* other_line differs, and neither row is known to win */
 };
 

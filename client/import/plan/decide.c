@@ -18,7 +18,6 @@
 #include "client/import/plan/reverts.h"
 #include "client/import/plan/row_dates.h"
 #include "client/import/plan/suspended.h"
-#include "client/import/plan/transferred.h"
 #include "client/import/read/rows.h"
 
 /* --- matching ----------------------------------------------------------------------------- */
@@ -149,6 +148,12 @@ static void allow_for_civicrm(struct import *import)
             "Cancelled");
 }
 
+static struct paid_term term_of(const struct import_member *member)
+{
+    return (struct paid_term){ existing_text(member, "status"),
+                               existing_text(member, "expires") };
+}
+
 /* Fill in import->plan.  If the verdict names a member, also fill in member. */
 static enum status plan(struct import *import, const struct csv_row *row,
                         const struct match_verdict *verdict, struct import_member *member)
@@ -165,6 +170,7 @@ static enum status plan(struct import *import, const struct csv_row *row,
         if ((status = existing_get(&import->members, verdict->number, member)) != OK)
             return status;
         existing_values(member, &import->columns, import->values);
+        import->plan.stored = term_of(member);
         keep_exported(import, row);
         allow_for_civicrm(import);
     }
@@ -243,19 +249,19 @@ static bool is_stray(const struct import *import, const struct match_verdict *ve
     return values_stray(import->row_values) == STRAY_OTHER && verdict->number == 0;
 }
 
-/* Plan the row again without its earlier end date, if the row predates the member's last
- * change. */
+/* Plan a row that takes paid time away again, if it predates the member's last change. */
 static void keep_renewal(struct import *import, const struct reverts *reverts,
                          const struct csv_row *row, const struct import_member *member)
 {
-    if (!import->plan.earlier_term || !reverts_row_is_older(reverts, import, row, member))
+    if (import->plan.loss == PAID_TIME_SAFE ||
+        !reverts_row_is_older(reverts, import, row, member))
         return;
-    import->plan.may_end_earlier = false;
+    import->plan.age = AGE_OLDER;
     plan_row(&import->columns, import->mode, row, import->values, &import->plan);
 }
 
 /* Match and plan a row.  A row with an id comes from an export that someone has edited, so its
- * dates are meant as they are.  The same holds for every row if `literal` is set. */
+ * join date is meant as it is.  The same holds for every row if `literal` is set. */
 static enum status decide(struct import *import, const struct repeat *repeat, bool literal,
                           struct match_verdict *verdict, struct import_member *member)
 {
@@ -271,8 +277,10 @@ static enum status decide(struct import *import, const struct repeat *repeat, bo
             status = match(import, row, &keys, verdict);
         if (repeat->kind == REPEAT_UNCLEAR)
             reject_as_unclear(verdict, repeat->other_line);
+        verdict->number_shared =
+            repeat->kind == REPEAT_SHARED && verdict->result == MATCH_REJECT;
         import->plan.may_join_later = keys.has_id || literal;
-        import->plan.may_end_earlier = true;
+        import->plan.age = AGE_CURRENT;
         if (status == OK)
             status = plan(import, row, verdict, member);
     }
@@ -397,7 +405,7 @@ struct checks {
     bool lapses_accepted; /* the user has answered IMPLAUSIBLE_MOST_LAPSE */
     struct reverts reverts;
     struct symptoms symptoms;
-    struct transferred transferred;
+    uint64_t stale_line; /* the next row to plan again */
 };
 
 static void count_superseded(struct import *import, uint64_t line, uint64_t latest_line)
@@ -440,13 +448,37 @@ static void count_row(struct import *import, struct checks *checks, const struct
     implausible_count(&checks->symptoms, import, row, verdict, member);
 }
 
+/* Turn the planned row into a request, a review or a rejected row. */
+static enum exit_code queue_row(struct import *import, const struct csv_row *row,
+                                const struct match_verdict *verdict,
+                                const struct import_member *member)
+{
+    const enum plan_action action = import->plan.action;
+    enum exit_code exit_code;
+    enum status status;
+
+    if (action == PLAN_REJECT && (verdict->review || verdict->unclear)) {
+        exit_code = import->apply && verdict->review && !import->suspended
+                        ? reject_and_ask(import, row, verdict)
+                        : rejects_add(import, row, import->plan.reason);
+        if (exit_code != EXIT_OK)
+            return exit_code;
+        status = stop_mail(import, row, verdict);
+        return status == OK ? EXIT_OK : state_spool_failed(import, status);
+    }
+    if (action == PLAN_REJECT)
+        return rejects_add(import, row, import->plan.reason);
+    if (action == PLAN_SAME)
+        return EXIT_OK;
+    status = keep_request(import, row, member);
+    return status == OK ? EXIT_OK : state_spool_failed(import, status);
+}
+
 static enum exit_code check_row(struct import *import, const struct csv_row *row, void *context)
 {
-    const enum plan_action *action = &import->plan.action;
     struct import_member member = { 0 };
     struct checks *checks = context;
     struct match_verdict verdict;
-    enum exit_code exit_code;
     struct repeat repeat;
     enum status status;
 
@@ -463,36 +495,21 @@ static enum exit_code check_row(struct import *import, const struct csv_row *row
         stray_tell(import->file_row, &import->notices);
         return EXIT_OK;
     }
-    if (!checks->lapses_accepted && !import->plan.may_join_later)
+    if (!checks->lapses_accepted)
         keep_renewal(import, &checks->reverts, row, &member);
-    transferred_check(&checks->transferred, import, row);
     if ((status = suspended_check_row(import, row, &member)) != OK)
         return state_spool_failed(import, status);
     count_row(import, checks, row, &verdict, verdict.number == 0 ? NULL : &member);
     if ((status = preview_add(import, row, verdict.number == 0 ? NULL : &member)) != OK)
         return state_spool_failed(import, status);
-    import->doubtful = *action == PLAN_REJECT && verdict.review;
+    import->doubtful = import->plan.action == PLAN_REJECT && verdict.review;
     if (import->view.planned != NULL)
         import->view.planned(import->view.context, import, row,
                              verdict.number == 0 ? NULL : &member);
-    if (*action == PLAN_REJECT && (verdict.review || verdict.unclear)) {
-        exit_code = import->apply && verdict.review && !import->suspended
-                        ? reject_and_ask(import, row, &verdict)
-                        : rejects_add(import, row, import->plan.reason);
-        if (exit_code != EXIT_OK)
-            return exit_code;
-        status = stop_mail(import, row, &verdict);
-        return status == OK ? EXIT_OK : state_spool_failed(import, status);
-    }
-    if (*action == PLAN_REJECT)
-        return rejects_add(import, row, import->plan.reason);
-    if (*action == PLAN_SAME)
-        return EXIT_OK;
-    status = keep_request(import, row, &member);
-    return status == OK ? EXIT_OK : state_spool_failed(import, status);
+    return queue_row(import, row, &verdict, &member);
 }
 
-static enum status check_absent(struct import *import)
+static enum status check_absent(struct import *import, const struct checks *checks)
 {
     struct import_member member;
     uint64_t number = 0;
@@ -504,7 +521,15 @@ static enum status check_absent(struct import *import)
         import->counts.absent++;
         if (import->view.absent != NULL)
             import->view.absent(import->view.context, import, &member);
-        if (import->lapse && (status = requests_add_lapse(&import->requests, member.id)) != OK)
+        if (!import->lapse)
+            continue;
+        const struct paid_term term = term_of(&member);
+        if (paid_time_runs(term, import->plan.statuses.today) &&
+            reverts_row_is_older(&checks->reverts, import, NULL, &member))
+            row_dates_note_spared(import, existing_text(&member, "name"));
+        else if ((status =
+                      requests_add_lapse(&import->requests, member.id,
+                                         import->lock->plan != 0 ? &term.expires : NULL)) != OK)
             return status;
     }
     return status == NOT_FOUND ? OK : status;
@@ -548,23 +573,79 @@ static void note_guesses(struct import *import)
             counts->namesakes, counts->first_namesake);
 }
 
+static enum exit_code checks_init(struct checks *checks, struct import *import)
+{
+    checks->symptoms.unlisted = import->counts.absent;
+    checks->lapses_accepted =
+        questions_accepted(&import->questions, import->map, IMPLAUSIBLE_MOST_LAPSE);
+    return reverts_init(&checks->reverts, import);
+}
+
+static void checks_done(struct checks *checks)
+{
+    reverts_done(&checks->reverts);
+}
+
 enum exit_code decide_rows(struct import *import)
 {
-    struct checks checks = { .symptoms.unlisted = import->counts.absent };
+    CLEANUP(checks_done) struct checks checks = { 0 };
     enum exit_code exit_code;
     enum status status;
 
-    checks.lapses_accepted =
-        questions_accepted(&import->questions, import->map, IMPLAUSIBLE_MOST_LAPSE);
-    if ((exit_code = reverts_init(&checks.reverts, import)) == EXIT_OK &&
-        (exit_code = transferred_fetch(import, &checks.transferred)) == EXIT_OK)
-        exit_code = rows_each(import, "checking", check_row, &checks);
-    transferred_done(&checks.transferred);
-    reverts_done(&checks.reverts);
-    if (exit_code != EXIT_OK)
+    if ((exit_code = checks_init(&checks, import)) != EXIT_OK ||
+        (exit_code = rows_each(import, "checking", check_row, &checks)) != EXIT_OK)
         return exit_code;
     implausible_ask(&checks.symptoms, import);
     note_guesses(import);
-    status = check_absent(import);
+    status = check_absent(import, &checks);
     return status == OK ? EXIT_OK : state_spool_failed(import, status);
+}
+
+/* --- rows whose plan has become stale ----------------------------------------------------- */
+
+/* Every row is matched, because a match depends on those before it. */
+static enum exit_code check_stale_row(struct import *import, const struct csv_row *row,
+                                      void *context)
+{
+    char reason[REFUSAL_REASON_SIZE];
+    struct import_member member = { 0 };
+    struct checks *checks = context;
+    struct match_verdict verdict;
+    struct repeat repeat;
+    enum status status = OK;
+
+    if (checks->stale_line < row->line &&
+        (status = refusals_take(&import->stale, &checks->stale_line, reason)) == NOT_FOUND)
+        checks->stale_line = UINT64_MAX;
+    if (checks->stale_line == UINT64_MAX)
+        return EXIT_OK;
+    if (status != OK || (status = repeats_take(import->repeats, row, &repeat)) != OK)
+        return state_spool_failed(import, status);
+    if (repeat.kind == REPEAT_SUPERSEDED)
+        return EXIT_OK;
+    if ((status = decide(import, &repeat, false, &verdict, &member)) != OK)
+        return state_spool_failed(import, status);
+    if (row->line != checks->stale_line)
+        return EXIT_OK;
+    /* The other writer's change is newer than the file, even within the same second. */
+    if (import->plan.loss != PAID_TIME_SAFE && !checks->lapses_accepted) {
+        import->plan.age = AGE_OLDER;
+        plan_row(&import->columns, import->mode, repeat.row, import->values, &import->plan);
+        row_dates_note_row(import, row->line, true);
+    }
+    if (import->plan.action == PLAN_CHANGE)
+        reverts_check(&checks->reverts, import, repeat.row, &member);
+    import->counts.same += import->plan.action == PLAN_SAME;
+    if (import->plan.action == PLAN_REJECT && import->view.refused != NULL)
+        import->view.refused(import->view.context, import, repeat.row, import->plan.reason);
+    return queue_row(import, repeat.row, &verdict, &member);
+}
+
+enum exit_code decide_stale_rows(struct import *import)
+{
+    CLEANUP(checks_done) struct checks checks = { 0 };
+    const enum exit_code exit_code = checks_init(&checks, import);
+
+    return exit_code == EXIT_OK ? rows_each(import, "checking", check_stale_row, &checks)
+                                : exit_code;
 }

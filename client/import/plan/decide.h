@@ -19,5 +19,7 @@ enum exit_code decide_rows(struct import *import) MUST_CHECK;
  * the row describes no member or is superseded. */
 enum status decide_row(struct import *import, const struct csv_row **row,
                        struct import_member *out_member) MUST_CHECK;
+/* Queue new requests for the rows in import->stale, after another decide_matches(). */
+enum exit_code decide_stale_rows(struct import *import) MUST_CHECK;
 
 #endif

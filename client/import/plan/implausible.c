@@ -12,6 +12,7 @@
 
 #define ROWS_MIN 5      /* fewer rows are easy to check in the preview */
 #define NUMBERS_SURE 10 /* so many wrong numbers are a question in a file of any length */
+#define SHARED_PERCENT_MIN 2
 #define SAMPLE_PART_MAX 90
 
 /* --- counting ----------------------------------------------------------------------------- */
@@ -71,6 +72,8 @@ void implausible_count(struct symptoms *symptoms, const struct import *import,
     symptoms->at_stake |= verdict->number_decides || verdict->rival != 0;
     if (verdict->number_differs)
         count(symptoms, SYMPTOM_NUMBER, columns_cell(row, columns->external_id), ": ", name);
+    if (verdict->number_shared)
+        count(symptoms, SYMPTOM_SHARED, columns_cell(row, columns->external_id), ": ", name);
     if (verdict->unclear)
         count(symptoms, SYMPTOM_UNCLEAR, name, "", SLICE_NONE);
     if (plan->action == PLAN_ADD && verdict->copy)
@@ -141,6 +144,32 @@ static bool ask_numbers(const struct symptoms *symptoms, struct import *import)
         &import->questions,
         N_("Member numbers: store them, and leave doubtful rows for a review"));
     return true;
+}
+
+/* A number that a household shares identifies nobody.  A rare one is more likely a mistake, and
+ * costs only its row. */
+static void ask_shared(const struct symptoms *symptoms, struct import *import)
+{
+    const uint64_t shared = symptoms->count[SYMPTOM_SHARED];
+    const struct slice header = header_of(import, import->columns.external_id);
+    struct questions *questions = &import->questions;
+    enum column_holds holds;
+
+    if (shared == 0 || header.size == 0 || map_find(import->map, header, &holds))
+        return;
+    questions_add(questions, "numbers-shared", header,
+                  "Different people have the same number in the column \"%.*s\". What does the "
+                  "column hold?",
+                  (int)header.size, (const char *)header.data);
+    add_samples(symptoms, import, SYMPTOM_SHARED);
+    questions_choice(
+        questions, header_holds_name(HOLDS_OWN), header,
+        "A number for each household: import everyone, and keep it as an ordinary field");
+    questions_choice(questions, header_holds_name(HOLDS_EXTERNAL_ID), header,
+                     "A number for each person: reject the rows that repeat one");
+    if (shared == 1 || shared * 100 < import->counts.rows * SHARED_PERCENT_MIN ||
+        slice_is_text(header, "external_id"))
+        questions_only_rejects(questions);
 }
 
 static void ask_unclear(const struct symptoms *symptoms, struct import *import)
@@ -223,6 +252,7 @@ void implausible_ask(const struct symptoms *symptoms, struct import *import)
           members->count - members->outdated_count + symptoms->unlisted },
     };
 
+    ask_shared(symptoms, import);
     /* The other symptoms may follow from wrong numbers. */
     if (ask_numbers(symptoms, import))
         return;

@@ -14,14 +14,12 @@
 #include "client/import/match/alike.h"
 #include "client/import/text.h"
 
-#define TERM_DAYS_MIN 28 /* an end date that is earlier by less is a correction */
-
 static void reject(struct plan *plan, const char *field, const char *objection)
 {
     plan->action = PLAN_REJECT;
     plan->change_count = 0;
     plan->kept_joined = false;
-    plan->earlier_term = false;
+    plan->loss = PAID_TIME_SAFE;
     plan->kept_expires = false;
     (void)snprintf(plan->reason, sizeof plan->reason, "%s%s%s", field,
                    field[0] == '\0' ? "" : " ", language_text(objection));
@@ -113,20 +111,13 @@ static bool keeps_joined(struct slice text, struct slice old, struct plan *plan)
     return plan->kept_joined || is_rougher(text, old);
 }
 
-/* Check whether the row describes a term before the member's last renewal.  A member who has
- * left or is suspended may have an earlier end date. */
-static bool is_earlier_term(const struct import_columns *columns, const struct csv_row *row,
-                            const struct slice *old)
+static enum paid_time_loss loss_of(const struct import_columns *columns,
+                                   const struct csv_row *row, const struct plan *plan)
 {
-    enum member_status status;
-    int32_t given;
-    int32_t stored;
+    const struct paid_term given = { columns_cell(row, columns->status),
+                                     columns_cell(row, columns->expires) };
 
-    if (!date_parse(columns_cell(row, columns->expires), &given) ||
-        !date_parse(old[columns->expires], &stored) || stored - given < TERM_DAYS_MIN)
-        return false;
-    status = member_status_of(columns_cell(row, columns->status));
-    return status != MEMBER_LEFT && status != MEMBER_SUSPENDED;
+    return paid_time_loss(plan->stored, given, plan->statuses.today);
 }
 
 /* Check whether a stored value stays although the row has another. */
@@ -283,9 +274,9 @@ void plan_row(const struct import_columns *columns, enum plan_mode mode,
     plan->status = SLICE_NONE;
     plan->expires = SLICE_NONE;
     plan->kept_joined = false;
-    plan->earlier_term =
-        old != NULL && mode == PLAN_UPDATE && is_earlier_term(columns, row, old);
-    plan->kept_expires = plan->earlier_term && !plan->may_end_earlier;
+    plan->loss =
+        old != NULL && mode == PLAN_UPDATE ? loss_of(columns, row, plan) : PAID_TIME_SAFE;
+    plan->kept_expires = paid_time_stays(plan->loss, plan->age);
     if (row->broken[0] != '\0') {
         reject(plan, "", row->broken);
         return;

@@ -8,6 +8,7 @@
 
 #include "client/import/interpret/columns.h"
 #include "client/import/plan/statuses.h"
+#include "proto/paid_time.h"
 
 enum plan_mode {
     PLAN_UPDATE, /* non-empty cells overwrite fields */
@@ -31,16 +32,17 @@ struct plan_change {
 };
 
 struct plan {
-    /* The caller sets the first five. */
+    /* The caller sets the first six. */
     struct statuses statuses;
-    bool may_join_later;   /* a later date may replace the join date */
-    bool may_end_earlier;  /* an earlier end date may take back a renewal */
-    bool may_be_affiliate; /* the row's "organization" also stands for an affiliate */
-    bool may_be_suspended; /* the row's "left" also stands for a suspended member */
+    bool may_join_later;     /* a later date may replace the join date */
+    enum record_age age;     /* of the row */
+    struct paid_term stored; /* of the member, even if the file lacks these columns */
+    bool may_be_affiliate;   /* the row's "organization" also stands for an affiliate */
+    bool may_be_suspended;   /* the row's "left" also stands for a suspended member */
 
-    bool kept_joined;  /* the row's join date is ignored, because it is later */
-    bool earlier_term; /* the row seems to describe a term before the last renewal */
-    bool kept_expires; /* the row's end date is ignored, because it is earlier */
+    bool kept_joined; /* the row's join date is ignored, because it is later */
+    enum paid_time_loss loss;
+    bool kept_expires; /* the row's status and end date are ignored, because of that loss */
     enum plan_action action;
     char reason[PLAN_REASON_SIZE]; /* why the row is rejected */
     size_t change_count;           /* for a new member: the number of fields */

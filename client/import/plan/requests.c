@@ -42,7 +42,6 @@ static struct mp_writer *begin(struct import_requests *requests, size_t keys)
         mp_writer_init_heap(&requests->writer, SPOOL_PIECE_MAX - sizeof(struct header));
     mp_writer_reset(&requests->writer);
     mp_write_map(&requests->writer, keys);
-    mp_write_text(&requests->writer, "fields");
     return &requests->writer;
 }
 
@@ -77,6 +76,7 @@ static void write_fields(struct mp_writer *writer, const struct import_columns *
             texts[i] = SLICE_NONE;
         count += texts[i].size != 0;
     }
+    mp_write_text(writer, "fields");
     mp_write_map(writer, count);
     for (size_t i = 0; i < columns->field_count; i++) {
         const size_t column = columns->by_name[i];
@@ -154,7 +154,8 @@ enum status requests_add_review(struct import_requests *requests, uint64_t line,
     return keep(requests, line, REQUEST_ADD, NULL);
 }
 
-enum status requests_add_lapse(struct import_requests *requests, const uint8_t id[ID_SIZE])
+enum status requests_add_lapse(struct import_requests *requests, const uint8_t id[ID_SIZE],
+                               const struct slice *expires)
 {
     struct mp_writer *writer;
 
@@ -162,7 +163,15 @@ enum status requests_add_lapse(struct import_requests *requests, const uint8_t i
         requests->prechecked[REQUEST_LAPSE]++;
         return OK;
     }
-    writer = begin(requests, 3);
+    writer = begin(requests, expires == NULL ? 3 : 4);
+    if (expires != NULL) {
+        mp_write_text(writer, "expect");
+        mp_write_map(writer, 2);
+        mp_write_text(writer, "expires");
+        mp_write_str(writer, *expires);
+        mp_write_key_text(writer, "status", member_status_name(MEMBER_ACTIVE));
+    }
+    mp_write_text(writer, "fields");
     mp_write_map(writer, 1);
     mp_write_key_text(writer, "status", member_status_name(MEMBER_LAPSED));
     end(writer, id, "put");

@@ -49,9 +49,10 @@ enum status requests_add(struct import_requests *requests, uint64_t line,
                          enum request_sort sort, const uint8_t *id,
                          const struct import_columns *columns,
                          const struct plan *plan) MUST_CHECK;
-/* Queue a request that marks a member as lapsed.  Fails in the same ways as requests_add(). */
-enum status requests_add_lapse(struct import_requests *requests,
-                               const uint8_t id[ID_SIZE]) MUST_CHECK;
+/* Queue a request that marks a member as lapsed.  Unless `expires` is NULL, the member must
+ * still be active and have that end date.  Fails in the same ways as requests_add(). */
+enum status requests_add_lapse(struct import_requests *requests, const uint8_t id[ID_SIZE],
+                               const struct slice *expires) MUST_CHECK;
 /* Queue a row for the user to review.  member is the id of the member that the row may
  * describe, or NULL. */
 enum status requests_add_review(struct import_requests *requests, uint64_t line,

@@ -21,7 +21,7 @@ enum exit_code reverts_init(struct reverts *reverts, const struct import *import
     const bool dated_rows = reverts->updated != COLUMN_NONE || reverts->seq != COLUMN_NONE ||
                             reverts->recorded != COLUMN_NONE;
 
-    if (import->members.count == 0 || import->mode != PLAN_UPDATE)
+    if (import->members.count == 0 || (import->mode != PLAN_UPDATE && !import->lapse))
         return EXIT_OK;
     return edits_fetch(import->session, dated_rows ? 0 : import->input.state.st_mtime,
                        &reverts->edits);
@@ -164,11 +164,15 @@ static json_t *look_up(unsigned *look_ups, const struct import *import,
 bool reverts_row_is_older(const struct reverts *reverts, const struct import *import,
                           const struct csv_row *row, const struct import_member *member)
 {
-    const int64_t row_s = row_time(reverts, import, row);
+    const int64_t row_s =
+        row == NULL ? import->input.state.st_mtime : row_time(reverts, import, row);
+    /* An export is exactly as old as its file, so a renewal by a later import counts too. */
+    const bool exported = row != NULL && import->plan.loss == PAID_TIME_EARLIER_TERM &&
+                          columns_cell(row, import->columns.id).size != 0;
 
     return edits_time(&reverts->edits, member->id) > row_s ||
            recency_seconds(existing_text(member, "updated"), DATES_UNDECIDED) >
-               row_s + DATE_SECONDS;
+               row_s + (exported ? 0 : DATE_SECONDS);
 }
 
 void reverts_check(struct reverts *reverts, struct import *import, const struct csv_row *row,
@@ -184,7 +188,7 @@ void reverts_check(struct reverts *reverts, struct import *import, const struct 
     bool edited;
 
     list_fields(import, NULL, 0, false, fields);
-    if (fields[0] == '\0' && edited_s == 0)
+    if (fields[0] == '\0' && (edited_s == 0 || import->mode != PLAN_UPDATE))
         return;
     row_s = row_time(reverts, import, row);
     updated_s = recency_seconds(existing_text(member, "updated"), DATES_UNDECIDED);

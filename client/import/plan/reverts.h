@@ -25,7 +25,8 @@ struct reverts {
 /* Report any failure.  Call reverts_done() in either case. */
 enum exit_code reverts_init(struct reverts *reverts, const struct import *import) MUST_CHECK;
 void reverts_done(struct reverts *reverts);
-/* Check whether the member has certainly changed after the row was written. */
+/* Check whether the member has certainly changed after the row was written.  If `row` is NULL,
+ * compare with the file. */
 bool reverts_row_is_older(const struct reverts *reverts, const struct import *import,
                           const struct csv_row *row, const struct import_member *member);
 /* Warn about the changes in import->plan. */

@@ -13,13 +13,15 @@
 #define STAYS_LAPSED "stays-lapsed"
 #define LAPSES_PAID "lapses-paid"
 #define RENEWAL_KEPT "renewal-kept"
+#define NOT_LAPSED "not-lapsed"
 #define ENDS_EARLIER "ends-earlier"
 
 bool row_dates_is_warning(const char *code)
 {
     return strcmp(code, JOINS_LATER) == 0 || strcmp(code, STAYS_LAPSED) == 0 ||
            strcmp(code, LAPSES_PAID) == 0 || strcmp(code, RENEWAL_KEPT) == 0 ||
-           strcmp(code, ENDS_EARLIER) == 0 || strcmp(code, REVERTS_EDIT) == 0;
+           strcmp(code, ENDS_EARLIER) == 0 || strcmp(code, REVERTS_EDIT) == 0 ||
+           strcmp(code, NOT_LAPSED) == 0;
 }
 
 enum exit_code row_dates_ask(struct import *import)
@@ -28,7 +30,8 @@ enum exit_code row_dates_ask(struct import *import)
     struct slice reply = SLICE_NONE;
     enum exit_code exit_code;
 
-    if (import->columns.expires == COLUMN_NONE && import->columns.joined == COLUMN_NONE)
+    if (import->columns.expires == COLUMN_NONE && import->columns.joined == COLUMN_NONE &&
+        import->columns.status == COLUMN_NONE && !import->lapse)
         return EXIT_OK;
     exit_code = session_send_raw(import->session, "members.status_rule",
                                  slice_of(no_arguments, sizeof no_arguments));
@@ -60,6 +63,7 @@ static const char *label_of(const struct import *import, size_t column)
 static void note_older_dates(struct import *import, uint64_t line)
 {
     const struct import_columns *columns = &import->columns;
+    const struct slice stored = import->plan.stored.expires;
 
     if (import->plan.kept_joined)
         notices_add(&import->notices, line, label_of(import, columns->joined), "joined-kept",
@@ -68,25 +72,36 @@ static void note_older_dates(struct import *import, uint64_t line)
                     "or change the date in a file from chapterctl export and import that file",
                     (int)import->values[columns->joined].size,
                     (const char *)import->values[columns->joined].data);
-    if (!import->plan.earlier_term ||
-        (import->plan.may_join_later && !import->plan.kept_expires))
-        return; /* a row with an id is meant as it is */
-    import->counts.warnings++;
-    if (!import->plan.kept_expires) {
+    if (import->plan.kept_expires) {
+        import->counts.warnings++;
+        notices_add(
+            &import->notices, line,
+            label_of(import, import->plan.loss == PAID_TIME_LAPSED ? columns->status
+                                                                   : columns->expires),
+            RENEWAL_KEPT,
+            "the row seems older than a renewal. The member keeps the status and the end date "
+            "%.*s. "
+            "To shorten a membership, edit the member, or change the date in a new file from "
+            "chapterctl export and import that file",
+            (int)stored.size, (const char *)stored.data);
+    } else if (import->plan.loss == PAID_TIME_EARLIER_TERM &&
+               plan_change_of(&import->plan, columns->expires) != NULL) {
+        import->counts.warnings++;
         notices_add(&import->notices, line, label_of(import, columns->expires), ENDS_EARLIER,
                     "the row replaces the end date %.*s with an earlier one. If the member has "
                     "renewed, remove the row from the list",
-                    (int)import->values[columns->expires].size,
-                    (const char *)import->values[columns->expires].data);
-        return;
+                    (int)stored.size, (const char *)stored.data);
     }
-    notices_add(&import->notices, line, label_of(import, columns->expires), RENEWAL_KEPT,
-                "the row has an earlier end date, so it seems older than a renewal. The member "
-                "keeps the status and the end date %.*s. "
-                "To shorten a membership, edit the member, or change the date in a file from "
-                "chapterctl export and import that file",
-                (int)import->values[columns->expires].size,
-                (const char *)import->values[columns->expires].data);
+}
+
+void row_dates_note_spared(struct import *import, struct slice name)
+{
+    import->counts.warnings++;
+    notices_add(
+        &import->notices, 0, NULL, NOT_LAPSED,
+        "%.*s is not in the file, but is paid up and was changed after the file was saved. "
+        "The member stays active",
+        (int)name.size, name.size == 0 ? "" : (const char *)name.data);
 }
 
 void row_dates_note_row(struct import *import, uint64_t line, bool known)
@@ -109,7 +124,8 @@ void row_dates_note_row(struct import *import, uint64_t line, bool known)
     if (!known || columns->status == COLUMN_NONE)
         return;
     if (member_status_of(new_text(plan, columns->status)) == MEMBER_LAPSED &&
-        plan->statuses.today != 0 && date_parse(plan->expires, &expires) &&
+        plan->statuses.today != 0 &&
+        date_parse(plan->expires.size != 0 ? plan->expires : plan->stored.expires, &expires) &&
         expires >= plan->statuses.today) {
         import->counts.warnings++;
         notices_add(&import->notices, line, label_of(import, columns->status), LAPSES_PAID,

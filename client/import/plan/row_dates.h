@@ -8,10 +8,12 @@
 
 #include "client/import/state.h"
 
-/* Fill in import->plan.statuses, if the list has dates. */
+/* Fill in import->plan.statuses, if the list has dates or can change a status. */
 enum exit_code row_dates_ask(struct import *import) MUST_CHECK;
 /* Warn about the row in import->plan.  `known` says whether it matches a member. */
 void row_dates_note_row(struct import *import, uint64_t line, bool known);
+/* Warn that an absent member does not lapse, because the file is too old. */
+void row_dates_note_spared(struct import *import, struct slice name);
 /* Check whether a notice's code is one of this module's warnings. */
 bool row_dates_is_warning(const char *code);
 

@@ -21,8 +21,7 @@ const texts = {
       + " that, delete the row from your file."),
     "joins-later": warnings["joins-later"],
     "joined-kept": _("The file has a later date in \"Member since\". The earlier date is kept."),
-    "renewal-kept": _("The file has an earlier date in \"Paid until\", so it seems older than a renewal. The"
-      + " renewal is kept."),
+    "renewal-kept": _("This row seems older than a renewal. The renewal is kept."),
     "calendar-remembered": _("The dates are not read in the Gregorian calendar, because of an earlier answer."
       + " You can change it under \"Your answers\"."),
     "no-mail-for-all": _("Everyone in this file is marked as unsubscribed, because of the file's name."),

@@ -15,6 +15,7 @@ import { addressOf, go } from "./navigation.js";
 import { backLink, heading } from "./pieces.js";
 import { ask, chapterNames } from "./server.js";
 import { lastTableAddress } from "./table_state.js";
+import { drawConsequences } from "./written.js";
 
 const LOOK_MS = 5000;
 
@@ -126,9 +127,10 @@ async function drawFormerMember(main, page, report, nameOf) {
     const restorable = own && removed && await isRestorable(id);
     const destination = !removed && destinationOf(report);
     const restore = async () => {
-        await ask("members.restore", { id });
+        const result = await ask("members.restore", { id });
+
         redraw(id);
-        say(fill(_("{name} was restored."), { name }));
+        say([fill(_("{name} was restored."), { name }), ...drawConsequences(result)]);
     };
 
     replace(main, backLink(lastTableAddress(), _("Members")), heading(el("bdi", {}, name)),

@@ -38,10 +38,13 @@ const texts = new Map(Object.entries({
     "many-removals": _("An unusually large number of members would be removed in one day, so this needs to be confirmed."),
     "matches-erased": _("This matches a person who was erased permanently. Check that they want to be a member again."),
     "member-too-large": _("This member's record is too long. Shorten the notes or other long fields."),
+    "merged": _("This record was merged into another one. To separate them, undo the merge."),
     "moved-away": _("This member was transferred to another chapter. Ask that chapter to transfer them back."),
     "no-member": _("This member is no longer in the chapter. They may have been removed or transferred."),
     "number-reused": _("This can no longer be undone, because a backup has been restored since. Reload the page."),
+    "number-taken": _("Another member already has this member number."),
     "other-chapter": _("This member belongs to another chapter. Only that chapter can make changes."),
+    "plan-stale": _("The members changed during the import. Import the file again to finish."),
     "too-many-fields": _("This member has too many fields. Empty one before you add another."),
     "too-old": _("This was too long ago and can no longer be undone."),
 

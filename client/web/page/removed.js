@@ -10,6 +10,7 @@ import { backLink, heading } from "./pieces.js";
 import { ask } from "./server.js";
 import { table } from "./table.js";
 import { lastTableAddress } from "./table_state.js";
+import { drawConsequences } from "./written.js";
 
 const PAGE_SIZE = 50;
 const TYPING_PAUSE_MS = 200;
@@ -42,8 +43,10 @@ function drawButtons(member, redraw) {
     const { id } = member;
     const name = member.name ?? _("(no name)");
     const restore = async () => {
-        await ask("members.restore", { id });
-        say(fill(_("{name} was restored."), { name }), el("a", { href: `#/member/${id}` }, _("Show the member")));
+        const result = await ask("members.restore", { id });
+
+        say([fill(_("{name} was restored."), { name }), ...drawConsequences(result)],
+            el("a", { href: `#/member/${id}` }, _("Show the member")));
         await redraw();
     };
     const labeled = (text, work, look) => Object.assign(action(text, work, look),

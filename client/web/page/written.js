@@ -19,6 +19,8 @@ export const warnings = {
       + " after the merge."),
     "cut-off": _("The unsubscription is saved here, but headquarters does not accept this"
       + " chapter's changes at the moment. Ask headquarters to stop writing to this address."),
+    "likely-duplicate": _("Another member has the same member number. Change one of the numbers, or merge the two records."),
+    "number-dropped": _("The former member number now belongs to someone else, and was not restored."),
 };
 
 function drawNote(...content) {

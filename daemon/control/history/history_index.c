@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* history_index.c - Map members' ids and traits to the numbers of their history entries. */
+/* history_index.c - Map members' ids to the numbers of their history entries. */
 #include "daemon/control/history/history_index.h"
 #include "daemon/own/history.h"
 #include "daemon/turn/state.h"
@@ -7,9 +7,6 @@
 #include "proto/date.h"
 
 #include <string.h>
-
-static const enum trait identifiers[] = { TRAIT_EXTERNAL_ID, TRAIT_EMAIL };
-#define IDENTIFIERS (sizeof identifiers / sizeof identifiers[0])
 
 static void clear(struct history_table *table)
 {
@@ -20,7 +17,6 @@ static void clear(struct history_table *table)
 void history_index_done(struct history_index *index)
 {
     clear(&index->edits);
-    clear(&index->transfers);
     clear(&index->versions);
 }
 
@@ -127,54 +123,4 @@ enum status history_index_versions(struct node *node, const uint8_t id[ID_SIZE],
 void history_index_drop_versions(struct history_index *index)
 {
     clear(&index->versions);
-}
-
-/* --- transfers ---------------------------------------------------------------------------- */
-
-/* Keep too few bits to identify anyone, because the key stays after an erasure. */
-static const uint8_t *short_key(enum trait trait, uint64_t key, uint8_t out[ID_SIZE])
-{
-    memset(out, 0, ID_SIZE);
-    out[0] = (uint8_t)trait;
-    out[1] = (uint8_t)(key >> 8);
-    out[2] = (uint8_t)(key >> 16);
-    return out;
-}
-
-static enum status take_transfer(void *context, uint64_t number, uint64_t time_s,
-                                 struct slice value)
-{
-    struct history_table *table = context;
-    struct history_entry entry;
-
-    (void)time_s;
-    if (number <= table->reached)
-        return AGAIN;
-    if (!history_read_head(value, &entry) || !history_is_removal(&entry) ||
-        !slice_is_text(entry.who, HISTORY_BY_TRANSFER) || !history_read(value, &entry))
-        return OK;
-    for (size_t i = 0; i < IDENTIFIERS; i++) {
-        const enum trait trait = identifiers[i];
-        uint8_t buffer[ID_SIZE];
-        uint64_t key;
-
-        if (!traits_key(trait, history_text(entry.before, traits_field(trait)), &key) ||
-            (key != 0 && add(table, short_key(trait, key, buffer), number) != OK))
-            return NO_MEMORY;
-    }
-    return OK;
-}
-
-enum status history_index_transfers(struct node *node, const struct traits *traits,
-                                    store_history_visit *visit, void *context)
-{
-    struct history_table *table = &node->history_index->transfers;
-    uint8_t key[ID_SIZE];
-    enum status status = update(node, table, take_transfer);
-
-    for (size_t i = 0; i < IDENTIFIERS && status == OK; i++)
-        status =
-            visit_key(node, table, short_key(identifiers[i], traits->keys[identifiers[i]], key),
-                      0, visit, context);
-    return status;
 }

@@ -1,16 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* history_index.h - Find a member's history entries without a scan each time.
  *
- * A renewal looks for the member's recent edits.  A write by external id looks for a member who
- * was transferred away.  The list of removed members looks for their last versions.  Each has
- * an index in memory, which is built when it is first used.  Later uses read only the new
- * entries.  The turn must have a transaction. */
+ * A renewal looks for the member's recent edits.  The list of removed members looks for their
+ * last versions.  Each has an index in memory, which is built when it is first used.  Later
+ * uses read only the new entries.  The turn must have a transaction. */
 #ifndef CHAPTERD_CONTROL_HISTORY_HISTORY_INDEX_H
 #define CHAPTERD_CONTROL_HISTORY_HISTORY_INDEX_H
 
-#include "daemon/control/search/traits.h"
 #include "daemon/io/store.h"
-#include "daemon/transfers/id_table.h"
+#include "daemon/own/id_table.h"
 
 struct node;
 
@@ -23,17 +21,12 @@ struct history_table {
 
 struct history_index {
     struct history_table edits;
-    struct history_table transfers;
     struct history_table versions;
 };
 
 /* Visit the member's edits since that time, in no order. */
 enum status history_index_edits(struct node *node, const uint8_t id[ID_SIZE], uint64_t since_s,
                                 store_history_visit *visit, void *context) MUST_CHECK;
-/* Visit the removals by transfer of members with this external id or e-mail address, in no
- * order.  A few other such removals may come too. */
-enum status history_index_transfers(struct node *node, const struct traits *traits,
-                                    store_history_visit *visit, void *context) MUST_CHECK;
 /* Visit the entries that hold a version of the member, in no order. */
 enum status history_index_versions(struct node *node, const uint8_t id[ID_SIZE],
                                    store_history_visit *visit, void *context) MUST_CHECK;

@@ -1,13 +1,18 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* imports.c - Handle "import.begin", "import.limits", "import.list" and "members.restore". */
+/* imports.c - Handle "import.lock", "import.begin", "import.limits", "import.list" and
+ * "members.restore". */
 #include "daemon/members/imports.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/members/consequences.h"
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/members/undo.h"
+#include "daemon/own/import_lock.h"
+#include "daemon/own/returns.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/gone.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/log.h"
@@ -15,6 +20,16 @@
 #include "daemon/turn/turn.h"
 
 #define LISTED_MAX 1000 /* only the latest imports are listed */
+
+enum status control_import_lock(struct request *request, struct mp_writer *writer)
+{
+    const uint64_t plan = import_lock_take(request->node, request->link);
+
+    const size_t map = mp_map_begin(writer);
+    value_write_key_uint_if(writer, "plan", plan != 0, plan);
+    mp_map_end(writer, map);
+    return OK;
+}
 
 enum status control_import_begin(struct request *request, struct mp_writer *writer)
 {
@@ -39,9 +54,11 @@ static void write_limits(struct node *node, const struct write_usage *usage,
                          struct mp_writer *writer)
 {
     const struct write_usage room = write_room(node, usage);
+    const bool transfers = transfers_ever(node);
+    const bool any_gone = node->erased->any || transfers || gone_any(node);
     size_t watched = 0;
 
-    while (node->erased->any && write_erased_field(watched) != NULL)
+    while (any_gone && returns_field(watched) != NULL)
         watched++;
     mp_write_key_uint(writer, "additions", room.records);
     mp_write_key_uint(writer, "bytes",
@@ -51,11 +68,11 @@ static void write_limits(struct node *node, const struct write_usage *usage,
     /* Leave space for the fields that the daemon adds. */
     mp_write_key_uint(writer, "member_bytes", RECORD_SIZE_MAX - 256);
     mp_write_key_uint(writer, "member_fields", RECORD_FIELDS_MAX - 8);
-    mp_write_key_bool(writer, "transfers", transfers_ever(node));
+    mp_write_key_bool(writer, "transfers", transfers);
     mp_write_text(writer, "watched");
     mp_write_array(writer, watched);
     for (size_t i = 0; i < watched; i++)
-        mp_write_text(writer, write_erased_field(i));
+        mp_write_text(writer, returns_field(i));
 }
 
 enum status control_import_limits(struct request *request, struct mp_writer *writer)
@@ -143,6 +160,7 @@ enum status control_members_restore(struct request *request, struct mp_writer *w
     const size_t map = mp_map_begin(writer);
     value_write_key_uuid(writer, "id", result.id);
     mp_write_key_uint(writer, "seq", result.seq);
+    consequences_write_warnings(writer, &result);
     mp_map_end(writer, map);
     return OK;
 }

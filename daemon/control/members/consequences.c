@@ -37,16 +37,43 @@ static const struct {
     [WARNING_MAIL_KEPT] = { "still-unsubscribed", "mail",
                             "the member stays unsubscribed. If they have asked for mail again, "
                             "edit the member by id." },
+    [WARNING_RENEWAL_KEPT] = { "renewal-kept", "expires",
+                               "this record seems older than a renewal, so the member keeps "
+                               "the status and the end date. To shorten the membership, edit "
+                               "the member by id." },
+    [WARNING_ENDS_EARLIER] = { "ends-earlier", "expires",
+                               "the membership now ends earlier than before." },
+    [WARNING_LAPSES_PAID] = { "lapses-paid", "status",
+                              "the member is no longer active, although the end date has not "
+                              "passed." },
+    [WARNING_RENAMED] = { "renamed", "name",
+                          "the member with this external id had another name. If this is "
+                          "someone else, restore the name, clear the external id and send the "
+                          "newcomer again." },
+    [WARNING_NUMBER_SHARED] = { "likely-duplicate", "external_id",
+                                "another member has the same external id, so lists cannot tell "
+                                "them apart. Change one of the ids, or use chapterctl members "
+                                "merge." },
+    [WARNING_NUMBER_MOVED] = { "number-moved", "external_id",
+                               "someone else had this external id, and is still a member "
+                               "without one. If they have left, remove them. If it is the same "
+                               "person, use chapterctl members merge." },
+    [WARNING_NUMBER_DROPPED] = { "number-dropped", "external_id",
+                                 "the member's former external id now belongs to someone else, "
+                                 "and was not restored." },
 };
 
-/* `count` is 0 for the warning of a single write. */
-static void write_warning(struct mp_writer *writer, size_t warning, uint64_t count)
+/* The warning of a single write has a result, and its count is 0. */
+static void write_warning(struct mp_writer *writer, size_t warning, uint64_t count,
+                          const struct write_result *result)
 {
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "code", warnings[warning].code);
     if (count != 0)
         mp_write_key_uint(writer, "count", count);
     mp_write_key_text(writer, "field", warnings[warning].field);
+    if (result != NULL && strcmp(warnings[warning].field, "external_id") == 0)
+        value_write_key_uuid(writer, "member", result->number_holder);
     mp_write_key_text(writer, "text", warnings[warning].text);
     mp_map_end(writer, map);
 }
@@ -70,7 +97,7 @@ void consequences_write_warnings(struct mp_writer *writer, const struct write_re
     mp_write_array(writer, (size_t)__builtin_popcount(result->warnings));
     for (size_t i = 0; i < WARNING_COUNT; i++)
         if (result->warnings & (1u << i))
-            write_warning(writer, i, 0);
+            write_warning(writer, i, 0, result);
 }
 
 void consequences_count(struct consequence_counts *counts, const struct write_result *result)
@@ -96,5 +123,5 @@ void consequences_write_counts(struct mp_writer *writer,
     mp_write_array(writer, kinds);
     for (size_t i = 0; i < WARNING_COUNT; i++)
         if (counts->warnings[i] != 0)
-            write_warning(writer, i, counts->warnings[i]);
+            write_warning(writer, i, counts->warnings[i], NULL);
 }

@@ -1,32 +1,22 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* operation.c - Check one change against the guards on removals and transfers, then write
- * it. */
+/* operation.c - Check one change against the guard on removals, then pass it to the gate. */
 #include "daemon/control/members/operation.h"
 #include "daemon/members/reviews.h"
+#include "daemon/own/gate.h"
 #include "daemon/own/membership.h"
-#include "daemon/own/typed_records.h"
 #include "daemon/records/removals.h"
-#include "daemon/transfers/transfers.h"
 #include "daemon/trust/standing.h"
-#include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
-
-bool operation_refuses_mail(struct slice mail)
-{
-    return mail.size == 2 && strncasecmp((const char *)mail.data, "no", 2) == 0;
-}
 
 static bool unsubscribes(const struct write_op *op)
 {
     struct slice mail;
 
-    return !op->remove && mp_map_get_text(op->fields, "mail", &mail) &&
-           operation_refuses_mail(mail);
+    return !op->remove && mp_map_get_text(op->fields, "mail", &mail) && gate_refuses_mail(mail);
 }
 
 bool operation_only_unsubscribes(const struct write_op *op)
@@ -97,67 +87,26 @@ static enum status write_one(struct request *request, const struct op_context *c
     return turn_check(request->node, reviews_settle(request->node, op->fields));
 }
 
-/* Refuse an imported row that would bring back a transferred member, whom HQ would then count
- * twice. */
-static enum status check_transferred(struct node *node, const struct op_context *context,
-                                     const struct write_op *op, struct op_outcome *out)
-{
-    char chapter[CODE_SIZE];
-    enum status status;
-
-    if (!op->listed || !op->has_id || op->remove || op->again || context->no_transfers)
-        return OK;
-    if ((status = transfers_destination(node, op->id, chapter)) != OK)
-        return status == NOT_FOUND ? OK : turn_check(node, status);
-    out->has_id = true;
-    memcpy(out->id, op->id, ID_SIZE);
-    set_cause(out, REFUSED, REFUSAL("transferred", .chapter = chapter));
-    (void)snprintf(out->error, sizeof out->error,
-                   "this member was transferred to chapter %s and is not added again. Delete "
-                   "the row. If they have come back, ask that chapter to transfer them to you",
-                   chapter);
-    return OK;
-}
-
 /* Apply one change, which may take in a member of a revoked chapter. */
 static enum status adopt_or_write(struct request *request, struct op_context *context,
                                   struct write_op op, const char *who, struct op_outcome *out)
 {
-    struct adoption_verdict verdict = { .from = "" };
-    enum status status = OK;
+    const char *from = out->result.adopted_from;
+    enum status status;
 
-    if (op.has_id && !op.remove)
-        status = adoption_check(request->node, &context->adoption, op.id, op.listed, &verdict);
-    if (status != OK)
-        return status;
-    if (verdict.refusal[0] != '\0') {
-        out->result.status = REFUSED;
-        set_cause(out, REFUSED, REFUSAL("other-chapter"));
-        format_error(out->error, "", verdict.refusal);
-        return OK;
-    }
-    op.adopts = verdict.from[0] != '\0';
+    op.cache = &context->cache;
     if ((status = write_one(request, context, &op, who, &out->result)) != OK)
         return status;
     if (out->result.status == OK)
-        return op.adopts ? adoption_record(request->node, op.id, verdict.from, op.usage) : OK;
+        return from[0] != '\0' ? adoption_record(request->node, op.id, from, op.usage) : OK;
     set_cause(out, out->result.status, fields_refusal(&out->result));
     format_refusal(&out->result, out->error);
     return OK;
 }
 
-/* No change of a member creates a transfer or a review, so these facts last for the request. */
-static void load_context(struct node *node, struct op_context *context)
-{
-    context->loaded = true;
-    context->no_transfers = typed_records_none(node, node->feeds->own, RECORD_TRANSFER) &&
-                            typed_records_none(node, node->feeds->own, RECORD_DEPARTURE);
-    context->no_reviews = reviews_none(node);
-}
-
 void operation_context_done(struct op_context *context)
 {
-    adoption_done(&context->adoption);
+    returns_cache_done(&context->cache);
 }
 
 enum status operation_apply(struct request *request, struct op_context *context,
@@ -178,10 +127,10 @@ enum status operation_apply(struct request *request, struct op_context *context,
                      "--confirm if this is intended");
         return OK;
     }
-    if (op.listed && !context->loaded)
-        load_context(node, context);
-    if ((status = check_transferred(node, context, &op, out)) != OK || out->error[0] != '\0')
-        return status;
+    if (op.listed && !context->loaded) {
+        context->loaded = true;
+        context->no_reviews = reviews_none(node);
+    }
     if ((status = adopt_or_write(request, context, op, who, out)) != OK)
         return status;
     out->has_id = result->status == OK || op.has_id;

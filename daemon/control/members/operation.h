@@ -8,8 +8,8 @@
 
 #include "daemon/control/request.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/returns.h"
 #include "daemon/own/write.h"
-#include "daemon/transfers/adoption.h"
 
 /* The outcome of one change.  error is empty on success. */
 struct op_outcome {
@@ -23,10 +23,9 @@ struct op_outcome {
 
 /* What is looked up once for all changes of a request.  A zeroed struct is empty. */
 struct op_context {
-    struct adoption adoption;
+    struct returns_cache cache;
     bool loaded;
-    bool no_transfers; /* no member has been transferred from here */
-    bool no_reviews;   /* no imported row waits for a review */
+    bool no_reviews; /* no imported row waits for a review */
 };
 
 void operation_context_done(struct op_context *context);
@@ -37,8 +36,6 @@ enum status operation_apply(struct request *request, struct op_context *context,
                             struct op_outcome *out) MUST_CHECK;
 /* Set the outcome of a malformed change. */
 void operation_reject(const char *error, struct op_outcome *out);
-/* Check whether this value of the field "mail" is an unsubscription. */
-bool operation_refuses_mail(struct slice mail);
 /* Check whether a change sets a member's field "mail" to "no", and does nothing else. */
 bool operation_only_unsubscribes(const struct write_op *op);
 

@@ -4,7 +4,6 @@
  * Nothing can come between these steps.  Two programs therefore cannot both create a member for
  * one external id, or both replace the same version. */
 #include "daemon/control/commands.h"
-#include "daemon/control/history/history_index.h"
 #include "daemon/control/members/consequences.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/operation.h"
@@ -13,9 +12,8 @@
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/members/authors.h"
-#include "daemon/own/history.h"
+#include "daemon/own/numbers.h"
 #include "daemon/records/removals.h"
-#include "daemon/transfers/transfers.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -27,11 +25,8 @@ struct save {
     struct request *request;
     struct write_op op;                /* without an id, it creates a member */
     char version[RECORD_VERSION_SIZE]; /* of the member who was found */
-    struct slice external_id;
-    struct traits traits; /* of the new fields */
-    char transferred_to[CODE_SIZE];
-    uint64_t transfer_entry; /* in the history; the newest one counts */
-    bool unsubscribed;
+    struct traits traits;              /* of the new fields */
+    uint8_t holder[ID_SIZE];           /* of the external id */
     unsigned warnings;
 };
 
@@ -39,10 +34,6 @@ struct save {
 
 static void choose(struct save *save, const struct found_member *member)
 {
-    struct slice mail;
-
-    save->unsubscribed =
-        record_view_text(&member->view, "mail", &mail) && operation_refuses_mail(mail);
     save->op.has_id = true;
     memcpy(save->op.id, member->change.id, ID_SIZE);
     record_view_version(&member->view, save->version);
@@ -80,96 +71,83 @@ static bool is_same_person(const struct save *save, const struct traits *stored)
            stored->keys[TRAIT_NAME] == given[TRAIT_NAME];
 }
 
-/* Choose the one member who matches by this trait, if there is one.  Never guess among
- * several. */
-static enum status find_by_trait(struct save *save, enum trait trait)
+/* Never guess among several members. */
+static enum status refuse_two(const struct save *save, const uint8_t one[ID_SIZE],
+                              const uint8_t other[ID_SIZE], const char *shared)
+{
+    char ids[2][UUID_TEXT_SIZE];
+
+    uuid_format(one, ids[0]);
+    uuid_format(other, ids[1]);
+    return request_error(save->request, EXISTS, "merge them, or correct one of them",
+                         "the members %s and %s both have this %s", ids[0], ids[1], shared);
+}
+
+static enum status find_by_address(struct save *save)
 {
     struct node *node = save->request->node;
-    struct lookup lookup = {
-        .node = node, .feed = node->feeds->own, .trait = trait, .key = save->traits.keys[trait]
-    };
+    struct lookup lookup = { .node = node, .feed = node->feeds->own, .trait = TRAIT_EMAIL };
     struct found_member member;
-    char ids[2][UUID_TEXT_SIZE];
-    enum status status;
+    bool complete;
+    enum status status = search_index_await(save->request, lookup.feed, &complete);
 
+    if (status != OK)
+        return status;
+    if (!traits_of_fields(save->op.fields, &save->traits))
+        return NO_MEMORY;
+    lookup.key = save->traits.keys[TRAIT_EMAIL];
     while ((status = lookup_next(&lookup, &member)) == OK) {
-        if (trait == TRAIT_EMAIL ? !is_same_person(save, &lookup.traits)
-                                 : !lookup_has_external_id(&member, save->external_id))
+        if (!is_same_person(save, &lookup.traits))
             continue;
-        uuid_format(member.change.id, ids[save->op.has_id]);
         if (save->op.has_id)
-            return request_error(save->request, EXISTS, "correct or remove one of them",
-                                 "the members %s and %s both have this %s", ids[0], ids[1],
-                                 trait == TRAIT_EMAIL ? "name and e-mail address"
-                                                      : "external id");
+            return refuse_two(save, save->op.id, member.change.id, "name and e-mail address");
         choose(save, &member);
     }
     return status == NOT_FOUND ? OK : request_store_error(save->request, status);
 }
 
-static enum status note_transfer(void *context, uint64_t number, uint64_t time_s,
-                                 struct slice value)
+/* Check whether the client names a version, and has therefore seen the member as stored. */
+static bool names_version(const struct request *request)
 {
-    struct save *save = context;
-    struct history_entry entry;
-    struct traits traits;
-    enum status status;
+    const struct slice versions = ARGUMENT(request, versions)->text;
 
-    (void)time_s;
-    if (number <= save->transfer_entry || !history_read(value, &entry))
-        return OK;
-    for (enum trait trait = 0; trait < TRAIT_COUNT; trait++)
-        if (!traits_key(trait, history_text(entry.before, traits_field(trait)),
-                        &traits.keys[trait]))
-            return NO_MEMORY;
-    if (!lookup_same_external_id(history_text(entry.before, "external_id"),
-                                 save->external_id) &&
-        !is_same_person(save, &traits))
-        return OK;
-    status = transfers_destination(save->request->node, entry.id, save->transferred_to);
-    if (status == OK)
-        save->transfer_entry = number;
-    return status == NOT_FOUND ? OK : status;
+    return versions.size >= RECORD_VERSION_SIZE; /* longer than ["*"] and [""] */
 }
 
-/* The chapter's own tool may still list a member who was transferred.  As in an import, refuse
- * to add that member again, because HQ would count the person twice. */
-static enum status check_transferred(struct save *save)
-{
-    enum status status;
-
-    if (save->op.again || !transfers_ever(save->request->node))
-        return OK;
-    if ((status = history_index_transfers(save->request->node, &save->traits, note_transfer,
-                                          save)) != OK)
-        return request_store_error(save->request, status);
-    if (save->transferred_to[0] == '\0')
-        return OK;
-    return request_refuse(
-        save->request, REFUSAL("transferred", .chapter = save->transferred_to), REFUSED,
-        "if they have rejoined or this is someone else, repeat the request with again=true",
-        "this member was transferred to the chapter %s and is not added again",
-        save->transferred_to);
-}
-
+/* Such a write repeats another program's record, like a row of a list. */
 static enum status find_by_external_id(struct save *save)
 {
     struct request *request = save->request;
-    bool complete;
+    struct node *node = request->node;
+    enum numbers_claim claim = CLAIM_HOLDER;
+    struct found_member member;
+    uint8_t second[ID_SIZE];
+    struct slice number;
     enum status status;
 
-    if (save->op.remove ||
-        !mp_map_get_text(save->op.fields, "external_id", &save->external_id) ||
-        text_trim(save->external_id).size == 0)
+    if (save->op.remove || !mp_map_get_text(save->op.fields, "external_id", &number) ||
+        text_trim(number).size == 0)
         return request_refuse(request, REFUSAL("required", .field = "external_id"), INVALID, "",
                               "external_id: is required");
-    if (!traits_of_fields(save->op.fields, &save->traits))
-        return NO_MEMORY;
-    if ((status = search_index_await(request, request->node->feeds->own, &complete)) != OK ||
-        (status = find_by_trait(save, TRAIT_EXTERNAL_ID)) != OK || save->op.has_id ||
-        (status = find_by_trait(save, TRAIT_EMAIL)) != OK || save->op.has_id)
-        return status;
-    return check_transferred(save);
+    save->op.listed = true;
+    save->op.age = names_version(request) ? AGE_CURRENT : AGE_UNKNOWN;
+    if ((status = numbers_find(node, number, NULL, save->holder)) == NOT_FOUND)
+        return find_by_address(save);
+    if (status == OK && (status = numbers_find(node, number, save->holder, second)) == OK)
+        return refuse_two(save, save->holder, second, "external id");
+    if (status != NOT_FOUND ||
+        (status = numbers_judge(node, save->holder, save->op.fields, &claim)) != OK ||
+        (status = lookup_by_id(node, node->feeds->own, save->holder, &member)) != OK)
+        return request_store_error(request, status);
+    /* A condition refers to the member who has the number. */
+    if (claim == CLAIM_NEWCOMER && !ARGUMENT(request, versions)->given) {
+        save->op.other_than = save->holder;
+        return find_by_address(save);
+    }
+    if (claim != CLAIM_HOLDER)
+        save->warnings |= 1u << WARNING_RENAMED;
+    choose(save, &member);
+    return OK;
 }
 
 static enum status find(struct save *save)
@@ -215,39 +193,6 @@ static enum status check_version(const struct save *save)
                           "the member does not have the expected version");
 }
 
-/* A write by external id repeats another program's record, like a row of a list.  That program
- * may not know that the member has unsubscribed or lapsed.  So, as in an import, the write ends
- * no unsubscription, and a blank status means nothing.  `kept` receives the remaining
- * fields. */
-static enum status treat_as_row(struct save *save, struct mp_writer *kept)
-{
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
-
-    mp_reader_init_validated(&reader, save->op.fields);
-    mp_writer_init_heap(kept, CONTROL_SIZE_MAX);
-    const size_t map = mp_map_begin(kept);
-    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const bool blank = mp_peek(&reader) == MP_NIL;
-        const struct slice value = mp_read_raw(&reader, CONTROL_SIZE_MAX);
-        struct slice mail;
-
-        if (save->unsubscribed && slice_is_text(name, "mail")) {
-            if (!mp_map_get_text(save->op.fields, "mail", &mail) ||
-                !operation_refuses_mail(mail))
-                save->warnings |= 1u << WARNING_MAIL_KEPT;
-        } else if (!blank || !slice_is_text(name, "status")) {
-            mp_write_str(kept, name);
-            mp_write_raw(kept, value);
-        }
-    }
-    mp_map_end(kept, map);
-    save->op.fields = mp_writer_bytes(kept);
-    save->op.listed = true;
-    return kept->status;
-}
-
 static enum status write_saved(const struct save *save, const struct op_outcome *outcome,
                                struct mp_writer *writer)
 {
@@ -277,7 +222,6 @@ static enum status write_saved(const struct save *save, const struct op_outcome 
 enum status control_members_save(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(operation_context_done) struct op_context context = { 0 };
-    CLEANUP(mp_writer_done) struct mp_writer kept = { 0 };
     const bool confirmed = ARGUMENT(request, confirm)->flag;
     struct save save = { .request = request,
                          .op = { .type = RECORD_MEMBER,
@@ -296,8 +240,6 @@ enum status control_members_save(struct request *request, struct mp_writer *writ
                                                ? SIGNING_UNSUBSCRIPTION
                                                : SIGNING_ANYTHING);
     if (status != OK || (status = find(&save)) != OK || (status = check_version(&save)) != OK)
-        return status;
-    if (ARGUMENT(request, by)->given && (status = treat_as_row(&save, &kept)) != OK)
         return status;
     request_name_writer(request, who, sizeof who);
     request->ops = 1;

@@ -12,9 +12,9 @@
 #include "daemon/members/imports.h"
 #include "daemon/members/lapse.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/import_lock.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/today.h"
-#include "daemon/transfers/adoption.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/words.h"
@@ -124,6 +124,9 @@ static enum status apply_one(struct request *request, struct op_context *context
     read_op(raw, request->trial != NULL, &read);
     read.op.usage = request->trial;
     read.op.listed = request->import != NULL || read.op.trial;
+    /* An unsubscription holds for any state of the member. */
+    read.op.planned = ARGUMENT(request, plan)->given && read.error == NULL &&
+                      !operation_only_unsubscribes(&read.op);
     if (read.error == NULL && read.op.trial && read.op.remove)
         read.error = "only a put can be checked";
     if (read.error == NULL)
@@ -318,6 +321,7 @@ static enum status open_ops(struct request *request, struct mp_reader *ops, size
 enum status control_members_apply(struct request *request, struct mp_writer *writer)
 {
     const bool confirmed = ARGUMENT(request, confirm)->flag;
+    const struct argument *plan = ARGUMENT(request, plan);
     struct mp_reader ops;
     uint64_t removals;
     char who[32];
@@ -326,6 +330,11 @@ enum status control_members_apply(struct request *request, struct mp_writer *wri
 
     if ((status = open_ops(request, &ops, &count)) != OK)
         return status;
+    if (plan->given && !import_lock_use(request->node, plan->number))
+        return request_refuse(
+            request, REFUSAL("plan-stale"), REFUSED, "run the same import again",
+            "the import stopped, because the members may have changed since it "
+            "read them. Its earlier changes are saved.");
     request_name_writer(request, who, sizeof who);
     request->ops = count;
     removals = count_removals(ops, count);

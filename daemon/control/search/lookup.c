@@ -47,15 +47,10 @@ enum status lookup_next(struct lookup *lookup, struct found_member *out)
     return status;
 }
 
-bool lookup_same_external_id(struct slice a, struct slice b)
-{
-    return a.size != 0 && slice_equal(text_trim(a), text_trim(b));
-}
-
 bool lookup_has_external_id(const struct found_member *member, struct slice external_id)
 {
     struct slice stored;
 
-    return record_view_text(&member->view, "external_id", &stored) &&
-           lookup_same_external_id(stored, external_id);
+    return record_view_text(&member->view, "external_id", &stored) && stored.size != 0 &&
+           slice_equal(text_trim(stored), text_trim(external_id));
 }

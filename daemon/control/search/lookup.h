@@ -34,7 +34,6 @@ struct lookup {
 /* Load the next match.  Returns NOT_FOUND after the last. */
 enum status lookup_next(struct lookup *lookup, struct found_member *out) MUST_CHECK;
 /* Compare external ids exactly.  Their keys ignore case, but an import does not. */
-bool lookup_same_external_id(struct slice a, struct slice b);
 bool lookup_has_external_id(const struct found_member *member, struct slice external_id);
 
 #endif

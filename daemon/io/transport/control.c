@@ -185,6 +185,11 @@ int control_send(struct control *control, transport_link link, struct slice data
     return 0;
 }
 
+bool control_is_gone(struct control *control, transport_link link)
+{
+    return find_client(control, link) == NULL;
+}
+
 void control_hang_up(struct control *control, transport_link link)
 {
     struct client *client = find_client(control, link);

@@ -21,6 +21,7 @@ bool control_has_request(const struct control *control);
 bool control_take(struct transport *transport, struct transport_message *out);
 /* Return 0, EAGAIN if the client's queue is full, or EHOSTUNREACH if the client has gone. */
 int control_send(struct control *control, transport_link link, struct slice data);
+bool control_is_gone(struct control *control, transport_link link);
 void control_hang_up(struct control *control, transport_link link);
 
 #endif

@@ -141,6 +141,8 @@ bool transport_is_gone(struct transport *transport, transport_link link)
 {
     const struct peer *peer = peers_find(&transport->peers, link);
 
+    if (link_kind_of(link) == LINK_CLIENT)
+        return control_is_gone(transport->control, link);
     return peer == NULL ||
            (peer->connection.port != 0 && !connection_is_open(&peer->connection));
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* id_table.c - Keep a hash table with chained buckets that doubles when it is full. */
-#include "daemon/transfers/id_table.h"
+#include "daemon/own/id_table.h"
 
 #include <sodium.h>
 #include <stdlib.h>

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* adoption.c - Look up an id among all feeds' members, erasures, departures and transfers. */
-#include "daemon/transfers/adoption.h"
+#include "daemon/own/adoption.h"
 #include "daemon/own/trail.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/transfer.h"
@@ -104,7 +105,9 @@ static enum status check_ending(struct node *node, uint32_t feed, const struct t
             "this member was erased and is not added again. Delete the row. A person "
             "who rejoins gets a new id");
     else if (status == NOT_FOUND &&
-             (status = trail_follow(node, RECORD_DEPARTURE, stop, &later)) == OK)
+             (status = trail_follow(node, RECORD_DEPARTURE, stop, &later)) == OK &&
+             (strcmp(later.chapter, node->self->code) != 0 ||
+              memcmp(later.member, stop->member, ID_SIZE) != 0))
         (void)snprintf(verdict->refusal, sizeof verdict->refusal,
                        "this member was already transferred to chapter %s. Delete the row, or "
                        "ask that chapter to transfer them to you",

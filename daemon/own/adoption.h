@@ -2,10 +2,10 @@
 /* adoption.h - Decide whether this chapter may take in a member of a revoked chapter.
  *
  * An imported row keeps an id that only revoked chapters use ("Ids across feeds" in
- * PROTOCOL.md). The handler of "members.apply" asks this module about each put with an id, so
+ * PROTOCOL.md). The gate asks this module about each put with an id, so
  * that an old export does not bring back a person who was erased, or who has a new chapter. */
-#ifndef CHAPTERD_TRANSFERS_ADOPTION_H
-#define CHAPTERD_TRANSFERS_ADOPTION_H
+#ifndef CHAPTERD_OWN_ADOPTION_H
+#define CHAPTERD_OWN_ADOPTION_H
 
 #include "proto/record.h"
 

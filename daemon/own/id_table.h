@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* id_table.h - Map 16-byte keys to record ids, in memory.
  *
- * by_member.c and addresses.c use this growing hash table to avoid a scan for each member of a
- * batch.  A key may have several ids.  A zeroed struct is an empty table. */
-#ifndef CHAPTERD_TRANSFERS_ID_TABLE_H
-#define CHAPTERD_TRANSFERS_ID_TABLE_H
+ * This growing hash table avoids a scan for each member of a batch.  A key may have several
+ * ids.  A zeroed struct is an empty table. */
+#ifndef CHAPTERD_OWN_ID_TABLE_H
+#define CHAPTERD_OWN_ID_TABLE_H
 
 #include "proto/record.h"
 

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* paid_time.h - Decide whether a record from elsewhere may take paid time away from a member.
+ *
+ * The daemon's gate applies this rule, and the importer calls it for its preview. */
+#ifndef CHAPTERD_PROTO_PAID_TIME_H
+#define CHAPTERD_PROTO_PAID_TIME_H
+
+#include "proto/record.h"
+
+#define PAID_TIME_CORRECTION_DAYS 28 /* an end date that is earlier by less is a correction */
+
+/* The texts of two fields.  A missing value is empty. */
+struct paid_term {
+    struct slice status;
+    struct slice expires;
+};
+
+enum paid_time_loss {
+    PAID_TIME_SAFE,
+    PAID_TIME_CORRECTED,    /* the end date moves back by a few days */
+    PAID_TIME_EARLIER_TERM, /* the record describes a term before the last renewal */
+    PAID_TIME_LAPSED        /* an active, paid-up member becomes lapsed or pending */
+};
+
+/* Compare a record with the stored member.  `today` is 0 if the date is unknown. */
+enum paid_time_loss paid_time_loss(struct paid_term stored, struct paid_term given,
+                                   int32_t today);
+/* Check whether the member is active, and has an end date that has not passed. */
+bool paid_time_runs(struct paid_term term, int32_t today);
+
+/* When a record was made, compared with the member's last change. */
+enum record_age { AGE_CURRENT, AGE_UNKNOWN, AGE_OLDER };
+/* Check whether the stored status and end date stay. */
+bool paid_time_stays(enum paid_time_loss loss, enum record_age age);
+
+#endif
