@@ -242,13 +242,20 @@ static bool is_current(struct node *node, uint32_t feed)
                            turn_now(node)) == STATE_CURRENT;
 }
 
-/* Each of the two records may lead to the other, so put the pair into a fixed order. */
+static bool has_stayed_after_arrival(struct node *node, const struct trail_stop *stop)
+{
+    return has_record(node, RECORD_ARRIVAL, stop) && !has_record(node, RECORD_DEPARTURE, stop);
+}
+
+/* Each of the two records may lead to the other, so put the pair into a fixed order.  The
+ * remedy removes the first, which is the one that the person has left, if that is known. */
 static void report_pair(struct node *node, const struct trail_stop *one,
                         const struct trail_stop *two)
 {
-    const int by_code = strcmp(one->chapter, two->chapter);
-    const bool one_leads =
-        (by_code != 0 ? by_code : memcmp(one->member, two->member, ID_SIZE)) < 0;
+    const int by_move =
+        has_stayed_after_arrival(node, one) - has_stayed_after_arrival(node, two);
+    const int order = by_move != 0 ? by_move : strcmp(one->chapter, two->chapter);
+    const bool one_leads = (order != 0 ? order : memcmp(one->member, two->member, ID_SIZE)) < 0;
     const struct trail_stop *first = one_leads ? one : two;
     const struct trail_stop *second = one_leads ? two : one;
     struct audit_item item =
