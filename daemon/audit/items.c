@@ -46,7 +46,8 @@ void items_suspect(struct audit *audit, struct audit_item suspect)
 
 void items_report(struct audit *audit, struct audit_item finding)
 {
-    const uint64_t mark[] = { finding.feed, finding.rule };
+    const uint32_t mark[ID_SIZE / sizeof(uint32_t)] = { finding.rule, finding.feed,
+                                                        finding.other_feed };
     const struct id_entry *entry = NULL;
 
     while ((entry = id_table_next(&audit->pass.reported, finding.id, entry)) != NULL)

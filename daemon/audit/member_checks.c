@@ -4,13 +4,14 @@
 #include "daemon/audit/items.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
-#include "daemon/records/persons.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/turn.h"
 #include "proto/date.h"
+#include "proto/text_key.h"
 
+#include <sodium.h>
 #include <string.h>
 
 /* Get the tiers that this node holds.  Returns false if one cannot be read. */
@@ -37,10 +38,15 @@ bool member_checks_is_active(struct node *node, uint32_t feed, const uint8_t id[
     return facts.status == MEMBER_ACTIVE;
 }
 
-/* Numbers are compared like addresses, without regard to case or surrounding spaces. */
-static bool number_of(const struct slice values[TIERS_ALL], uint8_t out_key[PERSON_HASH_SIZE])
+/* Numbers are compared as in own/numbers.h, whose index covers only this chapter. */
+static bool number_of(const struct slice values[TIERS_ALL], uint8_t out_key[ID_SIZE])
 {
-    return persons_email_hash(history_text(values, "external_id"), out_key);
+    struct slice number = history_text(values, "external_id");
+
+    if (number.size == 0 || (number = text_trim(number)).size == 0)
+        return false;
+    crypto_generichash(out_key, ID_SIZE, number.data, number.size, NULL, 0);
+    return true;
 }
 
 /* A chapter may keep names to itself, so no other node can tell. */
@@ -68,7 +74,7 @@ static bool is_lapsed_early(const struct slice values[TIERS_ALL], int32_t *out_e
 
 /* A second entry in the table says that the number's first holder is a suspect already. */
 static void scan_number(struct audit *audit, uint32_t feed, const uint8_t id[ID_SIZE],
-                        const uint8_t key[PERSON_HASH_SIZE])
+                        const uint8_t key[ID_SIZE])
 {
     struct id_table *numbers = &audit->pass.numbers;
     const struct id_entry *first = id_table_next(numbers, key, NULL);
@@ -86,7 +92,7 @@ void member_checks_scan(struct node *node, uint32_t feed, const struct change *m
 {
     struct audit *audit = node->audit;
     struct slice values[TIERS_ALL];
-    uint8_t key[PERSON_HASH_SIZE];
+    uint8_t key[ID_SIZE];
     int32_t expires;
 
     if (!read_values(node, feed, member, values))
@@ -141,7 +147,7 @@ void member_checks_read_history(struct node *node, const struct store_history_en
 
 /* The table's newest entry for a number is an active holder, if there has been one. */
 static void judge_number(struct node *node, struct audit_item suspect,
-                         const uint8_t key[PERSON_HASH_SIZE])
+                         const uint8_t key[ID_SIZE])
 {
     struct id_table *numbers = &node->audit->pass.numbers;
     const struct id_entry *holder = id_table_next(numbers, key, NULL);
@@ -180,7 +186,7 @@ void member_checks_judge(struct node *node, struct audit_item suspect,
                          const struct change *member)
 {
     struct slice values[TIERS_ALL];
-    uint8_t key[PERSON_HASH_SIZE];
+    uint8_t key[ID_SIZE];
     int32_t expires;
 
     if (!read_values(node, suspect.feed, member, values))

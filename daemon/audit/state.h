@@ -50,7 +50,7 @@ struct audit_pass {
     struct id_table lapsed;   /* member -> position among this chapter's suspects */
     struct id_table moving;   /* members whose open transfer explains a second record */
     struct id_table people;   /* id on a trail -> position of a suspect with that trail */
-    struct id_table reported; /* id of a finding -> its feed and rule */
+    struct id_table reported; /* id of a finding -> its rule and feeds */
     struct audit_list findings;
 };
 

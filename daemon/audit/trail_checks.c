@@ -4,6 +4,7 @@
 #include "daemon/audit/items.h"
 #include "daemon/audit/member_checks.h"
 #include "daemon/dissolution/whereabouts.h"
+#include "daemon/own/merges.h"
 #include "daemon/records/erased.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/turn/feeds.h"
@@ -58,6 +59,13 @@ static bool ends_in_erasure(struct node *node, const struct trail_stop *stop)
     return has_record(node, RECORD_ERASURE, stop) && !has_record(node, RECORD_DEPARTURE, stop);
 }
 
+static size_t collect_merged(struct node *node, struct trail_stop keep,
+                             struct merged_records *out)
+{
+    out->count = 0;
+    return merges_collect(node, &keep, out) == OK ? out->count : 0;
+}
+
 /* --- suspects ----------------------------------------------------------------------------- */
 
 bool trail_checks_apply(struct node *node, uint32_t feed)
@@ -95,6 +103,7 @@ void trail_checks_scan(struct node *node, uint32_t feed, const uint8_t id[ID_SIZ
     static const enum record_type types[] = { RECORD_ARRIVAL, RECORD_DEPARTURE,
                                               RECORD_ERASURE };
     uint8_t record_id[ID_SIZE];
+    struct merged_records merged;
     struct change record;
 
     if (is_revoked(node, feed)) {
@@ -110,6 +119,8 @@ void trail_checks_scan(struct node *node, uint32_t feed, const uint8_t id[ID_SIZ
             return;
         }
     }
+    if (collect_merged(node, stop_in(node, feed, id), &merged) != 0)
+        items_suspect(node->audit, items_make(AUDIT_MEMBER_TWICE, feed, id));
 }
 
 /* --- transfers ---------------------------------------------------------------------------- */
@@ -119,7 +130,7 @@ void trail_checks_scan(struct node *node, uint32_t feed, const uint8_t id[ID_SIZ
  * node has a record of the transfer. */
 static uint64_t patience_s(const struct transfer_view *view, bool has_own_record)
 {
-    if (view->damaged || view->is_at_new || view->new.state == TRANSFER_ARRIVED)
+    if (view->damaged || transfer_has_arrived(view))
         return 0;
     if (view->old.state == TRANSFER_OFFERED)
         return view->new.state == TRANSFER_TAKEN ? WAITING_STUCK_S : 0;
@@ -150,7 +161,7 @@ void trail_checks_transfer(struct node *node, uint32_t feed, const struct change
     const uint64_t since = view.old.since > view.new.since ? view.old.since : view.new.since;
 
     /* The old chapter will release the member, or the alarm counted-twice applies. */
-    if ((view.is_at_new && transfer.state == TRANSFER_OFFERED) ||
+    if ((transfer_has_arrived(&view) && transfer.state == TRANSFER_OFFERED) ||
         (has_own_record && transfer_is_twice(&view)))
         items_index(node->audit, &node->audit->pass.moving, transfer.member, transfer.id);
     if (patience == 0)
@@ -214,9 +225,12 @@ static void trace(struct node *node, struct trail_stop first, struct person *per
     for (size_t i = 0; i < person->count; i++) {
         const struct trail_stop *stop = &person->stops[i];
         const struct trail_stop at_hq = whereabouts_stop("hq", stop->member);
+        struct merged_records merged;
         struct trail_stop other;
 
         person->erased |= ends_in_erasure(node, stop);
+        for (size_t left = collect_merged(node, *stop, &merged); left > 0; left--)
+            add_stop(person, merged.list[left - 1]);
         if (trail_follow(node, RECORD_DEPARTURE, stop, &other) == OK)
             add_stop(person, other);
         if (trail_follow(node, RECORD_ARRIVAL, stop, &other) == OK) {

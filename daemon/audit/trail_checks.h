@@ -11,7 +11,7 @@
 
 /* Check whether trail_checks_scan() can find anything in the feed. */
 bool trail_checks_apply(struct node *node, uint32_t feed);
-/* Make the member a suspect if they have a trail or an erasure record. */
+/* Make the member a suspect if they have a trail, a merged record or an erasure record. */
 void trail_checks_scan(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE]);
 /* Report a transfer that is stuck.  Call this for all transfers before judging a suspect. */
 void trail_checks_transfer(struct node *node, uint32_t feed, const struct change *record);

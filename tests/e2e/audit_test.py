@@ -25,7 +25,8 @@ def cleared(f, code):
 def follow(f, node, alarm):
     """Run the alarm's remedy as it is written."""
     code, words = re.match(r"(?:at (\w+): )?chapterctl (.*?)   \(", alarm["remedy"]).groups()
-    ended = f.nodes[code or node.code].ctl(*words.replace("ADDRESS", "a@example.org").split(), check=False)
+    words = words.replace("ADDRESS", "a@example.org").split()
+    ended = f.nodes[code or node.code].ctl(*words, check=False)
     check(ended[0] in (0, 4), ended)  # 4: an erasure awaits its confirmations
 
 
@@ -46,13 +47,15 @@ def test_repeated_numbers():
     with Dated() as f:
         fr, lu = f.join("fr"), f.join("lu")
         lu.ctl("tiers", "set", "external_id=hq")
-        lu.apply([{"op": "put", "fields": {"name": "M", "external_id": "n%d" % n}} for n in range(2500)])
+        lu.apply([{"op": "put", "fields": {"name": "M", "external_id": "n%d" % n}}
+                  for n in range(2500)])
         for node in (fr, lu):
             node.ctl("members", "remove", add(node, "name=Ana", "external_id=a7"))
             add(node, "name=Ana", "external_id=a7")
+            add(node, "name=Di", "external_id=A7")
         f.agree()
         all_is_well(f)
-        second = add(fr, "name=Bo", "external_id=A7")
+        second = add(fr, "name=Bo", "external_id=a7")
         active = add(lu, "name=M", "external_id=n0")
         former = add(lu, "name=Ana", "external_id=a7", "status=left")
         f.hq_has_all()
@@ -60,7 +63,8 @@ def test_repeated_numbers():
         code, out, _ = fr.ctl("doctor", check=False)
         check(code == 4 and second in out, out)
         findings = f.hq.json("verify", "--deep")["findings"]
-        check({x["id"]: x["affects_count"] for x in findings} == {active: True, former: False}, findings)
+        check({x["id"]: x["affects_count"] for x in findings} == {active: True, former: False},
+              findings)
         fr.stop()
         raised(f, fr.start(), "number-twice")
         fr.ctl("members", "edit", second, "external_id=8")
@@ -71,7 +75,8 @@ def test_repeated_numbers():
         check(active in out and former not in out, out)
         check(not f.hq.json("days", "show", JULY)["alarms"], "a closed date has no alarms")
         for left in (2, 1):
-            f.hurry_until(lambda: raised(f, f.hq, "number-twice")["values"]["count"] == left, HEARD, "left")
+            f.hurry_until(lambda: raised(f, f.hq, "number-twice")["values"]["count"] == left,
+                          HEARD, "left")
             follow(f, f.hq, raised(f, f.hq, "number-twice"))
         cleared(f, "number-twice")
         all_is_well(f)
@@ -104,6 +109,11 @@ def test_twice_and_erased_after_a_dissolution():
         fr.start()
         for node in (f.hq, fr, be):
             check(raised(f, node, "member-twice")["values"]["count"] == 2, node.status())
+        for node in (fr, be):  # a merge does not hide the trail
+            for member in own(node):
+                node.ctl("members", "merge", add(node, "name=Known"), member["id"])
+        f.agree()
+        check(len(fr.json("verify", "--deep")["findings"]) == 2, fr.status())
         follow(f, fr, raised(f, fr, "member-twice"))
         be.ask("members.erase", id=own(be)[0]["id"])
         cleared(f, "member-twice")
@@ -154,7 +164,7 @@ def test_a_hidden_name_is_lost_in_a_dissolution():
 def test_lapsed_by_a_wrong_clock():
     with Dated() as f:
         fr = f.join("fr")
-        ana, bo, cy = (add(fr, "name=" + name, "expires=2031-06-22") for name in ("Ana", "Bo", "Cy"))
+        ana, bo, cy = (add(fr, "name=" + x, "expires=2031-06-22") for x in ("Ana", "Bo", "Cy"))
         fr.ctl("members", "edit", cy, "status=lapsed")
         f.set_wrong("fr", 5 * 86400)
         fr.ctl("clock", "confirm", "2031-06-25")

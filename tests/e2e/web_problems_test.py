@@ -262,6 +262,20 @@ def test_a_stopped_source():
             browser.fits("source-at-hq")
 
 
+def test_a_finding_leads_to_its_member():
+    with Federation() as f:
+        for _ in range(2):
+            f.hq.ctl("members", "add", "name=Ana Twice", "external_id=7")
+        f.hq.ctl("verify", "--deep")
+        with browser_of(f.hq) as browser:
+            browser.speak("en")
+            for path in ("day/" + f.hq.ask("days.list")["days"][-1]["date"], "status"):
+                browser.open(path)
+                browser.sees(".alarms", "1 member has the same member number")
+            browser.press("Show member")
+            browser.sees("h1", "Ana Twice")
+
+
 if __name__ == "__main__":
     run(test_every_code_has_a_text, test_refusals_have_causes, test_problems_in_french,
-        test_a_stopped_source)
+        test_a_stopped_source, test_a_finding_leads_to_its_member)

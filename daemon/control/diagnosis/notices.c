@@ -216,7 +216,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
 static bool is_nowhere(const struct transfer_view *view)
 {
     return view->old.state == TRANSFER_RELEASED && view->old.dissolved[0] == '\0' &&
-           view->new.state != TRANSFER_ARRIVED && !view->is_at_new &&
+           !transfer_has_arrived(view) &&
            view->now_ms / 1000 >= view->old.since + NOWHERE_TOLD_S;
 }
 
