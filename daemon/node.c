@@ -12,6 +12,7 @@
 #include "daemon/erasure/files.h"
 #include "daemon/erasure/follow_up.h"
 #include "daemon/erasure/purge.h"
+#include "daemon/erasure/remind.h"
 #include "daemon/hq/chapters.h"
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/epochs.h"
@@ -291,7 +292,7 @@ static void set_limits(struct node_config *config)
     X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(fetch_progress)    \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) X(audit)      \
     X(dissolution) X(list_source) X(list_reports) X(lapse_survey) X(history_index)             \
-    X(numbers) X(import_lock) X(tag_example) X(transfers)
+    X(numbers) X(import_lock) X(remind) X(tag_example) X(transfers)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;
@@ -452,6 +453,7 @@ static void forget_derived(struct node *node)
     node->pending_work->transfers_known = false;
     memset(node->pending_work->member_rows, 0, sizeof node->pending_work->member_rows);
     follow_up_restart(node);
+    remind_restart(node);
     dissolution_restart(node);
     node->pending_work->tick_due = true;
     own->beat.size = 0;
@@ -577,6 +579,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, transfers_next_ms(node));
     due = earliest(due, dissolution_next_ms(node));
     due = earliest(due, follow_up_next_ms(node));
+    due = earliest(due, remind_next_ms(node));
     due = earliest(due, files_next_ms(node));
     due = earliest(due, purge_next_ms(node));
     due = earliest(due, serve_next_ms(node));
@@ -658,6 +661,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             keys_turn(node);
             address_turn(node);
             transfers_turn(node);
+            remind_turn(node);
             dissolution_turn(node);
             follow_up_turn(node);
             files_turn(node);

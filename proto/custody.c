@@ -30,13 +30,16 @@ uint64_t custody_first_seq(uint64_t last, uint64_t hq_epoch)
     return of_epoch < last + SEQ_JUMP_MAX ? of_epoch : last + SEQ_JUMP_MAX;
 }
 
+int custody_rank_of(const struct roster_entry *entry)
+{
+    return entry->dissolved != 0 ? 2 : entry->custody;
+}
+
 int custody_rank(struct slice entry)
 {
     struct roster_entry read;
 
-    if (roster_entry_read(entry, &read) != OK)
-        return 0;
-    return read.dissolved != 0 ? 2 : read.custody;
+    return roster_entry_read(entry, &read) == OK ? custody_rank_of(&read) : 0;
 }
 
 void custody_offer(const char *dissolved, const uint8_t member[ID_SIZE], const char *to,

@@ -29,14 +29,13 @@ static void add_keystream(struct digest_sum *sum, const uint8_t *key, int sign)
         sum->lanes[i] = (uint16_t)(sum->lanes[i] + sign * le16toh(stream[i]));
 }
 
-void digest_add_lanes(struct digest_sum *sum, const char *origin, enum tier tier,
-                      const struct change *change, int sign)
+static void hash_leaf(const char *origin, enum tier tier, const struct change *change,
+                      uint8_t out_key[HASH_SIZE])
 {
     static const uint8_t tag[16] = "chapterd leaf 1";
     const struct slice value = change->value[tier];
     uint8_t lead[16 + 1 + CODE_SIZE + 1 + ID_SIZE + 8 + SALT_SIZE + 4] = { 0 };
     uint8_t *at = lead;
-    uint8_t key[crypto_stream_chacha20_KEYBYTES];
     crypto_generichash_state state;
 
     ASSERT(change->tiers & 1u << tier);
@@ -54,10 +53,41 @@ void digest_add_lanes(struct digest_sum *sum, const char *origin, enum tier tier
         memcpy(at, change->salt, SALT_SIZE);
     at += SALT_SIZE;
     put_big_endian(at, value.size, 4);
-    crypto_generichash_init(&state, NULL, 0, sizeof key);
+    crypto_generichash_init(&state, NULL, 0, HASH_SIZE);
     crypto_generichash_update(&state, lead, sizeof lead);
     crypto_generichash_update(&state, value.data, value.size);
-    crypto_generichash_final(&state, key, sizeof key);
+    crypto_generichash_final(&state, out_key, HASH_SIZE);
+}
+
+/* R13.22.  A real salt is random, so it is never this one. */
+static const uint8_t redacted_salt[SALT_SIZE] = "chapterd gone 1";
+static const uint8_t redacted_lead[] = { 0x81, 0xa4, 'l', 'e', 'a', 'f', 0xc4, HASH_SIZE };
+
+bool digest_is_redacted(const struct change *change)
+{
+    return change->value[TIER_HQ].size == DIGEST_REDACTED_SIZE &&
+           memcmp(change->salt, redacted_salt, SALT_SIZE) == 0 &&
+           memcmp(change->value[TIER_HQ].data, redacted_lead, sizeof redacted_lead) == 0;
+}
+
+void digest_redact(const char *origin, struct change *change,
+                   uint8_t buffer[DIGEST_REDACTED_SIZE])
+{
+    memcpy(buffer, redacted_lead, sizeof redacted_lead);
+    hash_leaf(origin, TIER_HQ, change, buffer + sizeof redacted_lead);
+    memcpy(change->salt, redacted_salt, SALT_SIZE);
+    change->value[TIER_HQ] = slice_of(buffer, DIGEST_REDACTED_SIZE);
+}
+
+void digest_add_lanes(struct digest_sum *sum, const char *origin, enum tier tier,
+                      const struct change *change, int sign)
+{
+    uint8_t key[HASH_SIZE];
+
+    if (tier == TIER_HQ && digest_is_redacted(change))
+        memcpy(key, change->value[tier].data + sizeof redacted_lead, sizeof key);
+    else
+        hash_leaf(origin, tier, change, key);
     add_keystream(sum, key, sign);
 }
 

@@ -52,6 +52,12 @@ void digest_add_lanes(struct digest_sum *sum, const char *origin, enum tier tier
 void digest_add_count(struct digest_sum *sum, enum tier tier, const struct change *change,
                       int sign);
 void digest_of(const struct digest_sum *sum, enum tier tier, uint8_t out_digest[HASH_SIZE]);
+/* Replace the salt and the value in tier hq with the leaf's k.  The record then reveals none of
+ * its fields, but adds the same lanes to a sum.  The new value points into `buffer`. */
+#define DIGEST_REDACTED_SIZE (8 + HASH_SIZE)
+void digest_redact(const char *origin, struct change *change,
+                   uint8_t buffer[DIGEST_REDACTED_SIZE]);
+bool digest_is_redacted(const struct change *change);
 /* The stored sum has 2,064 bytes: the lanes little-endian, then count and bytes big-endian. */
 #define DIGEST_SUM_STORED_SIZE (2 * DIGEST_LANES + 16)
 void digest_sum_store(const struct digest_sum *sum, uint8_t out[DIGEST_SUM_STORED_SIZE]);

@@ -29,7 +29,8 @@ enum record_type {
     RECORD_ERASURE = 9,
     RECORD_ARRIVAL = 10,
     RECORD_DEPARTURE = 11,
-    RECORD_PRIVACY = 12
+    RECORD_PRIVACY = 12,
+    RECORD_REMINDER = 13
 };
 
 enum tier { TIER_FEDERATION = 0, TIER_HQ = 1, TIER_CHAPTER = 2 };

@@ -9,6 +9,7 @@
 #include "daemon/erasure/recovered.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/erased_trail.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/gate.h"
 #include "daemon/own/history.h"
@@ -17,6 +18,7 @@
 #include "daemon/own/trail.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/gone.h"
+#include "daemon/records/reminders.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/roster.h"
@@ -258,7 +260,8 @@ struct erasure_state erase_read_state(struct slice value)
 {
     struct erasure_state state = { .office = mp_map_get(value, "office").size != 0,
                                    .nameless = mp_map_get(value, "nameless").size != 0,
-                                   .earlier = mp_map_get(value, "earlier").size != 0 };
+                                   .earlier = mp_map_get(value, "earlier").size != 0,
+                                   .is_last = mp_map_get(value, "proof").size != 0 };
 
     (void)mp_map_get_uint(value, "purge", &state.purge);
     return state;
@@ -267,7 +270,8 @@ struct erasure_state erase_read_state(struct slice value)
 enum status erase_put_state(struct node *node, const uint8_t record[ID_SIZE],
                             const struct erasure_state *state)
 {
-    uint8_t bytes[64];
+    uint8_t bytes[64 + SIGNATURE_SIZE];
+    uint8_t proof[SIGNATURE_SIZE];
     struct mp_writer writer;
 
     mp_writer_init(&writer, bytes, sizeof bytes);
@@ -278,6 +282,11 @@ enum status erase_put_state(struct node *node, const uint8_t record[ID_SIZE],
         mp_write_key_bool(&writer, "nameless", true);
     if (state->office)
         mp_write_key_bool(&writer, "office", true);
+    if (state->is_last) {
+        reminders_sign(node, record, proof);
+        mp_write_text(&writer, "proof");
+        mp_write_bin(&writer, proof, sizeof proof);
+    }
     if (state->purge != 0)
         mp_write_key_uint(&writer, "purge", state->purge);
     mp_map_end(&writer, map);
@@ -289,14 +298,19 @@ enum status erase_put_state(struct node *node, const uint8_t record[ID_SIZE],
 /* Write the member's erasure record, and let the horizon pass it.  `is_awaited` says that
  * another chapter may want to know when the purge is complete. */
 static enum status write_erasure_record(struct node *node, const uint8_t id[ID_SIZE],
-                                        bool is_awaited)
+                                        const char *who, bool is_awaited)
 {
+    const struct trail_stop here = trail_here(node, id);
+    struct trail_stop later;
     uint8_t record[ID_SIZE];
     char key[META_NAME_SIZE];
     enum status status = batch_open(node);
-    const struct erasure_state state = { .purge = status == OK && is_awaited
-                                                      ? node->batch->seq + 1
-                                                      : 0 };
+    const struct erasure_state state = {
+        .purge = status == OK && is_awaited ? node->batch->seq + 1 : 0,
+        /* HQ must not turn another node's claim into a proof. */
+        .is_last = strcmp(who, ERASED_BY_REMINDER) != 0 &&
+                   trail_follow(node, RECORD_DEPARTURE, &here, &later) == NOT_FOUND,
+    };
 
     erased_record_id(RECORD_ERASURE, id, record);
     if (status != OK || (status = erase_put_state(node, record, &state)) != OK ||
@@ -418,10 +432,11 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
         (status = store_delete_offered(&node->turn->txn, id)) != OK ||
         (status = remove_it(node, id, out_seq)) != OK ||
         (status = note_revoked_feeds(node, id)) != OK ||
+        (status = erased_trail_remind(node, id)) != OK ||
         (status = transfers_forget(node, id)) != OK || (status = trail_forget(node, id)) != OK)
         return status;
     /* A full feed must not prevent the erasure.  The report says that the record is missing. */
-    if ((status = write_erasure_record(node, id, may_have_left)) == TOO_LARGE)
+    if ((status = write_erasure_record(node, id, who, may_have_left)) == TOO_LARGE)
         status = node->batch->changes == 0 ? OK : typed_records_wipe(node);
     if (status != OK)
         return status;
@@ -438,7 +453,7 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
 static enum status complete(struct node *node, const uint8_t id[ID_SIZE], const char *who,
                             uint64_t *out_seq)
 {
-    enum status status = write_erasure_record(node, id, true);
+    enum status status = write_erasure_record(node, id, who, true);
 
     if (status != OK)
         return status == TOO_LARGE ? OK : status;

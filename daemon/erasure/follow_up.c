@@ -3,6 +3,7 @@
 #include "daemon/erasure/follow_up.h"
 #include "daemon/erasure/erase.h"
 #include "daemon/erasure/remains.h"
+#include "daemon/own/erased_trail.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/history.h"
 #include "daemon/own/horizon.h"
@@ -94,23 +95,20 @@ static enum status look_at_erasure(struct node *node, const struct change *recor
                : OK;
 }
 
-/* R24.14: only the feed of the chapter that received the member counts.  A person who is a
- * member here again is this chapter's own to erase. */
+/* R24.14: a person who is a member here again is this chapter's own to erase. */
 static enum status look_at_departure(struct node *node, const struct change *record)
 {
     struct write_result result;
     struct trail_stop later;
     struct change member;
-    struct slice value;
     uint8_t id[ID_SIZE];
-    const enum status repaired = departures_repair(node, record);
 
-    if (repaired != NOT_FOUND)
-        return repaired;
-    if (!trail_read_departure(record, id, &later) ||
-        erased_record(node, feeds_find(node, later.chapter), later.member, &value) != OK ||
-        typed_records_read(node, node->feeds->own, RECORD_MEMBER, id, &member) != NOT_FOUND)
-        return OK;
+    if (!trail_read_departure(record, id, &later) || !erased_trail_covers(node, &later) ||
+        typed_records_read(node, node->feeds->own, RECORD_MEMBER, id, &member) != NOT_FOUND) {
+        const enum status status = departures_repair(node, record);
+
+        return status == NOT_FOUND ? OK : status;
+    }
     log_event(LOG_NOTICE, "event=erased_after_transfer to=%s", later.chapter);
     return erase_member(node, id, HISTORY_BY_TRANSFER, &result);
 }

@@ -20,9 +20,18 @@
 static uint64_t needed(const struct node *node, const struct erase_report *report,
                        uint32_t feed)
 {
-    return feed == node->feeds->own         ? report->seq
-           : BUG(REVOKED_PURGE_NOT_AWAITED) ? 0
-                                            : report->revoked[feed];
+    const struct store_feed *stored = &node->feeds->list[feed]->stored;
+    const struct roster_node *place;
+
+    if (feed == node->feeds->own)
+        return report->seq;
+    if (BUG(REVOKED_PURGE_NOT_AWAITED))
+        return 0;
+    if (report->revoked[feed] != 0 || !report->any_custody ||
+        !node->feeds->list[feed]->replica.revoked)
+        return report->revoked[feed];
+    place = roster_find(node, stored->origin);
+    return place != NULL && place->entry.custody ? place->entry.until_seq - 1 : 0; /* R25.4 */
 }
 
 static bool database_lags(const struct node *node, const struct database *database,
@@ -154,6 +163,7 @@ enum status erase_progress_with(struct node *node, uint64_t seq, uint32_t feed,
 static enum status find_revoked(struct node *node, const uint8_t id[ID_SIZE],
                                 struct erase_report *report)
 {
+    report->any_custody = node->self->is_hq && feeds_own_mark(node)->epoch > 1;
     for (uint32_t feed = 0; node->self->is_hq && feed < node->feeds->replica.feed_count;
          feed++) {
         const struct node_feed *held = node->feeds->list[feed];

@@ -17,6 +17,7 @@ struct erase_report {
     /* At HQ, by feed: the horizon that every node must also confirm of a revoked feed.  It is
      * ERASE_NOT_YET until HQ has rewritten that feed, and 0 if the feed is not concerned. */
     uint64_t revoked[ORIGINS_MAX];
+    bool any_custody;    /* a restored HQ may have forgotten which feed had the member */
     bool recorded;       /* the feed has the erasure record */
     bool history_purged; /* the member's history entries are deleted */
     bool purged_here;    /* this node's store has also been compacted since */

@@ -220,26 +220,20 @@ static enum reach add_unerased(const struct remains_search *search,
     return remain.awaited ? REACH_AWAITED : REACH_STOPPED;
 }
 
-/* HQ acts for a revoked chapter (R25.5).  It does so by itself for a member whom it passed
- * on. */
-static enum reach add_revoked(const struct remains_search *search,
-                              const struct trail_stop *former, bool is_member)
+/* HQ acts for a revoked chapter (R24.22), and the chapters before it do not wait for it. */
+static void add_revoked(const struct remains_search *search, const struct trail_stop *former,
+                        bool is_member, enum reach later)
 {
-    struct node *node = search->node;
     const struct trail_stop at_hq = whereabouts_stop("hq", former->member);
     char remedy[REMAINS_COMMAND_SIZE];
     struct remain remain = remains_at_chapter("former_chapter", &at_hq, "", remedy);
-    struct trail_stop later;
-    struct slice value;
 
     remain.chapter = former->chapter;
-    remain.awaited = erased_record(node, feeds_find(node, "hq"), at_hq.member, &value) == OK ||
-                     trail_follow(node, RECORD_DEPARTURE, &at_hq, &later) == OK;
+    remain.awaited = later != REACH_STOPPED;
     if (is_member)
         remains_add(search, remain, "The data of the revoked chapter %s still has this person.",
                     former->chapter);
     add_own_computer(search, is_member ? "files" : "former_chapter", former);
-    return remain.awaited ? REACH_AWAITED : REACH_STOPPED;
 }
 
 static void add_erased(const struct remains_search *search, const struct trail_stop *former,
@@ -308,7 +302,7 @@ enum status remains_find_former_chapters(const struct remains_search *search)
         if (has_earlier || (status = trail_is_member(node, &stop, &is_member)) != OK)
             break;
         if (remains_is_revoked(node, stop.chapter)) {
-            later = add_revoked(search, &stop, is_member);
+            add_revoked(search, &stop, is_member, later);
             continue;
         }
         if (is_member) {

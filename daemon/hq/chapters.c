@@ -8,6 +8,7 @@
 #include "daemon/own/write.h"
 #include "daemon/records/census.h"
 #include "daemon/records/persons.h"
+#include "daemon/records/reminders.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/roster.h"
@@ -226,7 +227,8 @@ static enum status drop_feed(struct node *node, uint32_t index)
 
     if (turn_write(node) == NULL)
         return node->turn->error;
-    if ((status = census_flush(node)) != OK)
+    if ((status = census_flush(node)) != OK ||
+        (status = reminders_save(node, index, 0, 0)) != OK)
         return status;
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
         const uint32_t generation = feed->stored.tier[tier].generation;

@@ -8,9 +8,11 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/gate.h"
+#include "daemon/own/history.h"
 #include "daemon/own/lapse_survey.h"
 #include "daemon/own/membership.h"
 #include "daemon/own/provisional.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/signing.h"
@@ -18,9 +20,11 @@
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/date.h"
 #include "proto/day.h"
 
 #include <stdlib.h>
@@ -236,9 +240,43 @@ enum status lapse_take_back(struct node *node, const struct provisional *lapse, 
     /* The rule reads `updated`, which the wrong clock must not determine. */
     if (scratch->old_seq == lapse->seq)
         op.updated_s = lapse->updated_s;
-    else
+    else if (lapse->seq != 0)
         (void)mp_map_get_uint(scratch->old[TIER_FEDERATION], "updated", &op.updated_s);
     return set_status(node, op, lapse->id, "active", who, &result);
+}
+
+static bool read_expiry(struct node *node, const uint8_t id[ID_SIZE], int32_t *out_date)
+{
+    struct slice values[TIERS_ALL];
+    struct change member;
+
+    if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, id, &member))
+        return false;
+    memcpy(values, member.value, sizeof member.value);
+    if (store_get_private(&node->turn->txn, id, &values[TIER_CHAPTER]) != OK)
+        values[TIER_CHAPTER] = SLICE_NONE;
+    return date_parse(history_text(values, "expires"), out_date);
+}
+
+enum status lapse_recover(struct node *node, const struct change *row)
+{
+    const struct slice value = row->value[TIER_FEDERATION];
+    struct provisional lapse = { .seq = 0 };
+    struct slice status;
+
+    if (row->type != RECORD_MEMBER || !mp_map_get_text(value, "status", &status) ||
+        !slice_is_text(status, "lapsed") ||
+        !mp_map_get_uint(value, "updated", &lapse.updated_s))
+        return OK;
+    const uint64_t written = lapse.updated_s / DATE_SECONDS;
+
+    if (written <= (uint64_t)today_begun(node) || !read_expiry(node, row->id, &lapse.date) ||
+        lapse.date <= 0 || written <= (uint64_t)lapse.date ||
+        provisional_find(&node->turn->txn, row->id) == OK)
+        return OK;
+    memcpy(lapse.id, row->id, ID_SIZE);
+    node->pending_work->lapses_recovered = true;
+    return provisional_put(&node->turn->txn, &lapse);
 }
 
 /* Return true if the node can no longer sign.  The remaining members are lapsed in the next

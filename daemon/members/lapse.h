@@ -13,6 +13,7 @@
 #include "daemon/own/lapse_rule.h"
 #include "daemon/turn/jobs.h"
 
+struct change;
 struct node;
 struct provisional;
 
@@ -54,6 +55,9 @@ enum status lapse_begin_day(struct node *node, int32_t date, bool provisional, c
 /* Undo a provisional lapse.  Later edits of the member's other fields stay. */
 enum status lapse_take_back(struct node *node, const struct provisional *lapse,
                             const char *who) MUST_CHECK;
+/* Rebuild the note of a provisional lapse for a row that has come back in a recovery, if it was
+ * lapsed after the member's expiry, on a date that is not known to have begun. */
+enum status lapse_recover(struct node *node, const struct change *row) MUST_CHECK;
 /* Check whether an edit must wait for today's lapses, and start them if so.  A node that was
  * running at midnight has made them first, and the edit could change their outcome. */
 bool lapse_holds(struct node *node);

@@ -10,6 +10,8 @@
 
 #include "daemon/io/store.h"
 
+/* In a note that a recovery has rebuilt, `seq` is 0, `date` is the member's expiry date and
+ * `updated_s` is the time of the lapse. */
 struct provisional {
     uint8_t id[ID_SIZE];
     int32_t date;       /* the count date */

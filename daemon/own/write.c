@@ -16,6 +16,7 @@
 #include "daemon/records/census.h"
 #include "daemon/records/expiry.h"
 #include "daemon/records/persons.h"
+#include "daemon/records/reminders.h"
 #include "daemon/records/removals.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -117,6 +118,7 @@ static enum status put_row(struct node *node, struct change *change)
     lapse_survey_note(node, change);
     node->pending_work->member_rows[node->feeds->own] += change->type == RECORD_MEMBER;
     calendar_note(node, node->feeds->own, change->type);
+    reminders_note(node, change->type);
     batch->changes++;
     batch->bytes += change->value[0].size + change->value[1].size + 64;
     if (batch->changes >= TURN_WRITES_MAX || batch->bytes >= EVENT_FILL_SIZE)

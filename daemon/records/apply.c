@@ -6,9 +6,11 @@
 #include "daemon/core/validate.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
-#include "daemon/records/erased.h"
+#include "daemon/records/gone.h"
 #include "daemon/records/horizon_age.h"
 #include "daemon/records/persons.h"
+#include "daemon/records/presumption.h"
+#include "daemon/records/reminders.h"
 #include "daemon/records/removal_times.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/retained.h"
@@ -287,12 +289,19 @@ static struct slice counted(enum record_type type, bool held, struct slice feder
 /* While this node fetches its feed back, delete the private fields of each member who was
  * removed after the copy was made. */
 static enum status follow_removal(struct node *node, const struct node_feed *feed,
-                                  unsigned news, const struct change *change)
+                                  unsigned news, const struct change *change,
+                                  const struct row_version *old)
 {
+    struct change row = { .type = old->type, .tiers = old->tiers };
+    enum status status;
+
     if (!feed->replica.own || !(news & TIERS_FEDERATION) ||
         !value_is_removal(change->value[TIER_FEDERATION]))
         return OK;
-    return store_put_private(&node->turn->txn, change->id, SLICE_NONE);
+    memcpy(row.id, change->id, ID_SIZE);
+    memcpy(row.value, old->value, sizeof row.value);
+    status = gone_note_row(node, &row);
+    return status == OK ? store_put_private(&node->turn->txn, change->id, SLICE_NONE) : status;
 }
 
 static enum status put_change(struct node *node, uint32_t index, unsigned news,
@@ -313,7 +322,8 @@ static enum status put_change(struct node *node, uint32_t index, unsigned news,
     if (news & TIERS_FEDERATION)
         count = census_deltas(counted(old->type, old->tiers & TIERS_FEDERATION, old->value[0]),
                               counted(change->type, true, change->value[0]), deltas);
-    if ((status = put_tiers(node, feed, news, change)) != OK)
+    if ((status = follow_removal(node, feed, news, change, old)) != OK ||
+        (status = put_tiers(node, feed, news, change)) != OK)
         return status;
     for (size_t i = BUG(CENSUS_DELTA_LOST); i < count; i++) {
         status = census_add(node, feed->stored.tier[TIER_FEDERATION].generation, &deltas[i]);
@@ -325,16 +335,16 @@ static enum status put_change(struct node *node, uint32_t index, unsigned news,
     node->turn->counters.changes_applied++;
     node->pending_work->member_rows[index] += change->type == RECORD_MEMBER;
     calendar_note(node, index, change->type);
-    if ((status = follow_removal(node, feed, news, change)) != OK)
-        return status;
+    reminders_note(node, change->type);
     return new_person && !BUG(PERSON_LOST) ? persons_state(node, index, &put) : OK;
 }
 
 /* R13.20: While this node fetches its feed back, the horizon may pass the tombstone of a member
  * that the copy still had. Presume that this member was erased. */
 static enum status follow_horizon(struct node *node, const struct node_feed *feed, int tier,
-                                  const uint8_t id[ID_SIZE])
+                                  struct presumption *presumption, const uint8_t id[ID_SIZE])
 {
+    struct change member = { .type = RECORD_MEMBER };
     struct store_row row;
     enum status status;
 
@@ -344,13 +354,16 @@ static enum status follow_horizon(struct node *node, const struct node_feed *fee
     if (status != OK || row.type != RECORD_MEMBER ||
         row.seq[TIER_FEDERATION] <= node->signing->own_epoch.from_seq)
         return status;
-    return erased_presume_id(node, id);
+    memcpy(member.id, id, ID_SIZE);
+    return presumption_apply(node, presumption, &member);
 }
 
 /* R13.9 */
 static enum status drop_behind_horizon(struct node *node, const struct node_feed *feed,
                                        unsigned tiers, const struct head *head)
 {
+    CLEANUP(presumption_done) struct presumption presumption = { 0 };
+
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
         const struct store_feed_tier *held = &feed->stored.tier[tier];
         uint8_t ids[HORIZON_BATCH][ID_SIZE];
@@ -363,7 +376,7 @@ static enum status drop_behind_horizon(struct node *node, const struct node_feed
                                     held->horizon, head->horizon, ids, HORIZON_BATCH, &count);
 
             for (size_t i = 0; status == OK && i < count; i++)
-                if ((status = follow_horizon(node, feed, tier, ids[i])) == OK)
+                if ((status = follow_horizon(node, feed, tier, &presumption, ids[i])) == OK)
                     status =
                         store_drop_row(&node->turn->txn, held->generation, 1u << tier, ids[i]);
             if (status != OK)
@@ -591,6 +604,8 @@ enum status apply_switch_generation(struct node *node, uint32_t index, unsigned 
     if ((status = census_flush(node)) != OK)
         return turn_check(node, status);
     members = removals_accounted_for(node, index);
+    if (tiers & TIERS_FEDERATION)
+        status = reminders_save(node, index, generation, head->epoch);
     for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
         if (tiers & (1u << tier))
             status = switch_tier_generation(node, index, tier, generation, head);
@@ -615,5 +630,6 @@ enum status apply_switch_generation(struct node *node, uint32_t index, unsigned 
     node->pending_work->sweep_more = true;
     node->turn->counters.snapshots_applied++;
     calendar_note(node, index, RECORD_TALLY);
+    reminders_note(node, RECORD_ERASURE);
     return turn_check(node, status);
 }

@@ -75,6 +75,18 @@ enum status erased_record(struct node *node, uint32_t feed, const uint8_t member
     return OK;
 }
 
+bool erased_next_id(struct node *node, uint32_t generation, enum record_type type,
+                    uint8_t id[ID_SIZE])
+{
+    uint8_t after[ID_SIZE] = { 0 };
+
+    typed_records_mark_id(type, after);
+    memcpy(after + TYPED_RECORDS_PREFIX_SIZE, id + TYPED_RECORDS_PREFIX_SIZE,
+           ID_SIZE - TYPED_RECORDS_PREFIX_SIZE);
+    return generation != 0 && store_next_id(&node->turn->txn, generation, after, id) == OK &&
+           memcmp(id, after, TYPED_RECORDS_PREFIX_SIZE) == 0;
+}
+
 /* --- facts -------------------------------------------------------------------------------- */
 
 const char *erased_fact(const uint8_t record[ID_SIZE], const char *fact,
@@ -505,14 +517,6 @@ enum status erased_presume(struct node *node, const struct change *row)
         values[TIER_CHAPTER] = slice_of(map, stored.size);
     }
     return status == OK || status == NOT_FOUND ? presume(node, row->id, values) : status;
-}
-
-enum status erased_presume_id(struct node *node, const uint8_t id[ID_SIZE])
-{
-    struct change row = { .type = RECORD_MEMBER };
-
-    memcpy(row.id, id, ID_SIZE);
-    return erased_presume(node, &row);
 }
 
 enum status erased_recall(struct node *node, const struct change *row)

@@ -41,6 +41,7 @@ uint64_t erased_unpurged_seq(const struct node *node);
 
 #define ERASED_BY_RECOVERY "recovery"   /* recorded instead of a user's name */
 #define ERASED_BY_RULE "retention rule" /* the same, for erasure/former_rule.h */
+#define ERASED_BY_REMINDER "reminder"   /* the same, for erasure/remind.h */
 enum erased_how {
     ERASED_NOT = 0,
     ERASED_HERE, /* by the command `members erase` */
@@ -75,12 +76,8 @@ enum status erased_find_respelled(struct node *node, struct slice name,
 /* Look up a hash. An id also counts as erased if this node's feed has its erasure record. */
 enum status erased_find(struct node *node, enum erased_kind kind, struct slice value,
                         enum erased_how *out_erased) MUST_CHECK;
-/* Presume that a member was erased (R13.20). Call this when the state before a recovery had a
- * member that this node's feed lacks, and the tombstone that would explain why has expired.
- * `row` is the member's old row, with any tiers. */
+/* Presume that a member was erased (presumption.h). `row` is their old row, with any tiers. */
 enum status erased_presume(struct node *node, const struct change *row) MUST_CHECK;
-/* Like erased_presume(), for a member whose tombstone was fetched back and has now expired. */
-enum status erased_presume_id(struct node *node, const uint8_t id[ID_SIZE]) MUST_CHECK;
 /* Withdraw the presumption, because another node has returned the member. */
 enum status erased_not_presumed(struct node *node, const uint8_t id[ID_SIZE]) MUST_CHECK;
 
@@ -93,6 +90,10 @@ void erased_record_id(enum record_type type, const uint8_t member[ID_SIZE],
 /* Get the value of a member's erasure record in a feed. Return NOT_FOUND if there is none. */
 enum status erased_record(struct node *node, uint32_t feed, const uint8_t member[ID_SIZE],
                           struct slice *out_value) MUST_CHECK;
+/* Advance `id`, which starts as zeros, to the generation's next id of that type. Return false
+ * after the last. */
+bool erased_next_id(struct node *node, uint32_t generation, enum record_type type,
+                    uint8_t id[ID_SIZE]);
 /* Note the traits of the member in an old row, if the feed has their erasure record. */
 enum status erased_recall(struct node *node, const struct change *row) MUST_CHECK;
 

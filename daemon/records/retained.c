@@ -218,9 +218,10 @@ enum status retained_drop(struct node *node, const struct store_retained *retain
 
 bool retained_outlasts_horizon(const char *origin, const struct change *row)
 {
-    return strcmp(origin, "hq") == 0 && !BUG(DECISION_BEHIND_HORIZON) &&
-           (row->type == RECORD_ERASURE ||
-            (row->type == RECORD_CHAPTER && custody_rank(row->value[TIER_FEDERATION]) != 0));
+    return !BUG(DECISION_BEHIND_HORIZON) &&
+           (row->type == RECORD_ERASURE || row->type == RECORD_REMINDER ||
+            (row->type == RECORD_CHAPTER && strcmp(origin, "hq") == 0 &&
+             custody_rank(row->value[TIER_FEDERATION]) != 0));
 }
 
 /* R21.19: Check whether the feed's current rows lack anything from the old generation. */

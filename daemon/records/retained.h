@@ -39,7 +39,7 @@ enum status retained_add(struct node *node, uint32_t index, int tier, const stru
  * after the federation tier was replaced. */
 enum status retained_leave_hq(struct node *node, uint32_t index,
                               const struct head *head) MUST_CHECK;
-/* R25.7: Check whether the row is a decision of HQ that counts as surplus even behind the
+/* R25.7: Check whether the row is never removed, so that it counts as surplus even behind the
  * horizon. */
 bool retained_outlasts_horizon(const char *origin, const struct change *row);
 /* Drop the retained state if the new rows contain all of its changes (R21.19). Call this after

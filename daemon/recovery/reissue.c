@@ -5,12 +5,16 @@
  * Changes that this node's feed lacks are written again.  The operator decides the unclear
  * cases. */
 #include "daemon/recovery/reissue.h"
+#include "daemon/members/lapse.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/gate.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/tiers_follow.h"
 #include "daemon/own/trail.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/gone.h"
+#include "daemon/records/presumption.h"
 #include "daemon/records/retained.h"
 #include "daemon/records/rows.h"
 #include "daemon/recovery/rescue.h"
@@ -99,6 +103,16 @@ static bool is_same(const struct change *offered, unsigned tiers, const struct s
     return slice_equal(offered->value[TIER_FEDERATION], held->value[TIER_FEDERATION]) &&
            (!(tiers & offered->tiers & held->tiers & TIERS_HQ) ||
             slice_equal(offered->value[TIER_HQ], held->value[TIER_HQ]));
+}
+
+/* Let lists recognize a member whom the feed no longer has. */
+static enum status note_gone(struct node *node, const struct change *row)
+{
+    struct change held;
+    const enum status status =
+        typed_records_read(node, node->feeds->own, row->type, row->id, &held);
+
+    return status == NOT_FOUND ? gone_note_row(node, row) : status;
 }
 
 /* Delete the tier chapter fields of a member who has since been removed or erased. */
@@ -300,20 +314,22 @@ static enum status reissue_row(struct node *node, const struct change *row,
 
     if (status == OK && outlook->presumed && !value_is_removal(row->value[TIER_FEDERATION]))
         status = erased_not_presumed(node, row->id);
-    if (status != OK)
+    if (status != OK || (status = lapse_recover(node, row)) != OK)
         return status;
     node->turn->counters.reissued++;
     return remember(node, row, state->epoch, outlook, put_seq);
 }
 
 static enum status look_at(struct node *node, const struct change *row,
-                           const struct store_retained *state, bool *out_manual)
+                           const struct store_retained *state, struct presumption *presumption,
+                           bool *out_manual)
 {
     struct outlook outlook;
     enum status status;
 
     if ((state->flags & RETAINED_OWN) &&
-        ((status = erased_recall(node, row)) != OK || (status = drop_private(node, row)) != OK))
+        ((status = note_gone(node, row)) != OK || (status = erased_recall(node, row)) != OK ||
+         (status = drop_private(node, row)) != OK))
         return status;
     if (has_left_since(node, row, state))
         return store_put_private(&node->turn->txn, row->id, SLICE_NONE);
@@ -321,7 +337,9 @@ static enum status look_at(struct node *node, const struct change *row,
         return status;
     switch (outlook.verdict) {
     case SURPLUS_NONE:
-        return outlook.gone && (state->flags & RETAINED_COPY) ? erased_presume(node, row) : OK;
+        return outlook.gone && (state->flags & RETAINED_COPY)
+                   ? presumption_apply(node, presumption, row)
+                   : OK;
     case SURPLUS_MANUAL:
         *out_manual = true;
         return OK;
@@ -342,6 +360,7 @@ static enum status look_through(struct node *node, const struct store_retained *
      * those that are missing. */
     const uint64_t horizon =
         state->flags & RETAINED_OWN ? 0 : own->stored.tier[TIER_FEDERATION].horizon;
+    CLEANUP(presumption_done) struct presumption presumption = { 0 };
     struct rows *rows;
     struct change row;
     enum status status = OK;
@@ -354,7 +373,7 @@ static enum status look_through(struct node *node, const struct store_retained *
     while (status == OK && rows_next(rows, &row))
         if ((row.tiers & TIERS_FEDERATION) &&
             (row.seq > horizon || outlasts_horizon(node, &row, state)))
-            status = look_at(node, &row, state, out_manual);
+            status = look_at(node, &row, state, &presumption, out_manual);
     if (status == OK)
         status = rows_status(rows);
     rows_close(&rows);
@@ -505,6 +524,7 @@ struct decision {
     const uint8_t *id; /* NULL: all */
     bool adopt;
     uint64_t done, left;
+    struct presumption *presumption;
 };
 
 static enum status decide_one(void *context, const struct change *row,
@@ -522,7 +542,7 @@ static enum status decide_one(void *context, const struct change *row,
     if (decision->adopt)
         return reissue_row(decision->node, row, retained, outlook);
     if (outlook->gone)
-        status = erased_presume(decision->node, row);
+        status = presumption_apply(decision->node, decision->presumption, row);
     return status == OK ? remember(decision->node, row, retained->epoch, outlook, 0) : status;
 }
 
@@ -539,7 +559,10 @@ static enum status decide_in(struct decision *decision, struct store_retained *r
 enum status reissue_decide(struct node *node, const uint8_t *id, bool adopt, uint64_t *out_done,
                            uint64_t *out_left)
 {
-    struct decision decision = { .node = node, .id = id, .adopt = adopt };
+    CLEANUP(presumption_done) struct presumption presumption = { 0 };
+    struct decision decision = {
+        .node = node, .id = id, .adopt = adopt, .presumption = &presumption
+    };
     struct store_retained retained;
     enum status status;
 

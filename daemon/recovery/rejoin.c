@@ -6,6 +6,7 @@
  * records/apply.c. */
 #include "daemon/recovery/rejoin.h"
 #include "daemon/core/census.h"
+#include "daemon/members/lapse.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/gate.h"
 #include "daemon/own/tiers_follow.h"
@@ -141,7 +142,9 @@ static enum status look_at_rows(struct rejoin *rejoin)
         return NO_MEMORY;
     while (status == OK && rows_next(rows, &change)) {
         note_maybe_older(rejoin, &change);
-        if (rejoin->fresh != 0)
+        if (change.seq > rejoin->known)
+            status = lapse_recover(rejoin->node, &change);
+        if (status == OK && rejoin->fresh != 0)
             status = take_over(rejoin, &change);
     }
     if (status == OK)

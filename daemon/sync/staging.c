@@ -11,6 +11,7 @@
 #include "daemon/records/apply.h"
 #include "daemon/records/census.h"
 #include "daemon/records/recount.h"
+#include "daemon/records/reminders.h"
 #include "daemon/records/rows.h"
 #include "daemon/sync/answer.h"
 #include "daemon/sync/events.h"
@@ -435,12 +436,16 @@ void staging_add_chunk(struct node *node, uint32_t peer, uint32_t index,
         store_get_staging(&node->turn->txn, answer->origin, answer->tiers, &staging) == OK &&
         answer->since != staging.reached && answer_drop_staging(node, &staging) != OK)
         return;
-    if (!goes_on(node, answer)) {
+    if ((status = reminders_screen(node, index, answer)) != REFUSED &&
+        turn_check(node, status) != OK)
+        return;
+    if (status == REFUSED || !goes_on(node, answer)) {
         if (store_get_staging(&node->turn->txn, answer->origin, answer->tiers, &staging) ==
                 OK &&
             answer_drop_staging(node, &staging) != OK)
             return;
-        answer_mismatched(node, peer, index, answer->tiers);
+        if (status != REFUSED)
+            answer_mismatched(node, peer, index, answer->tiers);
         answer_fails(node, answer->request);
         return;
     }

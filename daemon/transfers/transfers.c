@@ -7,6 +7,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/members/merge.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/erased_trail.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/gate.h"
 #include "daemon/own/history.h"
@@ -407,6 +408,17 @@ enum status transfers_refill(struct node *node, const uint8_t member[ID_SIZE],
                         member, &result);
 }
 
+/* R24.22 */
+static bool was_erased(struct node *node, const struct transfer *offer)
+{
+    struct trail_stop here = trail_here(node, offer->member);
+    struct trail_stop former = here;
+
+    memcpy(former.chapter, offer->from, CODE_SIZE);
+    transfer_new_member(offer, here.member);
+    return erased_trail_was_forgotten(node, &here, &former);
+}
+
 static enum status take_in(struct node *node, const struct transfer_view *view,
                            struct write_result *result)
 {
@@ -470,6 +482,9 @@ enum status transfers_accept(struct node *node, const struct transfer_view *view
                           ? "the member's encrypted data cannot be decrypted"
                           : "the member's data is encrypted with this chapter's previous key; "
                             "try again when the old chapter is online and has resent it");
+    if (was_erased(node, &view->old))
+        return refuse(result, "this person was erased, and the offer comes from older data; it "
+                              "will be withdrawn");
     transfer_new_member(&view->old, member);
     if ((status = usage_after(node, how->addresses->awaited, &usage)) != OK ||
         (status = write_member(node, op, member, result)) != OK)

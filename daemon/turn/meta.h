@@ -20,6 +20,8 @@
 
 #define META_GONE "gone."          /* + hash, id of a departure: records/gone.c */
 #define META_GONE_READ "gone_read" /* 1: the transfers in the history have such notes */
+#define META_REMINDER "reminder."  /* + id of the erasure record, code: records/reminders.c */
+#define META_CUSTODY "custody."    /* + code: records/reminders.c */
 
 #define META_PURGE_DAY "purge_day"  /* last day (since 1970) on which purge_daily() ran */
 #define META_HORIZON_AGE "reached." /* + origin: records/horizon_age.c */

@@ -33,6 +33,8 @@ struct pending_work {
     bool erasures_known;       /* the same for erasures */
     bool custody_known;        /* the same for revoked feeds, but edits do not count */
     uint64_t member_rows[ORIGINS_MAX]; /* by feed: members stored since its last head */
+    bool reminders_known;              /* nothing is new for erasure/remind.h */
+    bool lapses_recovered;             /* days/settle.h has new lapses to look at */
     bool sweep_more;
     int64_t compact_at_ms; /* when a compaction is due; 0: none is */
     int64_t compact_not_before_ms;

@@ -44,6 +44,7 @@ struct expiry;
 struct transfers;
 struct dissolution;
 struct follow_up;
+struct remind;
 struct new_backup;
 struct last_backup;
 struct retained_offers;
@@ -123,6 +124,7 @@ struct node {
     struct transfers *transfers;
     struct dissolution *dissolution;
     struct follow_up *follow_up;
+    struct remind *remind;
     struct new_backup *new_backup;
     struct compaction *compaction;
     struct daily *daily;

@@ -77,8 +77,7 @@ void sim_note_signed(int origin, const struct feed_mark *mark)
         ASSERT(history->list != NULL);
     }
     history->list[history->count++] =
-        (struct sim_signed){ *mark, world.now_ms,
-                             origin != 0 && world.active == 0 && sim_has_dissolutions() };
+        (struct sim_signed){ *mark, world.now_ms, origin != 0 && world.active == 0 };
 }
 
 static uint64_t newest_epoch(int origin)
@@ -166,12 +165,11 @@ static void check_freeze(const struct sim_node *sim, const struct feed *feed, in
     seen->frozen_at = *mark;
 }
 
-/* Check whether the feed is at the head at which HQ revoked it.  A restored HQ can take a
- * revocation back while the node is already rolling back. */
-static bool is_where_it_ended(const struct sim_seen *seen, const struct feed_mark *mark)
+/* Check whether the feed is at the head at which HQ revoked it.  The roster may change in the
+ * turn in which the node rolls back, so the caller tries the terms before and after. */
+static bool is_where_it_ended(const struct feed_term *term, const struct feed_mark *mark)
 {
-    return seen->revocation.revoked && mark->epoch == seen->revocation.until_epoch &&
-           mark->seq == seen->revocation.until_seq;
+    return term->revoked && mark->epoch == term->until_epoch && mark->seq == term->until_seq;
 }
 
 static void check_feed_in_memory(struct sim_node *sim, const struct node_feed *held)
@@ -180,8 +178,6 @@ static void check_feed_in_memory(struct sim_node *sim, const struct node_feed *h
     const int origin = sim_node_of(feed->origin);
     struct sim_seen *seen = &sim->seen[origin];
 
-    if (seen->term.revoked)
-        seen->revocation = seen->term;
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
         const struct feed_mark *mark = &feed->tier[tier];
 
@@ -189,7 +185,8 @@ static void check_feed_in_memory(struct sim_node *sim, const struct node_feed *h
         if (feed_compare(mark->epoch, mark->seq, seen->mark[tier].epoch, seen->mark[tier].seq) <
                 0 &&
             !(held->replica.own && sim->node->signing->recovering) &&
-            !is_where_it_ended(seen, mark))
+            !is_where_it_ended(&seen->revocation, mark) &&
+            !is_where_it_ended(&seen->term, mark))
             sim_fail("head of %s went down at %s, tier %d", feed->origin, sim->code, tier);
         if (mark->seq != 0 && !marks_equal(mark, &seen->mark[tier]) && !sim_lies(origin)) {
             if (held->replica.own) {
@@ -204,7 +201,7 @@ static void check_feed_in_memory(struct sim_node *sim, const struct node_feed *h
         }
         seen->mark[tier] = *mark;
     }
-    if (!held->building)
+    if (!held->building || seen->term.revoked)
         seen->revocation = seen->term;
     check_freeze(sim, feed, origin, seen);
     if (held->parked_count > PARKED_EVENTS_MAX || held->parked_bytes > PARKED_BYTES_MAX)

@@ -7,6 +7,7 @@
 #include "daemon/own/tiers.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
 #include "proto/transfer.h"
 
 #define JOINED "2011-05-17"
@@ -301,10 +302,10 @@ void sim_residents_check(int index)
 {
     const struct node *node = world.nodes[index].node;
 
+    for (size_t i = 0; node->self->is_hq && i < node->feeds->replica.feed_count; i++)
+        note_rewrite(node, node->feeds->list[i]);
     if (!sim_has_dissolutions() || index == world.plan.nodes || !has_news(&world.nodes[index]))
         return;
-    for (size_t i = 0; index == 0 && i < node->feeds->replica.feed_count; i++)
-        note_rewrite(node, node->feeds->list[i]);
     note_restrictions(index);
     read_view(index);
     residents.ever_revoked |= residents.views[0].revoked;
