@@ -91,6 +91,25 @@ enum status erase_load(struct node *node, struct store_txn *txn)
 
 /* --- the history -------------------------------------------------------------------------- */
 
+/* The report about the kept member must also find offices under a merged record's name. */
+static enum status note_name_for_kept(struct node *node, const uint8_t id[ID_SIZE],
+                                      const char *name, const char *who)
+{
+    uint8_t bytes[RECORD_SIZE_MAX];
+    uint8_t keep[ID_SIZE];
+    struct mp_writer writer;
+    enum status status;
+
+    memcpy(keep, id, ID_SIZE);
+    if ((status = merges_resolve(node, keep)) != OK || memcmp(keep, id, ID_SIZE) == 0)
+        return status;
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, 1);
+    mp_write_key_text(&writer, "name", name);
+    return erased_note_traits(node, keep, (struct slice[TIERS_ALL]){ mp_writer_bytes(&writer) },
+                              who);
+}
+
 /* Keep hashes of the e-mail address, external id and name in one version of a member.  The
  * values may point into the store. */
 static enum status note_version(struct node *node, const uint8_t id[ID_SIZE],
@@ -108,7 +127,8 @@ static enum status note_version(struct node *node, const uint8_t id[ID_SIZE],
                                               : erased_note_traits(node, id, values, who);
     if (status != OK || name[0] == '\0')
         return status;
-    return files_forget_name(node, name);
+    status = note_name_for_kept(node, id, name, who);
+    return status == OK ? files_forget_name(node, name) : status;
 }
 
 /* Older versions write no arrivals and departures, so only the history shows their transfers.

@@ -242,9 +242,13 @@ enum status merge_separate(struct node *node, const struct import *bulk, struct 
         return refuse(out_result, REFUSAL("merge-not-last"), REFUSED,
                       "the member has since been removed, transferred or merged again. Undo "
                       "that first.");
+    struct write_op op = op_on(removal.id, &merge.other);
+
+    op.exact = true;
+    op.shares_number = slice_equal(mp_map_get(op.fields, "external_id"),
+                                   mp_map_get(mp_writer_bytes(&merge.keep), "external_id"));
     if ((status = merges_unlink(node, removal.id)) == OK &&
-        (status = apply(node, by, op_on(removal.id, &merge.other), who, out_result)) == OK &&
-        out_result->status != OK)
+        (status = apply(node, by, op, who, out_result)) == OK && out_result->status != OK)
         status = merges_link(node, keep, removal.id);
     return turn_check(node, status);
 }

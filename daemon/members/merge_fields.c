@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* merge_fields.c - Choose the value of each field when two records become one. */
 #include "daemon/members/merge_fields.h"
+#include "daemon/own/gate.h"
 #include "proto/date.h"
-
-#include <strings.h>
 
 /* One of the two maps, and its next field in order of name. */
 struct side {
@@ -47,12 +46,10 @@ static struct slice take(struct side *side)
 
 static struct side side_of(struct slice fields)
 {
-    const struct slice mail = text_in(fields, "mail");
     struct side side = { .status = member_status_of(text_in(fields, "status")),
                          .joined = date_in(fields, "joined", INT32_MAX),
                          .expires = date_in(fields, "expires", MEMBERSHIP_NO_DATE),
-                         .unsubscribed = mail.size == 2 &&
-                                         strncasecmp((const char *)mail.data, "no", 2) == 0,
+                         .unsubscribed = gate_refuses_mail(text_in(fields, "mail")),
                          .name = SLICE_NONE };
 
     mp_reader_init_validated(&side.reader, fields);

@@ -138,7 +138,7 @@ def test_reviews_and_filling():
         out = f.hq.ctl("import", "review", "all", "same")[1]
         check("from lapsed to active" in out and "answered: 3" in out, out)
         check([show(f.hq, x)["status"] for x in (ann, bob, dan)] ==
-              ["active", "suspended", "lapsed"], out)
+              ["active", "suspended", "active"], out)
 
         for status, expires in (("lapsed", FUTURE), ("active", PAST)):
             cid = add(f.hq, name="Cid", status=status)

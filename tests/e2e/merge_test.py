@@ -71,6 +71,19 @@ def check_undo(hq):
     refused(hq, 1, "no merge", "members merge %s %s --undo" % (keep, other))
 
 
+def check_numbers(hq):
+    """An undo brings back a shared number, but not one that a third member has taken since."""
+    keep, twin, other = [hq.add(name="N", external_id=x)["id"] for x in "889"]
+    merge(hq, keep, twin)
+    refused(hq, 1, "merged", "members restore " + twin)
+    merge(hq, keep, twin, "--undo")
+    has(hq, twin, {"external_id": "8"})
+    merge(hq, keep, other)
+    hq.add(name="Third", external_id="9")
+    check(merge(hq, keep, other, "--undo")["left"], "the lost number is not reported")
+    has(hq, other, {"external_id": None})
+
+
 def check_refusals(hq):
     large = [{"name": "N", **{"%s%d" % (x, n): "x" * 4000 for n in range(3)}} for x in "ab"]
     keep, other = add(hq, *large)
@@ -105,7 +118,7 @@ def check_import_undo(f):
 def test_by_hand():
     with Dated() as f:
         check_import_undo(f)
-        for part in (check_rule, check_undo, check_refusals, check_review):
+        for part in (check_rule, check_undo, check_numbers, check_refusals, check_review):
             part(f.hq)
         f.verify_all()
 
@@ -140,6 +153,8 @@ def test_an_erasure_covers_merged_records():
         duplicate, = add(fr, {"name": "S. Else"})
         merge(fr, spared, duplicate)
         check([x["id"] for x in remains(report(fr, duplicate), "merged")] == [spared], "not named")
+        fr.ctl("offices", "add", "seat=chair", "holder=S. Else", "begins=2020-01-01")
+        check(remains(when_done(fr, spared), "office"), "the office under the other name")
 
 
 def offer_all(old, new):

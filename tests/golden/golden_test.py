@@ -318,6 +318,10 @@ COMMANDS = [
     ("members-erase", "fr", ["members", "erase", IDS[0], "--wait", "30"], 0),
     ("members-erase-json", "hq", ["--json", "members", "erase", IDS[5], "--wait", "30"], 0),
     ("members-erase-unknown", "fr", ["members", "erase", IDS[12]], 1),
+    ("members-merge-json", "fr", ["--json", "members", "merge", IDS[7], IDS[8], "--dry-run"], 0),
+    ("members-merge", "fr", ["members", "merge", IDS[7], IDS[8]], 0),
+    ("members-merge-again", "fr", ["members", "merge", IDS[7], IDS[8]], 1),
+    ("members-merge-undo", "fr", ["members", "merge", IDS[7], IDS[8], "--undo"], 0),
     # chapterctl itself
     ("completion", "none", ["completion", "bash"], 0),
     ("completion-json", "none", ["--json", "completion", "fish"], 0),

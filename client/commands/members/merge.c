@@ -104,10 +104,11 @@ static enum exit_code undo(struct session *session, const char *keep, const char
         print_json(stdout, reply);
     else if (!options->quiet)
         print_line("undid the merge: %s is a separate member again", other);
-    json_array_foreach(json_object_get(reply, "left"), i, left) report_warning(
-        options, "%s keeps its present %s: %s", keep,
-        json_text(left, "field")[0] != '\0' ? json_text(left, "field") : "fields",
-        json_text(left, "reason"));
+    json_array_foreach(json_object_get(reply, "left"), i, left)
+    {
+        report_warning(options, "not undone for %s: %s %s", json_text(left, "id"),
+                       json_text(left, "field"), json_text(left, "reason"));
+    }
     return EXIT_OK;
 }
 

@@ -8,6 +8,7 @@
 #include "daemon/control/values.h"
 #include "daemon/members/merge.h"
 #include "daemon/members/reviews.h"
+#include "daemon/own/membership.h"
 #include "daemon/records/removals.h"
 #include "daemon/sync/list_reports.h"
 #include "daemon/turn/state.h"
@@ -243,6 +244,14 @@ static enum status separate(struct request *request, struct undo *undo)
     const enum status status =
         merge_separate(request->node, &undo->undone, &undo->by, undo->who, &result);
 
+    if (status == OK && result.warnings & 1u << WARNING_NUMBER_DROPPED) {
+        struct undo_left left = { .field = slice_of_text("external_id"),
+                                  .reason = "now belongs to another member",
+                                  .code = "changed" };
+
+        memcpy(left.id, result.id, ID_SIZE);
+        undo->visit(undo->context, &left);
+    }
     if (status != OK || result.status == OK)
         return status;
     return request_refuse(request, fields_refusal(&result), result.status,

@@ -2,6 +2,7 @@
 /* known_person.c - Choose the member to merge a transfer with, or say how the two differ. */
 #include "daemon/control/transfers/known_person.h"
 #include "daemon/members/merge.h"
+#include "daemon/own/gate.h"
 
 #include <stdio.h>
 
@@ -18,7 +19,7 @@ static const char *summarize(const struct slice values[TIERS_ALL], char out[SUMM
                    request_quote(history_text(values, "status"), quoted[1]),
                    expires.size == 0 ? "no end date" : "end date ",
                    expires.size == 0 ? "" : request_quote(expires, quoted[2]),
-                   slice_is_text(history_text(values, "mail"), "no") ? ", unsubscribed" : "");
+                   gate_refuses_mail(history_text(values, "mail")) ? ", unsubscribed" : "");
     return out;
 }
 
