@@ -311,30 +311,30 @@ enum status handover_begin(struct node *node, const struct roster_entry *chapter
     return put_sealed(node, offer, out_state);
 }
 
-/* No other node holds tier hq of HQ's own members. */
-static enum status refill(struct node *node, const struct change *row)
+/* No other node holds tier hq of HQ's own members.  The member has the same id at HQ, unless
+ * the chapter had transferred them itself. */
+static enum status refill(struct node *node, const char *chapter, const struct change *row)
 {
     const struct slice values[TIERS_ALL] = { SLICE_NONE, row->value[TIER_HQ], SLICE_NONE };
-    struct write_op op = {
-        .type = RECORD_MEMBER, .transfers = true, .again = true, .exact = true, .has_id = true
-    };
+    struct trail_stop stop = whereabouts_stop(chapter, row->id);
     uint8_t all[RECORD_SIZE_MAX];
     uint8_t sent[RECORD_SIZE_MAX];
-    struct write_result result;
     struct mp_writer merged;
     struct mp_writer writer;
     struct change member;
+    enum status status;
 
+    if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, stop.member, &member))
+        stop = whereabouts_after_own(&stop, "hq");
     mp_writer_init(&merged, all, sizeof all);
     if (value_is_removal(row->value[TIER_HQ]) || history_fields(values, &merged) != OK ||
-        !typed_records_get(node, node->feeds->own, RECORD_MEMBER, row->id, &member) ||
+        !typed_records_get(node, node->feeds->own, RECORD_MEMBER, stop.member, &member) ||
         member.value[TIER_HQ].size > 1)
         return OK;
     mp_writer_init(&writer, sent, sizeof sent);
     transfer_write_fields(&writer, &(struct transfer){ .seq = 0 }, mp_writer_bytes(&merged));
-    op.fields = mp_writer_bytes(&writer);
-    memcpy(op.id, row->id, ID_SIZE);
-    return gate_apply(node, &op, HISTORY_BY_TRANSFER, &result);
+    status = transfers_refill(node, stop.member, mp_writer_bytes(&writer));
+    return status == REFUSED ? OK : status;
 }
 
 enum status handover_refill(struct node *node, const struct roster_entry *chapter)
@@ -354,6 +354,6 @@ enum status handover_refill(struct node *node, const struct roster_entry *chapte
         return NO_MEMORY;
     while (status == OK && rows_next(rows, &row))
         if (row.type == RECORD_MEMBER)
-            status = refill(node, &row);
+            status = refill(node, chapter->code, &row);
     return status;
 }

@@ -132,9 +132,7 @@ static enum status check_kept(struct node *node, uint32_t feed, const struct tra
     return status == NOT_FOUND ? trail_follow(node, RECORD_DEPARTURE, there, &other) : status;
 }
 
-/* Return the membership that results if the chapter itself transfers the member.  The
- * revocation may have discarded the record of that. */
-static struct trail_stop after_own_transfer(const struct trail_stop *here, const char *to)
+struct trail_stop whereabouts_after_own(const struct trail_stop *here, const char *to)
 {
     struct transfer transfer = { .seq = 0 };
 
@@ -161,7 +159,7 @@ enum status whereabouts_search(struct node *node, const struct receivers *receiv
         status = check_kept(node, receivers->feeds[i], here, out_there);
         if (status != NOT_FOUND)
             continue;
-        *out_there = after_own_transfer(here, code);
+        *out_there = whereabouts_after_own(here, code);
         status = check_kept(node, receivers->feeds[i], here, out_there);
         if (status != NOT_FOUND || !offers_too)
             continue;

@@ -381,7 +381,7 @@ static enum status answer(struct node *node, const struct transfer_view *view,
 enum status transfers_refill(struct node *node, const uint8_t member[ID_SIZE],
                              struct slice offered)
 {
-    uint8_t missing[TRANSFER_PLAIN_MAX];
+    uint8_t missing[RECORD_SIZE_MAX];
     struct slice last = SLICE_NONE;
     struct write_result result;
     struct mp_reader reader;
@@ -403,9 +403,10 @@ enum status transfers_refill(struct node *node, const uint8_t member[ID_SIZE],
         }
     }
     mp_map_end(&writer, map);
-    return write_member(node,
-                        (struct write_op){ .again = true, .fields = mp_writer_bytes(&writer) },
-                        member, &result);
+    return write_member(
+        node,
+        (struct write_op){ .again = true, .exact = true, .fields = mp_writer_bytes(&writer) },
+        member, &result);
 }
 
 /* R24.22 */

@@ -6,7 +6,7 @@
 
 #include "daemon/transfers/transfers.h"
 #include "daemon/turn/feeds.h"
-#include "tests/sim/sim.h"
+#include "tests/sim/sim_residents.h"
 
 #define BATCHES_MAX 2
 #define MEMBERS 5
@@ -24,6 +24,8 @@ struct traveler {
     uint8_t transfer[ID_SIZE];
     char expires[16];
     int here[SIDES];
+    bool named[SIDES];
+    uint8_t new_id[ID_SIZE];
     enum transfer_state state[SIDES];
 };
 
@@ -228,7 +230,10 @@ static void operate(struct batch *batch)
     const bool waits = batch->course == UNHEARD && !world.healing &&
                        world.now_ms >= world.nodes[batch->node[OLD]].paused_until_ms;
 
-    if (!batch->born || (!batch->offered && is_undone(batch, 0)))
+    /* Members who were entered after the backup, and are in no box, must be entered again. */
+    if (!batch->born || (!batch->offered && is_undone(batch, 0)) ||
+        (is_undone(batch, 1) &&
+         sim_has_alarm(batch->node[OLD], AUDIT_NAMELESS, batch->members[0].id)))
         ask(batch, OLD, "put");
     else if (!batch->offered || is_undone(batch, 1))
         ask(batch, OLD, "offer");
@@ -255,6 +260,28 @@ static bool has_text(struct slice map, const char *key, const char *wanted)
     struct slice text;
 
     return mp_map_get_text(map, key, &text) && slice_is_text(text, wanted);
+}
+
+/* A recovery may make the expiry date private, if no recent record has one. */
+static bool is_row_of(const struct traveler *member, struct store_txn *txn,
+                      const struct change *row)
+{
+    struct slice own;
+
+    return has_text(row->value[TIER_FEDERATION], "expires", member->expires) ||
+           (!value_is_removal(row->value[TIER_FEDERATION]) &&
+            store_get_private(txn, row->id, &own) == OK &&
+            has_text(own, "expires", member->expires));
+}
+
+static bool is_named(int index, struct store_txn *txn, const uint8_t id[ID_SIZE])
+{
+    const uint32_t generation =
+        feeds_own(world.nodes[index].node)->stored.tier[TIER_HQ].generation;
+    struct store_row row;
+
+    return generation != 0 && store_get_row(txn, generation, id, &row) == OK &&
+           (row.tiers & TIERS_HQ) && has_text(row.value[TIER_HQ], "name", "traveler");
 }
 
 /* No other node holds a chapter's private fields, so a restore may lose them. */
@@ -295,10 +322,12 @@ static void look_at_row(struct batch *batch, enum side side, struct store_txn *t
         check_tombstone(batch);
     for (struct traveler *member = batch->members; member < batch->members + MEMBERS;
          member++) {
-        if (row->type == RECORD_MEMBER &&
-            has_text(row->value[TIER_FEDERATION], "expires", member->expires)) {
+        if (row->type == RECORD_MEMBER && is_row_of(member, txn, row)) {
             batch->born = true;
             member->here[side]++;
+            member->named[side] = is_named(batch->node[side], txn, row->id);
+            if (side == NEW)
+                memcpy(member->new_id, row->id, ID_SIZE);
             check_fields(batch, side, txn, row);
         }
         if (is_transfer && side == OLD && memcmp(transfer.member, member->id, ID_SIZE) == 0) {
@@ -382,6 +411,11 @@ static bool is_settled(const struct batch *batch, const struct traveler *member)
 {
     if (member->state[OLD] == TRANSFER_WITHDRAWN && member->state[NEW] == TRANSFER_ARRIVED)
         return member->here[OLD] == 1 && member->here[NEW] == 1;
+    /* If both chapters were restored, no node may have the name any longer. */
+    if (member->here[NEW] == 1 && !member->named[NEW])
+        return member->here[OLD] == 0 && member->state[OLD] == TRANSFER_NONE &&
+               world.restored[batch->node[OLD]] && world.restored[batch->node[NEW]] &&
+               sim_has_alarm(batch->node[NEW], AUDIT_NAMELESS, member->new_id);
     return batch->offered && member->state[OLD] == TRANSFER_NONE &&
            member->state[NEW] == TRANSFER_NONE && member->here[OLD] + member->here[NEW] == 1 &&
            (batch->course == TAKES_BACK ||

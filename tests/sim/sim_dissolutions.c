@@ -462,7 +462,7 @@ struct offers {
     bool in_progress; /* a transfer from or to the node has not ended */
 };
 
-static bool has_answered(struct store_txn *txn, const struct node *node, const uint8_t *id)
+static bool has_own_row(struct store_txn *txn, const struct node *node, const uint8_t *id)
 {
     struct store_row row;
 
@@ -475,6 +475,7 @@ static void find_offers_in(struct store_txn *txn, const struct node *node,
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     const uint32_t generation = held->stored.tier[TIER_FEDERATION].generation;
+    uint8_t member[ID_SIZE];
     struct transfer transfer;
     struct change row;
 
@@ -484,9 +485,14 @@ static void find_offers_in(struct store_txn *txn, const struct node *node,
     while (store_cursor_next(&cursor, &row) == OK && offers->count < OFFERS_MAX) {
         if (row.type != RECORD_TRANSFER || !transfer_read(&row, held->stored.origin, &transfer))
             continue;
-        offers->in_progress |= held->replica.own && transfer.state != TRANSFER_REFUSED;
+        /* A request for lost fields (R24.16) is no offer.  The final checks look at its
+         * result. */
+        transfer_new_member(&transfer, member);
+        offers->in_progress |=
+            held->replica.own && transfer.state != TRANSFER_REFUSED &&
+            !(transfer.state == TRANSFER_TAKEN && has_own_row(txn, node, member));
         if ((transfer.state == TRANSFER_OFFERED || transfer.state == TRANSFER_RELEASED) &&
-            strcmp(transfer.to, node->self->code) == 0 && !has_answered(txn, node, transfer.id))
+            strcmp(transfer.to, node->self->code) == 0 && !has_own_row(txn, node, transfer.id))
             offers->list[offers->count++] = transfer;
     }
 }

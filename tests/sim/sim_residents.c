@@ -17,6 +17,11 @@ struct sim_residents residents;
 
 /* --- adding them -------------------------------------------------------------------------- */
 
+static bool is_organization(size_t k)
+{
+    return k % 3 == 0;
+}
+
 static void add_resident(int index)
 {
     const int number = (int)residents.count++;
@@ -44,7 +49,8 @@ static void add_resident(int index)
     mp_write_key_text(&writer, "email", resident->email);
     mp_write_key_text(&writer, "expires", resident->expires);
     mp_write_key_text(&writer, "joined", JOINED);
-    mp_write_key_text(&writer, "kind", number % 3 == 0 ? "organization" : "affiliate");
+    mp_write_key_text(&writer, "kind",
+                      is_organization((size_t)number) ? "organization" : "affiliate");
     mp_write_key_text(&writer, "name", resident->name);
     mp_write_key_text(&writer, "id", id);
     mp_write_key_text(&writer, "op", "put");
@@ -352,6 +358,40 @@ void sim_check_chapter_purged(int index, int chapter)
 
 /* --- at the end --------------------------------------------------------------------------- */
 
+bool sim_has_alarm(int index, enum audit_rule rule, const uint8_t member[ID_SIZE])
+{
+    const struct node *node = world.nodes[index].node;
+
+    for (size_t i = 0; node != NULL && i < node->audit->findings.count; i++) {
+        const struct audit_item *item = &node->audit->findings.items[i];
+
+        if (item->rule == rule && (memcmp(item->id, member, ID_SIZE) == 0 ||
+                                   memcmp(item->other, member, ID_SIZE) == 0))
+            return true;
+    }
+    return false;
+}
+
+/* Where no node could know better, each chapter that has the resident must say so.  An
+ * organization's name is public, and cannot be lost. */
+static void check_alarms(size_t k)
+{
+    const struct sim_resident *resident = &residents.list[k];
+    const struct sim_view *view = &residents.views[0];
+    const unsigned feeds = view->feeds_with[k] & ~view->revoked;
+
+    for (int i = 0; i < world.plan.nodes; i++) {
+        if (!(feeds >> i & 1))
+            continue;
+        if (has_several(feeds) && !(sim_has_alarm(i, AUDIT_MEMBER_TWICE, resident->ids[i]) &&
+                                    sim_has_alarm(0, AUDIT_MEMBER_TWICE, resident->ids[i])))
+            sim_fail("%s is counted twice without an alarm", resident->name);
+        if (view->named[k] == 0 && !is_organization(k) &&
+            !sim_has_alarm(i, AUDIT_NAMELESS, resident->ids[i]))
+            sim_fail("%s has lost the name without an alarm", resident->name);
+    }
+}
+
 /* A restored HQ cannot know of an offer that only an absent receiver has seen. */
 static bool may_be_twice(const struct sim_resident *resident)
 {
@@ -411,6 +451,7 @@ static void check_resident(size_t k)
         sim_fail("%s is lost", resident->name);
     else if (feeds != 0 && view->named[k] == 0 && !may_be_nameless(resident))
         sim_fail("%s has lost the name or the e-mail address", resident->name);
+    check_alarms(k);
 }
 
 static void check_dissolved(int index, int chapter)

@@ -8,6 +8,7 @@
 #ifndef CHAPTERD_SIM_SIM_RESIDENTS_H
 #define CHAPTERD_SIM_SIM_RESIDENTS_H
 
+#include "daemon/audit/state.h"
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_dissolutions.h"
 
@@ -64,6 +65,8 @@ extern struct sim_residents residents;
 void sim_residents_settle(void);
 /* Find the resident who has this id in some feed, or return NULL. */
 struct sim_resident *sim_resident_of(const uint8_t id[ID_SIZE]);
+/* Check whether the node is running and has an alarm about the member. */
+bool sim_has_alarm(int index, enum audit_rule rule, const uint8_t member[ID_SIZE]);
 void sim_residents_check(int index); /* after each turn, and each start */
 /* Check that the node's files have nothing of the resident's membership in that feed. */
 void sim_check_resident_purged(int index, const struct sim_resident *resident, int feed);

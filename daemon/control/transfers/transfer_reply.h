@@ -14,7 +14,8 @@
 #define TRANSFERS_LISTER "chapterctl members transfers"
 #define TRANSFERS_PER_REQUEST 256 /* transfers that one request may write */
 #define TRANSFER_LOST                                                                          \
-    "this node was restored from a backup and no longer has the member's details. Enter them " \
+    "this node has been through a recovery and no longer has the member's details. Enter "     \
+    "them "                                                                                    \
     "again with members add --again."
 
 void transfer_reply_one(struct mp_writer *writer, struct node *node,
