@@ -188,6 +188,7 @@ def test_on_arrival():
         wait_until(lambda: [x["state"] for x in lu.json("members", "transfers")] == ["refused"],
                    CLEARED, "the transfers end")
         has(fr, keep, MERGED)
+        check(keep in [x["member"] for x in fr.ask("transfers.finished")["transfers"]], "the list")
         has(fr, renamed, {"name": "Ann Old", "phone": "1"})
         check(len(members(fr)) == 4 and members(lu) == {stays}, "someone is there twice")
         f.check_logs()

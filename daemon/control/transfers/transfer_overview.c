@@ -9,6 +9,7 @@
 #include "daemon/control/newest_first.h"
 #include "daemon/control/values.h"
 #include "daemon/members/undo.h"
+#include "daemon/own/merges.h"
 #include "daemon/own/trail.h"
 #include "daemon/records/erased.h"
 #include "daemon/transfers/transfer_view.h"
@@ -95,7 +96,7 @@ static enum status list_finished(struct finished *finished, const struct history
                                  uint64_t time_s)
 {
     struct node *node = finished->node;
-    const struct trail_stop here = trail_here(node, entry->id);
+    struct trail_stop here = trail_here(node, entry->id);
     const bool incoming = !history_is_removal(entry);
     enum erased_how erased = ERASED_NOT;
     struct trail_stop other;
@@ -105,15 +106,17 @@ static enum status list_finished(struct finished *finished, const struct history
 
     if (status == OK)
         status = erased_find(node, ERASED_ID, slice_of(entry->id, ID_SIZE), &erased);
+    if (status == OK)
+        status = merges_resolve(node, here.member);
     if (status != OK || erased != ERASED_NOT)
         return status == NOT_FOUND ? OK : status;
     writer = listing_add(&finished->listing);
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", other.chapter);
     mp_write_key_bool(writer, "incoming", incoming);
-    value_write_key_uuid(writer, "member", entry->id);
+    value_write_key_uuid(writer, "member", here.member);
     if (incoming)
-        bulk_write_name(node, writer, entry->id);
+        bulk_write_name(node, writer, here.member);
     else
         value_write_key_text(writer, "name", history_text(entry->before, "name"));
     value_write_key_time(writer, "time", time_s);
