@@ -11,8 +11,7 @@
 
 #define UPLOAD_SIZE_MAX ((size_t)64 * 1024 * 1024)
 
-/* Hold this lock during any use of client/import/.  The importer is not thread-safe, and two
- * imports of one list at the same time would both add its new members. */
+/* Hold this lock during any use of client/import/.  The importer is not thread-safe. */
 void upload_lock(void);
 void upload_unlock(void);
 

@@ -240,31 +240,42 @@ static enum status find_erased(struct node *node, const struct write_op *op,
     return status;
 }
 
-static enum status collect_transfer(void *context, uint64_t number, uint64_t time_s,
-                                    struct slice value)
+static enum status collect_removal(void *context, uint64_t number, uint64_t time_s,
+                                   struct slice value)
 {
     uint8_t place[ID_SIZE] = { 0 };
     struct history_entry entry;
 
     (void)time_s;
-    if (!history_read_head(value, &entry) || !slice_is_text(entry.who, HISTORY_BY_TRANSFER) ||
+    if (!history_read_head(value, &entry) ||
+        !(history_is_removal(&entry) || slice_is_text(entry.who, HISTORY_BY_TRANSFER)) ||
         id_table_next(context, entry.id, NULL) != NULL)
         return OK;
     memcpy(place, &number, sizeof number);
     return id_table_add(context, entry.id, place);
 }
 
-/* Write the notes for transfers by versions before 0.3, once. */
+static bool has_departed(struct node *node, const uint8_t id[ID_SIZE])
+{
+    const struct trail_stop here = trail_here(node, id);
+    struct trail_stop later;
+
+    return trail_follow(node, RECORD_DEPARTURE, &here, &later) == OK;
+}
+
+/* Write missing notes from the history, once in each epoch.  Versions before 0.3 wrote none,
+ * and a restored copy may know a person who has moved only as removed. */
 static enum status note_history(struct node *node)
 {
     CLEANUP(id_table_done) struct id_table newest = { 0 };
     struct store_txn *txn = &node->turn->txn;
+    const uint64_t epoch = feeds_own_mark(node)->epoch;
     uint64_t done = 0;
     enum status status = store_get_meta_uint(txn, META_GONE_READ, &done);
 
-    if (status != OK || done != 0)
+    if (status != OK || done == epoch)
         return status;
-    status = store_scan_history(txn, UINT64_MAX, collect_transfer, &newest);
+    status = store_scan_history(txn, UINT64_MAX, collect_removal, &newest);
     for (uint32_t i = 0; i < newest.count && status == OK; i++) {
         struct store_history_entry stored;
         struct history_entry entry;
@@ -272,10 +283,13 @@ static enum status note_history(struct node *node)
 
         memcpy(&number, newest.entries[i].id, sizeof number);
         status = store_next_history(txn, number - 1, &stored);
-        if (status == OK && history_read(stored.value, &entry) && history_is_removal(&entry))
-            status = gone_note(node, entry.id, entry.before, true);
+        if (status != OK || !history_read(stored.value, &entry) || !history_is_removal(&entry))
+            continue;
+        const bool released = slice_is_text(entry.who, HISTORY_BY_TRANSFER);
+        if (released || has_departed(node, entry.id))
+            status = gone_note(node, entry.id, entry.before, released);
     }
-    return status == OK ? store_put_meta_uint(txn, META_GONE_READ, 1) : status;
+    return status == OK ? store_put_meta_uint(txn, META_GONE_READ, epoch) : status;
 }
 
 static enum status judge_note(void *context, const struct gone_note *note)
@@ -356,15 +370,12 @@ enum status returns_note(struct node *node, const struct write_op *op)
 {
     const struct write_scratch *scratch = &node->batch->scratch;
     const struct slice given[TIERS_ALL] = { op->fields };
-    struct trail_stop later;
 
     if (op->erases || fields_is_present(scratch) != op->remove)
         return OK;
     if (!op->remove)
         return op->exact || op->transfers ? gone_forget(node, op->id, given) : OK;
-    const struct trail_stop here = trail_here(node, op->id);
-    if (op->transfers || op->recovered != NULL ||
-        trail_follow(node, RECORD_DEPARTURE, &here, &later) == OK)
+    if (op->transfers || op->recovered != NULL || has_departed(node, op->id))
         return gone_note(node, op->id, scratch->old, op->transfers);
     return gone_forget(node, op->id, scratch->old);
 }

@@ -19,7 +19,7 @@
 #define META_DATABASE "db."                /* + name: erasure/databases.c */
 
 #define META_GONE "gone."          /* + hash, id of a departure: records/gone.c */
-#define META_GONE_READ "gone_read" /* 1: the transfers in the history have such notes */
+#define META_GONE_READ "gone_read" /* the last epoch in which the history was read for those */
 #define META_REMINDER "reminder."  /* + id of the erasure record, code: records/reminders.c */
 #define META_CUSTODY "custody."    /* + code: records/reminders.c */
 

@@ -155,7 +155,7 @@ def imports_stay_apart(fr):
     bulk, _ = change(fr, "renew", [member])
     check(fr.ask("import.edits", since=0)["edits"][0]["id"] == member, "a renewal is an edit")
     warnings = fr.json("import", path, check=False)["warnings"]
-    check([x["code"] for x in warnings] == ["reverts-edit"], warnings)
+    check([x["code"] for x in warnings] == ["renewal-kept"], warnings)
     imports = fr.json("import", "list")
     check([(x["import"], x["file"]) for x in imports] == [(1, "list.csv")], imports)
     listed = fr.ask("bulk.list")["changes"][0]

@@ -5,7 +5,7 @@ duplicates, and edits that expect a value."""
 import json
 import os
 
-from dated import Dated
+from dated import Dated, seconds_of
 from federation import HEARD, check, main, wait_until
 from page_server import page_of
 
@@ -108,6 +108,9 @@ def test_an_edited_export_renews():
         path = write(f, *f.hq.ctl("export")[1].replace(PAST, FUTURE).splitlines())
         f.hq.ctl("import", path, "--apply")
         check(show(f.hq, ann)["status"] == "active", show(f.hq, ann))
+        again = f.hq.json("import", path)
+        check(again["changed"] == 0 and codes(again) == ["renewal-kept"], again)
+        os.utime(path, (seconds_of(FUTURE),) * 2)
         again = f.hq.json("import", path)
         check([x["code"] for x in again["notices"]] == ["lapses-paid"], again)
 

@@ -84,6 +84,7 @@ LISTS = {
     "which-country": [listed("Country", "France", "Congo")],
     "states-as-countries": [listed("Country", "CA", "PA", "TX", "NY")],
     "numbers-differ": [listed("Member number", *range(106, 100, -1), names=KNOWN)],
+    "numbers-shared": [listed("Member number", 301, 301, 305, 305, 309, 309)],
     "several-rows": [listed("Status", "active", "left", names=NEW[:1] * 2)],
     "most-lapse": [listed("Status", "lapsed", names=KNOWN)],
     "most-expired": [listed("Expires", "2020-12-31")],

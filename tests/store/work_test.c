@@ -231,12 +231,17 @@ static struct reply save(struct hq *hq, unsigned member)
     return answer_to(hq, ask_raw(hq, "members.save", mp_writer_bytes(&writer)));
 }
 
+/* Member 0 leaves as in version 0.2, where only the history told of the member's details. */
 static void transfer(struct hq *hq, unsigned member)
 {
     const struct trail_stop there = { .chapter = "fr", .member = { 1 } };
-    const struct write_op op = op_on(member);
+    struct write_op op = op_on(member);
+    struct write_result result;
 
-    remove_member(hq, member, HISTORY_BY_TRANSFER);
+    op.remove = true;
+    op.transfers = member != 0;
+    assert_ok(gate_apply(hq->node, &op, HISTORY_BY_TRANSFER, &result));
+    assert_ok(result.status);
     assert_ok(trail_put(hq->node, RECORD_DEPARTURE, op.id, &there));
     turns(hq, 1);
 }

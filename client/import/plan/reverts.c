@@ -166,13 +166,16 @@ bool reverts_row_is_older(const struct reverts *reverts, const struct import *im
 {
     const int64_t row_s =
         row == NULL ? import->input.state.st_mtime : row_time(reverts, import, row);
-    /* An export is exactly as old as its file, so a renewal by a later import counts too. */
-    const bool exported = row != NULL && import->plan.loss == PAID_TIME_EARLIER_TERM &&
-                          columns_cell(row, import->columns.id).size != 0;
+    const int64_t updated_s =
+        recency_seconds(existing_text(member, "updated"), DATES_UNDECIDED);
 
-    return edits_time(&reverts->edits, member->id) > row_s ||
-           recency_seconds(existing_text(member, "updated"), DATES_UNDECIDED) >
-               row_s + (exported ? 0 : DATE_SECONDS);
+    if (edits_time(&reverts->edits, member->id) > row_s)
+        return true;
+    /* An export is exactly as old as its file, so any later import counts too. */
+    if (row != NULL && columns_cell(row, import->columns.id).size != 0)
+        return updated_s > row_s &&
+               (reverts->edits.imported_s > row_s || reverts->edits.count == EDITS_MAX);
+    return updated_s > row_s + DATE_SECONDS;
 }
 
 void reverts_check(struct reverts *reverts, struct import *import, const struct csv_row *row,

@@ -14,6 +14,7 @@
 #include "daemon/own/merges.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
+#include "daemon/transfers/transfers.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -97,6 +98,7 @@ static enum status list_one(const struct page *page, uint64_t number, struct lis
     struct store_history_entry stored;
     struct history_entry entry;
     struct mp_writer *writer;
+    char chapter[CODE_SIZE];
     uint8_t keep[ID_SIZE];
     bool transferred;
     bool removal;
@@ -105,8 +107,9 @@ static enum status list_one(const struct page *page, uint64_t number, struct lis
     if (status != OK || !history_read(stored.value, &entry))
         return status == OK ? STORE_DAMAGED : status;
     removal = history_is_removal(&entry);
-    transferred = removal && slice_is_text(entry.who, HISTORY_BY_TRANSFER);
     const bool merged = merges_kept(page->node, entry.id, keep) == OK;
+    transferred = (removal && slice_is_text(entry.who, HISTORY_BY_TRANSFER)) ||
+                  (!merged && transfers_destination(page->node, entry.id, chapter) == OK);
 
     writer = listing_add(listing);
     const size_t map = mp_map_begin(writer);

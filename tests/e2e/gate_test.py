@@ -1,0 +1,247 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Each rule of the daemon's gate holds for every way of writing a member."""
+
+import json
+import os
+import shutil
+import subprocess
+import time
+
+from api import add, api_of, equal, own_members
+from control import Control, Refused
+from dated import Dated
+from federation import MENDED, Federation, check, main, wait_until
+from short_list_test import CHAPTERCTL, relayed
+from transfers_test import answer, offer, sees
+
+BY = "/members/by-external-id/"
+PAST, SOON, LATE = "2020-12-31", "2090-12-31", "2099-12-31"
+ANN, BOB, CID, DEE, EVE = "Ann Abel", "Bob Ito", "Cid Roy", "Dee Fox", "Eve Lund"
+
+
+def person(name, number=None, **more):
+    fields = {"name": name, "email": name.replace(" ", ".").lower() + "@example.org", **more}
+    return fields if number is None else {"external_id": "M%s" % number, **fields}
+
+
+def save(node, rows, age_s=60, name="list.csv"):
+    path = os.path.join(node.federation.dir, name)
+    with open(path, "w", encoding="utf-8") as file:
+        file.writelines(",".join(cells) + "\n" for cells in [rows[0], *(x.values() for x in rows)])
+    os.utime(path, (time.time() - age_s,) * 2)
+    return path
+
+
+def imported(node, rows, *options, age_s=60):
+    """Import the rows, and check that a dry run foresees the result."""
+    path = save(node, rows, age_s)
+    dry, real = (node.json("import", path, *options, *how, check=False) for how in ([], ["--apply"]))
+    for count in ("added", "changed", "same", "rejected", "lapsed"):
+        equal((count, dry[count]), (count, real[count]))
+    return real
+
+
+def by_name(node, field):
+    return sorted((x["name"], x.get(field, "")) for x in own_members(node))
+
+
+def codes(result):
+    return [x["code"] for x in result.get("warnings", [])]
+
+
+def restore(node, backup):
+    node.federation.agree()
+    node.federation.hq_has_all()
+    node.kill()
+    shutil.rmtree(node.dir)
+    node.federation.daemon("restore", backup, "--dir", node.dir)
+    node.start()
+    wait_until(lambda: node.status()["node"]["state"] == "ok", MENDED, "the recovery")
+    node.federation.agree()
+
+
+def test_a_number_has_one_member():
+    with Federation() as f, api_of(f.hq) as api:
+        hq = f.hq
+        ann = add(hq, **person(ANN, 1, notes="about Ann"))
+        bob = add(hq, **person(BOB, 2))
+        hq.kill()
+        hq.start()
+        # An older importer has no plan, and must still not repeat a number.
+        listed = {"import": hq.ask("import.begin", file="old.csv")["import"]}
+        refused, = hq.ask("members.apply", ops=[{"op": "put", "fields": person(ANN, 1)}],
+                          **listed)["results"]
+        equal(refused["cause"], "number-taken")
+
+        moved = imported(hq, [person(BOB, 1)])
+        equal(by_name(hq, "external_id"), [(ANN, ""), (BOB, "M1")])
+        hq.ctl("import", "undo", str(moved["import_id"]))
+        equal(by_name(hq, "external_id"), [(ANN, "M1"), (BOB, "M2")])
+
+        api.expect(422, "PUT", BY + "M1", person(CID, country="Nowhere"))
+        saved = api.expect(201, "PUT", BY + "M1", person(CID))
+        equal([(x["code"], x["member"]) for x in saved["warnings"]], [("number-moved", ann)])
+        check("notes" not in saved["member"], saved)
+        equal(codes(api.expect(200, "PUT", BY + "M1", person("Cid Weber"))), ["renamed"])
+        equal(imported(hq, [person(DEE, 1)])["rejected"], 1)
+        hq.ctl("import", "review", "all", "new")
+        equal(imported(hq, [person(DEE, 1)])["same"], 1)
+
+        hq.ctl("members", "remove", bob)
+        twin = api.expect(201, "PUT", BY + "M2", person(BOB))["id"]
+        check(twin in hq.ctl("members", "restore", bob, check=False)[2], "Bob is there twice")
+        hq.ctl("members", "edit", twin, "name=" + EVE)
+        equal(codes(hq.json("members", "restore", bob)), ["number-dropped"])
+        equal([x for x in by_name(hq, "external_id") if x[1]], [(DEE, "M1"), (EVE, "M2")])
+
+        equal(codes(hq.json("members", "add", "name=Gus", "external_id=M1")), ["likely-duplicate"])
+        equal(codes(hq.add(name="Hal", external_id="M2")), ["likely-duplicate"])
+
+
+def test_a_household_shares_a_number():
+    with Federation() as f:
+        rows = [{"Member number": number, **person(name)}
+                for number, name in (("71", ANN), ("71", "Tom Abel"), ("93", BOB), ("93", "Yui Ito"))]
+        code, _, err = f.hq.ctl("--json", "import", save(f.hq, rows), "--apply", check=False)
+        question, = json.loads(err)["questions"]
+        equal((code, question["code"], own_members(f.hq)), (1, "numbers-shared", []))
+        equal(imported(f.hq, rows, "--answer", question["choices"][0]["answer"])["added"], 4)
+        equal({(x["Member number"], x.get("external_id")) for x in own_members(f.hq)},
+              {("71", None), ("93", None)})
+        equal(imported(f.hq, rows)["same"], 4)
+
+
+def test_writes_between_a_plan_and_its_changes():
+    with Federation() as f:
+        hq = f.hq
+        ann, dee, eve, gus = (add(hq, **person(name, expires="2080-12-31"))
+                              for name in (ANN, DEE, EVE, "Gus Hart"))
+        add(hq, name="Hal Iver")
+        path = save(hq, [person(name, number, city="Lyon", expires=SOON)
+                         for number, name in enumerate((ANN, BOB, CID, DEE, "Ida Jung"))])
+
+        def interfere(request):
+            if b"import.begin" in request:
+                hq.ctl("members", "renew", ann, eve, "--until", LATE)
+                hq.ask("members.save", by="external_id", fields=person(BOB, 1))
+                add(hq, **person(CID))
+                hq.ask("members.erase", id=dee)
+                hq.ctl("members", "remove", gus)
+            return request
+
+        (code, out, err), _ = relayed(f, "--json", "import", path, "--apply", "--absent", "lapse",
+                                      "--force", edit=interfere)
+        check(code == 4, out + err)
+        result = json.loads(out)
+        equal([result[x] for x in ("added", "changed", "rejected", "lapsed")], [1, 3, 1, 1])
+        equal(sorted((x["name"], x["status"], x.get("expires"), x.get("city")) for x in own_members(hq)),
+              [(ANN, "active", LATE, "Lyon"), (BOB, "active", SOON, "Lyon"),
+               (CID, "active", SOON, "Lyon"), (EVE, "active", LATE, None),
+               ("Hal Iver", "lapsed", None, None), ("Ida Jung", "active", SOON, "Lyon")])
+        check("renewal-kept" in codes(result), result)
+        equal(len(hq.json("import", "list")), 1)
+
+
+def test_imports_take_turns():
+    with Dated(begins=None) as f, Control(f.hq.socket) as other:
+        def wait_for(release, name):
+            plan = wait_until(lambda: other.ask("import.lock")["plan"], MENDED, "the lock")
+            with subprocess.Popen([CHAPTERCTL, "-s", f.hq.socket, "import", "--apply",
+                                   save(f.hq, [person(name)])], text=True,
+                                  stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as run:
+                try:
+                    check(any("waiting for another" in line for line in run.stderr), "no wait")
+                    other.ask("members.apply", plan=plan, ops=[{"op": "put", "fields": person(name)}])
+                    release()
+                    equal(run.wait(MENDED), 0)
+                finally:
+                    run.kill()
+            try:
+                other.ask("members.apply", plan=plan, ops=[{"op": "put", "fields": person(name)}])
+            except Refused:
+                return
+            check(False, "a plan outlasts its lock")
+
+        def stay_silent():
+            f.ahead, f.passed, f.skipped = 301, 301, 301
+            f.write_clock("hq")
+
+        wait_for(other.close, ANN)
+        wait_for(stay_silent, BOB)
+        equal(by_name(f.hq, "status"), [(ANN, "active"), (BOB, "active")])
+
+
+def test_older_facts():
+    with Federation() as f, api_of(f.hq) as api:
+        hq = f.hq
+        ann = add(hq, **person(ANN, 1, status="left"))
+        reactivation = imported(hq, [person(ANN, 1, status="active")])["import_id"]
+        hq.ctl("members", "edit", ann, "expires=" + LATE)
+        check("has renewed since" in hq.ctl("import", "undo", str(reactivation), check=False)[1], "")
+        old = {"status": "lapsed", "expires": PAST}
+        for row in (person(ANN, 1, **old), person(ANN, id=ann, **old), person(ANN, status="lapsed")):
+            equal(codes(imported(hq, [row])), ["renewal-kept"])
+        equal(codes(imported(hq, [person(BOB)], "--absent", "lapse", "--force")), ["not-lapsed"])
+        saved = api.send("PUT", BY + "M1", person(ANN, city="Lyon", **old))
+        equal(codes(saved.body), ["renewal-kept"])
+        equal([saved.body["member"][x] for x in ("status", "expires", "city")],
+              ["active", LATE, "Lyon"])
+
+        # A writer who has seen the renewal may take it back, and is told so.
+        equal(codes(api.expect(200, "PUT", BY + "M1", {"expires": SOON},
+                               {"If-Match": saved.headers["ETag"]})), ["ends-earlier"])
+        equal(codes(api.expect(200, "PUT", BY + "M1", {"status": "lapsed"})), ["lapses-paid"])
+        check("ends-earlier" in codes(imported(hq, [person(ANN, id=ann, **old)], age_s=-60)), "")
+        equal(by_name(hq, "expires")[0], (ANN, PAST))
+
+
+def test_moved_and_merged_people_stay_out():
+    with Dated() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        ann, bob, cid, dee = (add(fr, **person(name, number))
+                              for number, name in enumerate((ANN, BOB, CID, DEE)))
+        fr.ctl("members", "remove", bob)
+        backup = os.path.join(f.dir, "backup")
+        fr.ctl("backup", backup)
+        fr.ctl("members", "restore", bob)
+        fr.ctl("members", "merge", cid, dee)
+        f.agree()
+        for member in (ann, bob):
+            answer(lu, "accept", offer(fr, lu, member))
+            sees(lu)
+            sees(fr)
+
+        def stay_out():
+            for row in (person(ANN, 0, email="ann@example.lu"), person("Ann Weber", 0),
+                        person(ANN, id=ann), person(BOB), person(DEE, 3)):
+                equal((row, imported(fr, [row])["rejected"]), (row, 1))
+            for member in (ann, bob, dee):
+                equal(fr.ctl("members", "restore", member, check=False)[0], 1)
+            check(not any(x["restorable"] for x in fr.json("members", "list", "--removed")), "")
+            equal(by_name(fr, "status"), [(CID, "active")])
+
+        stay_out()
+        restore(fr, backup)
+        stay_out()
+        f.pass_to("2032-09-01")
+        f.hurry_until(lambda: not fr.ask("members.removed")["members"], 120, "the history expires")
+        stay_out()
+        equal(imported(fr, [person(EVE, 0)])["added"], 1)
+
+
+def test_the_retention_rule_is_not_undone_by_a_list():
+    with Dated() as f:
+        rows = [person(ANN, 1, expires=PAST), person(BOB, 2, expires=LATE)]
+        imported(f.hq, rows)
+        equal(f.hq.json("retention", "set", "1")["erased"], 1)
+        equal(imported(f.hq, rows)["rejected"], 1)
+        with api_of(f.hq) as api:
+            equal(api.expect(409, "PUT", BY + "M1", person(ANN))["cause"], "matches-erased")
+            api.expect(201, "PUT", BY + "M1", person(CID))
+            api.expect(201, "PUT", BY + "M3", person(ANN), again=True)
+
+
+if __name__ == "__main__":
+    main(test_a_number_has_one_member, test_a_household_shares_a_number,
+         test_writes_between_a_plan_and_its_changes, test_imports_take_turns, test_older_facts,
+         test_the_retention_rule_is_not_undone_by_a_list, test_moved_and_merged_people_stay_out)
