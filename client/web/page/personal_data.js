@@ -46,6 +46,7 @@ const otherTexts = {
     web_link: _("An access link has this name. Changes made with the link are recorded under that name."),
     person: _("A fingerprint of the e-mail address is kept, so that each person is counted only once."),
     erased: _("A fingerprint shows that an erased membership had the same e-mail address or member number."),
+    gone: _("Codes derived from the name, the e-mail address and the member number keep a list from adding this record again."),
     provisional: _("The membership was marked as lapsed for a count date. This is undone if the count was made too early."),
     offered: _("Another chapter or headquarters sent a copy of this record back after a recovery."),
     incomplete: _("Only the most recent names, e-mail addresses and member numbers were compared with other records."),

@@ -12,6 +12,7 @@
 #include "daemon/own/provisional.h"
 #include "daemon/own/trail.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/gone.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -491,7 +492,9 @@ static enum status list_earlier_erasure(struct held *held)
 
 enum status held_notes(struct held *held)
 {
+    const struct trail_stop here = trail_here(held->node, held->id);
     struct store_offered offered;
+    struct trail_stop later;
     enum status status;
 
     if ((held->node->self->is_hq && held->is_member && (status = list_person(held)) != OK) ||
@@ -507,6 +510,10 @@ enum status held_notes(struct held *held)
         add_other(held, "provisional",
                   "It is noted that the membership was lapsed for a count date that may not "
                   "have begun. The lapse is undone if the count was early.");
+    if (gone_any(held->node) && trail_follow(held->node, RECORD_DEPARTURE, &here, &later) == OK)
+        add_other(held, "gone",
+                  "Keyed hashes of the name, the e-mail address and the external id keep a "
+                  "list from adding this record again.");
     if (offered.seq != 0)
         add_other(held, "offered",
                   "It is noted that another node offered this record back after a recovery.");
