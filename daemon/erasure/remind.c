@@ -128,9 +128,15 @@ static bool is_erased_in_revoked(struct node *node, uint32_t feed,
                                  const struct trail_stop *stop)
 {
     struct change member;
+    struct slice erasure;
 
-    return dissolution_holds(node, feed, stop->member) && erased_trail_covers(node, stop) &&
-           !typed_records_get(node, node->feeds->own, RECORD_MEMBER, stop->member, &member);
+    if (!dissolution_holds(node, feed, stop->member) || !erased_trail_covers(node, stop) ||
+        typed_records_get(node, node->feeds->own, RECORD_MEMBER, stop->member, &member))
+        return false;
+    /* The tombstone of the chapter's own erasure may stay, unless a node has purged it. */
+    return typed_records_get(node, feed, RECORD_MEMBER, stop->member, &member) ||
+           erased_record(node, feed, stop->member, &erasure) != OK ||
+           reminders_find(node, stop->chapter, stop->member) != REMINDER_NONE;
 }
 
 /* Look through this node's own members and, at HQ, those of the revoked chapters. */

@@ -5,6 +5,7 @@
 #include "daemon/own/typed_records.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/reminders.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -97,7 +98,9 @@ static enum status check_ending(struct node *node, uint32_t feed, const struct t
 {
     struct trail_stop later;
     struct slice value;
-    enum status status = erased_record(node, feed, stop->member, &value);
+    enum status status = reminders_find(node, stop->chapter, stop->member) == REMINDER_PROVEN
+                             ? OK
+                             : erased_record(node, feed, stop->member, &value);
 
     if (status == OK)
         (void)snprintf(

@@ -424,7 +424,7 @@ static void check_erased(const struct sim_resident *resident, unsigned feeds)
     if (feeds != 0 && erasure->clean)
         sim_fail("the erasure of %s is reported as clean, and a feed has the member",
                  resident->name);
-    if (feeds != 0 && erasure->done && !erasure->in_transit && !world.restored[0])
+    if (feeds != 0 && erasure->done && !erasure->in_transit)
         sim_fail("%s was erased, and is in another feed", resident->name);
     for (int i = 0; i < world.plan.nodes && erasure->done; i++) {
         if (sim_is_shut_out(i))
