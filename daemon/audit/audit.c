@@ -4,7 +4,9 @@
 #include "daemon/audit/items.h"
 #include "daemon/audit/member_checks.h"
 #include "daemon/audit/trail_checks.h"
+#include "daemon/own/trail.h"
 #include "daemon/records/today.h"
+#include "daemon/transfers/departures.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
@@ -85,10 +87,31 @@ static bool judge_transfer(struct node *node, struct audit_pass *pass)
     struct change record;
 
     if (!pass->begun)
-        pass->transfers = typed_records_of(node, pass->feed, RECORD_TRANSFER);
-    if (!typed_records_next(&pass->transfers, &record))
+        pass->records = typed_records_of(node, pass->feed, RECORD_TRANSFER);
+    if (!typed_records_next(&pass->records, &record))
         return false;
     trail_checks_transfer(node, pass->feed, &record);
+    return true;
+}
+
+static bool judge_departure(struct node *node, struct audit_pass *pass)
+{
+    struct trail_stop later;
+    struct change record;
+    uint8_t member[ID_SIZE];
+
+    if (!pass->begun)
+        pass->records = typed_records_of(node, pass->feed, RECORD_DEPARTURE);
+    if ((!node->self->is_hq && pass->feed != node->feeds->own) ||
+        !typed_records_next(&pass->records, &record))
+        return false;
+    if (trail_read_departure(&record, member, &later) &&
+        departures_is_lost(node, pass->feed, member)) {
+        struct audit_item item = items_make(AUDIT_MEMBER_LOST, pass->feed, member);
+
+        item.miscounted = true;
+        items_report(node->audit, item);
+    }
     return true;
 }
 
@@ -113,7 +136,8 @@ static bool judge_suspect(struct node *node, struct audit_pass *pass)
 
 typedef bool audit_stage(struct node *node, struct audit_pass *pass);
 
-static audit_stage *const stages[] = { scan_feed, read_history, judge_transfer, judge_suspect };
+static audit_stage *const stages[] = { scan_feed, read_history, judge_transfer, judge_departure,
+                                       judge_suspect };
 
 #define STAGES (sizeof stages / sizeof stages[0])
 

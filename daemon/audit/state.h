@@ -15,6 +15,7 @@ enum audit_rule {
     /* The rules above are about members, and these are about transfers. */
     AUDIT_TRANSFER_STUCK, /* the old chapter can end the transfer */
     AUDIT_HANDOVER_STUCK, /* the receiver of a dissolved chapter's member must answer */
+    AUDIT_MEMBER_LOST,    /* the id is that of the former member */
     AUDIT_RULES
 };
 
@@ -40,7 +41,7 @@ struct audit_pass {
     uint32_t feed;
     bool begun;  /* the stage has begun to read that feed */
     uint64_t at; /* the last row or history entry, or the next suspect */
-    struct typed_records transfers;
+    struct typed_records records;
     uint64_t lapse_entry; /* the latest history entry that lapsed a suspect */
     bool scans;           /* the pass renews the suspects of the feeds that have changed */
     bool hurried;         /* a request is waiting for the pass */

@@ -19,6 +19,7 @@
 #include "daemon/records/erased.h"
 #include "daemon/records/gone.h"
 #include "daemon/records/reminders.h"
+#include "daemon/transfers/departures.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/roster.h"
@@ -510,7 +511,9 @@ static enum status was_member(struct node *node, const uint8_t id[ID_SIZE], bool
     if (status != NOT_FOUND)
         return status;
     for (uint32_t feed = 0; feed < node->feeds->replica.feed_count && !*out_found; feed++)
-        *out_found = dissolution_holds(node, feed, id) && !write_held_by_current(node, id);
+        *out_found = (dissolution_holds(node, feed, id) ||
+                      (node->self->is_hq && departures_is_lost(node, feed, id))) &&
+                     !write_held_by_current(node, id);
     if (*out_found || feeds_own(node)->stored.tier[TIER_FEDERATION].horizon == 0)
         return OK;
     status = store_scan_history(&node->turn->txn, UINT64_MAX, find_entry, &wanted);

@@ -25,8 +25,11 @@ static void mask(enum record_type type, const uint8_t member[ID_SIZE], uint8_t o
         other[i] ^= pad[i];
 }
 
+/* What a departure says about the arrival (R24.15). */
+enum trail_end { END_UNKNOWN, END_ARRIVED, END_LOST };
+
 static enum status put(struct node *node, enum record_type type, const uint8_t member[ID_SIZE],
-                       struct trail_stop other, bool names_member, bool saw_arrival,
+                       struct trail_stop other, bool names_member, enum trail_end end,
                        const struct slice *without)
 {
     uint8_t bytes[128 + TRANSFER_WITHOUT_MAX * TRANSFER_NAME_HASH_SIZE];
@@ -35,10 +38,12 @@ static enum status put(struct node *node, enum record_type type, const uint8_t m
 
     mask(type, member, other.member);
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_map(&writer, 2u + names_member + saw_arrival + (without != NULL));
-    if (saw_arrival)
+    mp_write_map(&writer, 2u + names_member + (end != END_UNKNOWN) + (without != NULL));
+    if (end == END_ARRIVED)
         mp_write_key_bool(&writer, "arrival", true);
     mp_write_key_text(&writer, "chapter", other.chapter);
+    if (end == END_LOST)
+        mp_write_key_bool(&writer, "lost", true);
     if (names_member) {
         mp_write_text(&writer, "member");
         mp_write_bin(&writer, member, ID_SIZE);
@@ -58,7 +63,7 @@ enum status trail_put(struct node *node, enum record_type type, const uint8_t me
                       const struct trail_stop *other)
 {
     const enum status status =
-        put(node, type, member, *other, type == RECORD_DEPARTURE, false, NULL);
+        put(node, type, member, *other, type == RECORD_DEPARTURE, END_UNKNOWN, NULL);
 
     return status == TOO_LARGE ? OK : status;
 }
@@ -72,9 +77,16 @@ enum status trail_depart(struct node *node, const struct transfer *transfer)
     memcpy(later.chapter, transfer->to, CODE_SIZE);
     transfer_new_member(transfer, later.member);
     status = put(node, RECORD_DEPARTURE, transfer->member, later, true,
-                 trail_follow(node, RECORD_ARRIVAL, &later, &former) == OK,
+                 trail_follow(node, RECORD_ARRIVAL, &later, &former) == OK ? END_ARRIVED
+                                                                           : END_UNKNOWN,
                  transfer->state == TRANSFER_RELEASED ? &transfer->without : NULL);
     return status == TOO_LARGE ? OK : status;
+}
+
+enum status trail_give_up(struct node *node, const uint8_t member[ID_SIZE],
+                          const struct trail_stop *later)
+{
+    return put(node, RECORD_DEPARTURE, member, *later, true, END_LOST, NULL);
 }
 
 static bool get_id(const struct change *record, const char *key, uint8_t out_id[ID_SIZE])
@@ -127,7 +139,7 @@ enum status trail_forget(struct node *node, const uint8_t member[ID_SIZE])
 
     if (status != OK)
         return status == NOT_FOUND ? OK : status;
-    return put(node, RECORD_DEPARTURE, member, later, false, false, NULL);
+    return put(node, RECORD_DEPARTURE, member, later, false, END_UNKNOWN, NULL);
 }
 
 bool trail_is_forgotten(struct node *node, const struct trail_stop *stop)

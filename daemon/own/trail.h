@@ -28,6 +28,9 @@ enum status trail_put(struct node *node, enum record_type type, const uint8_t me
 /* Write a departure at the end of a transfer, and note whether the arrival is there
  * (R24.15). */
 enum status trail_depart(struct node *node, const struct transfer *transfer) MUST_CHECK;
+/* Note in a departure that the arrival is gone, and that the member cannot be taken back. */
+enum status trail_give_up(struct node *node, const uint8_t member[ID_SIZE],
+                          const struct trail_stop *later) MUST_CHECK;
 /* Get the membership before (RECORD_ARRIVAL) or after (RECORD_DEPARTURE) the given one.
  * Returns NOT_FOUND if that chapter has no such record. */
 enum status trail_follow(struct node *node, enum record_type type,

@@ -88,7 +88,8 @@ bool typed_records_next(struct typed_records *records, struct change *out_record
     uint8_t id[ID_SIZE];
 
     while (txn != NULL && !node->turn->failed &&
-           (records->count < TYPED_RECORDS_MAX || records->type == RECORD_TRANSFER) &&
+           (records->count < TYPED_RECORDS_MAX || records->type == RECORD_TRANSFER ||
+            records->type == RECORD_DEPARTURE) &&
            store_next_id(txn, generation, records->after, id) == OK &&
            memcmp(id, records->after, TYPED_RECORDS_PREFIX_SIZE) == 0) {
         memcpy(records->after, id, ID_SIZE);

@@ -73,10 +73,8 @@ enum status rescue_members(struct node *node, struct slice roster_entry)
     if (!node->self->is_hq || roster_entry_read(roster_entry, &chapter) != OK ||
         chapter.state != CHAPTER_REVOKED)
         return OK;
-    while (status == OK && typed_records_next(&departures, &departure)) {
-        departures.count = 0; /* there is no limit on departures */
+    while (status == OK && typed_records_next(&departures, &departure))
         status = look_at(node, &chapter, &departure, &rescued);
-    }
     if (rescued != 0)
         log_event(LOG_WARNING,
                   "event=members_rescued chapter=%s members=%zu remedy=\"These members went to "

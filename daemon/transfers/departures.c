@@ -8,9 +8,11 @@
 #include "daemon/own/trail.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/erased.h"
 #include "daemon/transfers/lost_fields.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "proto/bug.h"
 
@@ -70,7 +72,8 @@ static enum status take_back(struct node *node, const uint8_t member[ID_SIZE],
                   "that everyone who moved there is still a member somewhere.\"",
                   later.chapter);
     /* Without the key `arrival`, the departure is not looked at again. */
-    return trail_put(node, RECORD_DEPARTURE, member, &later);
+    return result.status == NOT_FOUND ? trail_give_up(node, member, &later)
+                                      : trail_put(node, RECORD_DEPARTURE, member, &later);
 }
 
 enum status departures_repair(struct node *node, const struct change *departure)
@@ -90,4 +93,38 @@ enum status departures_repair(struct node *node, const struct change *departure)
     if (day_start_holds(node) || lapse_holds(node))
         return AGAIN;
     return stranded ? take_back(node, member, later) : remove_again(node, member);
+}
+
+bool departures_is_lost(struct node *node, uint32_t feed, const uint8_t member[ID_SIZE])
+{
+    const struct trail_stop here = trail_here(node, member);
+    struct trail_stop later;
+    struct trail_stop former;
+    struct change record;
+    struct slice erasure;
+    uint8_t id[ID_SIZE];
+
+    erased_record_id(RECORD_DEPARTURE, member, id);
+    if (!typed_records_get(node, feed, RECORD_DEPARTURE, id, &record) ||
+        !trail_read_departure(&record, id, &later))
+        return false;
+    const struct slice value = record.value[TIER_FEDERATION];
+    const uint32_t receiver = feeds_find(node, later.chapter);
+    const bool saw_arrival = mp_map_get(value, "arrival").size != 0;
+    /* HQ has no history of a member whom it handed over (R25.11), and a revoked chapter cannot
+     * write. */
+    const bool handed_over = node->self->is_hq && feed == node->feeds->own &&
+                             receiver != feed && !saw_arrival &&
+                             trail_follow(node, RECORD_ARRIVAL, &here, &former) == OK &&
+                             memcmp(former.member, member, ID_SIZE) == 0;
+    const bool is_beyond_repair = handed_over || mp_map_get(value, "lost").size != 0 ||
+                                  (saw_arrival && node->feeds->list[feed]->replica.revoked);
+
+    return is_beyond_repair &&
+           (receiver == node->feeds->own
+                ? trail_follow(node, RECORD_ARRIVAL, &later, &former) == NOT_FOUND
+                : is_stranded(node, &later)) &&
+           !typed_records_get(node, feed, RECORD_MEMBER, member, &record) &&
+           !typed_records_get(node, receiver, RECORD_MEMBER, later.member, &record) &&
+           erased_record(node, node->feeds->own, member, &erasure) == NOT_FOUND;
 }

@@ -15,5 +15,8 @@ struct node;
  * Returns NOT_FOUND if nothing is due, and AGAIN if the change must wait for a count date's
  * count. */
 enum status departures_repair(struct node *node, const struct change *departure) MUST_CHECK;
+/* Check whether the member who has left that feed is in no chapter, and no node can bring them
+ * back (R24.18). */
+bool departures_is_lost(struct node *node, uint32_t feed, const uint8_t member[ID_SIZE]);
 
 #endif

@@ -304,6 +304,32 @@ def test_lost_fields_are_sent_again():
         sees(fr)
 
 
+def test_a_member_whom_two_revocations_lose_is_reported():
+    def lost():
+        return [x for x in f.hq.ask("status")["alarms"] if x["code"] == "member-lost"]
+
+    with Dated() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        member = fr.add(**FIELDS)["id"]
+        f.agree()
+        fr.stop()
+        lu.stop()
+        f.hq.ctl("chapters", "suspend", "lu")  # HQ accepts no later change of lu
+        f.hq.stop()
+        answer(lu.start(), "accept", offer(fr.start(), lu, member))
+        ends_at(lu, fr)
+        lu.stop()
+        f.hq.start()
+        wait_until(lambda: f.hq.feeds()["fr"] == fr.feeds()["fr"], HEARD, "the departure at HQ")
+        fr.stop()
+        f.hq.ctl("chapters", "revoke", "fr")
+        f.hq.ctl("chapters", "revoke", "lu")
+        wait_until(lost, HEARD, "the alarm")
+        check("members erase " + member in lost()[0]["remedy"], lost())
+        f.hq.ask("members.erase", id=member)
+        wait_until(lambda: not lost(), HEARD, "the end of the alarm")
+
+
 def test_nowhere_and_twice_are_said():
     def alarm(node, words):
         wait_until(lambda: any(words in x["text"] for x in node.ask("status")["alarms"]), HEARD,
@@ -362,4 +388,4 @@ if __name__ == "__main__":
          test_back_from_a_chapter_that_became_full, test_nowhere_and_twice_are_said,
          test_a_day_counts_a_mover_once, test_known_email_taken_id_and_last_place,
          test_an_erasure_covers_the_box, test_restored_and_then_refused,
-         test_lost_fields_are_sent_again)
+         test_lost_fields_are_sent_again, test_a_member_whom_two_revocations_lose_is_reported)

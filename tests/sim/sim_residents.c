@@ -6,6 +6,7 @@
 
 #include "daemon/own/tiers.h"
 #include "daemon/trust/roster.h"
+#include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "proto/transfer.h"
@@ -316,6 +317,8 @@ void sim_residents_check(int index)
     read_view(index);
     residents.ever_revoked |= residents.views[0].revoked;
     for (size_t k = 0; k < residents.count; k++) {
+        if (index == 0 && node->signing->recovering)
+            residents.list[k].named_at_hq = 0;
         residents.list[k].named_at_hq |= residents.views[0].named[k];
         note_handover(k);
         check_counted_once(k);
@@ -365,8 +368,9 @@ bool sim_has_alarm(int index, enum audit_rule rule, const uint8_t member[ID_SIZE
     for (size_t i = 0; node != NULL && i < node->audit->findings.count; i++) {
         const struct audit_item *item = &node->audit->findings.items[i];
 
-        if (item->rule == rule && (memcmp(item->id, member, ID_SIZE) == 0 ||
-                                   memcmp(item->other, member, ID_SIZE) == 0))
+        if (item->rule == rule &&
+            (memcmp(item->id, member, ID_SIZE) == 0 ||
+             (rule == AUDIT_MEMBER_TWICE && memcmp(item->other, member, ID_SIZE) == 0)))
             return true;
     }
     return false;
@@ -381,6 +385,8 @@ static void check_alarms(size_t k)
     const unsigned feeds = view->feeds_with[k] & ~view->revoked;
 
     for (int i = 0; i < world.plan.nodes; i++) {
+        if (feeds != 0 && sim_has_alarm(0, AUDIT_MEMBER_LOST, resident->ids[i]))
+            sim_fail("%s is wrongly reported as lost", resident->name);
         if (!(feeds >> i & 1))
             continue;
         if (has_several(feeds) && !(sim_has_alarm(i, AUDIT_MEMBER_TWICE, resident->ids[i]) &&
@@ -412,6 +418,16 @@ static bool may_be_nameless(const struct sim_resident *resident)
         return true;
     return world.restored[0] && (has_several(resident->homes & ~1u) || resident->relocated) &&
            has_several(resident->homes & lacking);
+}
+
+/* If the old and the new chapter were both revoked or restored, no node may have the member. */
+static bool is_reported_lost(const struct sim_resident *resident)
+{
+    for (int i = 0; i < world.plan.nodes; i++)
+        if (sim_has_alarm(0, AUDIT_MEMBER_LOST, resident->ids[i]))
+            return has_several(resident->homes &
+                               (restored_nodes() | residents.views[0].revoked));
+    return false;
 }
 
 static void check_erased(const struct sim_resident *resident, unsigned feeds)
@@ -447,7 +463,8 @@ static void check_resident(size_t k)
         sim_fail("%s is counted twice", resident->name);
     if (resident->erasure.asked)
         check_erased(resident, feeds);
-    else if (feeds == 0 && !(resident->homes & residents.disbanded))
+    else if (feeds == 0 && !(resident->homes & residents.disbanded) &&
+             !is_reported_lost(resident))
         sim_fail("%s is lost", resident->name);
     else if (feeds != 0 && view->named[k] == 0 && !may_be_nameless(resident))
         sim_fail("%s has lost the name or the e-mail address", resident->name);

@@ -24,7 +24,7 @@ struct sim_resident {
     uint8_t ids[SIM_DISSOLUTION_NODES_MAX][ID_SIZE]; /* the last id in each of them */
     bool relocated;                                  /* a chapter was asked to transfer them */
     uint8_t transfer[ID_SIZE];                       /* the id of that transfer */
-    unsigned named_at_hq; /* the feeds in which HQ has ever held the name */
+    unsigned named_at_hq; /* the feeds in which HQ has held the name since its restore */
     bool handed_over;     /* by HQ, after a dissolution */
     bool transfer_heard;  /* before that, HQ could know of the transfer */
     struct sim_erasure_wish {

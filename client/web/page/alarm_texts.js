@@ -73,6 +73,7 @@ const reminders = {
                                     "{name}: {count} members have paid, but were lapsed automatically and are not counted. Set their status to active.", count),
     "member-nameless": (count) => n_("{count} member has no name. Enter it from your own records, or ask the former chapter.",
                                      "{count} members have no name. Enter the names from your own records, or ask the former chapter.", count),
+    "member-lost": _("Some transferred members are in no chapter. Ask your administrator to enter them again."),
     "transfer-stuck": (count) => n_("{name}: {count} transfer is stuck. Have both chapters online at the same time, then answer or withdraw it if it remains.",
                                     "{name}: {count} transfers are stuck. Have both chapters online at the same time, then answer or withdraw those that remain.", count),
     "counted-twice": _("After a transfer, some members are counted in two chapters. Agree with the other chapter which of you removes them."),

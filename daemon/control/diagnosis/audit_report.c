@@ -60,6 +60,13 @@ static struct wording wording_of(enum audit_rule rule)
                                    "transfers from a dissolved chapter are stuck without an "
                                    "answer",
                                    "transfers accept", "   (or refuse the transfer)" },
+        [AUDIT_MEMBER_LOST] = { ALARM("member-lost"),
+                                "former member was transferred, but is in no chapter",
+                                "former members were transferred, but are in no chapter",
+                                "erase",
+                                "   (this closes the old record. Then enter the person again "
+                                "with members add --again, from either chapter's own "
+                                "records)" },
     };
 
     return wordings[rule];
