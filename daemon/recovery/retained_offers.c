@@ -2,9 +2,10 @@
 /* retained_offers.c - Fetch the state of a closed epoch that a peer has offered.
  *
  * The feed's origin reissues whatever its feed lacks of that state.  HQ fetches such a state
- * from a locked-out node and retains it for the origin.  One state is fetched at a time, and it
- * is verified against the digest in its head before it is used.  This file writes the fetched
- * rows directly, under their own generation, without going through records/apply.c. */
+ * from a node that cannot reach the origin, and retains it for the origin.  One state is
+ * fetched at a time, and it is verified against the digest in its head before it is used.  This
+ * file writes the fetched rows directly, under their own generation, without going through
+ * records/apply.c. */
 #include "daemon/recovery/retained_offers.h"
 #include "daemon/core/validate.h"
 #include "daemon/records/retained.h"
@@ -197,8 +198,7 @@ void retained_offers_on_message(struct node *node, struct link *link, struct sli
         return;
     if (node->feeds->list[index]->replica.own
             ? node->signing->phase != EPOCH_SIGNING
-            : !node->self->is_hq ||
-                  strcmp(node->feeds->peers[link->peer]->code, head.origin) != 0)
+            : !node->self->is_hq || node->feeds->list[index]->replica.revoked)
         return;
     if (!roster_head_proven(node, offer.head, &head))
         return;

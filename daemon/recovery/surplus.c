@@ -48,6 +48,24 @@ static void drop_void(struct node *node, const struct store_retained *retained)
                   retained->origin, (unsigned long long)retained->epoch);
 }
 
+/* Check whether the peer takes states of that feed.  HQ passes them on to an origin that is
+ * online, but has no link with this node. */
+static bool takes_states(struct node *node, const char *peer, const char *origin)
+{
+    const uint32_t index = feeds_find_peer(node, origin);
+    const uint32_t feed = feeds_find(node, origin);
+
+    if (strcmp(peer, origin) == 0)
+        return true;
+    if (strcmp(peer, "hq") != 0 || feed == NO_PEER || feed == node->feeds->own)
+        return false;
+    const struct link *link = index == NO_PEER ? NULL : links_to_peer(node, index);
+
+    return (link == NULL || !link->greeted) &&
+           freshness_state(&node->feeds->list[feed]->replica, &node->feeds->hq_beats, false,
+                           turn_now(node)) == STATE_CURRENT;
+}
+
 /* R21.21, R21.22 */
 void surplus_offer(struct node *node, const struct link *link)
 {
@@ -64,7 +82,7 @@ void surplus_offer(struct node *node, const struct link *link)
         return;
     for (status = store_next_retained(txn, NULL, &retained); status == OK;
          status = store_next_retained(txn, &retained, &retained)) {
-        if (strcmp(retained.origin, code) != 0 || !(retained.tiers & TIERS_FEDERATION))
+        if (!takes_states(node, code, retained.origin) || !(retained.tiers & TIERS_FEDERATION))
             continue;
         if (is_void(node, &retained))
             drop_void(node, &retained);
@@ -101,7 +119,7 @@ void surplus_on_settled(struct node *node, struct link *link, struct slice messa
         return;
     for (status = store_next_retained(txn, NULL, &retained); status == OK;
          status = store_next_retained(txn, &retained, &retained))
-        if (strcmp(retained.origin, code) == 0 &&
+        if (takes_states(node, code, retained.origin) &&
             memcmp(retained.hash, settled.hash, HASH_SIZE) == 0)
             found = retained;
     if (found.generation != 0 && turn_write(node) != NULL)

@@ -137,10 +137,13 @@ static void close_days(void)
 
 static void pass_to_evening(int64_t left_ms)
 {
+    /* No link delivers a heartbeat from before one midnight a month later. */
+    const int64_t under_way_ms = world.plan.faults >> FAULT_DELAY & 1 ? 2000 : 0;
+
     if (days.evenings == DAYS)
         return;
-    if (days.evenings > 0 && !is_past(days.evenings - 1, world.now_ms))
-        sim_run_until(days.midnight_ms[days.evenings - 1]);
+    if (days.evenings > 0 && !is_past(days.evenings - 1, world.now_ms - under_way_ms))
+        sim_run_until(days.midnight_ms[days.evenings - 1] + under_way_ms);
     days.midnight_ms[days.evenings] = world.now_ms + left_ms;
     world.slept_ms =
         date_midnight(dates[days.evenings++]) * 1000 - left_ms - SIM_BEGINS_MS - world.now_ms;

@@ -338,18 +338,6 @@ static bool may_be_forgotten(size_t k)
            (wish->node == wish->feed || !can_remind(operators.erasures[k].witnesses));
 }
 
-/* A node confirms no purge of a feed while it retains a state of it, and it can offer that
- * state only over a direct link with the origin. */
-static bool waits_for_a_link(int origin)
-{
-    for (int i = 1; i < world.plan.nodes && origin != 0 && world.restored[origin]; i++)
-        if (world.nodes[i].node != NULL && world.nodes[i].node->retained->any &&
-            world.nodes[i].address[0] == '\0' && world.nodes[origin].address[0] == '\0' &&
-            i != origin)
-            return true;
-    return false;
-}
-
 static void ask_about_erasure(size_t k)
 {
     struct sim_resident *resident = &residents.list[k];
@@ -370,10 +358,6 @@ static void ask_about_erasure(size_t k)
             return;
         wish->acknowledged = wish->done = wish->clean = false;
     }
-    erasure->active =
-        wish->done || !wish->acknowledged || !world.healing || !waits_for_a_link(wish->node);
-    if (!erasure->active)
-        return;
     if (wish->done && erasure->call.state == state_of(wish->node))
         return;
     if (!wish->acknowledged) {

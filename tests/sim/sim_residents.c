@@ -412,6 +412,11 @@ static bool may_be_nameless(const struct sim_resident *resident)
 {
     const unsigned lacking = restored_nodes() | residents.views[0].revoked;
 
+    /* Neither chapter has the fields, and HQ's copy went with the transfer or a purge. */
+    if ((resident->relocated || (resident->homes & residents.disbanded)) &&
+        has_several(resident->homes & lacking) &&
+        (resident->homes & lacking & ~resident->named_at_hq))
+        return true;
     /* A transfer between chapters may end before HQ has tier hq of the new chapter. */
     if (resident->relocated &&
         (resident->homes & residents.views[0].revoked & ~resident->named_at_hq))
