@@ -192,6 +192,8 @@ static bool is_of_erased(void *context, struct slice value)
                           erased == ERASED_PRESUMED           ? ERASED_BY_RECOVERY
                           : erased_is_by_rule(node, entry.id) ? ERASED_BY_RULE
                                                               : "");
+    if (status == OK) /* a recovery notes the ids that it writes again (R21.26) */
+        status = store_delete_offered(&node->turn->txn, entry.id);
     if (status == OK && by_transfer)
         status = note_transfer(node, entry.id, removes);
     return turn_check(node, status) == OK;

@@ -273,6 +273,9 @@ static enum status judge_surplus(struct node *node, const struct change *row,
     if (status != OK && status != NOT_FOUND)
         return status;
     out->held = status == OK;
+    /* Dealing with the tombstone would store the erased id again. */
+    if (out->erased && (!out->held || value_is_removal(out->row.value[TIER_FEDERATION])))
+        return OK;
     const int rank = row->type == RECORD_CHAPTER && out->held
                          ? custody_rank(row->value[TIER_FEDERATION]) -
                                custody_rank(out->row.value[TIER_FEDERATION])
