@@ -248,6 +248,19 @@ void signing_explain(const struct node *node, const char **out_error, const char
                   "the other daemon is not yours, ask HQ to run chapterctl chapters rekey";
 }
 
+/* HQ's retired keys are in its chain of successions. */
+static bool is_by_former_hq_key(const struct node *node, struct slice envelope, uint64_t epoch)
+{
+    for (size_t i = 0; node->self->is_hq && i < node->hq_keys->count; i++) {
+        const struct succession *change = &node->hq_keys->read[i];
+
+        if (change->until_epoch == epoch &&
+            head_verify(envelope, hq_keys_at(node, epoch, change->until_seq)) == OK)
+            return true;
+    }
+    return false;
+}
+
 /* Check whether this is a head of this node's feed in the current epoch, signed with a current
  * or retired key. */
 static bool is_by_me(struct node *node, struct slice envelope, struct head *out_head,
@@ -259,7 +272,8 @@ static bool is_by_me(struct node *node, struct slice envelope, struct head *out_
            strcmp(out_head->origin, node->self->code) == 0 &&
            out_head->epoch == signing_term(node).epoch &&
            (roster_head_proven(node, envelope, out_head) ||
-            keys_signed_once(node, envelope, out_head, out_void));
+            keys_signed_once(node, envelope, out_head, out_void) ||
+            is_by_former_hq_key(node, envelope, out_head->epoch));
 }
 
 /* R14.10, for retired keys. For example:
@@ -281,8 +295,10 @@ bool signing_on_former_heads(struct node *node, struct slice a, struct slice b)
         !is_by_me(node, a, &heads[0], &was_void[0]) ||
         (b.size != 0 && !is_by_me(node, b, &heads[1], &was_void[1])))
         return false;
+    /* HQ's recovery needs its operator, so it waits until a chapter has frozen its feed. */
     if (b.size == 0)
-        forked = feed_contradicts(&feeds_own(node)->replica.feed, heads[0].epoch, heads[0].seq,
+        forked = !node->self->is_hq &&
+                 feed_contradicts(&feeds_own(node)->replica.feed, heads[0].epoch, heads[0].seq,
                                   heads[0].hash) != NULL;
     else
         forked = heads_conflict(&heads[0], &heads[1]);

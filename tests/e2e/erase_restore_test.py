@@ -119,6 +119,20 @@ def test_an_erasure_passes_two_closed_chapters():
         check(not holders(f, first, third), holders(f, first, third))
 
 
+def test_an_erasure_reaches_the_chapter_of_an_imported_member():
+    with Federation() as f:
+        fr, lu, export = f.join("fr"), f.join("lu"), f.dir + "/lu.csv"
+        (member,) = fill(lu, "Quennevat")
+        lu.ctl("export", "-o", export)
+        settle(f)
+        close(f, lu)
+        f.hq.ctl("chapters", "revoke", "lu")
+        f.agree()
+        fr.ctl("import", export, "--apply")
+        when_done(fr, member)
+        wait_gone(f, member)
+
+
 def test_a_member_who_moved_may_return():
     with Federation() as f:
         hq, fr = f.hq, f.join("fr")
@@ -137,4 +151,5 @@ def test_a_member_who_moved_may_return():
 if __name__ == "__main__":
     main(test_hq_does_not_wait_for_the_chapter, test_the_receiver_knows_of_the_erasure,
          test_the_erasure_is_remembered_after_two_moves, test_a_revocation_brings_nobody_back,
-         test_an_erasure_passes_two_closed_chapters, test_a_member_who_moved_may_return)
+         test_an_erasure_passes_two_closed_chapters, test_a_member_who_moved_may_return,
+         test_an_erasure_reaches_the_chapter_of_an_imported_member)
