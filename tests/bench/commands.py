@@ -66,6 +66,7 @@ fr: members edit {new} city=Lyon
 fr: members renew {new}
 fr: members remove {new}
 fr: members restore {new}
+fr: members merge {member} {new} --dry-run
 fr: members apply -
 fr: tiers list
 fr: tiers preset minimal --dry-run

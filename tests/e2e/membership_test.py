@@ -4,6 +4,7 @@ duplicates, and edits that expect a value."""
 
 import json
 import os
+import time
 
 from dated import Dated, seconds_of
 from federation import HEARD, check, main, wait_until
@@ -44,6 +45,7 @@ def write(f, *lines):
     path = os.path.join(f.dir, "list.csv")
     with open(path, "w") as file:
         file.write("\n".join(lines) + "\n")
+    os.utime(path, (time.time() + f.ahead,) * 2)  # by the daemon's clock
     return path
 
 
@@ -108,6 +110,7 @@ def test_an_edited_export_renews():
         path = write(f, *f.hq.ctl("export")[1].replace(PAST, FUTURE).splitlines())
         f.hq.ctl("import", path, "--apply")
         check(show(f.hq, ann)["status"] == "active", show(f.hq, ann))
+        os.utime(path, (seconds_of(YESTERDAY),) * 2)
         again = f.hq.json("import", path)
         check(again["changed"] == 0 and codes(again) == ["renewal-kept"], again)
         os.utime(path, (seconds_of(FUTURE),) * 2)

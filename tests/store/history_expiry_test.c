@@ -6,7 +6,7 @@
 #include "daemon/days/draft.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
-#include "daemon/own/write.h"
+#include "daemon/own/gate.h"
 #include "daemon/records/day_start.h"
 #include "daemon/turn/turn.h"
 #include "proto/tally.h"
@@ -132,7 +132,10 @@ static void test_an_outdated_version_is_not_restored(void **state)
 {
     struct hq *hq = *state;
     const struct slice nil = slice_of_text("\xc0");
-    struct change tombstone = { .type = RECORD_MEMBER, .value = { nil, nil } };
+    struct write_op tombstone = {
+        .type = RECORD_MEMBER, .has_id = true, .remove = true, .erases = true
+    };
+    struct write_result result;
     struct slice found;
 
     write_ann(hq, NULL, "uid 0", "Ann");
@@ -140,7 +143,7 @@ static void test_an_outdated_version_is_not_restored(void **state)
     assert_int_equal(restore_ann(hq).code, OK);
     write_ann(hq, NULL, "uid 0", "Anne");
     memcpy(tombstone.id, ann, ID_SIZE);
-    assert_ok(write_whole(hq->node, &tombstone));
+    assert_ok(gate_apply(hq->node, &tombstone, "", &result));
     assert_refused(restore_ann(hq), NOT_FOUND, "no recent removal");
 
     found = element_of(ask_ok(hq, "members.removed", NULL, NULL, NULL, NULL), "members", 0);

@@ -13,6 +13,7 @@
 #include "daemon/own/trail.h"
 #include "daemon/records/persons.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/meta.h"
 #include "daemon/turn/pending_work.h"
 #include "proto/date.h"
 
@@ -242,6 +243,8 @@ static void transfer(struct hq *hq, unsigned member)
     op.transfers = member != 0;
     assert_ok(gate_apply(hq->node, &op, HISTORY_BY_TRANSFER, &result));
     assert_ok(result.status);
+    if (member == 0)
+        assert_ok(store_delete_meta(&hq->node->turn->txn, META_GONE_READ));
     assert_ok(trail_put(hq->node, RECORD_DEPARTURE, op.id, &there));
     turns(hq, 1);
 }

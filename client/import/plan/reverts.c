@@ -169,13 +169,13 @@ bool reverts_row_is_older(const struct reverts *reverts, const struct import *im
     const int64_t updated_s =
         recency_seconds(existing_text(member, "updated"), DATES_UNDECIDED);
 
-    if (edits_time(&reverts->edits, member->id) > row_s)
-        return true;
-    /* An export is exactly as old as its file, so any later import counts too. */
-    if (row != NULL && columns_cell(row, import->columns.id).size != 0)
-        return updated_s > row_s &&
-               (reverts->edits.imported_s > row_s || reverts->edits.count == EDITS_MAX);
-    return updated_s > row_s + DATE_SECONDS;
+    /* Lists that were saved on one day count as equally old, unless the row shows its age: an
+     * export is exactly as old as its file, and an earlier term precedes a later one. */
+    const bool dated = row != NULL && (columns_cell(row, import->columns.id).size != 0 ||
+                                       import->plan.loss == PAID_TIME_EARLIER_TERM);
+
+    return edits_time(&reverts->edits, member->id) > row_s ||
+           updated_s > row_s + (dated ? 0 : DATE_SECONDS);
 }
 
 void reverts_check(struct reverts *reverts, struct import *import, const struct csv_row *row,
