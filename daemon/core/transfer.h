@@ -48,7 +48,7 @@ struct transfer_view {
     bool has_arrival;   /* the new chapter has had the member, who may have left it since */
     bool lacks_fields;  /* this node is the new chapter, and a recovery cost it the fields */
     bool key_fits;      /* the member's data is encrypted to the new chapter's current key */
-    bool other_current; /* the other chapter's feed is up to date here */
+    bool other_current; /* the other chapter's feed is not known to be behind or held */
     bool other_behind;  /* this node knows of changes of that feed that it lacks */
     bool other_revoked; /* the other chapter is revoked, and its whole feed is here */
     uint64_t other_seq; /* the last sequence number held of that feed */

@@ -346,7 +346,7 @@ enum status handover_refill(struct node *node, const struct roster_entry *chapte
     enum status status = OK;
 
     if (generation == 0 || feed->replica.tier[TIER_HQ].damaged || BUG(TAKEN_IN_NOT_REFILLED) ||
-        !custody_is_interrupted(node, chapter))
+        feeds_own_mark(node)->epoch <= 1)
         return OK;
     if (day_start_holds(node))
         return AGAIN;

@@ -57,7 +57,8 @@ static void look_at_other(struct node *node, const char *code, struct transfer_v
     beats_take_waiting(node, index);
     feed = &node->feeds->list[index]->replica;
     state = freshness_state(feed, &node->feeds->hq_beats, node->self->is_hq, turn_now(node));
-    view->other_current = state == STATE_CURRENT;
+    /* Heartbeats pause when HQ goes offline, and an answer is better proof anyway (R24.6). */
+    view->other_current = state == STATE_CURRENT || (state == STATE_STALE && !feed->ended);
     view->other_behind = state == STATE_BEHIND;
     view->other_revoked = state == STATE_REVOKED && feed->revoked;
     view->other_seq = feed->feed.tier[TIER_FEDERATION].seq;
@@ -80,6 +81,21 @@ static bool is_day_near(struct node *node, const char *to)
              calendar_get_row(node, RECORD_TALLY, to, to, date, &tally) == OK);
 }
 
+/* R25.10: HQ may offer a member without knowing that their chapter has already sent them. */
+static bool was_sent_directly(struct node *node, struct transfer_view *view)
+{
+    struct transfer direct = view->old;
+    uint8_t member[ID_SIZE];
+    struct change record;
+
+    if (direct.dissolved[0] == '\0')
+        return false;
+    memcpy(direct.from, direct.dissolved, CODE_SIZE);
+    transfer_derive_id(&direct, 0);
+    transfer_new_member(&direct, member);
+    return has(node, direct.to, RECORD_MEMBER, member, view, &record);
+}
+
 void transfer_view_take(struct node *node, const struct transfer *transfer,
                         struct transfer_view *out_view)
 {
@@ -95,7 +111,8 @@ void transfer_view_take(struct node *node, const struct transfer *transfer,
     view.is_at_old = has(node, transfer->from, RECORD_MEMBER, view.old.member, &view, &record);
     view.is_at_new = has(node, transfer->to, RECORD_MEMBER, member, &view, &record);
     erased_record_id(RECORD_ARRIVAL, member, arrival);
-    view.has_arrival = has(node, transfer->to, RECORD_ARRIVAL, arrival, &view, &record);
+    view.has_arrival = has(node, transfer->to, RECORD_ARRIVAL, arrival, &view, &record) ||
+                       was_sent_directly(node, &view);
     view.lacks_fields = view.is_at_new && transfer_view_is_incoming(node, &view) &&
                         transfer_view_lacks_fields(node, member, arrival);
     view.key_fits =

@@ -268,7 +268,6 @@ struct world {
     struct sim_history history[SIM_NODES_MAX];
     bool tainted[SIM_NODES_MAX];  /* origins that signed two heads for one seq */
     bool restored[SIM_NODES_MAX]; /* those of which an older copy was put back, or runs, too */
-    bool misheard[SIM_NODES_MAX]; /* a bit flipped in its request for its own tier hq */
     bool has_backup[SIM_NODES_MAX];
     uint64_t backup_seq[SIM_NODES_MAX];        /* where its own feed stood then */
     bool rekeyed[SIM_NODES_MAX];               /* former directories of it are worth nothing */

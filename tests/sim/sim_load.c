@@ -371,24 +371,6 @@ void sim_doubt_promises(int origin, uint64_t seq)
     store_close(&store);
 }
 
-/* Check whether the last recovery told the operator that this member's tier hq was lost. */
-static bool is_reported_lost(struct store_txn *txn, const struct sim_op *op)
-{
-    struct mp_reader reader;
-    struct slice report;
-    uint8_t id[ID_SIZE];
-
-    if (store_get_meta(txn, META_RECOVERED, &report) != OK)
-        return false;
-    mp_reader_init(&reader, mp_map_get(report, "refilled_ids"));
-    for (size_t left = mp_read_array(&reader, RECOVERED_IDS_MAX); left > 0; left--) {
-        mp_read_bin_exact(&reader, id, ID_SIZE);
-        if (memcmp(id, op->id, ID_SIZE) == 0)
-            return true;
-    }
-    return false;
-}
-
 void sim_check_promises(int origin)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
@@ -409,11 +391,6 @@ void sim_check_promises(int origin)
             continue;
         value = stored_value(node, &txn, op, &note);
         uuid_format(op->id, id);
-        /* A flipped bit can turn a request into another valid one, which HQ rightly refuses.
-         * The chapter cannot know that, and begins without HQ's tier hq (R21.15).  CURVE rules
-         * this out on a real link.  The chapter must still report the member. */
-        if (!kept(op, value, 0) && world.misheard[origin] && is_reported_lost(&txn, op))
-            op->unsure = true;
         if (!kept(op, value, 0) && !op->unsure && !world.tainted[origin])
             sim_fail("%s of %s has value %u, acknowledged was %u", id, node->self->code, value,
                      op->values[0]);

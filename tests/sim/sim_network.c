@@ -115,13 +115,14 @@ static uint32_t time_claims_of(struct slice message)
     return hello.capabilities & (WIRE_DAYS | WIRE_VOUCHES | WIRE_CLOCK_MAX << WIRE_CLOCK_SHIFT);
 }
 
-static void note_misheard(int from, struct slice message)
+/* No relay handles a node's request for its own tier hq.  A flipped bit could turn it into
+ * another valid request, whose refusal is final (R21.15). */
+static bool asks_for_own_tier_hq(int from, struct slice message)
 {
     struct wire_want want;
 
-    if (wire_read_want(message, &want) == OK && (want.tiers & TIERS_HQ) &&
-        strcmp(want.origin, world.nodes[from].code) == 0)
-        world.misheard[sim_node_of(want.origin)] = true;
+    return wire_read_want(message, &want) == OK && (want.tiers & TIERS_HQ) &&
+           strcmp(want.origin, world.nodes[from].code) == 0;
 }
 
 /* A relay that garbles what it hands on: the link itself is authenticated. */
@@ -131,12 +132,11 @@ static void garble(int from, int to, struct sim_packet *packet)
 
     if (size == 0)
         return;
-    if (meets(FAULT_FLIP, from, to)) {
+    if (meets(FAULT_FLIP, from, to) && !asks_for_own_tier_hq(from, packet->message.data)) {
         const uint64_t bit = sim_link_random(from, to, 8);
         const uint32_t sent = time_claims_of(packet->message.data);
         uint32_t received;
 
-        note_misheard(from, packet->message.data);
         packet->bytes[sim_link_random(from, to, size)] ^= (uint8_t)(1u << bit);
         received = time_claims_of(packet->message.data);
         if (received != 0 && received != sent && strcmp(world.nodes[from].code, "hq") == 0)
