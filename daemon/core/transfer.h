@@ -45,7 +45,7 @@ enum transfer_step {
 struct transfer_view {
     struct transfer old, new; /* the two records; the state is TRANSFER_NONE if one is absent */
     bool is_at_old, is_at_new; /* which chapters have the member, in any status */
-    bool has_arrival;   /* the new chapter has had the member, who may have left it since */
+    bool has_arrival;          /* the member has arrived, here or by way of a dissolution */
     bool lacks_fields;  /* this node is the new chapter, and a recovery cost it the fields */
     bool key_fits;      /* the member's data is encrypted to the new chapter's current key */
     bool other_current; /* the other chapter's feed is not known to be behind or held */

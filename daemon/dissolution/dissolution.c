@@ -151,6 +151,7 @@ static enum status look_at_record(struct node *node, const struct roster_entry *
 {
     struct dissolution_findings *found = &node->dissolution->walk.found;
     enum custody_action action = CUSTODY_KEEP;
+    struct transfer transfer;
     const enum status status = leftovers_rule(node, chapter, record, &action);
 
     if (status != OK)
@@ -159,7 +160,10 @@ static enum status look_at_record(struct node *node, const struct roster_entry *
         found->rewrite_due = true;
         found->rewrite_urgent |= action == CUSTODY_ADD_ERASURE || chapter->dissolved == 0;
         found->members[HANDOVER_OVER] += record->type == RECORD_MEMBER;
-        return OK;
+        return chapter->into[0] != '\0' && record->type == RECORD_TRANSFER &&
+                       transfer_read(record, chapter->code, &transfer)
+                   ? handover_give_up(node, &transfer)
+                   : OK;
     }
     if (chapter->dissolved != 0 && record->type == RECORD_TRANSFER)
         note_in_transit(found, chapter, record);

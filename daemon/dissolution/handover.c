@@ -243,6 +243,23 @@ enum status handover_follow_own(struct node *node, const struct transfer *transf
     return status;
 }
 
+enum status handover_give_up(struct node *node, const struct transfer *transfer)
+{
+    const struct trail_stop here = whereabouts_stop(transfer->from, transfer->member);
+    const struct trail_stop at_hq = trail_here(node, transfer->member);
+    const struct trail_stop there = whereabouts_after(transfer);
+    struct trail_stop other;
+    bool is_over = false;
+    enum status status = whereabouts_is_erased(node, transfer->member, &is_over);
+
+    if (status != OK || is_over ||
+        (status = whereabouts_has_moved(node, &here, &is_over)) != OK || is_over ||
+        transfer->state != TRANSFER_RELEASED || whereabouts_check(node, &there) != NOT_FOUND ||
+        trail_follow(node, RECORD_DEPARTURE, &at_hq, &other) != NOT_FOUND)
+        return status;
+    return trail_give_up(node, transfer->member, &there);
+}
+
 /* --- beginning ---------------------------------------------------------------------------- */
 
 static enum status take_in(struct node *node, struct handover *handover,

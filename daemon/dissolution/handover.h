@@ -39,6 +39,9 @@ enum status handover_follow(struct node *node, const struct roster_entry *chapte
  * not be offered yet. */
 enum status handover_follow_own(struct node *node, const struct transfer *transfer,
                                 bool *out_holds) MUST_CHECK;
+/* Record the loss if this transfer, which a rewrite will drop, holds a member who has not
+ * arrived anywhere (R24.18). */
+enum status handover_give_up(struct node *node, const struct transfer *transfer) MUST_CHECK;
 /* Offer a member who has no offer, unless they have a new chapter already.  If the receiver is
  * HQ, take the member in.  Like any receiver, HQ refuses a person whom it has or has erased,
  * unless `again` is set.  Returns AGAIN if the call must be repeated in a later turn. */

@@ -75,6 +75,25 @@ static enum status reissue_narrowed(struct node *node, struct change *change, ui
     return gate_reissue(node, change, out_seq);
 }
 
+/* R25.7: take only the dissolution from an entry that is older than HQ's last rewrite.  HQ
+ * would otherwise open the same epoch twice. */
+static struct slice keep_later_custody(struct slice offered, struct slice held,
+                                       uint8_t buffer[RECORD_SIZE_MAX])
+{
+    struct roster_entry theirs;
+    struct roster_entry mine;
+    struct mp_writer writer;
+
+    if (roster_entry_read(offered, &theirs) != OK || roster_entry_read(held, &mine) != OK ||
+        !mine.custody || mine.epoch <= theirs.epoch)
+        return offered;
+    mine.dissolved = theirs.dissolved;
+    memcpy(mine.into, theirs.into, CODE_SIZE);
+    mp_writer_init(&writer, buffer, RECORD_SIZE_MAX);
+    roster_entry_write(&writer, &mine);
+    return mp_writer_bytes(&writer);
+}
+
 static enum status reissue(struct node *node, const struct change *offered, unsigned tiers,
                            const struct store_row *held, uint64_t *out_seq)
 {
@@ -89,6 +108,9 @@ static enum status reissue(struct node *node, const struct change *offered, unsi
     memcpy(values[1], hq.data, hq.size);
     change.value[TIER_FEDERATION] = slice_of(values[0], federation.size);
     change.value[TIER_HQ] = slice_of(values[1], hq.size);
+    if (change.type == RECORD_CHAPTER && held != NULL)
+        change.value[TIER_FEDERATION] = keep_later_custody(
+            change.value[TIER_FEDERATION], held->value[TIER_FEDERATION], values[0]);
     if (change.type == RECORD_CHAPTER &&
         (status = rescue_members(node, change.value[TIER_FEDERATION])) != OK)
         return status;

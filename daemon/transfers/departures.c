@@ -14,6 +14,7 @@
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
 #include "proto/bug.h"
 
 #include <string.h>
@@ -95,6 +96,14 @@ enum status departures_repair(struct node *node, const struct change *departure)
     return stranded ? take_back(node, member, later) : remove_again(node, member);
 }
 
+/* Check whether a chapter that has been through a recovery is up to date here. */
+static bool has_recovered(struct node *node, uint32_t feed)
+{
+    return feed != NO_PEER && feeds_mark(node, feed, TIER_FEDERATION)->epoch > 1 &&
+           freshness_state(&node->feeds->list[feed]->replica, &node->feeds->hq_beats,
+                           node->self->is_hq, turn_now(node)) == STATE_CURRENT;
+}
+
 bool departures_is_lost(struct node *node, uint32_t feed, const uint8_t member[ID_SIZE])
 {
     const struct trail_stop here = trail_here(node, member);
@@ -117,13 +126,14 @@ bool departures_is_lost(struct node *node, uint32_t feed, const uint8_t member[I
                              receiver != feed && !saw_arrival &&
                              trail_follow(node, RECORD_ARRIVAL, &here, &former) == OK &&
                              memcmp(former.member, member, ID_SIZE) == 0;
-    const bool is_beyond_repair = handed_over || mp_map_get(value, "lost").size != 0 ||
-                                  (saw_arrival && node->feeds->list[feed]->replica.revoked);
+    const bool is_beyond_repair =
+        handed_over || (saw_arrival && node->feeds->list[feed]->replica.revoked);
 
-    return is_beyond_repair &&
-           (receiver == node->feeds->own
-                ? trail_follow(node, RECORD_ARRIVAL, &later, &former) == NOT_FOUND
-                : is_stranded(node, &later)) &&
+    if (mp_map_get(value, "lost").size == 0 &&
+        !(is_beyond_repair && (receiver == node->feeds->own || is_stranded(node, &later) ||
+                               has_recovered(node, receiver))))
+        return false;
+    return trail_follow(node, RECORD_ARRIVAL, &later, &former) == NOT_FOUND &&
            !typed_records_get(node, feed, RECORD_MEMBER, member, &record) &&
            !typed_records_get(node, receiver, RECORD_MEMBER, later.member, &record) &&
            erased_record(node, node->feeds->own, member, &erasure) == NOT_FOUND;

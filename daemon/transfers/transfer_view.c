@@ -3,6 +3,7 @@
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/history.h"
+#include "daemon/own/trail.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/erased.h"
 #include "daemon/sync/beats.h"
@@ -96,6 +97,23 @@ static bool was_sent_directly(struct node *node, struct transfer_view *view)
     return has(node, direct.to, RECORD_MEMBER, member, view, &record);
 }
 
+/* R25.11: check whether HQ has given the member to someone else, without knowing of the
+ * release. */
+static bool was_handed_over(struct node *node, const struct transfer *transfer,
+                            const uint8_t new_member[ID_SIZE])
+{
+    const struct roster_node *place = roster_find(node, transfer->from);
+    struct trail_stop at_hq = { .chapter = "hq" };
+    struct trail_stop other;
+
+    memcpy(at_hq.member, transfer->member, ID_SIZE);
+    return place != NULL && place->entry.dissolved != 0 &&
+           trail_follow(node, RECORD_ARRIVAL, &at_hq, &other) == OK &&
+           strcmp(other.chapter, transfer->from) == 0 &&
+           (trail_follow(node, RECORD_DEPARTURE, &at_hq, &other) != OK ||
+            memcmp(other.member, new_member, ID_SIZE) != 0);
+}
+
 void transfer_view_take(struct node *node, const struct transfer *transfer,
                         struct transfer_view *out_view)
 {
@@ -112,7 +130,8 @@ void transfer_view_take(struct node *node, const struct transfer *transfer,
     view.is_at_new = has(node, transfer->to, RECORD_MEMBER, member, &view, &record);
     erased_record_id(RECORD_ARRIVAL, member, arrival);
     view.has_arrival = has(node, transfer->to, RECORD_ARRIVAL, arrival, &view, &record) ||
-                       was_sent_directly(node, &view);
+                       was_sent_directly(node, &view) ||
+                       was_handed_over(node, &view.old, member);
     view.lacks_fields = view.is_at_new && transfer_view_is_incoming(node, &view) &&
                         transfer_view_lacks_fields(node, member, arrival);
     view.key_fits =

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_clocks.h"

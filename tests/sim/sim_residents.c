@@ -425,12 +425,14 @@ static bool may_be_nameless(const struct sim_resident *resident)
            has_several(resident->homes & lacking);
 }
 
-/* If the old and the new chapter were both revoked or restored, no node may have the member. */
+/* No node may have the member if both chapters were revoked or restored, or if the old one was
+ * dissolved after the release. */
 static bool is_reported_lost(const struct sim_resident *resident)
 {
     for (int i = 0; i < world.plan.nodes; i++)
         if (sim_has_alarm(0, AUDIT_MEMBER_LOST, resident->ids[i]))
-            return has_several(resident->homes &
+            return (resident->relocated && (resident->homes & residents.views[0].dissolved)) ||
+                   has_several(resident->homes &
                                (restored_nodes() | residents.views[0].revoked));
     return false;
 }
