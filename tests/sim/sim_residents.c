@@ -402,7 +402,9 @@ static void check_alarms(size_t k)
 static bool may_be_twice(const struct sim_resident *resident)
 {
     for (int i = 0; i < world.plan.nodes && world.restored[0]; i++)
-        if ((resident->homes >> i & 1) && has_several(residents.receivers[i]))
+        if ((resident->homes >> i & 1) &&
+            (has_several(residents.receivers[i]) ||
+             (residents.receivers[i] != 0 && resident->relocated)))
             return true;
     return is_transfer_unheard(resident);
 }
