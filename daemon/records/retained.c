@@ -356,8 +356,10 @@ bool retained_find(struct node *node, const char *origin, uint64_t epoch,
         return false;
     if (store_get_retained(txn, origin, epoch, hash, out) == OK)
         return true;
-    /* R21.22: A node that is locked out offers its current state. */
-    if (!node->signing->locked_out || strcmp(origin, node->self->code) != 0 ||
+    /* R21.22: A node that is locked out offers its current state, once that is closed. */
+    if (!node->signing->locked_out ||
+        marks[TIER_FEDERATION].epoch >= signing_term(node).epoch ||
+        strcmp(origin, node->self->code) != 0 ||
         memcmp(hash, marks[TIER_FEDERATION].hash, HASH_SIZE) != 0)
         return false;
     memset(out, 0, sizeof *out);
