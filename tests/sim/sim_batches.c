@@ -34,6 +34,7 @@ static struct batch {
     enum course course;
     struct traveler members[MEMBERS];
     bool born, offered, taken_back;
+    bool shared;      /* a node other than the old chapter has held the first member */
     int64_t ended_ms; /* when the old chapter removed the first member's transfer */
     uint64_t starts;  /* of the old chapter, when it was last looked at */
     const struct sim_request *request;
@@ -231,7 +232,7 @@ static void operate(struct batch *batch)
                        world.now_ms >= world.nodes[batch->node[OLD]].paused_until_ms;
 
     /* Members who were entered after the backup, and are in no box, must be entered again. */
-    if (!batch->born || (!batch->offered && is_undone(batch, 0)) ||
+    if (!batch->born || (!(batch->offered && batch->shared) && is_undone(batch, 0)) ||
         (is_undone(batch, 1) &&
          sim_has_alarm(batch->node[OLD], AUDIT_NAMELESS, batch->members[0].id)))
         ask(batch, OLD, "put");
@@ -398,12 +399,26 @@ static void check(struct batch *batch, enum side side)
     }
 }
 
+static bool holds_first(const struct batch *batch, int index)
+{
+    CLEANUP(store_abort) struct store_txn txn = { 0 };
+    struct store_feed feed;
+    struct store_row row;
+
+    return store_begin_read(world.nodes[index].node->turn->store, &txn) == OK &&
+           store_get_feed(&txn, world.nodes[batch->node[OLD]].code, &feed) == OK &&
+           store_get_row(&txn, feed.tier[0].generation, batch->members[0].id, &row) == OK;
+}
+
 void sim_batches_check(int index)
 {
-    for (size_t i = 0; i < batch_count; i++)
+    for (struct batch *batch = batches; batch < batches + batch_count; batch++) {
+        if (!batch->shared && index != batch->node[OLD])
+            batch->shared = holds_first(batch, index);
         for (enum side side = OLD; side < SIDES; side++)
-            if (batches[i].node[side] == index)
-                check(&batches[i], side);
+            if (batch->node[side] == index)
+                check(batch, side);
+    }
 }
 
 /* A member who was taken back too late is in both chapters, and both report it. */
