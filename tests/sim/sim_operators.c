@@ -529,7 +529,10 @@ void sim_operators_help(void)
     if (world.now_ms < world.operators_at_ms || sim_failed())
         return;
     world.operators_at_ms = world.now_ms + LOOK_EVERY_MS;
-    if (lasts(0, hq != NULL && hq->signing->phase == EPOCH_ASKING, WAIT_MS)) {
+    if (lasts(0,
+              hq != NULL && hq->signing->phase == EPOCH_ASKING &&
+                  hq->signing->own_epoch.wanted != 0,
+              WAIT_MS)) {
         close_hqs_epoch(index);
         world.wrong_since_ms[0] = 0;
     }
