@@ -17,12 +17,16 @@ enum paid_time_loss paid_time_loss(struct paid_term stored, struct paid_term giv
     int32_t stored_end;
     int32_t given_end;
 
-    /* A resignation or a suspension does not depend on payments. */
-    if (status == MEMBER_LEFT || status == MEMBER_SUSPENDED ||
-        !date_parse(stored.expires, &stored_end))
+    if (!date_parse(stored.expires, &stored_end))
         return PAID_TIME_SAFE;
     if (!date_parse(given.expires, &given_end))
         given_end = stored_end;
+    /* A resignation or a suspension may cut a term short.  One that is long past may be from
+     * before the member rejoined. */
+    if (status == MEMBER_LEFT || status == MEMBER_SUSPENDED)
+        return paid_time_runs(stored, today) && today - given_end >= PAID_TIME_CORRECTION_DAYS
+                   ? PAID_TIME_LAPSED
+                   : PAID_TIME_SAFE;
     if (stored_end - given_end >= PAID_TIME_CORRECTION_DAYS)
         return PAID_TIME_EARLIER_TERM;
     if ((status == MEMBER_LAPSED || status == MEMBER_PENDING) && paid_time_runs(stored, today))

@@ -19,7 +19,7 @@ enum paid_time_loss {
     PAID_TIME_SAFE,
     PAID_TIME_CORRECTED,    /* the end date moves back by a few days */
     PAID_TIME_EARLIER_TERM, /* the record describes a term before the last renewal */
-    PAID_TIME_LAPSED        /* an active, paid-up member becomes lapsed or pending */
+    PAID_TIME_LAPSED        /* a paid-up member is no longer active */
 };
 
 /* Compare a record with the stored member.  `today` is 0 if the date is unknown. */

@@ -22,7 +22,7 @@ set(sanitized_tests "fuzz_.*" "released.*" golden_cli
     "e2e_(import|import_header|import_languages|import_steps|text_files)_test"
     "e2e_(workbook|spreadsheet|source|config|library|metrics|pg|backups)_test"
     "e2e_(api|api_changes|api_members|web|web_server|bulk|member_table)_test"
-    "e2e_(days|transfers|erase|dissolve|seats|doctor|versions)_test"
+    "e2e_(days|transfers|erase|dissolve|seats|doctor|versions|gate|merge)_test"
     e2e_input_test_slow)
 
 # .ci/run runs these slow tests only with sanitizers.  Each makes the same checks in both builds.

@@ -17,13 +17,14 @@ struct import_settings {
     /* receives rejected rows and stays open; NULL: write a file next to the list */
     FILE *rejects;
     enum plan_mode mode;
-    bool apply;            /* false: only show the changes */
-    bool read_only;        /* the user may not import, and must not learn who was erased */
-    bool lapse;            /* mark members who are not in the file as lapsed */
-    bool force;            /* lapse them even if there are many */
-    bool compare;          /* only report the differences to the view */
-    const char *encoding;  /* the file's encoding; NULL: detect it */
-    enum date_order dates; /* DATES_UNDECIDED: detect the order */
+    bool apply;     /* false: only show the changes */
+    bool read_only; /* the user may not import, and must not learn who was erased */
+    bool lapse;     /* mark members who are not in the file as lapsed */
+    bool force;     /* lapse them even if there are many */
+    bool undated; /* another program sends the list, so its time says nothing about its facts */
+    bool compare; /* only report the differences to the view */
+    const char *encoding;         /* the file's encoding; NULL: detect it */
+    enum date_order dates;        /* DATES_UNDECIDED: detect the order */
     const struct column_map *map; /* NULL: use the column names and any remembered map */
     const json_t *answers;        /* lines that are added to the map; may be NULL */
     const json_t *typed;          /* further lines, which even a dry run remembers */

@@ -225,6 +225,7 @@ static enum source_stop import_list(struct source_run *run, int fd)
         return STOP_FAILED;
     settings.apply = false;
     settings.force = true;
+    settings.undated = true;
     settings.lock = &lock;
     settings.answers = answers;
     session_act_for(session, SOURCE_AUTHOR);

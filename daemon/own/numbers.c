@@ -45,6 +45,26 @@ static enum status add(struct numbers *numbers, struct slice number, const uint8
     return id_table_add(&numbers->table, (const uint8_t *)&key, id);
 }
 
+/* Return false if the record lacks a name or an address. */
+static bool person_of(const struct slice values[TIERS_ALL], struct text_key *out_key)
+{
+    const struct slice name = history_text(values, "name");
+    const struct slice email = history_text(values, "email");
+
+    return name.size != 0 && email.size != 0 && text_key_name(name, &out_key->high) &&
+           text_key_normalised(email, &out_key->low);
+}
+
+static enum status add_person(struct numbers *numbers, const struct slice values[TIERS_ALL],
+                              const uint8_t id[ID_SIZE])
+{
+    struct text_key key;
+
+    return numbers->with_people && person_of(values, &key)
+               ? id_table_add(&numbers->table, (const uint8_t *)&key, id)
+               : OK;
+}
+
 static enum status read_values(struct node *node, const struct change *member,
                                struct slice out[TIERS_ALL])
 {
@@ -82,7 +102,8 @@ static enum status update(struct node *node)
     numbers_done(numbers);
     status = store_cursor_open(&node->turn->txn, generation, TIERS_BOTH, 0, &cursor);
     while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK)
-        if (row.type == RECORD_MEMBER && (status = read_values(node, &row, values)) == OK)
+        if (row.type == RECORD_MEMBER && (status = read_values(node, &row, values)) == OK &&
+            (status = add_person(numbers, values, row.id)) == OK)
             status = add(numbers, number_of(values), row.id);
     if (status != NOT_FOUND)
         return status;
@@ -142,6 +163,16 @@ enum status numbers_note(struct node *node, const struct write_op *op,
         return OK;
     const struct slice number = op->remove ? SLICE_NONE : new_number(scratch);
     numbers->outdated += op->remove || (number.size != 0 && fields_is_present(scratch));
+    if (numbers->with_people && !op->remove &&
+        (fields_edit(scratch, "name").given || fields_edit(scratch, "email").given)) {
+        const struct slice values[TIERS_ALL] = { fields_value(scratch, TIER_FEDERATION),
+                                                 fields_value(scratch, TIER_HQ),
+                                                 fields_value(scratch, TIER_CHAPTER) };
+
+        numbers->outdated += fields_is_present(scratch);
+        if (add_person(numbers, values, id) != OK)
+            return NO_MEMORY;
+    }
     return add(numbers, number, id);
 }
 
@@ -190,8 +221,43 @@ static enum status refuse(struct node *node, struct write_result *result, const 
     return OK;
 }
 
-enum status numbers_check(struct node *node, const struct write_op *op,
-                          struct write_result *result)
+/* Find a member with the same name and address who was written after the removal, if there was
+ * one.  Two numbers, or the answer to a review, show that they are two people. */
+static enum status find_twin(struct node *node, const struct write_op *op,
+                             uint8_t out_id[ID_SIZE])
+{
+    const struct slice given[TIERS_ALL] = { op->fields };
+    const struct id_entry *entry = NULL;
+    struct text_key keys[2];
+    enum status status;
+
+    if (!person_of(given, &keys[0]))
+        return NOT_FOUND;
+    if (!node->numbers->with_people)
+        numbers_done(node->numbers);
+    node->numbers->with_people = true;
+    if ((status = update(node)) != OK)
+        return status;
+    while ((entry = id_table_next(&node->numbers->table, (const uint8_t *)keys, entry)) !=
+           NULL) {
+        struct slice values[TIERS_ALL];
+        struct change member;
+
+        if ((op->other_than == NULL || memcmp(op->other_than, entry->id, ID_SIZE) != 0) &&
+            typed_records_get(node, node->feeds->own, RECORD_MEMBER, entry->id, &member) &&
+            member.seq > node->batch->scratch.old_seq &&
+            read_values(node, &member, values) == OK && person_of(values, &keys[1]) &&
+            memcmp(&keys[0], &keys[1], sizeof *keys) == 0 &&
+            (number_of(values).size == 0 || number_of(given).size == 0)) {
+            memcpy(out_id, entry->id, ID_SIZE);
+            return OK;
+        }
+    }
+    return NOT_FOUND;
+}
+
+static enum status check_number(struct node *node, const struct write_op *op,
+                                struct write_result *result)
 {
     struct write_scratch *scratch = &node->batch->scratch;
     const bool is_new = !fields_is_present(scratch);
@@ -222,5 +288,28 @@ enum status numbers_check(struct node *node, const struct write_op *op,
         fields_revert(scratch, "external_id");
         result->warnings |= 1u << WARNING_NUMBER_DROPPED;
     }
+    return OK;
+}
+
+enum status numbers_check(struct node *node, const struct write_op *op,
+                          struct write_result *result)
+{
+    const bool decided_earlier =
+        op->has_id && !op->transfers && !op->again && (op->exact || op->other_than != NULL);
+    char text[UUID_TEXT_SIZE];
+    uint8_t twin[ID_SIZE];
+    const enum status status = decided_earlier && !fields_is_present(&node->batch->scratch)
+                                   ? find_twin(node, op, twin)
+                                   : NOT_FOUND;
+
+    if (status != OK)
+        return status == NOT_FOUND ? check_number(node, op, result) : status;
+    uuid_format(twin, text);
+    (void)snprintf(node->batch->refusal, sizeof node->batch->refusal,
+                   "the member %s already has this name and e-mail address. To get both "
+                   "records, first change that member's address",
+                   text);
+    (void)fields_refuse(result, REFUSAL("email-taken"), EXISTS, SLICE_NONE,
+                        node->batch->refusal);
     return OK;
 }

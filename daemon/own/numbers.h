@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* numbers.h - Give each member number (external_id) to at most one present member.
  *
+ * An undo or a review also must not add a second member with the same name and e-mail address.
+ *
  * This is the gate's rule "one record" (gate.h).  The index is in memory and is built at its
  * first use, so a chapter without numbers does not pay for it.  Entries are only added, and
  * each is compared with the store when it is found. */
@@ -13,6 +15,7 @@
 struct numbers {
     struct id_table table; /* hash of a number -> a member who has or had it */
     uint64_t outdated;     /* about how many entries are no longer true */
+    bool with_people;      /* it also has a hash of each name with its e-mail address */
     /* The index is built again if one of these changes. */
     uint32_t generation; /* 0: there is no index */
     uint64_t epoch, commits_failed;

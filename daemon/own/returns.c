@@ -111,7 +111,7 @@ static enum status refuse_moved(const struct search *search, const struct gone_n
                                 ? "that record was merged into another one; to separate them, "
                                   "use chapterctl members merge --undo"
                                 : "this record was merged into another one and is not added "
-                                  "again. Delete the row, or undo the merge");
+                                  "again. List the person only as in the record that was kept");
     (void)snprintf(batch->refusal, sizeof batch->refusal,
                    "this member was transferred to %s%s and is not added again. %s",
                    chapter[0] != '\0' ? "chapter " : "another chapter", chapter,

@@ -286,22 +286,37 @@ static struct slice counted(enum record_type type, bool held, struct slice feder
     return held && type == RECORD_MEMBER ? federation_value : SLICE_NONE;
 }
 
-/* While this node fetches its feed back, delete the private fields of each member who was
- * removed after the copy was made. */
+/* While this node fetches its feed back, note each member who was removed after the copy was
+ * made, and delete the private fields.  Either tier's removal may come first, and only the
+ * first finds the member whole. */
 static enum status follow_removal(struct node *node, const struct node_feed *feed,
-                                  unsigned news, const struct change *change,
-                                  const struct row_version *old)
+                                  unsigned news, const struct change *change)
 {
-    struct change row = { .type = old->type, .tiers = old->tiers };
-    enum status status;
+    struct store_txn *txn = &node->turn->txn;
+    struct change old = { .type = change->type };
+    bool whole = true;
+    enum status status = OK;
 
-    if (!feed->replica.own || !(news & TIERS_FEDERATION) ||
-        !value_is_removal(change->value[TIER_FEDERATION]))
+    if (!feed->replica.own || news == 0 ||
+        !value_is_removal(change->value[news & TIERS_FEDERATION ? TIER_FEDERATION : TIER_HQ]))
         return OK;
-    memcpy(row.id, change->id, ID_SIZE);
-    memcpy(row.value, old->value, sizeof row.value);
-    status = gone_note_row(node, &row);
-    return status == OK ? store_put_private(&node->turn->txn, change->id, SLICE_NONE) : status;
+    memcpy(old.id, change->id, ID_SIZE);
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
+        struct store_row row;
+
+        if (feed->stored.tier[tier].generation == 0 ||
+            store_get_row(txn, feed->stored.tier[tier].generation, old.id, &row) != OK ||
+            !(row.tiers & 1u << tier))
+            continue;
+        old.tiers |= 1u << tier;
+        old.value[tier] = row.value[tier];
+        whole = whole && !value_is_removal(row.value[tier]);
+    }
+    if (whole && old.tiers != 0)
+        status = gone_note_row(node, &old);
+    return status == OK && (news & TIERS_FEDERATION)
+               ? store_put_private(txn, old.id, SLICE_NONE)
+               : status;
 }
 
 static enum status put_change(struct node *node, uint32_t index, unsigned news,
@@ -322,7 +337,7 @@ static enum status put_change(struct node *node, uint32_t index, unsigned news,
     if (news & TIERS_FEDERATION)
         count = census_deltas(counted(old->type, old->tiers & TIERS_FEDERATION, old->value[0]),
                               counted(change->type, true, change->value[0]), deltas);
-    if ((status = follow_removal(node, feed, news, change, old)) != OK ||
+    if ((status = follow_removal(node, feed, news, change)) != OK ||
         (status = put_tiers(node, feed, news, change)) != OK)
         return status;
     for (size_t i = BUG(CENSUS_DELTA_LOST); i < count; i++) {

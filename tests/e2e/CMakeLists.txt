@@ -4,7 +4,7 @@
 
 # These files run only with tests/run --full.
 set(slow_files merger churn claims crash hostile_peer idle long_line outside parents pg_once pg_stalls
-    api_generated container host model source_fetch
+    api_generated container host model gate_model source_fetch
     dissolve_aftermath pg_chapters same_answer silence size trouble unreachable upgrade
     web_actions web_days web_download web_federation web_frame web_import web_member web_problems
     web_merge web_proxy web_settings web_signin web_table)
@@ -25,6 +25,8 @@ set(quick_erase_reach test_a_chapter_is_restored test_what_remains)
 set(quick_erase_restore test_hq_does_not_wait_for_the_chapter test_the_receiver_knows_of_the_erasure)
 set(quick_explain test_all_well_everywhere test_unknown_and_not_yet_here test_behind)
 set(quick_faults test_absent_chapter_catches_up_cheaply test_hq_away test_clone_is_seen_and_frozen)
+set(quick_gate test_a_number_has_one_member test_writes_between_a_plan_and_its_changes
+    test_imports_take_turns test_older_facts)
 set(quick_hostile test_a_tap_reads_nothing test_nonsense_at_the_control_socket)
 set(quick_import test_separators_and_marks test_encodings test_modes test_an_export_comes_back
     test_rejected_rows_can_be_mended)

@@ -29,7 +29,8 @@ class World:
         self.free = []  # members on whom no single write of this round works yet
 
     def name(self):
-        return " ".join("".join(self.random.choices("bcdfghjklmnprstvw", k=8)).title() for _ in "12")
+        return " ".join("".join(self.random.choices("bcdfghjklmnprstvw", k=8)).title()
+                        for _ in "12")
 
     def grow(self, count):
         for _ in range(count):
@@ -77,7 +78,7 @@ class World:
         def work():
             self.run("members", "remove", member["id"], "--confirm")
             code, _, err = self.fr.ctl("members", "restore", member["id"], check=False)
-            check(code == 0 or "already has this member number" in err, err)
+            check(code == 0 or "already has this" in err, err)
         return work
 
     def by_undo(self):

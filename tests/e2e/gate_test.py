@@ -35,7 +35,8 @@ def save(node, rows, age_s=60, name="list.csv"):
 def imported(node, rows, *options, age_s=60):
     """Import the rows, and check that a dry run foresees the result."""
     path = save(node, rows, age_s)
-    dry, real = (node.json("import", path, *options, *how, check=False) for how in ([], ["--apply"]))
+    dry, real = (node.json("import", path, *options, *how, check=False)
+                 for how in ([], ["--apply"]))
     for count in ("added", "changed", "same", "rejected", "lapsed"):
         equal((count, dry[count]), (count, real[count]))
     return real
@@ -98,10 +99,25 @@ def test_a_number_has_one_member():
         equal(codes(hq.add(name="Hal", external_id="M2")), ["likely-duplicate"])
 
 
+def test_an_undo_or_a_review_adds_nobody_twice():
+    with Federation() as f:
+        rows = [person(ANN), person(BOB)]
+        imported(f.hq, rows)
+        f.hq.ctl("import", "undo", "1")
+        imported(f.hq, rows[:1])
+        f.hq.ctl("import", "undo", "2", check=False)
+        relative = {**person(ANN), "name": CID}
+        equal(imported(f.hq, [relative])["rejected"], 1)
+        add(f.hq, **relative)
+        equal(f.hq.ctl("import", "review", "all", "new", check=False)[0], 4)
+        equal([name for name, _ in by_name(f.hq, "id")], [ANN, BOB, CID])
+
+
 def test_a_household_shares_a_number():
     with Federation() as f:
         rows = [{"Member number": number, **person(name)}
-                for number, name in (("71", ANN), ("71", "Tom Abel"), ("93", BOB), ("93", "Yui Ito"))]
+                for number, name in (("71", ANN), ("71", "Tom Abel"),
+                                     ("93", BOB), ("93", "Yui Ito"))]
         code, _, err = f.hq.ctl("--json", "import", save(f.hq, rows), "--apply", check=False)
         question, = json.loads(err)["questions"]
         equal((code, question["code"], own_members(f.hq)), (1, "numbers-shared", []))
@@ -134,7 +150,8 @@ def test_writes_between_a_plan_and_its_changes():
         check(code == 4, out + err)
         result = json.loads(out)
         equal([result[x] for x in ("added", "changed", "rejected", "lapsed")], [1, 3, 1, 1])
-        equal(sorted((x["name"], x["status"], x.get("expires"), x.get("city")) for x in own_members(hq)),
+        equal(sorted((x["name"], x["status"], x.get("expires"), x.get("city"))
+                     for x in own_members(hq)),
               [(ANN, "active", LATE, "Lyon"), (BOB, "active", SOON, "Lyon"),
                (CID, "active", SOON, "Lyon"), (EVE, "active", LATE, None),
                ("Hal Iver", "lapsed", None, None), ("Ida Jung", "active", SOON, "Lyon")])
@@ -151,7 +168,8 @@ def test_imports_take_turns():
                                   stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as run:
                 try:
                     check(any("waiting for another" in line for line in run.stderr), "no wait")
-                    other.ask("members.apply", plan=plan, ops=[{"op": "put", "fields": person(name)}])
+                    other.ask("members.apply", plan=plan,
+                              ops=[{"op": "put", "fields": person(name)}])
                     release()
                     equal(run.wait(MENDED), 0)
                 finally:
@@ -177,11 +195,17 @@ def test_older_facts():
         ann = add(hq, **person(ANN, 1, status="left"))
         reactivation = imported(hq, [person(ANN, 1, status="active")])["import_id"]
         hq.ctl("members", "edit", ann, "expires=" + LATE)
-        check("has renewed since" in hq.ctl("import", "undo", str(reactivation), check=False)[1], "")
+        told = hq.ctl("import", "undo", str(reactivation), check=False)[1]
+        check("has renewed since" in told, told)
         old = {"status": "lapsed", "expires": PAST}
-        for row in (person(ANN, 1, **old), person(ANN, id=ann, **old), person(ANN, status="lapsed")):
+        for row in (person(ANN, 1, **old), person(ANN, id=ann, **old),
+                    person(ANN, status="lapsed"), person(ANN, status="left", expires=PAST)):
             equal(codes(imported(hq, [row])), ["renewal-kept"])
         equal(codes(imported(hq, [person(BOB)], "--absent", "lapse", "--force")), ["not-lapsed"])
+        hq.ctl("source", "set", save(hq, [person(ANN, **old), person(BOB, **old)], -60))
+        hq.ctl("source", "run")
+        with open(save(hq, [person(ANN, **old)]), "rb") as file:
+            equal(api.expect(200, "POST", "/imports", file.read(), apply=True)["changed"], 0)
         saved = api.send("PUT", BY + "M1", person(ANN, city="Lyon", **old))
         equal(codes(saved.body), ["renewal-kept"])
         equal([saved.body["member"][x] for x in ("status", "expires", "city")],
@@ -242,6 +266,7 @@ def test_the_retention_rule_is_not_undone_by_a_list():
 
 
 if __name__ == "__main__":
-    main(test_a_number_has_one_member, test_a_household_shares_a_number,
+    main(test_an_undo_or_a_review_adds_nobody_twice,
+         test_a_number_has_one_member, test_a_household_shares_a_number,
          test_writes_between_a_plan_and_its_changes, test_imports_take_turns, test_older_facts,
          test_the_retention_rule_is_not_undone_by_a_list, test_moved_and_merged_people_stay_out)

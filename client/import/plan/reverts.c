@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "client/import/match/recency.h"
+#include "client/import/settings.h"
 #include "client/output/json.h"
 #include "proto/date.h"
 
@@ -20,10 +21,12 @@ enum exit_code reverts_init(struct reverts *reverts, const struct import *import
                                  .recorded = values_find(import->row_values, HOLDS_RECORDED) };
     const bool dated_rows = reverts->updated != COLUMN_NONE || reverts->seq != COLUMN_NONE ||
                             reverts->recorded != COLUMN_NONE;
+    const bool all_edits =
+        dated_rows || (import->settings->undated && import->columns.expires != COLUMN_NONE);
 
     if (import->members.count == 0 || (import->mode != PLAN_UPDATE && !import->lapse))
         return EXIT_OK;
-    return edits_fetch(import->session, dated_rows ? 0 : import->input.state.st_mtime,
+    return edits_fetch(import->session, all_edits ? 0 : import->input.state.st_mtime,
                        &reverts->edits);
 }
 
@@ -174,7 +177,11 @@ bool reverts_row_is_older(const struct reverts *reverts, const struct import *im
     const bool dated = row != NULL && (columns_cell(row, import->columns.id).size != 0 ||
                                        import->plan.loss == PAID_TIME_EARLIER_TERM);
 
-    return edits_time(&reverts->edits, member->id) > row_s ||
+    /* That program never hears of a renewal that was made here. */
+    const bool unaware =
+        row != NULL && import->settings->undated && import->plan.loss == PAID_TIME_EARLIER_TERM;
+
+    return edits_time(&reverts->edits, member->id) > (unaware ? 0 : row_s) ||
            updated_s > row_s + (dated ? 0 : DATE_SECONDS);
 }
 

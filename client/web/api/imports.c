@@ -60,7 +60,7 @@ static void run(struct api_call *call, struct import_settings *settings)
 
 void api_import(struct api_call *call)
 {
-    struct import_settings settings = { .path = upload_name(call->args) };
+    struct import_settings settings = { .path = upload_name(call->args), .undated = true };
 
     if (!import_settings_read(&call->reply.options, call->args, &settings)) {
         (void)problem_from_reply(call->out, &call->reply, EXIT_USAGE, NULL);
