@@ -220,7 +220,7 @@ static enum reach add_unerased(const struct remains_search *search,
     return remain.awaited ? REACH_AWAITED : REACH_STOPPED;
 }
 
-/* HQ acts for a revoked chapter (R24.22), and the chapters before it do not wait for it. */
+/* HQ acts for a revoked chapter (R24.21), and the chapters before it do not wait for it. */
 static void add_revoked(const struct remains_search *search, const struct trail_stop *former,
                         bool is_member, enum reach later)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* remind.c - Exchange reminders, and erase the members whom they name (R24.21, R24.22). */
+/* remind.c - Exchange reminders, and erase the members whom they name (R24.20, R24.21). */
 #include "daemon/erasure/remind.h"
 #include "daemon/dissolution/dissolution.h"
 #include "daemon/erasure/erase.h"

@@ -2,7 +2,7 @@
 /* erased_trail.h - Decide whether an erasure covers a membership, by following the trail.
  *
  * An erasure reaches the person's earlier memberships (R24.14).  It reaches later ones only if
- * they began because the erasure was forgotten (R24.22).  erasure/ acts on these answers, and
+ * they began because the erasure was forgotten (R24.21).  erasure/ acts on these answers, and
  * transfers/ asks before it takes a member in.  An unreadable record counts as absent. */
 #ifndef CHAPTERD_OWN_ERASED_TRAIL_H
 #define CHAPTERD_OWN_ERASED_TRAIL_H

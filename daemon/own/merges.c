@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* merges.c - Write and follow the links between merged records (R24.30).
+/* merges.c - Write and follow the links between merged records (R24.22).
  *
  * Only the departure counts.  The numbered arrivals of the kept member are an index, which
  * saves reading all departures. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* merges.h - Record which member a merged record became part of.
  *
- * The link is a departure that names this chapter itself (R24.30).  It therefore survives a
+ * The link is a departure that names this chapter itself (R24.22).  It therefore survives a
  * restore, and an erasure follows it as it follows a transfer.  members/merge.c writes the
  * links. */
 #ifndef CHAPTERD_OWN_MERGES_H

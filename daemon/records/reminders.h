@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reminders.h - Remember the erasures that a chapter's own feed does not show (R24.20).
+/* reminders.h - Remember the erasures that a chapter's own feed does not show (R24.19).
  *
  * A restore or a revocation can replace a feed with a state that lacks an erasure record, and a
  * revoked chapter cannot write one.  A node that knows of such an erasure keeps a reminder,

@@ -409,7 +409,7 @@ enum status transfers_refill(struct node *node, const uint8_t member[ID_SIZE],
         member, &result);
 }
 
-/* R24.22 */
+/* R24.21 */
 static bool was_erased(struct node *node, const struct transfer *offer)
 {
     struct trail_stop here = trail_here(node, offer->member);
