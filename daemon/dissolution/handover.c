@@ -230,8 +230,7 @@ enum status handover_follow_own(struct node *node, const struct transfer *transf
         (status = whereabouts_has_moved(node, &here, &moved)) != OK || moved)
         return status;
     if ((status = whereabouts_check(node, &there)) == OK)
-        return whereabouts_note_move(node, &here,
-                                     strcmp(there.chapter, "hq") == 0 ? NULL : &there);
+        return whereabouts_note_move(node, &here, &there);
     *out_holds = status == AGAIN;
     if (status != NOT_FOUND)
         return status == AGAIN ? OK : status;

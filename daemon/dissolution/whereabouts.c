@@ -147,8 +147,11 @@ enum status whereabouts_search(struct node *node, const struct receivers *receiv
                                const struct trail_stop *here, bool offers_too,
                                struct trail_stop *out_there)
 {
-    enum status status = NOT_FOUND;
+    enum status status;
 
+    /* A restored HQ may hold a copy of the feed from before a transfer to HQ itself. */
+    *out_there = whereabouts_after_own(here, "hq");
+    status = check_kept(node, node->feeds->own, here, out_there);
     for (size_t i = 0; i < receivers->count && status == NOT_FOUND; i++) {
         const char *code = node->feeds->list[receivers->feeds[i]]->stored.origin;
         struct transfer offer;
@@ -190,8 +193,9 @@ enum status whereabouts_note_move(struct node *node, const struct trail_stop *he
                                   const struct trail_stop *there)
 {
     bool moved = false;
-    enum status status =
-        there == NULL ? OK : trail_put(node, RECORD_DEPARTURE, here->member, there);
+    enum status status = there == NULL || strcmp(there->chapter, "hq") == 0
+                             ? OK
+                             : trail_put(node, RECORD_DEPARTURE, here->member, there);
 
     if (status != OK || (status = trail_put(node, RECORD_ARRIVAL, here->member, here)) != OK ||
         (status = whereabouts_has_moved(node, here, &moved)) != OK)
