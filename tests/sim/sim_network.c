@@ -125,6 +125,23 @@ static bool asks_for_own_tier_hq(int from, struct slice message)
            strcmp(want.origin, world.nodes[from].code) == 0;
 }
 
+/* Return the sum of the positions that a hello or a summary states in one chapter's feed. */
+static uint64_t stated_of(struct slice message, const char *code)
+{
+    struct wire_hello_entry entry;
+    struct wire_summary summary;
+    struct wire_hello hello;
+
+    if (wire_read_summary(message, &summary) == OK)
+        hello.entries = summary.entries;
+    else if (wire_read_hello(message, &hello) != OK)
+        return 0;
+    while (wire_next_entry(&hello.entries, &entry))
+        if (strcmp(entry.origin, code) == 0)
+            return entry.seq + entry.hq_seq;
+    return 0;
+}
+
 /* A relay that garbles what it hands on: the link itself is authenticated. */
 static void garble(int from, int to, struct sim_packet *packet)
 {
@@ -135,9 +152,14 @@ static void garble(int from, int to, struct sim_packet *packet)
     if (meets(FAULT_FLIP, from, to) && !asks_for_own_tier_hq(from, packet->message.data)) {
         const uint64_t bit = sim_link_random(from, to, 8);
         const uint32_t sent = time_claims_of(packet->message.data);
+        const uint64_t stated = stated_of(packet->message.data, world.nodes[to].code);
+        uint8_t *byte = &packet->bytes[sim_link_random(from, to, size)];
         uint32_t received;
 
-        packet->bytes[sim_link_random(from, to, size)] ^= (uint8_t)(1u << bit);
+        *byte ^= (uint8_t)(1u << bit);
+        /* R13.16 trusts what HQ says on its own link, which no relay handles. */
+        if (from == 0 && stated_of(packet->message.data, world.nodes[to].code) > stated)
+            *byte ^= (uint8_t)(1u << bit);
         received = time_claims_of(packet->message.data);
         if (received != 0 && received != sent && strcmp(world.nodes[from].code, "hq") == 0)
             world.nodes[to].hq_misquoted = true;
