@@ -73,12 +73,17 @@ static bool agree(const struct fingerprint *a, const struct fingerprint *b,
     return a->keys[key] != 0 && a->keys[key] == b->keys[key];
 }
 
+static bool differ(const struct fingerprint *a, const struct fingerprint *b,
+                   enum fingerprint_key key)
+{
+    return a->keys[key] != 0 && b->keys[key] != 0 && a->keys[key] != b->keys[key];
+}
+
 enum fingerprint_match fingerprint_compare(const struct fingerprint *a,
                                            const struct fingerprint *b)
 {
     const bool email = agree(a, b, FINGERPRINT_EMAIL);
-    const bool other_email =
-        !email && a->keys[FINGERPRINT_EMAIL] != 0 && b->keys[FINGERPRINT_EMAIL] != 0;
+    const bool other_email = differ(a, b, FINGERPRINT_EMAIL);
     /* The first word outlasts a marriage, and the initials a short form or a typing error. */
     const bool similar_name = agree(a, b, FINGERPRINT_NAME) ||
                               agree(a, b, FINGERPRINT_FIRST_WORD) ||
@@ -86,6 +91,7 @@ enum fingerprint_match fingerprint_compare(const struct fingerprint *a,
 
     if (agree(a, b, FINGERPRINT_NUMBER) + email + similar_name >= 2)
         return FINGERPRINT_SAME;
-    return agree(a, b, FINGERPRINT_NAME) && !other_email ? FINGERPRINT_NAMESAKE
-                                                         : FINGERPRINT_OTHER;
+    return agree(a, b, FINGERPRINT_NAME) && !other_email && !differ(a, b, FINGERPRINT_NUMBER)
+               ? FINGERPRINT_NAMESAKE
+               : FINGERPRINT_OTHER;
 }

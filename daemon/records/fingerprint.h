@@ -28,7 +28,7 @@ struct fingerprint {
 /* In ascending order of likeness. */
 enum fingerprint_match {
     FINGERPRINT_OTHER,
-    FINGERPRINT_NAMESAKE, /* the name is the same, and no address contradicts it */
+    FINGERPRINT_NAMESAKE, /* the name is the same, and no address or number contradicts it */
     FINGERPRINT_SAME      /* two of the number, the address and the name agree */
 };
 
