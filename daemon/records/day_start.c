@@ -34,6 +34,19 @@ void day_start_note_drained(struct node *node)
     node->day_start->drained_ms = clock_boot_ms();
 }
 
+/* Check for a head that this node has passed without seeing it.  An HQ that was rolled back
+ * signs such heads, in a history in which a date may be open. */
+static bool names_other_history(const struct node *node, const struct beat *beat)
+{
+    const struct feed *feed = &node->feeds->list[feeds_find(node, "hq")]->replica.feed;
+    const struct feed_mark *held = &feed->tier[TIER_FEDERATION];
+
+    for (size_t i = 0; i < feed->head_count; i++)
+        if (memcmp(feed->heads[i].hash, beat->head_hash, HASH_SIZE) == 0)
+            return false;
+    return beat->epoch == held->epoch && beat->seq < held->seq;
+}
+
 /* Date the heartbeat to when the queue was last empty. It may have waited in a socket since
  * then, while this process was suspended. */
 void day_start_note_beat(struct node *node, const struct beat *beat, int64_t delay_ms)
@@ -46,7 +59,8 @@ void day_start_note_beat(struct node *node, const struct beat *beat, int64_t del
     day_start->beat.epoch = beat->epoch;
     day_start->beat.seq = beat->seq;
     memcpy(day_start->beat.hash, beat->head_hash, HASH_SIZE);
-    day_start->beat.vouches = node->links->contacts[feeds_find_peer(node, "hq")].vouches;
+    day_start->beat.vouches = node->links->contacts[feeds_find_peer(node, "hq")].vouches &&
+                              !names_other_history(node, beat);
 }
 
 /* Return what HQ's latest hello said, or NULL if HQ has sent no recent heartbeat. */
