@@ -10,9 +10,10 @@
 #include "client/import/match/compare.h"
 #include "client/import/match/repeats.h"
 
-#define ROWS_MIN 5      /* fewer rows are easy to check in the preview */
-#define NUMBERS_SURE 10 /* so many wrong numbers are a question in a file of any length */
-#define SHARED_PERCENT_MIN 2
+#define ROWS_MIN 5           /* fewer rows are easy to check in the preview */
+#define NUMBERS_SURE 10      /* so many wrong numbers are a question in a file of any length */
+#define SHARED_ROWS_MAX 1000 /* one shared number in more rows than this is no question */
+#define SHARED_PERCENT_MIN 2 /* fewer shared numbers do not stop the import */
 #define SAMPLE_PART_MAX 90
 
 /* --- counting ----------------------------------------------------------------------------- */
@@ -155,7 +156,8 @@ static void ask_shared(const struct symptoms *symptoms, struct import *import)
     struct questions *questions = &import->questions;
     enum column_holds holds;
 
-    if (shared == 0 || header.size == 0 || map_find(import->map, header, &holds))
+    if (shared * SHARED_ROWS_MAX <= import->counts.rows || header.size == 0 ||
+        map_find(import->map, header, &holds))
         return;
     questions_add(questions, "numbers-shared", header,
                   "Different people have the same number in the column \"%.*s\". What does the "
