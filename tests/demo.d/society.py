@@ -464,7 +464,10 @@ class Society:
         views, behind = {}, list(nodes)
 
         def in_sync():
-            views.update(zip([n.code for n in behind], self.each(Node.feeds, behind)))
+            # A node also differs if the origin has written more since it was asked.
+            asked = [node for node in nodes if node in behind or any(
+                views[other.code].get(node.code) != views[node.code][node.code] for other in behind)]
+            views.update(zip([n.code for n in asked], self.each(Node.feeds, asked)))
             truth = {code: view[code] for code, view in views.items()}
             behind[:] = [node for node in nodes if any(
                 views[node.code].get(code) != place for code, place in truth.items())]
