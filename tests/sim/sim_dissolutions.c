@@ -364,6 +364,7 @@ static void ask_about_erasure(size_t k)
         wish->in_transit |= resident->relocated || residents.receivers[wish->feed] != 0;
         sim_trace("erase %s at %s", resident->name, world.nodes[wish->node].code);
     }
+    wish->repeated |= wish->acknowledged && may_be_forgotten(k);
     uuid_format(wish->id, id);
     sim_begin_request(&writer, "members.erase", 1);
     mp_write_key_text(&writer, "id", id);
@@ -392,10 +393,13 @@ static void hear_about_erasure(size_t k)
     struct erasure *erasure = &operators.erasures[k];
     struct slice result;
     const enum outcome outcome = receive(&erasure->call, &result);
+    /* A restored HQ also takes a member out of the feed by handing them over. */
+    const bool may_move =
+        wish->in_transit || (world.restored[0] && residents.receivers[wish->feed] != 0);
 
     for (int i = 1; i < world.plan.nodes && erasure->active; i++) {
         erasure->holders |= (unsigned)sees(i, k, wish->feed) << i;
-        if (wish->acknowledged && !wish->in_transit && !sees(i, k, wish->feed) &&
+        if (wish->acknowledged && !may_move && !sees(i, k, wish->feed) &&
             (residents.views[i].custody >> wish->feed & 1))
             erasure->witnesses |= erasure->holders & 1u << i;
     }

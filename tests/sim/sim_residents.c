@@ -449,6 +449,12 @@ static void check_erased(const struct sim_resident *resident, unsigned feeds)
     if (feeds != 0 && erasure->clean)
         sim_fail("the erasure of %s is reported as clean, and a feed has the member",
                  resident->name);
+    /* If no node could remember the erasure, the member may have moved before it was
+     * repeated. */
+    for (int i = 0; i < world.plan.nodes && erasure->repeated; i++)
+        if (sim_has_alarm(0, AUDIT_ERASED_PRESENT, resident->ids[i]) &&
+            sim_has_alarm(i, AUDIT_ERASED_PRESENT, resident->ids[i]))
+            feeds &= ~(1u << i);
     if (feeds != 0 && erasure->done && !erasure->in_transit)
         sim_fail("%s was erased, and is in another feed", resident->name);
     for (int i = 0; i < world.plan.nodes && erasure->done; i++) {

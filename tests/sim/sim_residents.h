@@ -35,6 +35,7 @@ struct sim_resident {
         int feed;
         uint8_t id[ID_SIZE];
         bool in_transit; /* another chapter may have received the resident by then */
+        bool repeated;   /* it was asked for again when no node could remember it */
     } erasure;
 };
 
