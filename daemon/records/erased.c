@@ -481,17 +481,32 @@ uint64_t erased_unpurged_seq(const struct node *node)
     return node->erased->purge_from == 0 ? UINT64_MAX : node->erased->pass.done_below_seq;
 }
 
+/* Return how far the nodes must purge.  An erasure record that came back may be above the
+ * horizon, together with its tombstone (R24.13). */
+static uint64_t purge_seq(struct node *node, const uint8_t member[ID_SIZE])
+{
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+    const uint64_t horizon = feeds_own_mark(node)->horizon;
+    uint8_t id[ID_SIZE];
+    struct store_row row;
+
+    erased_record_id(RECORD_ERASURE, member, id);
+    return store_get_row(&node->turn->txn, generation, id, &row) == OK &&
+                   row.seq[TIER_FEDERATION] > horizon
+               ? row.seq[TIER_FEDERATION]
+               : horizon;
+}
+
 /* `values` has what is known about the member, with SLICE_NONE for an unknown tier. */
 static enum status presume(struct node *node, const uint8_t id[ID_SIZE],
                            const struct slice values[TIERS_ALL])
 {
-    const struct feed_mark *mine = feeds_own_mark(node);
     enum status status;
 
     if ((status = erased_make_key(node)) != OK ||
         (status = erased_note_traits(node, id, values, ERASED_BY_RECOVERY)) != OK ||
         (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
-        (status = erased_note_id(node, id, ERASED_BY_RECOVERY, mine->horizon)) != OK ||
+        (status = erased_note_id(node, id, ERASED_BY_RECOVERY, purge_seq(node, id))) != OK ||
         (status = count_presumed(node)) != OK)
         return status;
     node->erased->any = true;
