@@ -8,6 +8,7 @@
 #include "daemon/members/lapse.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/gate.h"
+#include "daemon/own/history.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/tiers_follow.h"
 #include "daemon/own/trail.h"
@@ -329,6 +330,25 @@ static enum status remember(struct node *node, const struct change *row, uint64_
     return store_put_offered(&node->turn->txn, row->id, &offered);
 }
 
+/* R24.17: a departure outlasts the member's tombstone, so the removal comes back with it. */
+static enum status remove_departed(struct node *node, const struct change *row,
+                                   const struct store_retained *state)
+{
+    struct write_op op = {
+        .type = RECORD_MEMBER, .remove = true, .transfers = true, .has_id = true
+    };
+    struct write_result result;
+    struct trail_stop later;
+    struct store_row offered;
+
+    if (row->type != RECORD_DEPARTURE ||
+        mp_map_get(row->value[TIER_FEDERATION], "arrival").size == 0 ||
+        !trail_read_departure(row, op.id, &later) ||
+        store_get_row(&node->turn->txn, state->generation, op.id, &offered) != NOT_FOUND)
+        return OK;
+    return gate_apply(node, &op, HISTORY_BY_TRANSFER, &result);
+}
+
 static enum status reissue_row(struct node *node, const struct change *row,
                                const struct store_retained *state,
                                const struct outlook *outlook)
@@ -339,7 +359,8 @@ static enum status reissue_row(struct node *node, const struct change *row,
 
     if (status == OK && outlook->presumed && !value_is_removal(row->value[TIER_FEDERATION]))
         status = erased_not_presumed(node, row->id);
-    if (status != OK || (status = lapse_recover(node, row)) != OK)
+    if (status != OK || (status = lapse_recover(node, row)) != OK ||
+        (status = remove_departed(node, row, state)) != OK)
         return status;
     node->turn->counters.reissued++;
     return remember(node, row, state->epoch, outlook, put_seq);
