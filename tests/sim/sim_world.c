@@ -525,6 +525,9 @@ static void run(void)
         check_blame();
     heal();
     heal_until = world.now_ms + HEAL_MS + sim_transfers_patience_ms();
+    /* The minute of R25.1 begins only once a forgotten revocation has come back as surplus. */
+    if (sim_has_dissolutions() && world.restored[0])
+        heal_until += 60000;
     sim_run_until(world.now_ms + 4000); /* a start may wait 3 s before it signs */
     write_once_more();
     sim_run_until(world.now_ms + 1000);
