@@ -137,7 +137,7 @@ struct trail_stop whereabouts_after_own(const struct trail_stop *here, const cha
     struct transfer transfer = { .seq = 0 };
 
     memcpy(transfer.from, here->chapter, CODE_SIZE);
-    memcpy(transfer.to, to, CODE_SIZE);
+    (void)slice_copy_text(slice_of_text(to), transfer.to, CODE_SIZE);
     memcpy(transfer.member, here->member, ID_SIZE);
     transfer_derive_id(&transfer, 0);
     return whereabouts_after(&transfer);
