@@ -8,29 +8,44 @@
 
 #define CAPACITY_MIN 64
 
-static uint32_t *bucket_of(const struct id_table *table, const uint8_t key[ID_SIZE])
+struct id_bucket {
+    uint32_t first;  /* 1 + the index of the first entry; 0: none */
+    uint32_t filter; /* one bit for each key, so that most misses read no entry */
+};
+
+static struct id_bucket *bucket_of(const struct id_table *table, const uint8_t key[ID_SIZE],
+                                   uint32_t *out_bit)
 {
     static const uint8_t seed[crypto_shorthash_KEYBYTES];
-    uint8_t hash[crypto_shorthash_BYTES];
-    uint32_t number;
+    uint32_t hash[crypto_shorthash_BYTES / sizeof(uint32_t)];
 
-    crypto_shorthash(hash, key, ID_SIZE, seed);
-    memcpy(&number, hash, sizeof number);
-    return &table->buckets[number & (table->capacity - 1)];
+    crypto_shorthash((uint8_t *)hash, key, ID_SIZE, seed);
+    *out_bit = 1u << hash[1] % 32;
+    return &table->buckets[hash[0] & (table->capacity - 1)];
 }
 
 static void link_entry(struct id_table *table, uint32_t index)
 {
-    uint32_t *bucket = bucket_of(table, table->entries[index].key);
+    uint32_t bit;
+    struct id_bucket *bucket = bucket_of(table, table->entries[index].key, &bit);
 
-    table->entries[index].next = *bucket;
-    *bucket = index + 1;
+    table->entries[index].next = bucket->first;
+    bucket->first = index + 1;
+    bucket->filter |= bit;
+}
+
+static uint32_t first_of(const struct id_table *table, const uint8_t key[ID_SIZE])
+{
+    uint32_t bit;
+    const struct id_bucket *bucket = bucket_of(table, key, &bit);
+
+    return bucket->filter & bit ? bucket->first : 0;
 }
 
 static enum status grow(struct id_table *table)
 {
     const uint32_t capacity = table->capacity == 0 ? CAPACITY_MIN : 2 * table->capacity;
-    uint32_t *buckets = calloc(capacity, sizeof *buckets);
+    struct id_bucket *buckets = calloc(capacity, sizeof *buckets);
     struct id_entry *entries =
         buckets == NULL ? NULL : realloc(table->entries, capacity * sizeof *entries);
 
@@ -70,7 +85,7 @@ const struct id_entry *id_table_next(const struct id_table *table, const uint8_t
 {
     if (table->count == 0)
         return NULL;
-    for (uint32_t at = after != NULL ? after->next : *bucket_of(table, key); at != 0;
+    for (uint32_t at = after != NULL ? after->next : first_of(table, key); at != 0;
          at = table->entries[at - 1].next)
         if (memcmp(table->entries[at - 1].key, key, ID_SIZE) == 0)
             return &table->entries[at - 1];

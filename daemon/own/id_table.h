@@ -16,7 +16,7 @@ struct id_entry {
 
 struct id_table {
     struct id_entry *entries;
-    uint32_t *buckets; /* 1 + the index of the first entry; 0: none */
+    struct id_bucket *buckets;
     uint32_t count, capacity;
 };
 

@@ -263,7 +263,7 @@ static enum status check_number(struct node *node, const struct write_op *op,
     const bool is_new = !fields_is_present(scratch);
     enum numbers_claim claim = CLAIM_NEWCOMER;
     enum status status = op->shares_number ? NOT_FOUND
-                                           : numbers_find(node, new_number(scratch), result->id,
+                                           : numbers_find(node, new_number(scratch), NULL,
                                                           result->number_holder);
 
     if (status == OK && is_new)

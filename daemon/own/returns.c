@@ -220,6 +220,8 @@ static enum status find_erased(struct node *node, const struct write_op *op,
     enum status status = OK;
 
     *out_erased = ERASED_NOT;
+    if (!node->erased->any)
+        return OK;
     for (size_t i = 0; i < sizeof traits / sizeof traits[0] && status == OK; i++) {
         struct slice text;
 
