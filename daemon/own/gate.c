@@ -55,7 +55,7 @@ static void keep_paid_time(struct node *node, const struct write_op *op,
     if (slice_equal(status.old, status.text) && slice_equal(expires.old, expires.text))
         return;
     const int32_t today = membership_dates(node).today;
-    /* An undo is no resignation, whichever status it brings back. */
+    /* The exception for resignations does not apply to a status that an undo restores. */
     const enum paid_time_loss loss = op->exact && paid_time_runs(stored, today)
                                          ? PAID_TIME_LAPSED
                                          : paid_time_loss(stored, given, today);

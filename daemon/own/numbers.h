@@ -14,7 +14,7 @@
 
 struct numbers {
     struct id_table table; /* hash of a number -> a member who has or had it */
-    uint64_t outdated;     /* about how many entries are no longer true */
+    uint64_t outdated;     /* an estimate of the stale entries */
     bool with_people;      /* it also has a hash of each name with its e-mail address */
     /* The index is built again if one of these changes. */
     uint32_t generation; /* 0: there is no index */
@@ -34,7 +34,7 @@ enum status numbers_check(struct node *node, const struct write_op *op,
 enum status numbers_note(struct node *node, const struct write_op *op,
                          const uint8_t id[ID_SIZE]) MUST_CHECK;
 
-/* Who a record is, compared with the member who has its number. */
+/* Decide whether a record describes the member who has its number, or someone else. */
 enum numbers_claim { CLAIM_HOLDER, CLAIM_DOUBTFUL, CLAIM_NEWCOMER };
 enum status numbers_judge(struct node *node, const uint8_t holder[ID_SIZE], struct slice fields,
                           enum numbers_claim *out_claim) MUST_CHECK;
