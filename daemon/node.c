@@ -29,7 +29,7 @@
 #include "daemon/own/keys.h"
 #include "daemon/own/lapse_survey.h"
 #include "daemon/own/last_backup.h"
-#include "daemon/own/numbers.h"
+#include "daemon/own/member_index.h"
 #include "daemon/own/retier.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/tiers_preset.h"
@@ -292,7 +292,7 @@ static void set_limits(struct node_config *config)
     X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(fetch_progress)    \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) X(audit)      \
     X(dissolution) X(list_source) X(list_reports) X(lapse_survey) X(history_index)             \
-    X(numbers) X(import_lock) X(remind) X(tag_example) X(transfers)
+    X(member_index) X(import_lock) X(remind) X(tag_example) X(transfers)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;
@@ -360,10 +360,9 @@ void node_close(struct node **node_pointer)
     server_drop_all(node);
     search_index_drop_all(node);
     history_index_done(node->history_index);
-    dissolution_done(node);
     audit_done(node->audit);
     lapse_survey_stop(node->lapse_survey);
-    numbers_done(node->numbers);
+    member_index_done(node->member_index);
     import_lock_done(node->import_lock);
     persons_done(node->persons);
     jobs_drop_all(node);

@@ -4,28 +4,25 @@
 #include "daemon/audit/items.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
+#include "daemon/own/member_index.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/turn.h"
 #include "proto/date.h"
-#include "proto/text_key.h"
 
-#include <sodium.h>
 #include <string.h>
 
 /* Get the tiers that this node holds.  Returns false if one cannot be read. */
 static bool read_values(struct node *node, uint32_t feed, const struct change *member,
                         struct slice values[TIERS_ALL])
 {
-    enum status status = OK;
-
+    if (feed == node->feeds->own)
+        return store_get_values(&node->turn->txn, member, values) == OK;
     values[TIER_FEDERATION] = member->value[TIER_FEDERATION];
     values[TIER_HQ] = member->tiers & TIERS_HQ ? member->value[TIER_HQ] : SLICE_NONE;
     values[TIER_CHAPTER] = SLICE_NONE;
-    if (feed == node->feeds->own)
-        status = store_get_private(&node->turn->txn, member->id, &values[TIER_CHAPTER]);
-    return status == OK || status == NOT_FOUND;
+    return true;
 }
 
 bool member_checks_is_active(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE])
@@ -36,17 +33,6 @@ bool member_checks_is_active(struct node *node, uint32_t feed, const uint8_t id[
     if (typed_records_get(node, feed, RECORD_MEMBER, id, &member))
         member_facts_of(member.value[TIER_FEDERATION], &facts);
     return facts.status == MEMBER_ACTIVE;
-}
-
-/* Numbers are compared as in own/numbers.h, whose index covers only this chapter. */
-static bool number_of(const struct slice values[TIERS_ALL], uint8_t out_key[ID_SIZE])
-{
-    struct slice number = history_text(values, "external_id");
-
-    if (number.size == 0 || (number = text_trim(number)).size == 0)
-        return false;
-    crypto_generichash(out_key, ID_SIZE, number.data, number.size, NULL, 0);
-    return true;
 }
 
 /* A chapter may keep names to itself, so no other node can tell. */
@@ -97,7 +83,7 @@ void member_checks_scan(struct node *node, uint32_t feed, const struct change *m
 
     if (!read_values(node, feed, member, values))
         return;
-    if (number_of(values, key))
+    if (member_index_key(BY_NUMBER, values, key))
         scan_number(audit, feed, member->id, key);
     if (is_nameless(node, feed, values))
         items_suspect(audit, items_make(AUDIT_NAMELESS, feed, member->id));
@@ -191,7 +177,7 @@ void member_checks_judge(struct node *node, struct audit_item suspect,
 
     if (!read_values(node, suspect.feed, member, values))
         return;
-    if (suspect.rule == AUDIT_NUMBER_TWICE && number_of(values, key))
+    if (suspect.rule == AUDIT_NUMBER_TWICE && member_index_key(BY_NUMBER, values, key))
         judge_number(node, suspect, key);
     else if (suspect.rule == AUDIT_NAMELESS && is_nameless(node, suspect.feed, values))
         items_report(node->audit, suspect);

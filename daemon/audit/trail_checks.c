@@ -3,14 +3,12 @@
 #include "daemon/audit/trail_checks.h"
 #include "daemon/audit/items.h"
 #include "daemon/audit/member_checks.h"
-#include "daemon/dissolution/whereabouts.h"
 #include "daemon/own/merges.h"
 #include "daemon/records/erased.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
-#include "proto/custody.h"
 
 #include <string.h>
 
@@ -27,7 +25,7 @@ struct person {
 static struct trail_stop stop_in(const struct node *node, uint32_t feed,
                                  const uint8_t id[ID_SIZE])
 {
-    return whereabouts_stop(node->feeds->list[feed]->replica.feed.origin, id);
+    return trail_at(node->feeds->list[feed]->replica.feed.origin, id);
 }
 
 static bool is_revoked(const struct node *node, uint32_t feed)
@@ -195,28 +193,6 @@ static void add_stop(struct person *person, struct trail_stop stop)
         person->stops[person->count++] = stop;
 }
 
-/* An arrival from a dissolved chapter names HQ instead (R25.9).  The person was never HQ's
- * member then, so an erasure there is meant for the whole federation. */
-static void add_dissolved(struct node *node, struct person *person,
-                          const struct trail_stop *stop, const struct trail_stop *at_hq)
-{
-    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
-        uint8_t member[ID_SIZE];
-        struct transfer offer;
-
-        if (!is_revoked(node, feed))
-            continue;
-        const struct trail_stop former = stop_in(node, feed, at_hq->member);
-
-        custody_offer(former.chapter, former.member, stop->chapter, &offer);
-        transfer_new_member(&offer, member);
-        if (memcmp(member, stop->member, ID_SIZE) == 0) {
-            add_stop(person, former);
-            person->erased |= has_record(node, RECORD_ERASURE, at_hq);
-        }
-    }
-}
-
 static void trace(struct node *node, struct trail_stop first, struct person *person)
 {
     person->stops[0] = first;
@@ -224,7 +200,7 @@ static void trace(struct node *node, struct trail_stop first, struct person *per
     person->erased = has_record(node, RECORD_ERASURE, &first);
     for (size_t i = 0; i < person->count; i++) {
         const struct trail_stop *stop = &person->stops[i];
-        const struct trail_stop at_hq = whereabouts_stop("hq", stop->member);
+        const struct trail_stop at_hq = trail_at("hq", stop->member);
         struct merged_records merged;
         struct trail_stop other;
 
@@ -234,9 +210,14 @@ static void trace(struct node *node, struct trail_stop first, struct person *per
         if (trail_follow(node, RECORD_DEPARTURE, stop, &other) == OK)
             add_stop(person, other);
         if (trail_follow(node, RECORD_ARRIVAL, stop, &other) == OK) {
-            add_stop(person, other);
-            if (strcmp(other.chapter, "hq") == 0)
-                add_dissolved(node, person, stop, &other);
+            const struct trail_stop named = other;
+
+            add_stop(person, named);
+            /* The person was never HQ's member, so HQ's erasure is meant for all chapters. */
+            if (trail_find_dissolved(node, stop, &other)) {
+                add_stop(person, other);
+                person->erased |= has_record(node, RECORD_ERASURE, &named);
+            }
         }
         /* R25.11: HQ continues the trail of a dissolved chapter. */
         if (is_revoked(node, feeds_find(node, stop->chapter)) &&

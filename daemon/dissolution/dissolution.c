@@ -101,7 +101,7 @@ static enum status hand_over(struct node *node, const struct roster_entry *chapt
                              const uint8_t member[ID_SIZE])
 {
     struct dissolution_walk *walk = &node->dissolution->walk;
-    const struct trail_stop here = whereabouts_stop(chapter->code, member);
+    const struct trail_stop here = trail_at(chapter->code, member);
     enum handover_state state = HANDOVER_HELD;
     struct transfer offer;
     enum status status = handover_find(node, &here, &offer);
@@ -219,11 +219,6 @@ static enum status step(struct node *node, const struct roster_entry *chapter)
 
 /* --- a walk ------------------------------------------------------------------------------- */
 
-void dissolution_done(struct node *node)
-{
-    addresses_done(&node->dissolution->walk.handover.addresses);
-}
-
 static void enter_stage(struct node *node, int stage)
 {
     struct dissolution_walk *walk = &node->dissolution->walk;
@@ -241,7 +236,6 @@ static void end_walk(struct node *node, enum dissolution_obstacle obstacle)
     struct dissolution_feed *feed = &dissolution->feeds[walk->feed];
 
     walk->stage = 0;
-    dissolution_done(node);
     feed->found = walk->found;
     feed->found.obstacle = obstacle;
     feed->known = true;
@@ -315,11 +309,11 @@ static void begin_walk(struct node *node, uint32_t feed, const struct roster_ent
 {
     struct dissolution_walk *walk = &node->dissolution->walk;
 
-    dissolution_done(node);
     memset(walk, 0, sizeof *walk);
     walk->feed = feed;
     walk->handover.merges = node->dissolution->feeds[feed].merges;
     walk->handover.again = node->dissolution->feeds[feed].again;
+    walk->handover.since = feeds_own_mark(node)->seq;
     walk->started_at = position_of(node, feed);
     memcpy(walk->found.receiver, chapter->into, CODE_SIZE);
     whereabouts_list_receivers(node, &walk->handover.receivers);
@@ -512,8 +506,7 @@ bool dissolution_holds(struct node *node, uint32_t feed, const uint8_t member[ID
 
 enum status dissolution_forget(struct node *node, uint32_t feed, const uint8_t member[ID_SIZE])
 {
-    const struct trail_stop here =
-        whereabouts_stop(node->feeds->list[feed]->stored.origin, member);
+    const struct trail_stop here = trail_at(node->feeds->list[feed]->stored.origin, member);
     struct transfer offer;
     const enum status status = handover_find(node, &here, &offer);
 

@@ -66,7 +66,6 @@ struct dissolution {
 
 void dissolution_turn(struct node *node);
 int64_t dissolution_next_ms(const struct node *node);
-void dissolution_done(struct node *node);
 /* Abandon the walk in progress, and walk all feeds again.  Call this after a decision,
  * and after a failed turn. */
 void dissolution_restart(struct node *node);

@@ -22,8 +22,6 @@
 
 #include <string.h>
 
-#define ADDRESSES_PER_TURN 16384
-
 enum status handover_find(struct node *node, const struct trail_stop *here,
                           struct transfer *out_offer)
 {
@@ -133,7 +131,7 @@ static enum status settle(struct node *node, const struct receivers *receivers,
         return status;
     status = NOT_FOUND;
     if (offer != NULL) {
-        there = whereabouts_after(offer);
+        there = trail_after(offer);
         status = BUG(PURGED_BEFORE_MOVE) ? OK : whereabouts_check(node, &there);
     }
     if (status == NOT_FOUND)
@@ -146,7 +144,7 @@ static enum status settle(struct node *node, const struct receivers *receivers,
  * the sequence number of that change. */
 static bool may_have_lost(struct node *node, const struct transfer *offer, uint64_t *out_since)
 {
-    const struct trail_stop there = whereabouts_after(offer);
+    const struct trail_stop there = trail_after(offer);
     const uint32_t feed = feeds_find(node, offer->to);
     struct transfer answer;
     struct change record;
@@ -169,7 +167,7 @@ enum status handover_follow(struct node *node, const struct roster_entry *chapte
                             const struct handover *handover, const struct transfer *offer,
                             enum handover_state *out_state)
 {
-    const struct trail_stop here = whereabouts_stop(chapter->code, offer->member);
+    const struct trail_stop here = trail_at(chapter->code, offer->member);
     const struct roster_node *receiver = roster_find(node, offer->to);
     struct transfer answer;
     uint64_t since = 0;
@@ -218,8 +216,8 @@ static bool is_heard(struct node *node, const char *code)
 enum status handover_follow_own(struct node *node, const struct transfer *transfer,
                                 bool *out_holds)
 {
-    const struct trail_stop here = whereabouts_stop(transfer->from, transfer->member);
-    const struct trail_stop there = whereabouts_after(transfer);
+    const struct trail_stop here = trail_at(transfer->from, transfer->member);
+    const struct trail_stop there = trail_after(transfer);
     struct transfer answer;
     bool is_member = false;
     bool moved = false;
@@ -244,9 +242,9 @@ enum status handover_follow_own(struct node *node, const struct transfer *transf
 
 enum status handover_give_up(struct node *node, const struct transfer *transfer)
 {
-    const struct trail_stop here = whereabouts_stop(transfer->from, transfer->member);
+    const struct trail_stop here = trail_at(transfer->from, transfer->member);
     const struct trail_stop at_hq = trail_here(node, transfer->member);
-    const struct trail_stop there = whereabouts_after(transfer);
+    const struct trail_stop there = trail_after(transfer);
     struct trail_stop other;
     bool is_over = false;
     enum status status = whereabouts_is_erased(node, transfer->member, &is_over);
@@ -264,30 +262,28 @@ enum status handover_give_up(struct node *node, const struct transfer *transfer)
 static enum status take_in(struct node *node, struct handover *handover,
                            const struct transfer *offer, enum handover_state *out_state)
 {
-    const struct trail_stop here = whereabouts_stop(offer->dissolved, offer->member);
+    const struct trail_stop here = trail_at(offer->dissolved, offer->member);
     struct write_op op = {
         .type = RECORD_MEMBER, .transfers = true, .again = handover->again, .has_id = true
     };
     uint8_t buffer[TRANSFER_PLAIN_MAX];
+    const struct companions companions = { offer->dissolved, handover->since };
     uint8_t same[ID_SIZE];
     struct write_result result;
     enum status status = get_fields(node, offer, buffer, &op.fields);
 
     if (status != OK)
         return status == REFUSED ? OK : status;
-    if (!handover->addresses.complete &&
-        (status = addresses_read(node, &handover->addresses, ADDRESSES_PER_TURN)) != OK)
-        return status;
-    if (!handover->addresses.complete || day_start_holds(node) || lapse_holds(node))
+    if (day_start_holds(node) || lapse_holds(node))
         return AGAIN;
     const bool merges =
-        handover->merges && addresses_find_person(node, &handover->addresses, op.fields, same);
+        handover->merges && addresses_find(node, BY_PERSON, op.fields, companions, same) == OK;
 
     /* The member is already here if a full feed kept HQ from recording the move. */
     if (!handover->again && !merges &&
-        addresses_find(node, &handover->addresses, op.fields, offer->dissolved, same) &&
-        memcmp(same, offer->member, ID_SIZE) != 0)
-        return OK;
+        (status = addresses_find(node, BY_ADDRESS, op.fields, companions, same)) != NOT_FOUND &&
+        (status != OK || memcmp(same, offer->member, ID_SIZE) != 0))
+        return status;
     memcpy(op.id, offer->member, ID_SIZE);
     if ((status = gate_apply(node, &op, HISTORY_BY_TRANSFER, &result)) != OK)
         return status;
@@ -302,7 +298,7 @@ enum status handover_begin(struct node *node, const struct roster_entry *chapter
                            struct handover *handover, const uint8_t member[ID_SIZE],
                            enum handover_state *out_state)
 {
-    const struct trail_stop here = whereabouts_stop(chapter->code, member);
+    const struct trail_stop here = trail_at(chapter->code, member);
     const struct roster_node *receiver = roster_find(node, chapter->into);
     struct transfer offer;
     struct transfer answer;
@@ -332,7 +328,7 @@ enum status handover_begin(struct node *node, const struct roster_entry *chapter
 static enum status refill(struct node *node, const char *chapter, const struct change *row)
 {
     const struct slice values[TIERS_ALL] = { SLICE_NONE, row->value[TIER_HQ], SLICE_NONE };
-    struct trail_stop stop = whereabouts_stop(chapter, row->id);
+    struct trail_stop stop = trail_at(chapter, row->id);
     uint8_t all[RECORD_SIZE_MAX];
     uint8_t sent[RECORD_SIZE_MAX];
     struct mp_writer merged;
@@ -341,7 +337,7 @@ static enum status refill(struct node *node, const char *chapter, const struct c
     enum status status;
 
     if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, stop.member, &member))
-        stop = whereabouts_after_own(&stop, "hq");
+        stop = trail_after_transfer(&stop, "hq");
     mp_writer_init(&merged, all, sizeof all);
     if (value_is_removal(row->value[TIER_HQ]) || history_fields(values, &merged) != OK ||
         !typed_records_get(node, node->feeds->own, RECORD_MEMBER, stop.member, &member) ||

@@ -9,7 +9,6 @@
 #define CHAPTERD_DISSOLUTION_HANDOVER_H
 
 #include "daemon/dissolution/whereabouts.h"
-#include "daemon/transfers/addresses.h"
 
 enum handover_state {
     HANDOVER_OVER,    /* the member has moved, is erased or is given up */
@@ -22,9 +21,9 @@ enum handover_state {
 /* What one walk through a dissolved chapter's members has prepared. */
 struct handover {
     struct receivers receivers;
-    struct addresses addresses; /* of HQ's own members, if HQ is the receiver */
-    bool again;                 /* the operator overrules refusals */
-    bool merges;                /* HQ merges the people whom it already has */
+    uint64_t since; /* the sequence number of HQ's feed when the walk began */
+    bool again;     /* the operator overrules refusals */
+    bool merges;    /* HQ merges the people whom it already has */
 };
 
 /* Find HQ's offer of the member to any chapter.  Returns NOT_FOUND if there is none. */

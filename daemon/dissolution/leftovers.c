@@ -14,7 +14,7 @@
 static enum status member_goes(struct node *node, const struct roster_entry *chapter,
                                const uint8_t member[ID_SIZE], bool *out_goes)
 {
-    const struct trail_stop here = whereabouts_stop(chapter->code, member);
+    const struct trail_stop here = trail_at(chapter->code, member);
     const enum status status = whereabouts_is_erased(node, member, out_goes);
 
     *out_goes = *out_goes && !BUG(REVOKED_NOT_ERASED);
@@ -54,7 +54,7 @@ static enum status office_goes(struct node *node, const struct roster_entry *cha
 static enum status is_awaited(struct node *node, const struct transfer *transfer,
                               bool *out_awaited)
 {
-    const struct trail_stop there = whereabouts_after(transfer);
+    const struct trail_stop there = trail_after(transfer);
     const uint32_t feed = feeds_find(node, transfer->to);
     struct transfer answer;
     enum status status = whereabouts_check(node, &there);
@@ -136,7 +136,7 @@ enum status leftovers_rule(struct node *node, const struct roster_entry *chapter
 enum status leftovers_fields(struct node *node, const struct roster_entry *chapter,
                              const uint8_t member[ID_SIZE], struct slice *out_value)
 {
-    const struct trail_stop here = whereabouts_stop(chapter->code, member);
+    const struct trail_stop here = trail_at(chapter->code, member);
 
     return whereabouts_former_fields(node, &here, out_value);
 }

@@ -6,26 +6,8 @@
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
 #include "proto/bug.h"
-#include "proto/custody.h"
 
 #include <string.h>
-
-struct trail_stop whereabouts_stop(const char *chapter, const uint8_t member[ID_SIZE])
-{
-    struct trail_stop stop = { .chapter = "" };
-
-    (void)slice_copy_text(slice_of_text(chapter), stop.chapter, CODE_SIZE);
-    memcpy(stop.member, member, ID_SIZE);
-    return stop;
-}
-
-struct trail_stop whereabouts_after(const struct transfer *transfer)
-{
-    uint8_t member[ID_SIZE];
-
-    transfer_new_member(transfer, member);
-    return whereabouts_stop(transfer->to, member);
-}
 
 enum status whereabouts_answer(struct node *node, const struct transfer *transfer,
                                struct transfer *out_answer)
@@ -132,17 +114,6 @@ static enum status check_kept(struct node *node, uint32_t feed, const struct tra
     return status == NOT_FOUND ? trail_follow(node, RECORD_DEPARTURE, there, &other) : status;
 }
 
-struct trail_stop whereabouts_after_own(const struct trail_stop *here, const char *to)
-{
-    struct transfer transfer = { .seq = 0 };
-
-    memcpy(transfer.from, here->chapter, CODE_SIZE);
-    (void)slice_copy_text(slice_of_text(to), transfer.to, CODE_SIZE);
-    memcpy(transfer.member, here->member, ID_SIZE);
-    transfer_derive_id(&transfer, 0);
-    return whereabouts_after(&transfer);
-}
-
 enum status whereabouts_search(struct node *node, const struct receivers *receivers,
                                const struct trail_stop *here, bool offers_too,
                                struct trail_stop *out_there)
@@ -150,24 +121,22 @@ enum status whereabouts_search(struct node *node, const struct receivers *receiv
     enum status status;
 
     /* A restored HQ may hold a copy of the feed from before a transfer to HQ itself. */
-    *out_there = whereabouts_after_own(here, "hq");
+    *out_there = trail_after_transfer(here, "hq");
     status = check_kept(node, node->feeds->own, here, out_there);
     for (size_t i = 0; i < receivers->count && status == NOT_FOUND; i++) {
         const char *code = node->feeds->list[receivers->feeds[i]]->stored.origin;
-        struct transfer offer;
 
         if (strcmp(code, here->chapter) == 0)
             continue;
-        *out_there = whereabouts_stop(code, here->member);
+        *out_there = trail_at(code, here->member);
         status = check_kept(node, receivers->feeds[i], here, out_there);
         if (status != NOT_FOUND)
             continue;
-        *out_there = whereabouts_after_own(here, code);
+        *out_there = trail_after_transfer(here, code);
         status = check_kept(node, receivers->feeds[i], here, out_there);
         if (status != NOT_FOUND || !offers_too)
             continue;
-        custody_offer(here->chapter, here->member, code, &offer);
-        *out_there = whereabouts_after(&offer);
+        *out_there = trail_after_offer(here, code);
         status = whereabouts_check(node, out_there);
     }
     return status;

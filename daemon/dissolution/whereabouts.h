@@ -16,12 +16,6 @@ struct receivers {
     size_t count;
 };
 
-struct trail_stop whereabouts_stop(const char *chapter, const uint8_t member[ID_SIZE]);
-/* Return the membership that results from a transfer. */
-struct trail_stop whereabouts_after(const struct transfer *transfer);
-/* Return the membership that results if the chapter itself transfers the member.  The
- * revocation may have discarded the record of that. */
-struct trail_stop whereabouts_after_own(const struct trail_stop *here, const char *to);
 /* Read the new chapter's answer to a transfer.  Its state is TRANSFER_NONE if there is none. */
 enum status whereabouts_answer(struct node *node, const struct transfer *transfer,
                                struct transfer *out_answer) MUST_CHECK;

@@ -34,15 +34,12 @@ static bool is_former(struct slice federation_value)
 static enum status read_dates(struct node *node, const struct change *row,
                               struct former *former)
 {
-    struct slice values[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
-    const enum status status =
-        store_get_private(&node->turn->txn, row->id, &values[TIER_CHAPTER]);
+    struct slice values[TIERS_ALL];
+    const enum status status = store_get_values(&node->turn->txn, row, values);
     int32_t date;
 
-    if (status != OK && status != NOT_FOUND)
+    if (status != OK)
         return status;
-    FOR_TIERS (tier, row->tiers)
-        values[tier] = row->value[tier];
     former->has_expiry = date_parse(history_text(values, "expires"), &date);
     former->stated = former->has_expiry ? date : INT32_MIN;
     if (date_parse(history_text(values, "joined"), &date))

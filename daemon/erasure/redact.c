@@ -23,7 +23,7 @@ bool redact_is_due(const struct node *node, uint32_t feed)
 /* The chapter is offline, so it cannot act on the erasure of a member who has moved on. */
 static bool is_erased(struct node *node, uint32_t feed, const uint8_t member[ID_SIZE])
 {
-    struct trail_stop stop = whereabouts_stop(node->feeds->list[feed]->stored.origin, member);
+    struct trail_stop stop = trail_at(node->feeds->list[feed]->stored.origin, member);
 
     for (int i = 0; i < TRAIL_STOPS_MAX; i++) {
         if (erased_trail_covers(node, &stop))

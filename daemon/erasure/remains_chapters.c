@@ -40,7 +40,7 @@ static void add_own_computer(const struct remains_search *search, const char *ki
 /* Go to the next membership.  HQ records where a dissolved chapter's members went (R25.11). */
 static enum status follow_later(struct node *node, struct trail_stop *stop)
 {
-    const struct trail_stop at_hq = whereabouts_stop("hq", stop->member);
+    const struct trail_stop at_hq = trail_at("hq", stop->member);
     struct trail_stop former;
     enum status status = trail_follow(node, RECORD_DEPARTURE, stop, stop);
 
@@ -55,7 +55,7 @@ static enum status follow_later(struct node *node, struct trail_stop *stop)
 static void add_later(const struct remains_search *search, const struct trail_stop *later,
                       bool holds)
 {
-    const struct trail_stop at_hq = whereabouts_stop("hq", later->member);
+    const struct trail_stop at_hq = trail_at("hq", later->member);
     const bool revoked = remains_is_revoked(search->node, later->chapter);
     char remedy[REMAINS_COMMAND_SIZE];
 
@@ -120,7 +120,7 @@ enum status remains_find_receiver(const struct remains_search *search)
         return OK;
     for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
         const struct trail_stop revoked =
-            whereabouts_stop(node->feeds->list[feed]->stored.origin, search->here.member);
+            trail_at(node->feeds->list[feed]->stored.origin, search->here.member);
         const struct roster_node *place = roster_find(node, revoked.chapter);
         enum status status;
 
@@ -224,7 +224,7 @@ static enum reach add_unerased(const struct remains_search *search,
 static void add_revoked(const struct remains_search *search, const struct trail_stop *former,
                         bool is_member, enum reach later)
 {
-    const struct trail_stop at_hq = whereabouts_stop("hq", former->member);
+    const struct trail_stop at_hq = trail_at("hq", former->member);
     char remedy[REMAINS_COMMAND_SIZE];
     struct remain remain = remains_at_chapter("former_chapter", &at_hq, "", remedy);
 

@@ -152,8 +152,8 @@ static enum status erase_next(struct node *node)
 
     if (!is_due || !next_id(node, TIER_FEDERATION))
         return NOT_FOUND;
-    stop = whereabouts_stop(feed->stored.origin, pass->after);
-    if (!(pass->any_proven && erased_trail_was_forgotten(node, &stop, NULL)) &&
+    stop = trail_at(feed->stored.origin, pass->after);
+    if (!(pass->any_proven && erased_trail_was_forgotten(node, &stop)) &&
         !is_erased_in_revoked(node, pass->feed, &stop))
         return OK;
     if (erased_find(node, ERASED_ID, slice_of(stop.member, ID_SIZE), &erased) != OK ||

@@ -311,6 +311,9 @@ enum status store_list_evidence(struct store_txn *txn, const char *origin,
 /* Get a member's chapter-tier fields, as a map. They are never published. */
 enum status store_get_private(struct store_txn *txn, const uint8_t id[ID_SIZE],
                               struct slice *out_map) MUST_CHECK;
+/* Get the values of one of this node's own rows, together with its local fields. */
+enum status store_get_values(struct store_txn *txn, const struct change *row,
+                             struct slice out_values[TIERS_ALL]) MUST_CHECK;
 /* Store those fields. A map of size 0 deletes them. */
 enum status store_put_private(struct store_txn *txn, const uint8_t id[ID_SIZE],
                               struct slice map) MUST_CHECK;

@@ -248,14 +248,9 @@ enum status lapse_take_back(struct node *node, const struct provisional *lapse, 
 static bool read_expiry(struct node *node, const uint8_t id[ID_SIZE], int32_t *out_date)
 {
     struct slice values[TIERS_ALL];
-    struct change member;
 
-    if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, id, &member))
-        return false;
-    memcpy(values, member.value, sizeof member.value);
-    if (store_get_private(&node->turn->txn, id, &values[TIER_CHAPTER]) != OK)
-        values[TIER_CHAPTER] = SLICE_NONE;
-    return date_parse(history_text(values, "expires"), out_date);
+    return typed_records_get_member(node, id, values) &&
+           date_parse(history_text(values, "expires"), out_date);
 }
 
 enum status lapse_recover(struct node *node, const struct change *row)

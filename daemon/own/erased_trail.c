@@ -5,7 +5,6 @@
 #include "daemon/records/reminders.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
-#include "proto/custody.h"
 
 #include <string.h>
 
@@ -54,40 +53,6 @@ static bool is_proven(struct node *node, const char *chapter, const uint8_t memb
     return reminders_find(node, chapter, member) == REMINDER_PROVEN;
 }
 
-/* The arrival from one of HQ's offers names HQ.  Only the new id shows which dissolved chapter
- * the member came from (R25.9). */
-static void find_dissolved(const struct node *node, const struct trail_stop *stop,
-                           struct trail_stop *former)
-{
-    for (uint32_t i = 0;
-         i < node->feeds->replica.feed_count && strcmp(former->chapter, "hq") == 0; i++) {
-        const struct node_feed *feed = node->feeds->list[i];
-        uint8_t member[ID_SIZE];
-        struct transfer offer;
-
-        if (!feed->replica.revoked)
-            continue;
-        custody_offer(feed->stored.origin, former->member, stop->chapter, &offer);
-        transfer_new_member(&offer, member);
-        if (memcmp(member, stop->member, ID_SIZE) == 0)
-            memcpy(former->chapter, feed->stored.origin, CODE_SIZE);
-    }
-}
-
-/* Go to the membership before `at`.  `known` is that membership, or NULL. */
-static bool go_back(struct node *node, struct trail_stop *at, const struct trail_stop *known)
-{
-    struct trail_stop former;
-
-    if (known != NULL)
-        former = *known;
-    else if (trail_follow(node, RECORD_ARRIVAL, at, &former) != OK)
-        return false;
-    find_dissolved(node, at, &former);
-    *at = former;
-    return true;
-}
-
 /* Check whether the chapter's feed has the proof, in a state that HQ did not hold when it
  * revoked the chapter.  That state is about to be replaced. */
 static bool is_proven_beyond_end(struct node *node, const struct trail_stop *stop)
@@ -100,8 +65,7 @@ static bool is_proven_beyond_end(struct node *node, const struct trail_stop *sto
            mp_map_get(value, "proof").size != 0;
 }
 
-bool erased_trail_was_forgotten(struct node *node, const struct trail_stop *stop,
-                                const struct trail_stop *former)
+bool erased_trail_was_forgotten(struct node *node, const struct trail_stop *stop)
 {
     struct trail_stop at = *stop;
 
@@ -110,7 +74,7 @@ bool erased_trail_was_forgotten(struct node *node, const struct trail_stop *stop
             (is_revoked(node, at.chapter) &&
              (is_proven(node, "hq", at.member) || is_proven_beyond_end(node, &at))))
             return true;
-        if (!go_back(node, &at, i == 0 ? former : NULL))
+        if (!trail_go_back(node, &at))
             return false;
     }
     return false;
@@ -121,7 +85,7 @@ enum status erased_trail_remind(struct node *node, const uint8_t member[ID_SIZE]
     struct trail_stop at = trail_here(node, member);
     enum status status = OK;
 
-    for (int i = 0; i < TRAIL_STOPS_MAX && status == OK && go_back(node, &at, NULL); i++) {
+    for (int i = 0; i < TRAIL_STOPS_MAX && status == OK && trail_go_back(node, &at); i++) {
         struct reminder reminder = { .weight = REMINDER_CLAIMED, .unpublished = true };
         const bool stays = is_member(node, &at);
         struct trail_stop earlier;

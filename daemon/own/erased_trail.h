@@ -12,10 +12,8 @@
 /* Check whether the membership is erased.  A revoked chapter cannot pass an erasure on, so for
  * such a chapter the later memberships count too. */
 bool erased_trail_covers(struct node *node, const struct trail_stop *stop);
-/* Check whether the membership `stop` stems from one whose erasure was forgotten.  `former` is
- * the membership before it, or NULL to read that from the arrival. */
-bool erased_trail_was_forgotten(struct node *node, const struct trail_stop *stop,
-                                const struct trail_stop *former);
+/* Check whether the membership `stop` stems from one whose erasure was forgotten. */
+bool erased_trail_was_forgotten(struct node *node, const struct trail_stop *stop);
 /* Keep a reminder for each former chapter of a member whom this node erases, in case that
  * chapter is revoked before it has passed the erasure on. */
 enum status erased_trail_remind(struct node *node, const uint8_t member[ID_SIZE]) MUST_CHECK;

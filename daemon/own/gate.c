@@ -5,6 +5,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/expected.h"
 #include "daemon/own/import_lock.h"
+#include "daemon/own/member_index.h"
 #include "daemon/own/membership.h"
 #include "daemon/own/numbers.h"
 #include "daemon/own/returns.h"
@@ -77,7 +78,7 @@ static enum status store(struct node *node, const struct write_op *op, const cha
 {
     enum status status = write_admitted(node, op, who, published, result);
 
-    if (status != OK || (status = numbers_note(node, op, result->id)) != OK)
+    if (status != OK || (status = member_index_note(node, op, result->id)) != OK)
         return status;
     import_lock_note(node, op, result->id);
     return returns_note(node, op);

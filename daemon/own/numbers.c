@@ -1,30 +1,18 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* numbers.c - Index the members by number, and decide who gets a number that is in use. */
+/* numbers.c - Decide who gets a number that is in use. */
 #include "daemon/own/numbers.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
+#include "daemon/own/member_index.h"
 #include "daemon/own/membership.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/fingerprint.h"
-#include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
-#include "daemon/turn/turn.h"
 #include "proto/spelling.h"
 #include "proto/text_key.h"
 
 #include <stdio.h>
 #include <string.h>
-
-#define OUTDATED_MIN 4096 /* fewer outdated entries are not worth a new index */
-
-/* --- the index ---------------------------------------------------------------------------- */
-
-void numbers_done(struct numbers *numbers)
-{
-    id_table_done(&numbers->table);
-    numbers->generation = 0;
-    numbers->outdated = 0;
-}
 
 static struct slice trimmed(struct slice text)
 {
@@ -36,147 +24,28 @@ static struct slice number_of(const struct slice values[TIERS_ALL])
     return trimmed(history_text(values, "external_id"));
 }
 
-static enum status add(struct numbers *numbers, struct slice number, const uint8_t id[ID_SIZE])
-{
-    _Static_assert(sizeof(struct text_key) == ID_SIZE, "add");
-    if (number.size == 0)
-        return OK;
-    const struct text_key key = text_key_of(number);
-    return id_table_add(&numbers->table, (const uint8_t *)&key, id);
-}
-
-/* Return false if the record lacks a name or an address. */
-static bool person_of(const struct slice values[TIERS_ALL], struct text_key *out_key)
-{
-    const struct slice name = history_text(values, "name");
-    const struct slice email = history_text(values, "email");
-
-    return name.size != 0 && email.size != 0 && text_key_name(name, &out_key->high) &&
-           text_key_normalised(email, &out_key->low);
-}
-
-static enum status add_person(struct numbers *numbers, const struct slice values[TIERS_ALL],
-                              const uint8_t id[ID_SIZE])
-{
-    struct text_key key;
-
-    return numbers->with_people && person_of(values, &key)
-               ? id_table_add(&numbers->table, (const uint8_t *)&key, id)
-               : OK;
-}
-
-static enum status read_values(struct node *node, const struct change *member,
-                               struct slice out[TIERS_ALL])
-{
-    enum status status;
-
-    memcpy(out, member->value, sizeof member->value);
-    out[TIER_CHAPTER] = SLICE_NONE;
-    status = store_get_private(&node->turn->txn, member->id, &out[TIER_CHAPTER]);
-    return status == NOT_FOUND ? OK : status;
-}
-
-static enum status read_member(struct node *node, const uint8_t id[ID_SIZE],
-                               struct slice out[TIERS_ALL])
-{
-    struct change member;
-    const enum status status =
-        typed_records_read(node, node->feeds->own, RECORD_MEMBER, id, &member);
-
-    return status == OK ? read_values(node, &member, out) : status;
-}
-
-static enum status update(struct node *node)
-{
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
-    struct numbers *numbers = node->numbers;
-    struct slice values[TIERS_ALL];
-    struct change row;
-    enum status status;
-
-    if (generation == 0 ||
-        (numbers->generation == generation && numbers->epoch == feeds_own_mark(node)->epoch &&
-         numbers->commits_failed == node->turn->counters.commits_failed))
-        return OK;
-    numbers_done(numbers);
-    status = store_cursor_open(&node->turn->txn, generation, TIERS_BOTH, 0, &cursor);
-    while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK)
-        if (row.type == RECORD_MEMBER && (status = read_values(node, &row, values)) == OK &&
-            (status = add_person(numbers, values, row.id)) == OK)
-            status = add(numbers, number_of(values), row.id);
-    if (status != NOT_FOUND)
-        return status;
-    numbers->generation = generation;
-    numbers->epoch = feeds_own_mark(node)->epoch;
-    numbers->commits_failed = node->turn->counters.commits_failed;
-    return OK;
-}
-
-enum status numbers_find(struct node *node, struct slice number, const uint8_t *except,
+enum status numbers_find(struct node *node, struct slice fields, const uint8_t *except,
                          uint8_t out_id[ID_SIZE])
 {
-    const struct id_entry *entry = NULL;
-    struct slice values[TIERS_ALL];
-    enum status status;
+    struct member_search search;
 
-    if ((number = trimmed(number)).size == 0)
-        return NOT_FOUND;
-    if ((status = turn_read(node) == NULL ? node->turn->error : update(node)) != OK)
-        return status;
-    const struct text_key key = text_key_of(number);
-    while ((entry = id_table_next(&node->numbers->table, (const uint8_t *)&key, entry)) !=
-           NULL) {
-        if (except != NULL && memcmp(entry->id, except, ID_SIZE) == 0)
-            continue;
-        status = read_member(node, entry->id, values);
-        if (status == OK && slice_equal(number_of(values), number)) {
-            memcpy(out_id, entry->id, ID_SIZE);
-            return OK;
+    member_index_search(node, BY_NUMBER, fields, &search);
+    while (member_index_next(&search))
+        if (except == NULL || memcmp(search.member.id, except, ID_SIZE) != 0) {
+            memcpy(out_id, search.member.id, ID_SIZE);
+            break;
         }
-        if (status != OK && status != NOT_FOUND)
-            return status;
-    }
-    return NOT_FOUND;
+    return search.status;
 }
 
-/* Return the number that a put gives to its member, unless the member has it already. */
-static struct slice new_number(struct write_scratch *scratch)
+/* Check whether a put gives its member a number that they do not have already. */
+static bool gives_number(struct write_scratch *scratch)
 {
     const struct field_edit edit = fields_edit(scratch, "external_id");
-    const struct slice number = trimmed(edit.text);
 
-    return fields_is_present(scratch) && slice_equal(number, trimmed(edit.old)) ? SLICE_NONE
-                                                                                : number;
+    return edit.text.size != 0 &&
+           !(fields_is_present(scratch) && slice_equal(trimmed(edit.text), trimmed(edit.old)));
 }
-
-enum status numbers_note(struct node *node, const struct write_op *op,
-                         const uint8_t id[ID_SIZE])
-{
-    struct write_scratch *scratch = &node->batch->scratch;
-    struct numbers *numbers = node->numbers;
-
-    if (op->erases || op->recovered != NULL ||
-        numbers->outdated > OUTDATED_MIN + numbers->table.count / 2)
-        numbers_done(numbers);
-    if (numbers->generation == 0)
-        return OK;
-    const struct slice number = op->remove ? SLICE_NONE : new_number(scratch);
-    numbers->outdated += op->remove || (number.size != 0 && fields_is_present(scratch));
-    if (numbers->with_people && !op->remove &&
-        (fields_edit(scratch, "name").given || fields_edit(scratch, "email").given)) {
-        const struct slice values[TIERS_ALL] = { fields_value(scratch, TIER_FEDERATION),
-                                                 fields_value(scratch, TIER_HQ),
-                                                 fields_value(scratch, TIER_CHAPTER) };
-
-        numbers->outdated += fields_is_present(scratch);
-        if (add_person(numbers, values, id) != OK)
-            return NO_MEMORY;
-    }
-    return add(numbers, number, id);
-}
-
-/* --- the rule ----------------------------------------------------------------------------- */
 
 static uint64_t phone_of(const struct slice values[TIERS_ALL])
 {
@@ -190,10 +59,9 @@ enum status numbers_judge(struct node *node, const uint8_t holder[ID_SIZE], stru
 {
     const struct slice given[TIERS_ALL] = { fields };
     struct slice stored[TIERS_ALL];
-    const enum status status = read_member(node, holder, stored);
 
-    if (status != OK)
-        return status;
+    if (!typed_records_get_member(node, holder, stored))
+        return STORE_DAMAGED;
     const struct fingerprint a = fingerprint_of(node, given);
     const struct fingerprint b = fingerprint_of(node, stored);
     const uint64_t phone = phone_of(given);
@@ -227,33 +95,18 @@ static enum status find_twin(struct node *node, const struct write_op *op,
                              uint8_t out_id[ID_SIZE])
 {
     const struct slice given[TIERS_ALL] = { op->fields };
-    const struct id_entry *entry = NULL;
-    struct text_key keys[2];
-    enum status status;
+    struct member_search search;
 
-    if (!person_of(given, &keys[0]))
-        return NOT_FOUND;
-    if (!node->numbers->with_people)
-        numbers_done(node->numbers);
-    node->numbers->with_people = true;
-    if ((status = update(node)) != OK)
-        return status;
-    while ((entry = id_table_next(&node->numbers->table, (const uint8_t *)keys, entry)) !=
-           NULL) {
-        struct slice values[TIERS_ALL];
-        struct change member;
-
-        if ((op->other_than == NULL || memcmp(op->other_than, entry->id, ID_SIZE) != 0) &&
-            typed_records_get(node, node->feeds->own, RECORD_MEMBER, entry->id, &member) &&
-            member.seq > node->batch->scratch.old_seq &&
-            read_values(node, &member, values) == OK && person_of(values, &keys[1]) &&
-            memcmp(&keys[0], &keys[1], sizeof *keys) == 0 &&
-            (number_of(values).size == 0 || number_of(given).size == 0)) {
-            memcpy(out_id, entry->id, ID_SIZE);
-            return OK;
+    member_index_search(node, BY_PERSON, op->fields, &search);
+    while (member_index_next(&search))
+        if ((op->other_than == NULL ||
+             memcmp(op->other_than, search.member.id, ID_SIZE) != 0) &&
+            search.member.seq > node->batch->scratch.old_seq &&
+            (number_of(search.values).size == 0 || number_of(given).size == 0)) {
+            memcpy(out_id, search.member.id, ID_SIZE);
+            break;
         }
-    }
-    return NOT_FOUND;
+    return search.status;
 }
 
 static enum status check_number(struct node *node, const struct write_op *op,
@@ -262,9 +115,9 @@ static enum status check_number(struct node *node, const struct write_op *op,
     struct write_scratch *scratch = &node->batch->scratch;
     const bool is_new = !fields_is_present(scratch);
     enum numbers_claim claim = CLAIM_NEWCOMER;
-    enum status status = op->shares_number ? NOT_FOUND
-                                           : numbers_find(node, new_number(scratch), NULL,
-                                                          result->number_holder);
+    enum status status = op->shares_number || !gives_number(scratch)
+                             ? NOT_FOUND
+                             : numbers_find(node, op->fields, NULL, result->number_holder);
 
     if (status == OK && is_new)
         status = numbers_judge(node, result->number_holder, op->fields, &claim);

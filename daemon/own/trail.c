@@ -6,6 +6,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/custody.h"
 #include "proto/transfer.h"
 
 #include <sodium.h>
@@ -70,12 +71,10 @@ enum status trail_put(struct node *node, enum record_type type, const uint8_t me
 
 enum status trail_depart(struct node *node, const struct transfer *transfer)
 {
+    const struct trail_stop later = trail_after(transfer);
     struct trail_stop former;
-    struct trail_stop later;
     enum status status;
 
-    memcpy(later.chapter, transfer->to, CODE_SIZE);
-    transfer_new_member(transfer, later.member);
     status = put(node, RECORD_DEPARTURE, transfer->member, later, true,
                  trail_follow(node, RECORD_ARRIVAL, &later, &former) == OK ? END_ARRIVED
                                                                            : END_UNKNOWN,
@@ -164,11 +163,74 @@ enum status trail_is_member(struct node *node, const struct trail_stop *stop,
     return status == NOT_FOUND ? OK : status;
 }
 
-struct trail_stop trail_here(const struct node *node, const uint8_t member[ID_SIZE])
-{
-    struct trail_stop stop;
+/* --- memberships that follow from ids ----------------------------------------------------- */
 
-    memcpy(stop.chapter, node->self->code, CODE_SIZE);
+struct trail_stop trail_at(const char *chapter, const uint8_t member[ID_SIZE])
+{
+    struct trail_stop stop = { .chapter = "" };
+
+    (void)slice_copy_text(slice_of_text(chapter), stop.chapter, CODE_SIZE);
     memcpy(stop.member, member, ID_SIZE);
     return stop;
+}
+
+struct trail_stop trail_here(const struct node *node, const uint8_t member[ID_SIZE])
+{
+    return trail_at(node->self->code, member);
+}
+
+struct trail_stop trail_after(const struct transfer *transfer)
+{
+    uint8_t member[ID_SIZE];
+
+    transfer_new_member(transfer, member);
+    return trail_at(transfer->to, member);
+}
+
+struct trail_stop trail_after_transfer(const struct trail_stop *former, const char *to)
+{
+    struct transfer transfer = { .seq = 0 };
+
+    memcpy(transfer.from, former->chapter, CODE_SIZE);
+    (void)slice_copy_text(slice_of_text(to), transfer.to, CODE_SIZE);
+    memcpy(transfer.member, former->member, ID_SIZE);
+    transfer_derive_id(&transfer, 0);
+    return trail_after(&transfer);
+}
+
+struct trail_stop trail_after_offer(const struct trail_stop *former, const char *to)
+{
+    struct transfer offer;
+
+    custody_offer(former->chapter, former->member, to, &offer);
+    return trail_after(&offer);
+}
+
+bool trail_find_dissolved(const struct node *node, const struct trail_stop *stop,
+                          struct trail_stop *former)
+{
+    if (strcmp(former->chapter, "hq") != 0)
+        return false;
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        const struct node_feed *feed = node->feeds->list[i];
+        const struct trail_stop dissolved = trail_at(feed->stored.origin, former->member);
+
+        if (feed->replica.revoked && memcmp(trail_after_offer(&dissolved, stop->chapter).member,
+                                            stop->member, ID_SIZE) == 0) {
+            *former = dissolved;
+            return true;
+        }
+    }
+    return false;
+}
+
+bool trail_go_back(struct node *node, struct trail_stop *stop)
+{
+    struct trail_stop former;
+
+    if (trail_follow(node, RECORD_ARRIVAL, stop, &former) != OK)
+        return false;
+    (void)trail_find_dissolved(node, stop, &former);
+    *stop = former;
+    return true;
 }

@@ -4,8 +4,8 @@
  * The records of a transfer are removed when it ends.  Each of the two chapters then keeps one
  * small record, an arrival or a departure (R24.12), so that an erasure can follow the person.
  * transfers.c writes them, and erasure/ reads them. */
-#ifndef CHAPTERD_TRANSFERS_TRAIL_H
-#define CHAPTERD_TRANSFERS_TRAIL_H
+#ifndef CHAPTERD_OWN_TRAIL_H
+#define CHAPTERD_OWN_TRAIL_H
 
 #include "proto/record.h"
 
@@ -46,7 +46,22 @@ bool trail_is_forgotten(struct node *node, const struct trail_stop *stop);
 /* Check whether the chapter has the member in its list, in any status. */
 enum status trail_is_member(struct node *node, const struct trail_stop *stop,
                             bool *out_is_member) MUST_CHECK;
+
+struct trail_stop trail_at(const char *chapter, const uint8_t member[ID_SIZE]);
 /* Return a membership in this node's chapter. */
 struct trail_stop trail_here(const struct node *node, const uint8_t member[ID_SIZE]);
+/* Return the membership that results from a transfer. */
+struct trail_stop trail_after(const struct transfer *transfer);
+/* Return the membership that would result from a chapter's first transfer of a member (R24.4),
+ * or from HQ's offer after a dissolution (R25.9).  Neither needs a record. */
+struct trail_stop trail_after_transfer(const struct trail_stop *former, const char *to);
+struct trail_stop trail_after_offer(const struct trail_stop *former, const char *to);
+/* Replace HQ in `former` by the dissolved chapter, if `stop` results from one of HQ's
+ * offers. */
+bool trail_find_dissolved(const struct node *node, const struct trail_stop *stop,
+                          struct trail_stop *former);
+/* Go to the previous membership, also in a dissolved chapter.  Return false if there is
+ * none. */
+bool trail_go_back(struct node *node, struct trail_stop *stop);
 
 #endif

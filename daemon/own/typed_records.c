@@ -57,6 +57,15 @@ bool typed_records_get(struct node *node, uint32_t feed, enum record_type type,
     return typed_records_read(node, feed, type, id, out_record) == OK;
 }
 
+bool typed_records_get_member(struct node *node, const uint8_t id[ID_SIZE],
+                              struct slice out_values[TIERS_ALL])
+{
+    struct change member;
+
+    return typed_records_get(node, node->feeds->own, RECORD_MEMBER, id, &member) &&
+           store_get_values(&node->turn->txn, &member, out_values) == OK;
+}
+
 struct typed_records typed_records_of(struct node *node, uint32_t feed, enum record_type type)
 {
     struct typed_records records = { .node = node, .feed = feed, .type = type };

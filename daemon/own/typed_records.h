@@ -34,6 +34,9 @@ enum status typed_records_read(struct node *node, uint32_t feed, enum record_typ
 /* Do the same as typed_records_read(), but treat an unreadable record as missing. */
 bool typed_records_get(struct node *node, uint32_t feed, enum record_type type,
                        const uint8_t id[ID_SIZE], struct change *out_record);
+/* Get the values of all tiers of one of this chapter's members, in the same way. */
+bool typed_records_get_member(struct node *node, const uint8_t id[ID_SIZE],
+                              struct slice out_values[TIERS_ALL]);
 
 /* Create an id for a record in this node's feed.  Returns TOO_LARGE if the feed already has
  * TYPED_RECORDS_MAX records of that type. */

@@ -64,16 +64,13 @@ enum status gone_note(struct node *node, const uint8_t id[ID_SIZE],
 
 enum status gone_note_row(struct node *node, const struct change *row)
 {
-    struct slice values[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
+    struct slice values[TIERS_ALL];
     enum status status;
 
     if (row->type != RECORD_MEMBER)
         return OK;
-    FOR_TIERS (tier, row->tiers)
-        values[tier] = row->value[tier];
-    status = store_get_private(&node->turn->txn, row->id, &values[TIER_CHAPTER]);
-    return status == OK || status == NOT_FOUND ? gone_note(node, row->id, values, false)
-                                               : status;
+    status = store_get_values(&node->turn->txn, row, values);
+    return status == OK ? gone_note(node, row->id, values, false) : status;
 }
 
 bool gone_any(struct node *node)

@@ -1,27 +1,24 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* addresses.h - Find the member of this chapter who has an offered member's e-mail address.
  *
- * Only HQ's store has an index of addresses.  Accepting transfers therefore begins by reading
- * all members once.  Members who arrive after that are not compared with the rest of their
- * batch. */
+ * Members of one chapter may share an address.  That chapter kept them apart as different
+ * people, so they do not stand in each other's way when they move together. */
 #ifndef CHAPTERD_TRANSFERS_ADDRESSES_H
 #define CHAPTERD_TRANSFERS_ADDRESSES_H
 
-#include "daemon/transfers/state.h"
+#include "daemon/own/member_index.h"
 
-struct node;
+/* Members who move together.  A zeroed struct is nobody. */
+struct companions {
+    const char *from; /* their former chapter */
+    uint64_t
+        since; /* those who arrived after this sequence number may have the same name too */
+};
 
-void addresses_done(struct addresses *addresses);
-/* Read up to `rows` more rows of this node's feed, and set `complete` after the last one. */
-enum status addresses_read(struct node *node, struct addresses *addresses,
-                           size_t rows) MUST_CHECK;
-/* Find a member with the e-mail address in `fields`, preferably one with the same name.  If
- * `family_from` is not NULL, ignore members who came from that chapter and have another name.
- * */
-bool addresses_find(struct node *node, const struct addresses *addresses, struct slice fields,
-                    const char *family_from, uint8_t out_member[ID_SIZE]);
-/* Find a member who has both the e-mail address and the name in `fields`. */
-bool addresses_find_person(struct node *node, const struct addresses *addresses,
-                           struct slice fields, uint8_t out_member[ID_SIZE]);
+/* Find a member other than the companions who has the e-mail address in `fields`.  BY_PERSON
+ * requires the same name, and BY_ADDRESS prefers it.  Return NOT_FOUND if there is none. */
+enum status addresses_find(struct node *node, enum member_key by, struct slice fields,
+                           struct companions companions,
+                           uint8_t out_member[ID_SIZE]) MUST_CHECK;
 
 #endif

@@ -10,15 +10,6 @@
 #include "daemon/transfers/by_member.h"
 #include "daemon/transfers/lost_fields.h"
 
-/* A zeroed struct is ready for addresses_read(). */
-struct addresses {
-    struct id_table table; /* hash of an address -> member's id */
-    uint64_t seq;          /* the last row that was read */
-    bool complete;
-    /* Accepted members who have not arrived yet.  Each needs room in this node's feed. */
-    uint64_t awaited;
-};
-
 /* What this node remembers about another chapter. */
 struct partner {
     uint64_t seen_seq; /* its feed's changes have been examined up to here */
@@ -47,8 +38,9 @@ struct transfers {
     struct schedule schedule;
     struct by_member by_member;
     struct lost_fields lost_fields;
-    struct addresses addresses; /* while a batch is being accepted */
-    int64_t logged_ms;          /* when the present count of log lines began */
+    uint64_t batch_seq; /* of this node's feed when the acceptance of a batch began */
+    uint64_t awaited; /* accepted members who have not arrived yet, and need room in the feed */
+    int64_t logged_ms; /* when the present count of log lines began */
     unsigned logged;
 };
 

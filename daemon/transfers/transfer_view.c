@@ -85,16 +85,12 @@ static bool is_day_near(struct node *node, const char *to)
 /* R25.10: HQ may offer a member without knowing that their chapter has already sent them. */
 static bool was_sent_directly(struct node *node, struct transfer_view *view)
 {
-    struct transfer direct = view->old;
-    uint8_t member[ID_SIZE];
+    const struct trail_stop former = trail_at(view->old.dissolved, view->old.member);
     struct change record;
 
-    if (direct.dissolved[0] == '\0')
-        return false;
-    memcpy(direct.from, direct.dissolved, CODE_SIZE);
-    transfer_derive_id(&direct, 0);
-    transfer_new_member(&direct, member);
-    return has(node, direct.to, RECORD_MEMBER, member, view, &record);
+    return former.chapter[0] != '\0' &&
+           has(node, view->old.to, RECORD_MEMBER,
+               trail_after_transfer(&former, view->old.to).member, view, &record);
 }
 
 /* R25.11: check whether HQ has given the member to someone else, without knowing of the
@@ -251,19 +247,6 @@ static bool get_private(struct node *node, const uint8_t id[ID_SIZE], struct sli
     return status == OK || status == NOT_FOUND;
 }
 
-bool transfer_view_member(struct node *node, const uint8_t id[ID_SIZE],
-                          struct slice out_values[TIERS_ALL])
-{
-    struct change member;
-
-    if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, id, &member))
-        return false;
-    out_values[TIER_FEDERATION] = member.value[TIER_FEDERATION];
-    out_values[TIER_HQ] = member.value[TIER_HQ];
-    out_values[TIER_CHAPTER] = SLICE_NONE;
-    return get_private(node, id, &out_values[TIER_CHAPTER]);
-}
-
 bool transfer_view_lacks_fields(struct node *node, const uint8_t member[ID_SIZE],
                                 const uint8_t record[ID_SIZE])
 {
@@ -272,7 +255,7 @@ bool transfer_view_lacks_fields(struct node *node, const uint8_t member[ID_SIZE]
     struct store_offered recovered;
     struct store_row row;
 
-    if (!transfer_view_member(node, member, values))
+    if (!typed_records_get_member(node, member, values))
         return false;
     if (history_text(values, "name").size == 0)
         return true;

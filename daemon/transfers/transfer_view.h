@@ -35,9 +35,6 @@ bool transfer_walk_next(struct transfer_walk *walk, struct transfer_view *out_vi
 bool transfer_view_of_member(struct node *node, const uint8_t member[ID_SIZE],
                              struct transfer_view *out_view);
 
-/* Get the values of all tiers of one of this chapter's members. */
-bool transfer_view_member(struct node *node, const uint8_t id[ID_SIZE],
-                          struct slice out_values[TIERS_ALL]);
 /* Check whether a recovery has cost one of this chapter's members their fields in tier hq.
  * `record` is the id of the arrival or the offer that was written while they had them. */
 bool transfer_view_lacks_fields(struct node *node, const uint8_t member[ID_SIZE],

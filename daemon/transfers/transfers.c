@@ -33,7 +33,6 @@
 void transfers_done(struct transfers *transfers)
 {
     id_table_done(&transfers->by_member.table);
-    addresses_done(&transfers->addresses);
 }
 
 /* A batch must not push everything else out of the log. */
@@ -409,15 +408,38 @@ enum status transfers_refill(struct node *node, const uint8_t member[ID_SIZE],
         member, &result);
 }
 
+void transfers_count_awaited(struct node *node)
+{
+    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
+    struct transfer transfer;
+    struct change record;
+
+    node->transfers->awaited = 0;
+    while (typed_records_next(&records, &record))
+        node->transfers->awaited += transfer_read(&record, node->self->code, &transfer) &&
+                                    transfer.state == TRANSFER_TAKEN;
+}
+
+static const char *former_chapter(const struct transfer *offer)
+{
+    return offer->dissolved[0] != '\0' ? offer->dissolved : offer->from;
+}
+
+struct companions transfers_companions(const struct node *node, const struct transfer *offer,
+                                       const struct transfer_acceptance *how)
+{
+    return (struct companions){ how->families ? former_chapter(offer) : NULL,
+                                node->transfers->batch_seq };
+}
+
 /* R24.21 */
 static bool was_erased(struct node *node, const struct transfer *offer)
 {
-    struct trail_stop here = trail_here(node, offer->member);
-    struct trail_stop former = here;
+    const struct trail_stop here = trail_after(offer);
+    struct trail_stop former = trail_at(offer->from, offer->member);
 
-    memcpy(former.chapter, offer->from, CODE_SIZE);
-    transfer_new_member(offer, here.member);
-    return erased_trail_was_forgotten(node, &here, &former);
+    (void)trail_find_dissolved(node, &here, &former);
+    return erased_trail_was_forgotten(node, &here) || erased_trail_was_forgotten(node, &former);
 }
 
 static enum status take_in(struct node *node, const struct transfer_view *view,
@@ -439,14 +461,14 @@ static enum status take_in(struct node *node, const struct transfer_view *view,
         return answer(node, view, TRANSFER_REFUSED, WHY_DECLINED);
     transfer_new_member(&view->old, member);
     if (view->lacks_fields ||
-        (transfer_view_member(node, member, values) && values[TIER_HQ].size <= 1))
+        (typed_records_get_member(node, member, values) && values[TIER_HQ].size <= 1))
         status = transfers_refill(node, member, op.fields);
     else if (!view->is_at_new && (status = write_member(node, op, member, result)) == REFUSED)
         return answer(node, view, TRANSFER_REFUSED, WHY_UNFIT);
     if (status != OK || (status = answer(node, view, TRANSFER_ARRIVED, WHY_NONE)) != OK)
         return status;
     /* The member may arrive while the rest of the batch is being accepted. */
-    node->transfers->addresses.awaited -= node->transfers->addresses.awaited != 0;
+    node->transfers->awaited -= node->transfers->awaited != 0;
     memcpy(former.chapter, view->old.from, CODE_SIZE);
     memcpy(former.member, view->old.member, ID_SIZE);
     status = trail_put(node, RECORD_ARRIVAL, member, &former);
@@ -487,17 +509,19 @@ enum status transfers_accept(struct node *node, const struct transfer_view *view
         return refuse(result, "this person was erased, and the offer comes from older data; it "
                               "will be withdrawn");
     transfer_new_member(&view->old, member);
-    if ((status = usage_after(node, how->addresses->awaited, &usage)) != OK ||
+    if ((status = usage_after(node, node->transfers->awaited, &usage)) != OK ||
         (status = write_member(node, op, member, result)) != OK)
         return status;
     taken.new.merges = how->into != NULL;
     if (taken.new.merges)
         memcpy(taken.new.into, how->into, ID_SIZE);
-    else if (!how->again && addresses_find(node, how->addresses, op.fields,
-                                           how->families ? view->old.from : NULL, result->id))
-        return EXISTS;
+    else if (!how->again &&
+             (status = addresses_find(node, BY_ADDRESS, op.fields,
+                                      transfers_companions(node, &view->old, how),
+                                      result->id)) != NOT_FOUND)
+        return status == OK ? EXISTS : turn_check(node, status);
     if ((status = answer(node, &taken, TRANSFER_TAKEN, WHY_NONE)) == OK)
-        how->addresses->awaited++;
+        node->transfers->awaited++;
     return status;
 }
 

@@ -8,6 +8,7 @@
 #define CHAPTERD_TRANSFERS_TRANSFERS_H
 
 #include "daemon/transfers/addresses.h"
+#include "daemon/transfers/state.h"
 
 struct node;
 struct write_result;
@@ -23,8 +24,7 @@ struct transfer_offer {
 struct transfer_acceptance {
     bool again;    /* also a person who was erased here, or whose e-mail address is in use */
     bool families; /* members from one chapter may share an address if their names differ */
-    const uint8_t *into;         /* the member with whom to merge the person, or NULL */
-    struct addresses *addresses; /* must be complete */
+    const uint8_t *into; /* the member with whom to merge the person, or NULL */
 };
 
 void transfers_done(struct transfers *transfers);
@@ -38,6 +38,12 @@ bool transfers_ever(struct node *node);
  * id, including that of a member who is back or has been erased. */
 enum status transfers_destination(struct node *node, const uint8_t member[ID_SIZE],
                                   char out_chapter[CODE_SIZE]) MUST_CHECK;
+
+/* Count the members who are on their way here.  Call this before a series of acceptances. */
+void transfers_count_awaited(struct node *node);
+/* Return the members who may share an address with the offered one. */
+struct companions transfers_companions(const struct node *node, const struct transfer *offer,
+                                       const struct transfer_acceptance *how);
 
 /* Check whether a transfer may leave the field out. */
 bool transfers_may_leave_out(struct slice field);

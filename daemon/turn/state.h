@@ -35,7 +35,7 @@ struct jobs;
 struct retained;
 struct lapse;
 struct lapse_survey;
-struct numbers;
+struct member_index;
 struct import_lock;
 struct links;
 struct day_start;
@@ -111,7 +111,7 @@ struct node {
     struct rotation *rotation;
     struct last_backup *last_backup;
     struct lapse_survey *lapse_survey;
-    struct numbers *numbers;
+    struct member_index *member_index;
     struct import_lock *import_lock;
     struct lapse *lapse;
     struct tag_example *tag_example;

@@ -179,8 +179,7 @@ static void survey(struct node *node, uint32_t feed, struct preview *preview)
     whereabouts_list_receivers(node, &receivers);
     while (txn != NULL && store_next_id(txn, generation, after, id) == OK) {
         struct slice values[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
-        const struct trail_stop here =
-            whereabouts_stop(node->feeds->list[feed]->stored.origin, id);
+        const struct trail_stop here = trail_at(node->feeds->list[feed]->stored.origin, id);
         struct trail_stop there;
         struct change member;
         bool moved = false;

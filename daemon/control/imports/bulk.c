@@ -107,7 +107,7 @@ void bulk_write_name(struct node *node, struct mp_writer *writer, const uint8_t 
 {
     struct slice values[TIERS_ALL];
     const struct slice name =
-        transfer_view_member(node, id, values) ? history_text(values, "name") : SLICE_NONE;
+        typed_records_get_member(node, id, values) ? history_text(values, "name") : SLICE_NONE;
 
     value_write_key_text(writer, "name", name.size <= LISTED_NAME_MAX ? name : SLICE_NONE);
 }

@@ -73,8 +73,8 @@ static struct slice first_name(struct node *node, struct store_txn *txn,
         erased_find(node, ERASED_ID, slice_of(entry.id, ID_SIZE), &erased) != OK ||
         erased != ERASED_NOT)
         return SLICE_NONE;
-    return history_text(transfer_view_member(node, entry.id, values) ? values : entry.before,
-                        "name");
+    return history_text(
+        typed_records_get_member(node, entry.id, values) ? values : entry.before, "name");
 }
 
 static void write_bulk(struct node *node, struct store_txn *txn, const struct import *record,

@@ -8,10 +8,10 @@
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/operation.h"
 #include "daemon/control/search/lookup.h"
-#include "daemon/control/search/search_index.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/members/authors.h"
+#include "daemon/own/member_index.h"
 #include "daemon/own/numbers.h"
 #include "daemon/records/removals.h"
 #include "daemon/turn/feeds.h"
@@ -25,7 +25,6 @@ struct save {
     struct request *request;
     struct write_op op;                /* without an id, it creates a member */
     char version[RECORD_VERSION_SIZE]; /* of the member who was found */
-    struct traits traits;              /* of the new fields */
     uint8_t holder[ID_SIZE];           /* of the external id */
     unsigned warnings;
 };
@@ -61,16 +60,6 @@ static enum status find_by_id(struct save *save, struct store_txn *txn)
                           "that member belongs to the chapter %s", feed->replica.feed.origin);
 }
 
-/* Check for a member who was entered without an external id, but is certainly this person. */
-static bool is_same_person(const struct save *save, const struct traits *stored)
-{
-    const uint64_t *given = save->traits.keys;
-
-    return stored->keys[TRAIT_EXTERNAL_ID] == 0 && given[TRAIT_EMAIL] != 0 &&
-           given[TRAIT_NAME] != 0 && stored->keys[TRAIT_EMAIL] == given[TRAIT_EMAIL] &&
-           stored->keys[TRAIT_NAME] == given[TRAIT_NAME];
-}
-
 /* Never guess among several members. */
 static enum status refuse_two(const struct save *save, const uint8_t one[ID_SIZE],
                               const uint8_t other[ID_SIZE], const char *shared)
@@ -83,27 +72,25 @@ static enum status refuse_two(const struct save *save, const uint8_t one[ID_SIZE
                          "the members %s and %s both have this %s", ids[0], ids[1], shared);
 }
 
+/* Find a member who was entered without an external id, but is certainly this person. */
 static enum status find_by_address(struct save *save)
 {
     struct node *node = save->request->node;
-    struct lookup lookup = { .node = node, .feed = node->feeds->own, .trait = TRAIT_EMAIL };
+    struct member_search search;
     struct found_member member;
-    bool complete;
-    enum status status = search_index_await(save->request, lookup.feed, &complete);
+    uint8_t number[ID_SIZE];
 
-    if (status != OK)
-        return status;
-    if (!traits_of_fields(save->op.fields, &save->traits))
-        return NO_MEMORY;
-    lookup.key = save->traits.keys[TRAIT_EMAIL];
-    while ((status = lookup_next(&lookup, &member)) == OK) {
-        if (!is_same_person(save, &lookup.traits))
+    member_index_search(node, BY_PERSON, save->op.fields, &search);
+    while (member_index_next(&search)) {
+        if (member_index_key(BY_NUMBER, search.values, number))
             continue;
-        if (save->op.has_id)
-            return refuse_two(save, save->op.id, member.change.id, "name and e-mail address");
-        choose(save, &member);
+        if (save->op.has_id && memcmp(save->op.id, search.member.id, ID_SIZE) != 0)
+            return refuse_two(save, save->op.id, search.member.id, "name and e-mail address");
+        if ((search.status = lookup_by_id(node, node->feeds->own, search.member.id, &member)) ==
+            OK)
+            choose(save, &member);
     }
-    return status == NOT_FOUND ? OK : request_store_error(save->request, status);
+    return search.status == NOT_FOUND ? OK : request_store_error(save->request, search.status);
 }
 
 /* Check whether the client names a version, and has therefore seen the member as stored. */
@@ -131,9 +118,10 @@ static enum status find_by_external_id(struct save *save)
                               "external_id: is required");
     save->op.listed = true;
     save->op.age = names_version(request) ? AGE_CURRENT : AGE_UNKNOWN;
-    if ((status = numbers_find(node, number, NULL, save->holder)) == NOT_FOUND)
+    if ((status = numbers_find(node, save->op.fields, NULL, save->holder)) == NOT_FOUND)
         return find_by_address(save);
-    if (status == OK && (status = numbers_find(node, number, save->holder, second)) == OK)
+    if (status == OK &&
+        (status = numbers_find(node, save->op.fields, save->holder, second)) == OK)
         return refuse_two(save, save->holder, second, "external id");
     if (status != NOT_FOUND ||
         (status = numbers_judge(node, save->holder, save->op.fields, &claim)) != OK ||

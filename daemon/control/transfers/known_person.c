@@ -33,7 +33,7 @@ static enum status suggest_merge(struct request *request, const struct transfer_
     char id[UUID_TEXT_SIZE];
 
     (void)transfer_view_fields(request->node, view, buffer, &offered[0]);
-    (void)transfer_view_member(request->node, member, here);
+    (void)typed_records_get_member(request->node, member, here);
     uuid_format(member, id);
     return request_refuse(
         request, REFUSAL("email-taken"), REFUSED,
@@ -63,9 +63,12 @@ enum status known_person_accept(struct request *request, const struct transfer_v
     enum status status;
 
     if (merges && transfer_view_fields(node, view, buffer, &fields)) {
-        if (how.families ? addresses_find_person(node, how.addresses, fields, keep)
-                         : addresses_find(node, how.addresses, fields, NULL, keep))
+        status = addresses_find(node, how.families ? BY_PERSON : BY_ADDRESS, fields,
+                                transfers_companions(node, &view->old, &how), keep);
+        if (status == OK)
             how.into = keep;
+        else if (status != NOT_FOUND)
+            return request_store_error(request, status);
         else if (!how.families)
             return refuse_unknown(request);
     }
@@ -93,17 +96,17 @@ enum status known_person_accept(struct request *request, const struct transfer_v
 enum status known_person_plan(struct request *request, const struct transfer_view *view,
                               struct merge *merge, struct write_result *out_result)
 {
-    CLEANUP(addresses_done) struct addresses addresses = { .seq = 0 };
     struct node *node = request->node;
     uint8_t buffer[TRANSFER_PLAIN_MAX];
     uint8_t keep[ID_SIZE];
     struct slice fields;
-    const enum status status = addresses_read(node, &addresses, SIZE_MAX);
+    const enum status status =
+        transfer_view_fields(node, view, buffer, &fields)
+            ? addresses_find(node, BY_ADDRESS, fields, (struct companions){ 0 }, keep)
+            : NOT_FOUND;
 
     if (status != OK)
-        return request_store_error(request, status);
-    if (!transfer_view_fields(node, view, buffer, &fields) ||
-        !addresses_find(node, &addresses, fields, NULL, keep))
-        return refuse_unknown(request);
+        return status == NOT_FOUND ? refuse_unknown(request)
+                                   : request_store_error(request, status);
     return merge_plan_arrival(node, merge, keep, fields, out_result);
 }

@@ -97,7 +97,7 @@ static enum status check_member(struct request *request, const struct transfer_o
     struct slice values[TIERS_ALL];
     char quoted[CONTROL_QUOTE_SIZE];
 
-    if (!transfer_view_member(request->node, ARGUMENT(request, id)->id, values))
+    if (!typed_records_get_member(request->node, ARGUMENT(request, id)->id, values))
         return not_a_member(request);
     for (size_t i = 0; i < offer->without_count; i++)
         if (!is_known_field(request->node, values, offer->without[i]))
@@ -303,7 +303,7 @@ static void examine(struct offer_batch *batch)
 {
     struct request *request = batch->request;
     struct slice values[TIERS_ALL];
-    const bool is_member = transfer_view_member(request->node, batch->id, values);
+    const bool is_member = typed_records_get_member(request->node, batch->id, values);
     enum status status;
 
     if (!is_member && ARGUMENT(request, all)->flag)
@@ -313,7 +313,7 @@ static void examine(struct offer_batch *batch)
     batch->already += status == EXISTS;
     if (status != OK && status != EXISTS) /* a write may have moved the values */
         transfer_reply_skip(request, &batch->skipped, batch->id,
-                            transfer_view_member(request->node, batch->id, values)
+                            typed_records_get_member(request->node, batch->id, values)
                                 ? history_text(values, "name")
                                 : SLICE_NONE);
 }

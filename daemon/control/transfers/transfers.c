@@ -146,9 +146,7 @@ static bool find(struct node *node, const uint8_t id[ID_SIZE], struct transfer_v
 
 enum status control_transfers_answer(struct request *request, struct mp_writer *writer)
 {
-    CLEANUP(addresses_done) struct addresses addresses = { .seq = 0 };
-    const struct transfer_acceptance how = { .again = ARGUMENT(request, confirm)->flag,
-                                             .addresses = &addresses };
+    const struct transfer_acceptance how = { .again = ARGUMENT(request, confirm)->flag };
     struct write_result result = { .status = OK };
     enum answer answer = ANSWER_REFUSE;
     struct transfer_view view;
@@ -160,9 +158,8 @@ enum status control_transfers_answer(struct request *request, struct mp_writer *
     if (!find(request->node, ARGUMENT(request, id)->id, &view))
         return request_refuse(request, REFUSAL("transfer-settled"), NOT_FOUND, TRANSFERS_LISTER,
                               "no transfer from or to this chapter has that id");
-    if (answer == ANSWER_ACCEPT &&
-        (status = addresses_read(request->node, &addresses, SIZE_MAX)) != OK)
-        return request_store_error(request, status);
+    if (answer == ANSWER_ACCEPT)
+        transfers_count_awaited(request->node);
     lost = answer == ANSWER_WITHDRAW && transfers_is_lost(request->node, &view);
     status = answer == ANSWER_WITHDRAW
                  ? withdraw(request, &view)
@@ -255,33 +252,25 @@ static void answer_page(struct request *request, struct answers *answers,
         }
 }
 
-/* The first requests of an acceptance only read this chapter's addresses. */
 enum status control_transfers_answer_all(struct request *request, struct mp_writer *writer)
 {
-    struct addresses *addresses = &request->node->transfers->addresses;
+    struct node *node = request->node;
     CLEANUP(answers_done)
     struct answers answers = { .how = { .again = ARGUMENT(request, confirm)->flag,
-                                        .families = true,
-                                        .addresses = addresses } };
+                                        .families = true } };
     struct transfer_walk walk;
     enum status status;
 
     if ((status = read_answer(request, &answers.answer)) != OK ||
         (status = transfer_reply_walk(request, &walk)) != OK)
         return status;
-    const bool accepts = answers.answer == ANSWER_ACCEPT;
-
     request->ops = TRANSFERS_PER_REQUEST;
     listing_init(&answers.skipped);
-    if (accepts && !ARGUMENT(request, cursor)->given)
-        addresses_done(addresses);
-    if (accepts && !addresses->complete &&
-        (status = addresses_read(request->node, addresses, CONTROL_VISITS_MAX)) != OK)
-        return request_store_error(request, status);
-    if (!accepts || addresses->complete)
-        answer_page(request, &answers, &walk);
-    if (accepts && walk.records.feed == NO_PEER)
-        addresses_done(addresses);
+    if (!ARGUMENT(request, cursor)->given || node->transfers->batch_seq == 0) {
+        node->transfers->batch_seq = feeds_own_mark(node)->seq;
+        transfers_count_awaited(node);
+    }
+    answer_page(request, &answers, &walk);
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "answered", answers.answered);
     mp_write_key_bool(writer, "behind", answers.behind);

@@ -22,6 +22,20 @@ enum status store_get_private(struct store_txn *txn, const uint8_t id[ID_SIZE],
     return table_get(txn, TABLE_PRIVATE, slice_of(id, ID_SIZE), out_map);
 }
 
+enum status store_get_values(struct store_txn *txn, const struct change *row,
+                             struct slice out_values[TIERS_ALL])
+{
+    struct slice local = SLICE_NONE;
+    const enum status status = store_get_private(txn, row->id, &local);
+
+    if (status != OK && status != NOT_FOUND)
+        return status;
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
+        out_values[tier] = row->tiers & 1u << tier ? row->value[tier] : SLICE_NONE;
+    out_values[TIER_CHAPTER] = local;
+    return OK;
+}
+
 enum status store_put_private(struct store_txn *txn, const uint8_t id[ID_SIZE],
                               struct slice map)
 {
