@@ -39,7 +39,9 @@ int custody_rank(struct slice entry)
 {
     struct roster_entry read;
 
-    return roster_entry_read(entry, &read) == OK ? custody_rank_of(&read) : 0;
+    return roster_entry_read(entry, &read) == OK && read.state == CHAPTER_REVOKED
+               ? 1 + custody_rank_of(&read)
+               : 0;
 }
 
 void custody_offer(const char *dissolved, const uint8_t member[ID_SIZE], const char *to,

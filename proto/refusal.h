@@ -13,7 +13,8 @@ struct refusal {
     const char *cause; /* a string literal, such as "too-long" */
     const char *field; /* the field or argument whose value is wrong */
     const char *chapter;
-    const char *date; /* YYYY-MM-DD */
+    const char *date;   /* YYYY-MM-DD */
+    const char *member; /* an id */
     uint64_t limit;
 };
 

@@ -103,11 +103,14 @@ void transfer_write(struct mp_writer *writer, const struct transfer *transfer,
         has_box(transfer) && !sodium_is_zero(transfer->salt, TRANSFER_SALT_SIZE);
     const bool has_without = has_box(transfer) && transfer->without.size != 0;
     const bool has_into = transfer->merges && transfer->state == TRANSFER_TAKEN;
+    const bool has_apart = transfer->apart && transfer->state == TRANSFER_TAKEN;
 
     mp_write_map(writer, 5u + (has_box(transfer) ? 3 : 0) + (transfer->why != WHY_NONE) +
-                             has_for + has_into + has_salt + has_without);
+                             has_apart + has_for + has_into + has_salt + has_without);
     if (!old)
         mp_write_key_uint(writer, "answers", transfer->answers);
+    if (has_apart)
+        mp_write_key_bool(writer, "apart", true);
     if (has_box(transfer))
         mp_write_key_uint(writer, "asked", transfer->asked_ms);
     if (has_for)
@@ -197,6 +200,7 @@ static bool read_old(struct slice value, struct transfer *transfer)
 
 static bool read_new(struct slice value, struct transfer *transfer)
 {
+    transfer->apart = mp_map_get(value, "apart").size != 0;
     transfer->merges = get_bin(value, "into", transfer->into, ID_SIZE);
     return transfer->state >= TRANSFER_TAKEN &&
            mp_map_get_uint(value, "answers", &transfer->answers);

@@ -58,6 +58,7 @@ struct transfer {
     uint64_t answers;
     bool merges; /* on arrival, the member is merged with the member `into` */
     uint8_t into[ID_SIZE];
+    bool apart; /* the operator wants a new record, even if a member resembles the person */
 };
 
 const char *transfer_state_name(enum transfer_state state);

@@ -3,6 +3,7 @@
 #include "daemon/audit/audit.h"
 #include "daemon/audit/items.h"
 #include "daemon/audit/member_checks.h"
+#include "daemon/audit/relisted.h"
 #include "daemon/audit/trail_checks.h"
 #include "daemon/own/trail.h"
 #include "daemon/records/today.h"
@@ -65,6 +66,8 @@ static bool scan_feed(struct node *node, struct audit_pass *pass)
             return false;
         node->pending_work->audit[pass->feed] = false;
         items_done(&node->audit->suspects[pass->feed]);
+        pass->has_movers |= pass->feed == node->feeds->own &&
+                            !typed_records_none(node, pass->feed, RECORD_DEPARTURE);
     }
     return scan_rows(node, pass);
 }
@@ -74,11 +77,12 @@ static bool read_history(struct node *node, struct audit_pass *pass)
     struct store_history_entry entry;
 
     pass->scan_work = pass->work;
-    if (pass->feed != node->feeds->own || pass->lapsed.count == 0 ||
+    if (pass->feed != node->feeds->own || (pass->lapsed.count == 0 && !pass->has_movers) ||
         store_next_history(&node->turn->txn, pass->at, &entry) != OK)
         return false;
     pass->at = entry.number;
     member_checks_read_history(node, &entry);
+    relisted_read_history(node, &entry);
     return true;
 }
 
@@ -153,6 +157,7 @@ static void pass_done(struct audit_pass *pass)
 {
     id_table_done(&pass->numbers);
     id_table_done(&pass->lapsed);
+    id_table_done(&pass->released);
     id_table_done(&pass->moving);
     id_table_done(&pass->people);
     id_table_done(&pass->reported);

@@ -29,6 +29,7 @@ struct audit_item {
     uint64_t seq;           /* of the member when the feed was scanned */
     bool miscounted;        /* a finding that makes the number of active members wrong */
     bool automatic;         /* a lapsed suspect whom no person marked as lapsed */
+    bool relisted;          /* a suspect who resembles the former member `other` (relisted.h) */
 };
 
 struct audit_list {
@@ -44,11 +45,13 @@ struct audit_pass {
     struct typed_records records;
     uint64_t lapse_entry; /* the latest history entry that lapsed a suspect */
     bool scans;           /* the pass renews the suspects of the feeds that have changed */
+    bool has_movers;      /* the pass has scanned this chapter's feed, which has departures */
     bool hurried;         /* a request is waiting for the pass */
     bool failed;          /* memory ran out */
     uint64_t work, scan_work;
     struct id_table numbers;  /* hash of an external id -> member, for one feed */
     struct id_table lapsed;   /* member -> position among this chapter's suspects */
+    struct id_table released; /* hash of a mover's detail -> number of the history entry */
     struct id_table moving;   /* members whose open transfer explains a second record */
     struct id_table people;   /* id on a trail -> position of a suspect with that trail */
     struct id_table reported; /* id of a finding -> its rule and feeds */

@@ -299,6 +299,20 @@ static void judge_branch(struct node *node, const struct person *person,
         report_pair(node, &person->stops[0], &there);
 }
 
+static void judge_relisted(struct node *node, const struct audit_item *suspect)
+{
+    const struct trail_stop here = trail_here(node, suspect->id);
+    struct person mover;
+    bool is_member = false;
+
+    trace(node, trail_here(node, suspect->other), &mover);
+    for (size_t i = 1; i < mover.count; i++)
+        if (!has_stop(&mover, &here) &&
+            !is_revoked(node, feeds_find(node, mover.stops[i].chapter)) &&
+            trail_is_member(node, &mover.stops[i], &is_member) == OK && is_member)
+            report_pair(node, &here, &mover.stops[i]);
+}
+
 void trail_checks_judge(struct node *node, uint32_t feed, size_t index)
 {
     struct audit *audit = node->audit;
@@ -309,6 +323,10 @@ void trail_checks_judge(struct node *node, uint32_t feed, size_t index)
     if (is_revoked(node, feed)) {
         if (suspect->rule == AUDIT_ERASED_PRESENT)
             items_report(audit, erased);
+        return;
+    }
+    if (suspect->relisted) {
+        judge_relisted(node, suspect);
         return;
     }
     trace(node, stop_in(node, feed, suspect->id), &person);

@@ -16,6 +16,7 @@ struct refusal_copy refusal_copy_of(struct refusal refusal)
     copy(refusal.field, kept.field, sizeof kept.field);
     copy(refusal.chapter, kept.chapter, sizeof kept.chapter);
     copy(refusal.date, kept.date, sizeof kept.date);
+    copy(refusal.member, kept.member, sizeof kept.member);
     return kept;
 }
 
@@ -33,7 +34,8 @@ void refusal_write_field(struct mp_writer *writer, const struct refusal_copy *re
 
 void refusal_write_values(struct mp_writer *writer, const struct refusal_copy *refusal)
 {
-    if (refusal->chapter[0] == '\0' && refusal->date[0] == '\0' && refusal->limit == 0)
+    if (refusal->chapter[0] == '\0' && refusal->date[0] == '\0' && refusal->limit == 0 &&
+        refusal->member[0] == '\0')
         return;
     mp_write_text(writer, "values");
     const size_t map = mp_map_begin(writer);
@@ -43,5 +45,7 @@ void refusal_write_values(struct mp_writer *writer, const struct refusal_copy *r
         mp_write_key_text(writer, "date", refusal->date);
     if (refusal->limit != 0)
         mp_write_key_uint(writer, "limit", refusal->limit);
+    if (refusal->member[0] != '\0')
+        mp_write_key_text(writer, "member", refusal->member);
     mp_map_end(writer, map);
 }

@@ -16,6 +16,7 @@ struct refusal_copy {
     char field[FIELD_NAME_MAX + 1];
     char chapter[CODE_SIZE];
     char date[DATE_TEXT_SIZE];
+    char member[UUID_TEXT_SIZE];
     uint64_t limit;
 };
 

@@ -173,6 +173,26 @@ enum status merge_arrival(struct node *node, const uint8_t keep[ID_SIZE],
     return OK;
 }
 
+enum status merge_second_arrival(struct node *node, const uint8_t arrived[ID_SIZE])
+{
+    const struct trail_stop here = trail_here(node, arrived);
+    struct trail_stop former = here;
+    bool is_member = false;
+
+    if (!trail_go_back(node, &former) || trail_is_member(node, &here, &is_member) != OK ||
+        !is_member)
+        return OK;
+    const struct trail_stop ways[] = { trail_here(node, former.member),
+                                       trail_after_transfer(&former, here.chapter),
+                                       trail_after_offer(&former, here.chapter) };
+
+    for (size_t i = 0; i < sizeof ways / sizeof ways[0]; i++)
+        if (memcmp(ways[i].member, arrived, ID_SIZE) != 0 &&
+            trail_is_member(node, &ways[i], &is_member) == OK && is_member)
+            return merge_arrival(node, ways[i].member, arrived);
+    return OK;
+}
+
 bool merge_is_erased(struct node *node, const uint8_t keep[ID_SIZE])
 {
     enum erased_how erased = ERASED_NOT;

@@ -34,7 +34,11 @@ enum status merge_members(struct node *node, struct merge *merge, const uint8_t 
  * operator asked for it, the person keeps the new record. */
 enum status merge_arrival(struct node *node, const uint8_t keep[ID_SIZE],
                           const uint8_t arrived[ID_SIZE]) MUST_CHECK;
-/* Check whether `keep` has been erased since then, so that the person must not arrive. */
+/* Merge a member into another who has come from the same membership in another way, if there is
+ * one (R24.22). */
+enum status merge_second_arrival(struct node *node, const uint8_t arrived[ID_SIZE]) MUST_CHECK;
+/* Check whether `keep` has been erased since the acceptance, so that the person must not
+ * arrive. */
 bool merge_is_erased(struct node *node, const uint8_t keep[ID_SIZE]);
 /* Merge the fields of `op`, which are a row of a list, into the member with its id. */
 enum status merge_row(struct node *node, struct import *import, const struct write_op *op,

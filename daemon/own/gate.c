@@ -7,6 +7,7 @@
 #include "daemon/own/import_lock.h"
 #include "daemon/own/member_index.h"
 #include "daemon/own/membership.h"
+#include "daemon/own/movers.h"
 #include "daemon/own/numbers.h"
 #include "daemon/own/returns.h"
 #include "daemon/turn/state.h"
@@ -81,7 +82,7 @@ static enum status store(struct node *node, const struct write_op *op, const cha
     if (status != OK || (status = member_index_note(node, op, result->id)) != OK)
         return status;
     import_lock_note(node, op, result->id);
-    return returns_note(node, op);
+    return movers_note(node, op);
 }
 
 static enum status put(struct node *node, const struct write_op *op, const char *who,

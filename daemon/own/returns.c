@@ -2,13 +2,13 @@
 /* returns.c - Look up a change's id and details among those of people who have gone. */
 #include "daemon/own/returns.h"
 #include "daemon/own/batch.h"
-#include "daemon/own/history.h"
+#include "daemon/own/merges.h"
+#include "daemon/own/movers.h"
 #include "daemon/own/trail.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/gone.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -20,6 +20,9 @@
 
 #define ADD_BY_HAND                                                                            \
     "If they have rejoined or this is someone else, use chapterctl members add --again"
+#define MATCHES_ERASED                                                                         \
+    "matches a person who was erased from this chapter; if they have rejoined or "             \
+    "this is someone else, use chapterctl members add --again"
 
 void returns_cache_done(struct returns_cache *cache)
 {
@@ -89,6 +92,38 @@ static enum status find_destination(const struct search *search,
     return OK;
 }
 
+/* The record that was kept in a merge resembles the other, but may be restored or, once it is
+ * removed, listed again. */
+static enum status refuse_merged(const struct search *search, const struct gone_note *note,
+                                 bool by_id)
+{
+    struct node *node = search->node;
+    struct refusal refusal = REFUSAL("merged");
+    char chapter[CODE_SIZE];
+    uint8_t id[ID_SIZE];
+    struct trail_stop kept;
+    struct change record;
+
+    if (search->op->exact)
+        return by_id ? refuse(search->result, refusal,
+                              "that record was merged into another one; to separate them, "
+                              "use chapterctl members merge --undo")
+                     : NOT_FOUND;
+    if (typed_records_get(node, node->feeds->own, RECORD_DEPARTURE, note->departure, &record) &&
+        trail_read_departure(&record, id, &kept) && merges_resolve(node, kept.member) == OK) {
+        erased_record_id(RECORD_DEPARTURE, kept.member, id);
+        if (!by_id &&
+            !typed_records_get(node, node->feeds->own, RECORD_MEMBER, kept.member, &record) &&
+            find_destination(search, id, chapter) == NOT_FOUND)
+            return NOT_FOUND;
+        uuid_format(kept.member, node->batch->refusal);
+        refusal.member = node->batch->refusal;
+    }
+    return refuse(search->result, refusal,
+                  "this record was merged into another one and is not added "
+                  "again. List the person only as in the record that was kept");
+}
+
 /* Refuse the change if the former member is counted under another id, or return NOT_FOUND. */
 static enum status refuse_moved(const struct search *search, const struct gone_note *note,
                                 bool by_id)
@@ -102,16 +137,8 @@ static enum status refuse_moved(const struct search *search, const struct gone_n
         chapter[0] = '\0';
     else if (status != OK)
         return status;
-    /* The record that was kept in a merge resembles the other, but may be restored. */
     if (strcmp(chapter, search->node->self->code) == 0)
-        return exact && !by_id
-                   ? NOT_FOUND
-                   : refuse(search->result, REFUSAL("merged"),
-                            exact
-                                ? "that record was merged into another one; to separate them, "
-                                  "use chapterctl members merge --undo"
-                                : "this record was merged into another one and is not added "
-                                  "again. List the person only as in the record that was kept");
+        return refuse_merged(search, note, by_id);
     (void)snprintf(batch->refusal, sizeof batch->refusal,
                    "this member was transferred to %s%s and is not added again. %s",
                    chapter[0] != '\0' ? "chapter " : "another chapter", chapter,
@@ -242,66 +269,37 @@ static enum status find_erased(struct node *node, const struct write_op *op,
     return status;
 }
 
-static enum status collect_removal(void *context, uint64_t number, uint64_t time_s,
-                                   struct slice value)
+/* Someone who is entered by hand or comes from another chapter has really returned. */
+static bool is_deliberate(const struct search *search)
 {
-    uint8_t place[ID_SIZE] = { 0 };
-    struct history_entry entry;
+    const struct write_op *op = search->op;
 
-    (void)time_s;
-    if (!history_read_head(value, &entry) ||
-        !(history_is_removal(&entry) || slice_is_text(entry.who, HISTORY_BY_TRANSFER)) ||
-        id_table_next(context, entry.id, NULL) != NULL)
-        return OK;
-    memcpy(place, &number, sizeof number);
-    return id_table_add(context, entry.id, place);
+    return !(op->listed || op->exact) || op->transfers ||
+           search->result->adopted_from[0] != '\0';
 }
 
-static bool has_departed(struct node *node, const uint8_t id[ID_SIZE])
+static bool has_record(struct node *node, enum record_type type, const struct gone_note *note)
 {
-    const struct trail_stop here = trail_here(node, id);
-    struct trail_stop later;
+    uint8_t id[ID_SIZE];
+    struct change record;
 
-    return trail_follow(node, RECORD_DEPARTURE, &here, &later) == OK;
-}
-
-/* Write missing notes from the history, once in each epoch.  Versions before 0.3 wrote none,
- * and a restored copy may know a person who has moved only as removed. */
-static enum status note_history(struct node *node)
-{
-    CLEANUP(id_table_done) struct id_table newest = { 0 };
-    struct store_txn *txn = &node->turn->txn;
-    const uint64_t epoch = feeds_own_mark(node)->epoch;
-    uint64_t done = 0;
-    enum status status = store_get_meta_uint(txn, META_GONE_READ, &done);
-
-    if (status != OK || done == epoch)
-        return status;
-    status = store_scan_history(txn, UINT64_MAX, collect_removal, &newest);
-    for (uint32_t i = 0; i < newest.count && status == OK; i++) {
-        struct store_history_entry stored;
-        struct history_entry entry;
-        uint64_t number;
-
-        memcpy(&number, newest.entries[i].id, sizeof number);
-        status = store_next_history(txn, number - 1, &stored);
-        if (status != OK || !history_read(stored.value, &entry) || !history_is_removal(&entry))
-            continue;
-        const bool released = slice_is_text(entry.who, HISTORY_BY_TRANSFER);
-        if (released || has_departed(node, entry.id))
-            status = gone_note(node, entry.id, entry.before, released);
-    }
-    return status == OK ? store_put_meta_uint(txn, META_GONE_READ, epoch) : status;
+    memcpy(id, note->departure, ID_SIZE);
+    typed_records_mark_id(type, id);
+    return typed_records_get(node, node->feeds->own, type, id, &record);
 }
 
 static enum status judge_note(void *context, const struct gone_note *note)
 {
     const struct search *search = context;
-    struct node *node = search->node;
+    const bool erased = has_record(search->node, RECORD_ERASURE, note);
     uint8_t id[ID_SIZE];
-    struct change record;
-    enum status status;
 
+    /* A mover may have been erased when the history no longer had their details. */
+    if (is_deliberate(search))
+        return erased && note->match == FINGERPRINT_SAME &&
+                       has_record(search->node, RECORD_DEPARTURE, note)
+                   ? refuse(search->result, REFUSAL("matches-erased"), MATCHES_ERASED)
+                   : NOT_FOUND;
     /* A namesake must not block a restore, which has no --again. */
     if (search->op->exact) {
         erased_record_id(RECORD_DEPARTURE, search->op->id, id);
@@ -309,13 +307,10 @@ static enum status judge_note(void *context, const struct gone_note *note)
                    ? refuse_moved(search, note, false)
                    : NOT_FOUND;
     }
-    memcpy(id, note->departure, ID_SIZE);
-    typed_records_mark_id(RECORD_ERASURE, id);
-    status = typed_records_read(node, node->feeds->own, RECORD_ERASURE, id, &record);
-    if (status == OK)
-        return refuse(search->result, REFUSAL("matches-erased"),
-                      "matches a former member who was erased. Delete the row. " ADD_BY_HAND);
-    return status == NOT_FOUND ? refuse_moved(search, note, false) : status;
+    return erased
+               ? refuse(search->result, REFUSAL("matches-erased"),
+                        "matches a former member who was erased. Delete the row. " ADD_BY_HAND)
+               : refuse_moved(search, note, false);
 }
 
 static enum status check_notes(struct search *search)
@@ -325,9 +320,9 @@ static enum status check_notes(struct search *search)
     enum status status;
 
     if (!cache->knows_notes) {
-        if ((status = note_history(search->node)) != OK)
+        cache->knows_notes = !is_deliberate(search);
+        if (cache->knows_notes && (status = movers_read_history(search->node)) != OK)
             return status;
-        cache->knows_notes = true;
         cache->any_notes = gone_any(search->node);
     }
     if (!cache->any_notes)
@@ -353,31 +348,11 @@ enum status returns_check_person(struct node *node, const struct write_op *op,
         (void)fields_refuse(
             result, REFUSAL("matches-erased"), REFUSED, slice_of_text(field),
             erased == ERASED_HERE
-                ? "matches a person who was erased from this chapter; if they have rejoined or "
-                  "this is someone else, use chapterctl members add --again"
+                ? MATCHES_ERASED
                 : "matches a person who was erased or removed after the restored copy was "
-                  "made; "
-                  "if they have rejoined or this is someone else, use chapterctl members add "
-                  "--again");
+                  "made; if they have rejoined or this is someone else, use chapterctl "
+                  "members add --again");
         return OK;
     }
-    /* Someone who is entered by hand or comes from another chapter has really returned. */
-    if (!(op->listed || op->exact) || op->transfers || result->adopted_from[0] != '\0' ||
-        (!op->screen && fields_is_present(&node->batch->scratch)))
-        return OK;
-    return check_notes(&search);
-}
-
-enum status returns_note(struct node *node, const struct write_op *op)
-{
-    const struct write_scratch *scratch = &node->batch->scratch;
-    const struct slice given[TIERS_ALL] = { op->fields };
-
-    if (op->erases || fields_is_present(scratch) != op->remove)
-        return OK;
-    if (!op->remove)
-        return op->exact || op->transfers ? gone_forget(node, op->id, given) : OK;
-    if (op->transfers || op->recovered != NULL || has_departed(node, op->id))
-        return gone_note(node, op->id, scratch->old, op->transfers);
-    return gone_forget(node, op->id, scratch->old);
+    return op->screen || !fields_is_present(&node->batch->scratch) ? check_notes(&search) : OK;
 }

@@ -26,8 +26,6 @@ enum status returns_check_id(struct node *node, const struct write_op *op,
 /* Check the fields of a put, after fields_merge() unless the put is only screened. */
 enum status returns_check_person(struct node *node, const struct write_op *op,
                                  struct write_result *result) MUST_CHECK;
-/* Remember or forget the member in the scratch area, after the change has been stored. */
-enum status returns_note(struct node *node, const struct write_op *op) MUST_CHECK;
 /* Return the name of a field that can identify such a person, or NULL after the last. */
 const char *returns_field(size_t index);
 

@@ -6,6 +6,7 @@
  * cases. */
 #include "daemon/recovery/reissue.h"
 #include "daemon/members/lapse.h"
+#include "daemon/members/merge.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/gate.h"
 #include "daemon/own/history.h"
@@ -397,6 +398,19 @@ static enum status look_at(struct node *node, const struct change *row,
     return INVALID;
 }
 
+/* This takes a pass of its own, because an arrival comes back after its member. */
+static enum status merge_arrivals(struct node *node, const struct store_retained *state)
+{
+    CLEANUP(rows_close) struct rows *rows = rows_open(node, state->generation, state->tiers, 0);
+    struct change row;
+    enum status status = rows == NULL ? NO_MEMORY : OK;
+
+    while (status == OK && rows_next(rows, &row))
+        if (row.type == RECORD_MEMBER)
+            status = merge_second_arrival(node, row.id);
+    return status;
+}
+
 static enum status look_through(struct node *node, const struct store_retained *state,
                                 const struct head *head, bool *out_manual)
 {
@@ -423,6 +437,8 @@ static enum status look_through(struct node *node, const struct store_retained *
     if (status == OK)
         status = rows_status(rows);
     rows_close(&rows);
+    if (status == OK && node->turn->counters.reissued != before)
+        status = merge_arrivals(node, state);
     /* R23.7: if HQ's tally came back, a heartbeat that named the previous head would deny that
      * count date. */
     if (status == OK && node->self->is_hq)

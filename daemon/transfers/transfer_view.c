@@ -61,7 +61,10 @@ static void look_at_other(struct node *node, const char *code, struct transfer_v
     /* Heartbeats pause when HQ goes offline, and an answer is better proof anyway (R24.6). */
     view->other_current = state == STATE_CURRENT || (state == STATE_STALE && !feed->ended);
     view->other_behind = state == STATE_BEHIND;
-    view->other_revoked = state == STATE_REVOKED && feed->revoked;
+    /* A copy beyond the end has every arrival too, and may stay if a restore has lost the
+     * end. */
+    view->other_revoked =
+        feed->revoked && !replica_claim_newer(&feed->until, &feed->feed.tier[TIER_FEDERATION]);
     view->other_seq = feed->feed.tier[TIER_FEDERATION].seq;
 }
 

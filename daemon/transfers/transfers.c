@@ -442,6 +442,20 @@ static bool was_erased(struct node *node, const struct transfer *offer)
     return erased_trail_was_forgotten(node, &here) || erased_trail_was_forgotten(node, &former);
 }
 
+/* R24.22: find the member to merge with.  A list or another chapter may have brought the person
+ * since the acceptance. */
+static bool find_known(struct node *node, const struct transfer_view *view, struct slice fields,
+                       uint8_t out_member[ID_SIZE])
+{
+    const struct companions companions = { .from = former_chapter(&view->old) };
+
+    if (view->new.merges)
+        memcpy(out_member, view->new.into, ID_SIZE);
+    return view->new.merges ||
+           (!view->new.apart && !view->is_at_new &&addresses_find(
+                                    node, BY_PERSON, fields, companions, out_member) == OK);
+}
+
 static enum status take_in(struct node *node, const struct transfer_view *view,
                            struct write_result *result)
 {
@@ -449,7 +463,8 @@ static enum status take_in(struct node *node, const struct transfer_view *view,
     uint8_t buffer[TRANSFER_PLAIN_MAX];
     uint8_t member[ID_SIZE];
     struct slice values[TIERS_ALL];
-    struct trail_stop former;
+    const struct trail_stop former = trail_at(view->old.from, view->old.member);
+    uint8_t keep[ID_SIZE];
     enum status status = OK;
 
     if (!transfer_view_fields(node, view, buffer, &op.fields) ||
@@ -459,6 +474,8 @@ static enum status take_in(struct node *node, const struct transfer_view *view,
                    : answer(node, view, TRANSFER_REFUSED, WHY_UNREADABLE);
     if (view->new.merges && merge_is_erased(node, view->new.into))
         return answer(node, view, TRANSFER_REFUSED, WHY_DECLINED);
+    const bool merges = find_known(node, view, op.fields, keep);
+
     transfer_new_member(&view->old, member);
     if (view->lacks_fields ||
         (typed_records_get_member(node, member, values) && values[TIER_HQ].size <= 1))
@@ -469,11 +486,9 @@ static enum status take_in(struct node *node, const struct transfer_view *view,
         return status;
     /* The member may arrive while the rest of the batch is being accepted. */
     node->transfers->awaited -= node->transfers->awaited != 0;
-    memcpy(former.chapter, view->old.from, CODE_SIZE);
-    memcpy(former.member, view->old.member, ID_SIZE);
-    status = trail_put(node, RECORD_ARRIVAL, member, &former);
-    return status == OK && view->new.merges ? merge_arrival(node, view->new.into, member)
-                                            : status;
+    if ((status = trail_put(node, RECORD_ARRIVAL, member, &former)) != OK)
+        return status;
+    return merges ? merge_arrival(node, keep, member) : merge_second_arrival(node, member);
 }
 
 /* Get the size of this node's feed once the accepted members have arrived, except for the
@@ -512,6 +527,7 @@ enum status transfers_accept(struct node *node, const struct transfer_view *view
     if ((status = usage_after(node, node->transfers->awaited, &usage)) != OK ||
         (status = write_member(node, op, member, result)) != OK)
         return status;
+    taken.new.apart = how->again;
     taken.new.merges = how->into != NULL;
     if (taken.new.merges)
         memcpy(taken.new.into, how->into, ID_SIZE);

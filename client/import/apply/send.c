@@ -51,6 +51,8 @@ struct application {
     uint64_t answered;
     struct import_refusals refusals;
     uint64_t lapses_refused;
+    bool lapsing;   /* all rows have been answered */
+    json_t *listed; /* the ids of the members whom refused rows stand for */
     struct progress progress;
 };
 
@@ -79,6 +81,7 @@ static enum exit_code take_refusal(struct application *application, const struct
     struct import *import = application->import;
     struct slice cause = SLICE_NONE;
     const struct operation *operation;
+    struct slice member;
     enum status status;
     uint64_t at;
 
@@ -91,6 +94,10 @@ static enum exit_code take_refusal(struct application *application, const struct
         application->lapses_refused += !is_overtaken(cause);
         return EXIT_OK;
     }
+    if (mp_map_get_text(mp_map_get(failed, "values"), "member", &member) &&
+        json_object_setn_new(application->listed, (const char *)member.data, member.size,
+                             json_true()) != 0)
+        return state_no_memory(import);
     (void)mp_map_get_text(failed, "error", &error);
     status = refusals_add(slice_is_text(cause, "plan-stale") && import->replans < REPLANS_MAX
                               ? &import->stale
@@ -206,6 +213,34 @@ static enum exit_code add_request(struct application *application,
     return send_batch(application);
 }
 
+/* Wait for all outstanding replies, so that the report of what was done is accurate. */
+static enum exit_code drain(struct application *application)
+{
+    enum exit_code exit_code = interrupted() ? EXIT_OK : send_batch(application);
+
+    while (exit_code == EXIT_OK && application->under_way > 0)
+        exit_code = receive_batch(application);
+    return exit_code;
+}
+
+/* A member is not absent if the list has a record that was merged into theirs. */
+static enum exit_code add_lapse(struct application *application,
+                                const struct import_request *request)
+{
+    const enum exit_code exit_code = application->lapsing ? EXIT_OK : drain(application);
+    struct slice id;
+
+    application->lapsing = true;
+    if (exit_code != EXIT_OK)
+        return exit_code;
+    if (!mp_map_get_text(request->op, "id", &id) ||
+        json_object_getn(application->listed, (const char *)id.data, id.size) == NULL)
+        return add_request(application, request);
+    application->answered++;
+    application->import->counts.absent--;
+    return EXIT_OK;
+}
+
 /* Start the import in the daemon and get the number that `import undo` needs. */
 static enum exit_code begin(struct import *import)
 {
@@ -234,15 +269,11 @@ static enum exit_code send_all(struct application *application)
 
     while (exit_code == EXIT_OK && !interrupted() &&
            (status = requests_next(&import->requests, &request)) == OK)
-        exit_code = add_request(application, &request);
+        exit_code = request.sort == REQUEST_LAPSE ? add_lapse(application, &request)
+                                                  : add_request(application, &request);
     if (exit_code == EXIT_OK && status != OK && status != NOT_FOUND)
         exit_code = state_spool_failed(import, status);
-    if (exit_code == EXIT_OK && !interrupted())
-        exit_code = send_batch(application);
-    /* Wait for all outstanding replies, so that the report of what was done is accurate. */
-    while (exit_code == EXIT_OK && application->under_way > 0)
-        exit_code = receive_batch(application);
-    return exit_code;
+    return exit_code == EXIT_OK ? drain(application) : exit_code;
 }
 
 /* --- what the daemon refused -------------------------------------------------------------- */
@@ -369,6 +400,7 @@ enum exit_code send_planned(struct import *import)
     if (application == NULL)
         return state_no_memory(import);
     application->import = import;
+    application->listed = json_object();
     mp_writer_init_heap(&application->ops, CONTROL_SIZE_MAX);
     mp_writer_init_heap(&application->args, CONTROL_SIZE_MAX);
     mp_writer_init_heap(&application->after, CONTROL_SIZE_MAX);
@@ -381,6 +413,7 @@ enum exit_code send_planned(struct import *import)
     mp_writer_done(&application->args);
     mp_writer_done(&application->after);
     refusals_done(&application->refusals);
+    json_decref(application->listed);
     free(application);
     return exit_code;
 }

@@ -159,7 +159,9 @@ enum status requests_add_lapse(struct import_requests *requests, const uint8_t i
 {
     struct mp_writer *writer;
 
-    if (need_of(&requests->precheck, REQUEST_LAPSE, true, NULL) == NEED_NOTHING) {
+    /* The answer to an addition may show that the member is in the list after all. */
+    if (requests->count[REQUEST_ADD] == 0 &&
+        need_of(&requests->precheck, REQUEST_LAPSE, true, NULL) == NEED_NOTHING) {
         requests->prechecked[REQUEST_LAPSE]++;
         return OK;
     }

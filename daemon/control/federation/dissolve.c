@@ -126,11 +126,14 @@ static enum status choose_receiver(struct request *request, struct plan *plan)
 static bool is_still_sending(struct node *node, const struct plan *plan)
 {
     const struct replica_feed *feed = &node->feeds->list[plan->feed]->replica;
+    const struct feed_mark *wider = &feed->feed.tier[TIER_HQ];
+    const struct replica_claim signed_last = { wider->epoch, wider->seq };
 
     /* Other chapters can pass on tier federation, but not tier hq. */
     return plan->chapter->state == CHAPTER_ENROLLED &&
            !quota_is_exceeded(&node->feeds->list[plan->feed]->quota) &&
            (replica_lacks(feed, TIER_FEDERATION) ||
+            replica_claim_newer(&signed_last, &feed->feed.tier[TIER_FEDERATION]) ||
             (link_to(node, plan->chapter->code) != NULL && replica_lacks(feed, TIER_HQ)));
 }
 
