@@ -39,8 +39,8 @@ int custody_rank(struct slice entry)
 {
     struct roster_entry read;
 
-    return roster_entry_read(entry, &read) == OK && read.state == CHAPTER_REVOKED
-               ? 1 + custody_rank_of(&read)
+    return roster_entry_read(entry, &read) == OK
+               ? (read.state == CHAPTER_REVOKED) + custody_rank_of(&read)
                : 0;
 }
 

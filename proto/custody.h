@@ -19,6 +19,7 @@ void custody_key(const struct sign_key *hq_key, const char *code, struct sign_ke
 uint64_t custody_first_seq(uint64_t last, uint64_t hq_epoch);
 /* R25.7: return a higher number for a roster entry that must not be replaced by a lower one. */
 int custody_rank(struct slice entry);
+/* Rank only custody and dissolution.  This number is stored. */
 int custody_rank_of(const struct roster_entry *entry);
 /* R25.9: describe HQ's offer of a dissolved chapter's member, without a state or a box. */
 void custody_offer(const char *dissolved, const uint8_t member[ID_SIZE], const char *to,

@@ -315,6 +315,9 @@ static void begin_walk(struct node *node, uint32_t feed, const struct roster_ent
     walk->handover.again = node->dissolution->feeds[feed].again;
     walk->handover.since = feeds_own_mark(node)->seq;
     walk->started_at = position_of(node, feed);
+    walk->found.dissolved = chapter->dissolved;
+    walk->found.until_seq = chapter->until_seq;
+    memcpy(walk->found.into, chapter->into, CODE_SIZE);
     memcpy(walk->found.receiver, chapter->into, CODE_SIZE);
     whereabouts_list_receivers(node, &walk->handover.receivers);
     enter_stage(node, 1);
@@ -363,7 +366,7 @@ static bool needs_walk(const struct node *node, uint32_t index,
         feeds_own_mark(node)->epoch <= 1 &&
         feeds_mark(node, index, TIER_HQ)->seq >= feeds_mark(node, index, TIER_FEDERATION)->seq)
         return false;
-    return !feed->known || is_waiting(&feed->found) ||
+    return dissolution_findings(node, index) == NULL || is_waiting(&feed->found) ||
            feed->walked_at != position_of(node, index) || custody_is_interrupted(node, chapter);
 }
 
@@ -488,8 +491,13 @@ void dissolution_offer_again(struct node *node, uint32_t feed, bool merges)
 const struct dissolution_findings *dissolution_findings(const struct node *node, uint32_t feed)
 {
     const struct dissolution_feed *state = &node->dissolution->feeds[feed];
+    const struct roster_entry *chapter = entry_of(node, feed);
 
-    return state->known ? &state->found : NULL;
+    if (!state->known || chapter == NULL || chapter->dissolved != state->found.dissolved ||
+        chapter->until_seq != state->found.until_seq ||
+        strcmp(chapter->into, state->found.into) != 0)
+        return NULL;
+    return &state->found;
 }
 
 bool dissolution_holds(struct node *node, uint32_t feed, const uint8_t member[ID_SIZE])

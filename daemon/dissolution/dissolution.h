@@ -22,6 +22,10 @@ enum dissolution_obstacle {
 
 /* What a walk through a revoked feed has found. */
 struct dissolution_findings {
+    /* The roster entry's values when the walk began.  A recovery may bring others back. */
+    uint64_t dissolved, until_seq;
+    char into[CODE_SIZE];
+
     uint64_t members[HANDOVER_STATES];
     char receiver[CODE_SIZE]; /* a chapter that has offers to answer */
     uint64_t in_transit;      /* released by the chapter itself, and not yet taken in */

@@ -150,8 +150,8 @@ static enum status note_transfer(struct node *node, const uint8_t id[ID_SIZE], b
     return store_put_meta_uint(txn, erased_fact(record, FACT_ARRIVED, key), 1);
 }
 
-/* A recovery also writes history entries for records that name a person but are not members.
- * Nothing can be undone with those entries. */
+/* A recovery under an older version also wrote history entries for records that name a person
+ * but are not members.  Nothing can be undone with those entries. */
 static bool is_of_other_record(const uint8_t id[ID_SIZE])
 {
     static const enum record_type types[] = { RECORD_OFFICE, RECORD_INCOME, RECORD_TRANSFER,

@@ -321,13 +321,15 @@ static enum status record_put(struct node *node, const struct write_op *op, cons
 
 static enum status put_again(struct node *node, struct change change, uint64_t *out_seq)
 {
-    enum status status;
+    enum status status = OK;
 
     lapse_survey_stop(node->lapse_survey); /* the caller may have replaced the local fields */
-    status = append_history(node, change.id,
-                            value_is_removal(change.value[TIER_FEDERATION]) ? "remove again"
-                                                                            : "put again",
-                            "recovery", node->batch->seq + 1);
+    /* Other records have no history, which would keep a purged box or name. */
+    if (change.type == RECORD_MEMBER || change.type == RECORD_CHAPTER)
+        status = append_history(node, change.id,
+                                value_is_removal(change.value[TIER_FEDERATION]) ? "remove again"
+                                                                                : "put again",
+                                "recovery", node->batch->seq + 1);
     if (status == OK && (status = put_row(node, &change)) == OK)
         *out_seq = change.seq;
     return status;

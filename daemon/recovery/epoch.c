@@ -11,6 +11,7 @@
 #include "daemon/recovery/rejoin.h"
 #include "daemon/recovery/surplus.h"
 #include "daemon/trust/closure.h"
+#include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -119,23 +120,31 @@ static bool fetches_first(const struct node *node)
            turn_now(node) < tier->behind_since_ms + FETCH_FIRST_MS;
 }
 
-/* R21.7: a frozen feed is not served, so HQ would wait for its head forever.  HQ does not
- * freeze its own copy if the fork's evidence is signed by a key that it has since retired. */
-static bool hq_waits_in_vain(const struct node *node)
+/* R21.7: return the head to name in a request.  HQ ignores one whose key a restore has taken
+ * out of the roster.  A frozen feed is not served, so HQ would wait for its head forever.  HQ
+ * does not freeze its own copy if the fork's evidence is signed by a key that it has since
+ * retired. */
+static struct slice head_to_name(const struct node *node)
 {
-    return node->recovery->waiting_instance == node->signing->own_epoch.wanted &&
-           feed_frozen(&feeds_own(node)->replica.feed, signing_term(node).epoch);
+    const struct node_feed *own = feeds_own(node);
+    const struct feed_mark *mark = feeds_own_mark(node);
+    const struct slice head = signed_head_bytes(&own->stored.tier[TIER_FEDERATION].head);
+
+    if (head.size == 0 ||
+        !roster_signed(node, node->self->code, mark->epoch, mark->seq, head, head_verify) ||
+        (node->recovery->waiting_instance == node->signing->own_epoch.wanted &&
+         feed_frozen(&own->replica.feed, signing_term(node).epoch)))
+        return SLICE_NONE;
+    return head;
 }
 
 /* R21.7 */
 static void ask(struct node *node)
 {
     struct link *link = link_to_hq(node);
-    const struct store_feed_tier *mine = &feeds_own(node)->stored.tier[TIER_FEDERATION];
     const struct wire_epoch_request request = {
         .instance = node->signing->own_epoch.wanted,
-        .head = mine->head.size != 0 && !hq_waits_in_vain(node) ? signed_head_bytes(&mine->head)
-                                                                : SLICE_NONE,
+        .head = head_to_name(node),
     };
     struct mp_writer *writer;
 

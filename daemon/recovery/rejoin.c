@@ -225,6 +225,26 @@ static void note_refilled(struct report *report, const struct change *change)
     report->refilled++;
 }
 
+static bool has_hq_value(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
+                         struct store_row *out_row)
+{
+    return generation != 0 && store_get_row(txn, generation, id, out_row) == OK &&
+           (out_row->tiers & TIERS_HQ) && !value_is_removal(out_row->value[TIER_HQ]);
+}
+
+/* After a fork, HQ may be unable to send tier hq.  The replaced state still has it. */
+static struct slice last_known(const struct rejoin *rejoin, const uint8_t id[ID_SIZE])
+{
+    struct store_txn *txn = &rejoin->node->turn->txn;
+    struct store_retained state = { .origin = "" };
+    struct store_row row;
+    bool found = has_hq_value(txn, rejoin->hq, id, &row);
+
+    while (!found && store_next_retained(txn, &state, &state) == OK)
+        found = (state.flags & RETAINED_OWN) && has_hq_value(txn, state.generation, id, &row);
+    return found ? row.value[TIER_HQ] : slice_of(empty_map, sizeof empty_map);
+}
+
 /* R21.16: write a record again, with the last known value of tier hq or else the empty map. */
 static enum status put_once_more(struct rejoin *rejoin, const uint8_t id[ID_SIZE])
 {
@@ -232,19 +252,16 @@ static enum status put_once_more(struct rejoin *rejoin, const uint8_t id[ID_SIZE
     struct node *node = rejoin->node;
     struct change change = { .type = RECORD_MEMBER };
     struct store_row row;
-    struct store_row hq;
-    struct slice last = slice_of(empty_map, sizeof empty_map);
     struct store_offered put = { .epoch = 0 };
     enum status status = store_get_row(&node->turn->txn, rejoin->fresh, id, &row);
 
     if (status != OK)
         return status;
     put.seq = row.seq[TIER_FEDERATION];
-    if (rejoin->hq != 0 && store_get_row(&node->turn->txn, rejoin->hq, id, &hq) == OK &&
-        (hq.tiers & TIERS_HQ) && !value_is_removal(hq.value[TIER_HQ]))
-        last = hq.value[TIER_HQ];
-    if (value_is_removal(row.value[TIER_FEDERATION]))
-        last = slice_of(nil, sizeof nil);
+    const struct slice last = value_is_removal(row.value[TIER_FEDERATION])
+                                  ? slice_of(nil, sizeof nil)
+                                  : last_known(rejoin, id);
+
     memcpy(change.id, id, ID_SIZE);
     change.type = row.type;
     memcpy(values[0], row.value[TIER_FEDERATION].data, row.value[TIER_FEDERATION].size);

@@ -71,8 +71,15 @@ static enum status discard_staging(struct node *node, const char *origin, unsign
 
 void retained_offers_forget(struct node *node)
 {
-    node->retained_offers->swept = false;
-    node->retained_offers->fetch.active = false;
+    struct retained_offers *offers = node->retained_offers;
+    int64_t *not_before_ms = &offers->offerer[offers->fetch.peer].not_before_ms;
+
+    offers->swept = false;
+    offers->fetch.active = false;
+    offers->settled_count = offers->settled_next =
+        0; /* the dropped turn may have settled one */
+    if (offers->fetch.request != 0 && *not_before_ms < turn_now(node) + RETRY_MS_MIN)
+        *not_before_ms = turn_now(node) + RETRY_MS_MIN;
 }
 
 static void drop_fetch(struct node *node)

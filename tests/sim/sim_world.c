@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "daemon/io/clock.h"
+#include "proto/text_key.h"
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
@@ -572,6 +573,7 @@ void sim_begin(const struct sim_plan *plan, bool trace)
     randombytes_set_implementation(&entropy);
     if (sodium_init() < 0)
         sim_fail("libsodium");
+    (void)text_key_of(slice_of_text("")); /* draw its secret now, and not only in a first run */
     for (int i = 0; i < SIM_NODES_MAX; i++)
         world.nodes[i].entropy = sim_mix(plan->seed, 100 + (uint64_t)i);
     world.nodes[SIM_NODES_MAX].entropy = sim_mix(plan->seed, 188); /* the simulator's own */
