@@ -361,9 +361,11 @@ static bool needs_walk(const struct node *node, uint32_t index,
 {
     const struct dissolution_feed *feed = &node->dissolution->feeds[index];
 
-    /* Only a restored HQ can have erasure records that it has not noted locally. */
+    /* Only a restored HQ can have erasure records that it has not noted locally.  Only a
+     * feed that has recovered, or whose tier hq is behind, can lack fields. */
     if (chapter->dissolved == 0 && !chapter->custody && !node->erased->any &&
         feeds_own_mark(node)->epoch <= 1 &&
+        feeds_mark(node, index, TIER_FEDERATION)->epoch <= 1 &&
         feeds_mark(node, index, TIER_HQ)->seq >= feeds_mark(node, index, TIER_FEDERATION)->seq)
         return false;
     return dissolution_findings(node, index) == NULL || is_waiting(&feed->found) ||

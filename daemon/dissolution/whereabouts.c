@@ -29,6 +29,13 @@ bool whereabouts_is_final(const struct node *node, const char *chapter)
            !replica_end_missed(&node->feeds->list[feed]->replica, TIER_FEDERATION);
 }
 
+/* A recovery puts the empty map in the place of a value that it has lost (R21.16). */
+static bool has_fields(const struct node *node, uint32_t feed, const struct change *member)
+{
+    return member->value[TIER_HQ].size >
+           (feeds_mark(node, feed, TIER_FEDERATION)->epoch > 1 ? 1 : 0);
+}
+
 enum status whereabouts_former_fields(struct node *node, const struct trail_stop *there,
                                       struct slice *out_value)
 {
@@ -37,7 +44,7 @@ enum status whereabouts_former_fields(struct node *node, const struct trail_stop
     struct change member;
     enum status status = typed_records_read(node, own, RECORD_MEMBER, there->member, &member);
 
-    if (status != OK || (member.tiers & TIERS_HQ) || BUG(REVOKED_RECEIVER_NOT_FILLED))
+    if (status != OK || has_fields(node, own, &member) || BUG(REVOKED_RECEIVER_NOT_FILLED))
         return status == OK ? NOT_FOUND : status;
     if ((status = trail_follow(node, RECORD_ARRIVAL, there, &former)) != OK)
         return status;
@@ -46,7 +53,7 @@ enum status whereabouts_former_fields(struct node *node, const struct trail_stop
         if (feed == own || !node->feeds->list[feed]->replica.revoked)
             continue;
         status = typed_records_read(node, feed, RECORD_MEMBER, former.member, &member);
-        if (status == OK && (member.tiers & TIERS_HQ)) {
+        if (status == OK && member.value[TIER_HQ].size > 1) {
             *out_value = member.value[TIER_HQ];
             return OK;
         }
@@ -72,10 +79,8 @@ enum status whereabouts_check(struct node *node, const struct trail_stop *there)
     if (status != OK)
         return status;
     /* If the new chapter lost its disk now, it could fetch tier hq back only from HQ. */
-    if ((record.tiers & TIERS_HQ) || BUG(MOVED_WITHOUT_TIER_HQ))
-        return OK;
     if (!whereabouts_is_final(node, there->chapter))
-        return AGAIN;
+        return (record.tiers & TIERS_HQ) || BUG(MOVED_WITHOUT_TIER_HQ) ? OK : AGAIN;
     /* The rewrite of the revoked new chapter's feed has yet to copy the fields. */
     status = whereabouts_former_fields(node, there, &fields);
     return status == OK ? AGAIN : status == NOT_FOUND ? OK : status;

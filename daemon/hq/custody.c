@@ -151,7 +151,7 @@ static enum status copy_row(struct rewrite *rewrite, struct change row, custody_
     if (rewrite->with_hq && (status = typed_records_read(rewrite->node, rewrite->feed, row.type,
                                                          row.id, &both)) != OK)
         return status;
-    if (rewrite->with_hq && row.type == RECORD_MEMBER && !(both.tiers & TIERS_HQ)) {
+    if (rewrite->with_hq && row.type == RECORD_MEMBER && both.value[TIER_HQ].size <= 1) {
         status = rewrite->source(rewrite->node, &rewrite->entry, row.id, &both.value[TIER_HQ]);
         if (status != OK && status != NOT_FOUND)
             return status;

@@ -173,23 +173,28 @@ enum status merge_arrival(struct node *node, const uint8_t keep[ID_SIZE],
     return OK;
 }
 
+static bool is_member(struct node *node, const struct trail_stop *stop)
+{
+    bool found = false;
+
+    return trail_is_member(node, stop, &found) == OK && found;
+}
+
 enum status merge_second_arrival(struct node *node, const uint8_t arrived[ID_SIZE])
 {
     const struct trail_stop here = trail_here(node, arrived);
     struct trail_stop former = here;
-    bool is_member = false;
 
-    if (!trail_go_back(node, &former) || trail_is_member(node, &here, &is_member) != OK ||
-        !is_member)
-        return OK;
-    const struct trail_stop ways[] = { trail_here(node, former.member),
-                                       trail_after_transfer(&former, here.chapter),
-                                       trail_after_offer(&former, here.chapter) };
+    for (int stops = 0; stops < TRAIL_STOPS_MAX && trail_go_back(node, &former); stops++) {
+        const struct trail_stop ways[] = { trail_here(node, former.member),
+                                           trail_after_transfer(&former, here.chapter),
+                                           trail_after_offer(&former, here.chapter) };
 
-    for (size_t i = 0; i < sizeof ways / sizeof ways[0]; i++)
-        if (memcmp(ways[i].member, arrived, ID_SIZE) != 0 &&
-            trail_is_member(node, &ways[i], &is_member) == OK && is_member)
-            return merge_arrival(node, ways[i].member, arrived);
+        for (size_t i = 0; i < sizeof ways / sizeof ways[0]; i++)
+            if (memcmp(ways[i].member, arrived, ID_SIZE) != 0 && is_member(node, &ways[i]) &&
+                is_member(node, &here))
+                return merge_arrival(node, ways[i].member, arrived);
+    }
     return OK;
 }
 

@@ -5,6 +5,7 @@
 #include "daemon/own/history.h"
 #include "daemon/own/id_table.h"
 #include "daemon/own/trail.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/records/gone.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
@@ -40,26 +41,40 @@ enum status movers_note(struct node *node, const struct write_op *op)
 /* The numbers of two history entries of a member, in the place of an id in the table. */
 struct version {
     uint64_t entry;
-    uint64_t last; /* the latest removal or transfer */
+    uint64_t last; /* the member's latest one */
 };
 _Static_assert(sizeof(struct version) == ID_SIZE, "struct version");
 
+struct search {
+    struct node *node;
+    struct id_table *versions; /* member -> struct version */
+};
+
+/* The history of a restored copy may lack the removal. */
+static bool may_be_of_mover(struct node *node, const struct history_entry *entry)
+{
+    return history_is_removal(entry) || slice_is_text(entry->who, HISTORY_BY_TRANSFER) ||
+           (feeds_own_mark(node)->epoch > 1 && slice_is_text(entry->op, "edit") &&
+            has_departed(node, entry->id));
+}
+
 static enum status collect(void *context, uint64_t number, uint64_t time_s, struct slice value)
 {
+    const struct search *search = context;
     struct version version = { .last = number };
     struct history_entry entry;
 
     (void)time_s;
     if (!history_read_head(value, &entry))
         return OK;
-    const struct id_entry *later = id_table_next(context, entry.id, NULL);
+    const struct id_entry *later = id_table_next(search->versions, entry.id, NULL);
 
     if (later != NULL)
         memcpy(&version, later->id, sizeof version);
-    else if (!history_is_removal(&entry) && !slice_is_text(entry.who, HISTORY_BY_TRANSFER))
+    else if (!may_be_of_mover(search->node, &entry))
         return OK;
     version.entry = number;
-    return id_table_add(context, entry.id, (const uint8_t *)&version);
+    return id_table_add(search->versions, entry.id, (const uint8_t *)&version);
 }
 
 static bool read_entry(struct node *node, uint64_t number, struct store_history_entry *stored,
@@ -73,10 +88,13 @@ static enum status note_version(struct node *node, struct version version)
 {
     struct store_history_entry stored;
     struct history_entry entry;
+    struct change member;
 
-    if (!read_entry(node, version.last, &stored, &entry) || !history_is_removal(&entry))
+    if (!read_entry(node, version.last, &stored, &entry) ||
+        typed_records_get(node, node->feeds->own, RECORD_MEMBER, entry.id, &member))
         return OK;
-    const bool released = slice_is_text(entry.who, HISTORY_BY_TRANSFER);
+    const bool released =
+        history_is_removal(&entry) && slice_is_text(entry.who, HISTORY_BY_TRANSFER);
 
     if (!released && !has_departed(node, entry.id))
         return OK;
@@ -105,7 +123,7 @@ enum status movers_read_history(struct node *node)
 
     if (status != OK || done == epoch)
         return status;
-    status = store_scan_history(txn, UINT64_MAX, collect, &versions);
+    status = store_scan_history(txn, UINT64_MAX, collect, &(struct search){ node, &versions });
     /* Begin with the oldest, so that the last version has the last word. */
     for (uint32_t left = versions.count; left > 0 && status == OK; left--) {
         struct version version;

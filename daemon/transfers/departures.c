@@ -128,8 +128,11 @@ bool departures_is_lost(struct node *node, uint32_t feed, const uint8_t member[I
                              memcmp(former.member, member, ID_SIZE) == 0;
     const bool is_beyond_repair =
         handed_over || (saw_arrival && node->feeds->list[feed]->replica.revoked);
+    /* Otherwise the old chapter still has the arrival, and offers it as surplus. */
+    const bool both_forgot =
+        saw_arrival && has_recovered(node, feed) && has_recovered(node, receiver);
 
-    if (mp_map_get(value, "lost").size == 0 &&
+    if (mp_map_get(value, "lost").size == 0 && !both_forgot &&
         !(is_beyond_repair && (receiver == node->feeds->own || is_stranded(node, &later) ||
                                has_recovered(node, receiver))))
         return false;

@@ -5,6 +5,7 @@ import re
 
 from dated import Dated
 from federation import HEARD, check, main, wait_until
+from gate_test import imported
 from transfers_test import FIELDS, answer, ends_at, let_go_unheard, offer, own, sees
 
 JULY = "2031-07-01"
@@ -123,6 +124,23 @@ def test_twice_and_erased_after_a_dissolution():
         check(len(own(fr)) == 1 and not own(be), own(fr))
 
 
+def test_a_list_has_added_a_mover_again():
+    with Dated() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        f.agree()
+        answer(lu, "accept", offer(fr, lu, fr.add(**FIELDS)["id"]))
+        ends_at(lu, fr)
+        # Only an older version would import her row as it is.
+        imported(fr, [{**FIELDS, "email": "namesake@example.org"}])
+        all_is_well(f)
+        fr.ctl("members", "edit", own(fr)[0]["id"], "email=" + FIELDS["email"])
+        check(found(fr) == ["member-twice"], fr.status())
+        follow(f, fr, raised(f, fr, "member-twice"))
+        ends_at(lu, fr)
+        check(fr.add(**FIELDS)["ok"], "she may belong to both chapters")
+        all_is_well(f)
+
+
 def test_erased_but_in_a_revoked_feed():
     with Dated() as f:
         fr, lu = f.join("fr"), f.join("lu")
@@ -227,6 +245,6 @@ def test_a_member_in_no_chapter():
 
 if __name__ == "__main__":
     main(test_repeated_numbers, test_twice_and_erased_after_a_dissolution,
-         test_erased_but_in_a_revoked_feed,
+         test_a_list_has_added_a_mover_again, test_erased_but_in_a_revoked_feed,
          test_a_hidden_name_is_lost_in_a_dissolution, test_lapsed_by_a_wrong_clock,
          test_ordinary_and_stuck_transfers, test_a_member_in_no_chapter)

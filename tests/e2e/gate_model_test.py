@@ -11,6 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from api import add, api_of, equal, own_members
 from federation import MENDED, Federation, check, main, wait_until
 from gate_test import BY, LATE, SOON, person, restore, save
+from short_list_test import relayed
 from transfers_test import states
 
 SEED = int(os.environ.get("CHAPTERD_SEED", "1"))
@@ -48,6 +49,18 @@ class World:
     def by_import(self):
         path = self.listed("manual.csv")
         return lambda: self.run("import", path, "--apply")
+
+    def by_overtaken_import(self):
+        """Someone is entered by hand after an import has planned to add them."""
+        row = person(self.name(), expires=LATE)
+        path = save(self.fr, [row], name="overtaken.csv")
+        self.paid.add(row["name"])
+
+        def overtake(request):
+            if b"import.begin" in request:
+                add(self.fr, **row)
+            return request
+        return lambda: relayed(self.f, "import", path, "--apply", edit=overtake, node=self.fr)
 
     def by_source(self):
         self.listed("source.csv")
@@ -111,10 +124,13 @@ class World:
         return lambda: self.run("members", "erase", member["id"])
 
     @staticmethod
-    def move(old, new, member, answer):
-        old.ctl("members", "transfer", member, "--to", new.code)
+    def answer(new, member, answer):
         wait_until(lambda: new.ctl("members", "transfers", answer, member, check=False)[0] == 0,
                    MENDED, "the offer")
+
+    def move(self, old, new, member, answer):
+        old.ctl("members", "transfer", member, "--to", new.code)
+        self.answer(new, member, answer)
 
     def by_departure(self):
         member = self.free.pop()
@@ -127,7 +143,21 @@ class World:
         self.paid.add(name)
         return lambda: self.move(self.lu, self.fr, member, "merge")
 
-    def play(self):
+    def by_dissolution(self):
+        name = self.free.pop()["name"]
+        old = self.f.join(self.name()[:8].lower())
+        member = add(old, **person(name, expires=LATE))
+        self.paid.add(name)
+        self.f.agree()
+        self.f.hq_has_all()
+        self.f.nodes.pop(old.code).stop()
+
+        def work():
+            self.f.hq.ctl("chapters", "dissolve", old.code, "--into", "fr")
+            self.answer(self.fr, member, "merge")
+        return work
+
+    def play(self, *more):
         names = {x["name"] for x in self.people} - self.paid
         self.free = sorted((x for x in own_members(self.fr) if x["name"] in names),
                            key=lambda member: member["name"])
@@ -136,7 +166,7 @@ class World:
         works = [way() for way in (
             self.by_renewal, self.by_restore, self.by_undo, self.by_review, self.by_merge,
             self.by_erasure, self.by_departure, self.by_arrival, self.by_import, self.by_source,
-            self.by_upload, self.by_put)]
+            self.by_upload, self.by_put, self.by_overtaken_import, *more)]
         self.random.shuffle(works)
         with ThreadPoolExecutor(6) as pool:
             list(pool.map(lambda work: work(), works))
@@ -166,7 +196,7 @@ def test_concurrent_writers():
             for number in range(ROUNDS):
                 if number == ROUNDS // 2:
                     fr.ctl("backup", backup)
-                world.play()
+                world.play(*([world.by_dissolution] if number % 4 == 0 else []))
                 if number == ROUNDS // 2:
                     restore(fr, backup)
                     world.by_import()()

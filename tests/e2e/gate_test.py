@@ -224,6 +224,8 @@ def test_moved_and_merged_people_stay_out():
         fr, lu = f.join("fr"), f.join("lu")
         ann, bob, cid, dee = (add(fr, **person(name, number))
                               for number, name in enumerate((ANN, BOB, CID, DEE)))
+        for address in ("former@example.org", person(ANN)["email"]):
+            fr.ctl("members", "edit", ann, "email=" + address)
         fr.ctl("members", "remove", bob)
         backup = os.path.join(f.dir, "backup")
         fr.ctl("backup", backup)
@@ -237,7 +239,8 @@ def test_moved_and_merged_people_stay_out():
 
         def stay_out():
             for row in (person(ANN, 0, email="ann@example.lu"), person("Ann Weber", 0),
-                        person(ANN, id=ann), person(BOB), person(DEE, 3)):
+                        person(ANN, email="former@example.org"), person(ANN, id=ann), person(BOB),
+                        person(DEE, 3)):
                 equal((row, imported(fr, [row])["rejected"]), (row, 1))
             for member in (ann, bob, dee):
                 equal(fr.ctl("members", "restore", member, check=False)[0], 1)
@@ -251,6 +254,19 @@ def test_moved_and_merged_people_stay_out():
         f.hurry_until(lambda: not fr.ask("members.removed")["members"], 120, "the history expires")
         stay_out()
         equal(imported(fr, [person(EVE, 0)])["added"], 1)
+        fr.ask("members.erase", id=bob)
+        equal(fr.add(**person(BOB))["cause"], "matches-erased")
+
+
+def test_a_merged_row_keeps_its_member_from_lapsing():
+    with Federation() as f:
+        hq = f.hq
+        keep, other, _ = (add(hq, **person(name, n)) for n, name in enumerate((ANN, BOB, CID)))
+        hq.ctl("members", "merge", keep, other)
+        equal(imported(hq, [person(BOB, 1)], "--absent", "lapse", "--force")["lapsed"], 1)
+        equal(by_name(hq, "status"), [(ANN, "active"), (CID, "lapsed")])
+        hq.ctl("members", "remove", keep)
+        equal(imported(hq, [person(BOB, 1)])["added"], 1)
 
 
 def test_the_retention_rule_is_not_undone_by_a_list():
@@ -267,6 +283,7 @@ def test_the_retention_rule_is_not_undone_by_a_list():
 
 if __name__ == "__main__":
     main(test_an_undo_or_a_review_adds_nobody_twice,
+         test_a_merged_row_keeps_its_member_from_lapsing,
          test_a_number_has_one_member, test_a_household_shares_a_number,
          test_writes_between_a_plan_and_its_changes, test_imports_take_turns, test_older_facts,
          test_the_retention_rule_is_not_undone_by_a_list, test_moved_and_merged_people_stay_out)

@@ -194,6 +194,29 @@ def test_on_arrival():
         f.check_logs()
 
 
+def test_between_acceptance_and_arrival():
+    with Dated() as f:
+        fr, lu, be = (f.join(code) for code in ("fr", "lu", "be"))
+        f.agree()
+        ann, bob, cid = ({"name": x, "email": x + "@example.org"} for x in ("Ann", "Bob", "Cid"))
+        apart = add(lu, bob, PAID, {**ann, "phone": "1"}, cid, cid)[0]
+        add(be, LAPSED)
+        for old in (lu, be):
+            old.ctl("members", "transfer", "--all", "--to", "fr")
+            f.agree()
+            old.stop()
+        fr.ctl("members", "transfers", "accept", apart, "--again")
+        fr.ctl("members", "transfers", "accept", "all")
+        keep, _ = add(fr, ann, bob)
+        lu.start()
+        be.start()
+        wait_until(lambda: not fr.json("members", "transfers"), CLEARED, "the transfers end")
+        found = sorted((get(fr, x, "name")[0], x) for x in members(fr))
+        check([x[0] for x in found] == ["Ann", "Bob", "Bob", "Cid", "Cid", HER["name"]], found)
+        has(fr, keep, {"phone": "1"})
+        has(fr, found[-1][1], MERGED)
+
+
 def test_in_a_dissolution():
     with Dated() as f:
         fr, lu = f.join("fr"), f.join("lu")
@@ -220,4 +243,4 @@ def test_in_a_dissolution():
 
 if __name__ == "__main__":
     main(test_by_hand, test_an_erasure_covers_merged_records, test_on_arrival,
-         test_in_a_dissolution)
+         test_between_acceptance_and_arrival, test_in_a_dissolution)

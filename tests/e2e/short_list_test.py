@@ -36,7 +36,7 @@ SHORT = f"""id,external_id,name,email,phone,country,shoe size
 """
 
 
-def relayed(f, *args, edit=lambda request: request):
+def relayed(f, *args, edit=lambda request: request, node=None):
     """chapterctl, with what it sends passed through edit: (exit code, output, errors), and the
     bytes that the daemon sent."""
     path = os.path.join(f.dir, "relay")
@@ -44,7 +44,7 @@ def relayed(f, *args, edit=lambda request: request):
 
     def relay(client):
         with client, socket.socket(socket.AF_UNIX) as daemon, contextlib.suppress(ConnectionError):
-            daemon.connect(f.hq.socket)
+            daemon.connect((node or f.hq).socket)
             while True:
                 source = select.select([client, daemon], [], [])[0][0]
                 data = source.recv(1 << 20)

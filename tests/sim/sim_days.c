@@ -138,7 +138,9 @@ static void close_days(void)
 static void pass_to_evening(int64_t left_ms)
 {
     /* No link delivers a heartbeat from before one midnight a month later. */
-    const int64_t under_way_ms = world.plan.faults >> FAULT_DELAY & 1 ? 2000 : 0;
+    const int64_t under_way_ms = world.hits[FAULT_SLOW] != 0            ? 10000
+                                 : world.plan.faults >> FAULT_DELAY & 1 ? 2000
+                                                                        : 0;
 
     if (days.evenings == DAYS)
         return;

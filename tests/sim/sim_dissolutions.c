@@ -188,6 +188,9 @@ static unsigned confirmed_in(struct slice result)
 /* Check whether one of the nodes still has what it saw, and can offer it to HQ. */
 static bool can_remind(unsigned witnesses)
 {
+    /* R14.11: what a retired key signed in another history may be a thief's work. */
+    if (world.tainted[0] && world.has_former_key[0])
+        return false;
     for (int i = 1; i < world.plan.nodes; i++)
         if ((witnesses >> i & 1) && !world.restored[i] && !is_revoked(i) &&
             !operators.dissolutions[i].wanted)

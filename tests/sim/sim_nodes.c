@@ -485,6 +485,7 @@ static bool loses_all(int index)
         if (world.plan.actions[i].a == index &&
             (world.plan.actions[i].kind == ACTION_ROLLBACK ||
              world.plan.actions[i].kind == ACTION_REKEY ||
+             world.plan.actions[i].kind == ACTION_CLONE ||
              (world.plan.actions[i].kind == ACTION_RESTORE && world.plan.actions[i].b == 1)))
             return true;
     return false;
