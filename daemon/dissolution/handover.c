@@ -290,8 +290,10 @@ static enum status take_in(struct node *node, struct handover *handover,
     if (result.status != OK)
         return result.status == TOO_LARGE ? TOO_LARGE : OK;
     *out_state = HANDOVER_OVER;
-    status = whereabouts_note_move(node, &here, NULL);
-    return status == OK && merges ? merge_arrival(node, same, offer->member) : status;
+    if ((status = whereabouts_note_move(node, &here, NULL)) != OK)
+        return status;
+    return merges ? merge_arrival(node, same, offer->member)
+                  : merge_second_arrival(node, offer->member);
 }
 
 enum status handover_begin(struct node *node, const struct roster_entry *chapter,

@@ -119,12 +119,28 @@ static enum status check_kept(struct node *node, uint32_t feed, const struct tra
     return status == NOT_FOUND ? trail_follow(node, RECORD_DEPARTURE, there, &other) : status;
 }
 
+/* R25.13: the feed still has a member whom HQ has taken in, if no node could supply its end. */
+static bool was_rescued(struct node *node, const struct trail_stop *here,
+                        struct trail_stop *out_there)
+{
+    struct trail_stop former = *here;
+    struct change member;
+
+    if (!trail_go_back(node, &former) || strcmp(former.chapter, "hq") == 0 ||
+        !typed_records_get(node, node->feeds->own, RECORD_MEMBER, former.member, &member))
+        return false;
+    *out_there = trail_here(node, former.member);
+    return true;
+}
+
 enum status whereabouts_search(struct node *node, const struct receivers *receivers,
                                const struct trail_stop *here, bool offers_too,
                                struct trail_stop *out_there)
 {
     enum status status;
 
+    if (was_rescued(node, here, out_there))
+        return OK;
     /* A restored HQ may hold a copy of the feed from before a transfer to HQ itself. */
     *out_there = trail_after_transfer(here, "hq");
     status = check_kept(node, node->feeds->own, here, out_there);

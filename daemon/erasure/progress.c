@@ -45,12 +45,16 @@ static bool database_lags(const struct node *node, const struct database *databa
     return false;
 }
 
-/* R13.19: a closed epoch may have gone further than this node knew when it began the next. */
+/* R13.19: a closed epoch may have gone further than this node knew when it began the next.  A
+ * later epoch is one that HQ has signed for a revoked chapter. */
 static bool is_of_other_history(const struct node *node, uint32_t feed,
                                 const struct store_purged *purged, uint64_t seq)
 {
-    return feed == node->feeds->own && purged->epoch < feeds_own_mark(node)->epoch &&
-           seq > signing_term(node).closed_seq && !BUG(CONFIRMED_IN_ANY_EPOCH);
+    const uint64_t epoch = feeds_own_mark(node)->epoch;
+
+    return feed == node->feeds->own && !BUG(CONFIRMED_IN_ANY_EPOCH) &&
+           (purged->epoch > epoch ||
+            (purged->epoch < epoch && seq > signing_term(node).closed_seq));
 }
 
 static enum status has_confirmed(const struct node *node, struct store_txn *txn,

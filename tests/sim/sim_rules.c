@@ -388,7 +388,7 @@ static bool keeps_surplus(const struct node *node)
 
         found = (retained.tiers & TIERS_FEDERATION) && !(retained.flags & RETAINED_MANUAL) &&
                 !world.tainted[origin] && !sim_is_shut_out(origin) &&
-                (has_link_with(node, retained.origin) || has_link_with(node, "hq"));
+                (has_link_with(node, retained.origin) || !world.tainted[0]);
     }
     return found;
 }
