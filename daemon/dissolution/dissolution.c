@@ -23,9 +23,8 @@
 #define WORK_OF_WRITE 8
 #define WORK_PER_MS 32 /* the pause after a walk grows by 1 ms for this much work */
 #define ROUND_SPACING_MS 200
-#define POLL_MS 10000       /* time alone can end a wait */
-#define FETCH_WAIT_MS 60000 /* R25.1 */
-#define QUIET_MS 60000      /* members who are accepted one by one share a rewrite */
+#define POLL_MS 10000  /* time alone can end a wait */
+#define QUIET_MS 60000 /* members who are accepted one by one share a rewrite */
 
 static const struct roster_entry *entry_of(const struct node *node, uint32_t feed)
 {
@@ -286,25 +285,6 @@ static enum status finish_walk(struct node *node, const struct roster_entry *cha
     return had_offers ? typed_records_wipe(node) : OK; /* R25.12 */
 }
 
-/* R25.1: a restored HQ may lack the last changes, such as a member's removal. */
-static bool must_fetch(struct node *node, uint32_t index)
-{
-    const struct node_feed *held = node->feeds->list[index];
-    const struct feed_mark *mark = feeds_mark(node, index, TIER_FEDERATION);
-    struct dissolution_feed *feed = &node->dissolution->feeds[index];
-
-    if (held->building || held->replica.pull[TIER_FEDERATION].active)
-        return true;
-    if (!replica_end_missed(&held->replica, TIER_FEDERATION) &&
-        (held->replica.until.seq != 0 || mark->seq == 0)) {
-        feed->behind_since_ms = 0;
-        return false;
-    }
-    if (feed->behind_since_ms == 0)
-        feed->behind_since_ms = turn_now(node);
-    return turn_now(node) < feed->behind_since_ms + FETCH_WAIT_MS;
-}
-
 static void begin_walk(struct node *node, uint32_t feed, const struct roster_entry *chapter)
 {
     struct dissolution_walk *walk = &node->dissolution->walk;
@@ -331,7 +311,7 @@ static void continue_walk(struct node *node)
     struct roster_entry chapter;
     enum status status = OK;
 
-    if (current == NULL || must_fetch(node, walk->feed)) {
+    if (current == NULL || !whereabouts_is_final(node, current->code)) {
         end_walk(node, OBSTACLE_BEHIND);
         return;
     }

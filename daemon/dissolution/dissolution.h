@@ -42,8 +42,7 @@ struct dissolution_feed {
     bool again;                        /* the operator wants refused members offered again */
     bool merges;                       /* the operator wants them merged with direct members */
     uint64_t walked_at; /* the sum of this feed's and HQ's sequence numbers at that walk */
-    int64_t behind_since_ms;
-    int64_t moved_ms; /* when a walk last found more members who have moved */
+    int64_t moved_ms;   /* when a walk last found more members who have moved */
 };
 
 /* The walk in progress. */

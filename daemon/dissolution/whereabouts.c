@@ -5,9 +5,12 @@
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/turn.h"
 #include "proto/bug.h"
 
 #include <string.h>
+
+#define FETCH_WAIT_MS 60000
 
 enum status whereabouts_answer(struct node *node, const struct transfer *transfer,
                                struct transfer *out_answer)
@@ -21,12 +24,23 @@ enum status whereabouts_answer(struct node *node, const struct transfer *transfe
     return status == NOT_FOUND ? OK : status;
 }
 
-bool whereabouts_is_final(const struct node *node, const char *chapter)
+/* R25.1: a restored HQ may lack the last changes, and no other node may have them. */
+bool whereabouts_is_final(struct node *node, const char *chapter)
 {
-    const uint32_t feed = feeds_find(node, chapter);
+    const uint32_t index = feeds_find(node, chapter);
+    struct node_feed *feed = index == NO_PEER ? NULL : node->feeds->list[index];
 
-    return feed != NO_PEER && node->feeds->list[feed]->replica.revoked &&
-           !replica_end_missed(&node->feeds->list[feed]->replica, TIER_FEDERATION);
+    if (feed == NULL || !feed->replica.revoked || feed->building ||
+        feed->replica.pull[TIER_FEDERATION].active)
+        return false;
+    if (!replica_end_missed(&feed->replica, TIER_FEDERATION) &&
+        (feed->replica.until.seq != 0 || feeds_mark(node, index, TIER_FEDERATION)->seq == 0)) {
+        feed->end_missed_ms = 0;
+        return true;
+    }
+    if (feed->end_missed_ms == 0)
+        feed->end_missed_ms = turn_now(node);
+    return turn_now(node) >= feed->end_missed_ms + FETCH_WAIT_MS;
 }
 
 /* A recovery puts the empty map in the place of a value that it has lost (R21.16). */

@@ -548,6 +548,15 @@ enum status transfers_refuse(struct node *node, const struct transfer_view *view
 
 /* --- automatic steps ---------------------------------------------------------------------- */
 
+/* R24.18: no enrolled node can open the box. */
+static enum status give_up(struct node *node, const struct transfer *transfer)
+{
+    const struct trail_stop later = trail_after(transfer);
+    const enum status status = trail_give_up(node, transfer->member, &later);
+
+    return status == OK ? put_unsealed(node, transfer, TRANSFER_NONE) : status;
+}
+
 enum status transfers_step(struct node *node, struct transfer_view *view,
                            enum transfer_step step)
 {
@@ -562,6 +571,8 @@ enum status transfers_step(struct node *node, struct transfer_view *view,
                    ? put_unsealed(node, &view->new, TRANSFER_NONE)
                    : end_at_old(node, view, has_arrived(view) && !view->is_at_old);
     case STEP_NOTE_REFUSAL:
+        if (view->other_revoked && transfers_is_lost(node, view))
+            return give_up(node, &view->old);
         return take_back(node, view, TRANSFER_REFUSED, view->new.why, &result);
     case STEP_NOTE_RETURN:
         return put_unsealed(node, &view->old, TRANSFER_WITHDRAWN);
