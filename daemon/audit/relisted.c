@@ -49,8 +49,7 @@ void relisted_read_history(struct node *node, const struct store_history_entry *
 
     if (!history_read(stored->value, &entry))
         return;
-    const bool leaves =
-        history_is_removal(&entry) && slice_is_text(entry.who, HISTORY_BY_TRANSFER);
+    const bool leaves = history_may_be_release(&entry);
 
     if (!leaves &&
         (released->count == 0 || !import_mark_read(&entry, &mark) || mark.bulk ||

@@ -8,6 +8,7 @@
 #include "daemon/own/typed_records.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/feed_end.h"
 #include "daemon/records/retained.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -311,7 +312,7 @@ static void continue_walk(struct node *node)
     struct roster_entry chapter;
     enum status status = OK;
 
-    if (current == NULL || !whereabouts_is_final(node, current->code)) {
+    if (current == NULL || !feed_end_is_final(node, current->code)) {
         end_walk(node, OBSTACLE_BEHIND);
         return;
     }

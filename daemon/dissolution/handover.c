@@ -10,6 +10,7 @@
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/feed_end.h"
 #include "daemon/records/rows.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/roster.h"
@@ -171,6 +172,7 @@ enum status handover_follow(struct node *node, const struct roster_entry *chapte
     const struct roster_node *receiver = roster_find(node, offer->to);
     struct transfer answer;
     uint64_t since = 0;
+    bool is_member = false;
     enum status status;
 
     *out_state = HANDOVER_OFFERED;
@@ -181,6 +183,14 @@ enum status handover_follow(struct node *node, const struct roster_entry *chapte
         return withdraw(node, offer, out_state);
     if (status != NOT_FOUND || (status = whereabouts_answer(node, offer, &answer)) != OK)
         return status == AGAIN ? OK : status;
+    /* R24.18: a restore of HQ has lost the member, and a refusal has no box. */
+    if (offer->state != TRANSFER_RELEASED && trail_is_member(node, &here, &is_member) == OK &&
+        !is_member) {
+        const struct trail_stop there = trail_after(offer);
+
+        status = trail_give_up(node, offer->member, &there);
+        return status == OK ? withdraw(node, offer, out_state) : status;
+    }
     if (offer->state != TRANSFER_RELEASED ||
         (strcmp(offer->to, chapter->into) != 0 && BUG(OFFERED_TWICE))) {
         *out_state = HANDOVER_REFUSED;
@@ -189,7 +199,7 @@ enum status handover_follow(struct node *node, const struct roster_entry *chapte
                    : OK;
     }
     if (answer.state == TRANSFER_REFUSED ||
-        (whereabouts_is_final(node, offer->to) && !BUG(REVOKED_RECEIVER_AWAITED))) {
+        (feed_end_is_final(node, offer->to) && !BUG(REVOKED_RECEIVER_AWAITED))) {
         *out_state = HANDOVER_REFUSED;
         status = put(node, *offer, TRANSFER_REFUSED, answer.why);
         return status == OK ? transfers_wipe_later(node) : status;
@@ -233,7 +243,7 @@ enum status handover_follow_own(struct node *node, const struct transfer *transf
     if (status != NOT_FOUND)
         return status == AGAIN ? OK : status;
     status = whereabouts_answer(node, transfer, &answer);
-    *out_holds = !whereabouts_is_final(node, transfer->to) &&
+    *out_holds = !feed_end_is_final(node, transfer->to) &&
                  (answer.state == TRANSFER_TAKEN ||
                   (answer.state == TRANSFER_NONE && transfer->state == TRANSFER_OFFERED &&
                    !is_heard(node, transfer->to)));

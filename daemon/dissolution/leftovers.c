@@ -4,6 +4,7 @@
 #include "daemon/dissolution/whereabouts.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/feed_end.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
@@ -62,7 +63,7 @@ static enum status is_awaited(struct node *node, const struct transfer *transfer
     *out_awaited = status == AGAIN;
     if (status != NOT_FOUND)
         return status == AGAIN ? OK : status;
-    if (feed == NO_PEER || whereabouts_is_final(node, transfer->to))
+    if (feed == NO_PEER || feed_end_is_final(node, transfer->to))
         return OK;
     status = whereabouts_answer(node, transfer, &answer);
     *out_awaited = answer.state == TRANSFER_TAKEN ||

@@ -4,13 +4,11 @@
 #include "daemon/dissolution/whereabouts.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/feed_end.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/turn.h"
 #include "proto/bug.h"
 
 #include <string.h>
-
-#define FETCH_WAIT_MS 60000
 
 enum status whereabouts_answer(struct node *node, const struct transfer *transfer,
                                struct transfer *out_answer)
@@ -22,25 +20,6 @@ enum status whereabouts_answer(struct node *node, const struct transfer *transfe
     if (status != OK || !transfer_read(&record, transfer->to, out_answer))
         *out_answer = (struct transfer){ .state = TRANSFER_NONE };
     return status == NOT_FOUND ? OK : status;
-}
-
-/* R25.1: a restored HQ may lack the last changes, and no other node may have them. */
-bool whereabouts_is_final(struct node *node, const char *chapter)
-{
-    const uint32_t index = feeds_find(node, chapter);
-    struct node_feed *feed = index == NO_PEER ? NULL : node->feeds->list[index];
-
-    if (feed == NULL || !feed->replica.revoked || feed->building ||
-        feed->replica.pull[TIER_FEDERATION].active)
-        return false;
-    if (!replica_end_missed(&feed->replica, TIER_FEDERATION) &&
-        (feed->replica.until.seq != 0 || feeds_mark(node, index, TIER_FEDERATION)->seq == 0)) {
-        feed->end_missed_ms = 0;
-        return true;
-    }
-    if (feed->end_missed_ms == 0)
-        feed->end_missed_ms = turn_now(node);
-    return turn_now(node) >= feed->end_missed_ms + FETCH_WAIT_MS;
 }
 
 /* A recovery puts the empty map in the place of a value that it has lost (R21.16). */
@@ -93,7 +72,7 @@ enum status whereabouts_check(struct node *node, const struct trail_stop *there)
     if (status != OK)
         return status;
     /* If the new chapter lost its disk now, it could fetch tier hq back only from HQ. */
-    if (!whereabouts_is_final(node, there->chapter))
+    if (!feed_end_is_final(node, there->chapter))
         return (record.tiers & TIERS_HQ) || BUG(MOVED_WITHOUT_TIER_HQ) ? OK : AGAIN;
     /* The rewrite of the revoked new chapter's feed has yet to copy the fields. */
     status = whereabouts_former_fields(node, there, &fields);

@@ -19,8 +19,6 @@ struct receivers {
 /* Read the new chapter's answer to a transfer.  Its state is TRANSFER_NONE if there is none. */
 enum status whereabouts_answer(struct node *node, const struct transfer *transfer,
                                struct transfer *out_answer) MUST_CHECK;
-/* Check whether the chapter is revoked and HQ has all that it can get of its feed. */
-bool whereabouts_is_final(struct node *node, const char *chapter);
 
 /* Get a member's value in tier hq from the revoked chapter that they came from.  Returns
  * NOT_FOUND unless HQ holds it there and lacks it at the new chapter. */

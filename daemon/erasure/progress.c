@@ -53,7 +53,7 @@ static bool is_of_other_history(const struct node *node, uint32_t feed,
     const uint64_t epoch = feeds_own_mark(node)->epoch;
 
     return feed == node->feeds->own && !BUG(CONFIRMED_IN_ANY_EPOCH) &&
-           (purged->epoch > epoch ||
+           ((purged->epoch > epoch && purged->seq > feeds_own_mark(node)->seq) ||
             (purged->epoch < epoch && seq > signing_term(node).closed_seq));
 }
 

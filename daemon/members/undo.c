@@ -428,7 +428,7 @@ static enum status put_member_back(struct node *node, struct removal *removal, c
     if (!history_read(slice_of(removal->entry, removal->size), &entry) ||
         history_fields(entry.before, &writer) != OK)
         return STORE_DAMAGED;
-    if (removal->by_transfer && !slice_is_text(entry.who, HISTORY_BY_TRANSFER)) {
+    if (removal->by_transfer && !history_may_be_release(&entry)) {
         out_result->status = REFUSED;
         out_result->error = "that member was removed here after the transfer";
         return OK;

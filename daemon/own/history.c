@@ -70,6 +70,12 @@ bool history_is_removal(const struct history_entry *entry)
     return slice_is_text(entry->op, "remove") || slice_is_text(entry->op, "remove again");
 }
 
+bool history_may_be_release(const struct history_entry *entry)
+{
+    return slice_is_text(entry->op, "remove again") ||
+           (history_is_removal(entry) && slice_is_text(entry->who, HISTORY_BY_TRANSFER));
+}
+
 bool history_holds_member(const struct history_entry *entry)
 {
     struct member_facts facts;

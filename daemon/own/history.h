@@ -37,6 +37,8 @@ bool history_read(struct slice bytes, struct history_entry *out);
 /* Decode all but `before`, which is much faster. */
 bool history_read_head(struct slice bytes, struct history_entry *out);
 bool history_is_removal(const struct history_entry *entry);
+/* Return true for a removal by a transfer, or by a recovery, which does not know the cause. */
+bool history_may_be_release(const struct history_entry *entry);
 /* Return true if `before` is a version of a member. */
 bool history_holds_member(const struct history_entry *entry);
 /* Return true if the entry holds a version of a member, or adds one. */

@@ -9,6 +9,7 @@
 #include "daemon/own/typed_records.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/feed_end.h"
 #include "daemon/transfers/lost_fields.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
@@ -22,13 +23,9 @@
 /* Check whether a revocation has discarded the arrival. */
 static bool is_stranded(struct node *node, const struct trail_stop *later)
 {
-    const uint32_t index = feeds_find(node, later->chapter);
-    const struct node_feed *feed = index == NO_PEER ? NULL : node->feeds->list[index];
     struct trail_stop former;
 
-    return feed != NULL && feed->replica.revoked &&
-           !replica_end_missed(&feed->replica, TIER_FEDERATION) && !feed->building &&
-           !BUG(STRANDED_FORGOTTEN) &&
+    return feed_end_is_final(node, later->chapter) && !BUG(STRANDED_FORGOTTEN) &&
            trail_follow(node, RECORD_ARRIVAL, later, &former) == NOT_FOUND;
 }
 

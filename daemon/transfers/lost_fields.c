@@ -156,8 +156,8 @@ static enum status collect(void *context, uint64_t number, uint64_t time_s, stru
     struct history_entry entry;
 
     (void)time_s;
-    if (history_read_head(value, &entry) && slice_is_text(entry.who, HISTORY_BY_TRANSFER) &&
-        history_read(value, &entry) && history_is_removal(&entry))
+    if (history_read_head(value, &entry) && history_may_be_release(&entry) &&
+        history_read(value, &entry) && history_holds_member(&entry))
         releases->numbers[releases->count++] = number;
     if (++releases->reads < SLICE_READS && releases->count < SLICE_MEMBERS)
         return OK;

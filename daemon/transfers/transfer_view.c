@@ -6,6 +6,7 @@
 #include "daemon/own/trail.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/feed_end.h"
 #include "daemon/sync/beats.h"
 #include "daemon/transfers/state.h"
 #include "daemon/trust/roster.h"
@@ -64,7 +65,9 @@ static void look_at_other(struct node *node, const char *code, struct transfer_v
     /* A copy beyond the end has every arrival too, and may stay if a restore has lost the
      * end. */
     view->other_revoked =
-        feed->revoked && !replica_claim_newer(&feed->until, &feed->feed.tier[TIER_FEDERATION]);
+        feed->revoked &&
+        (!replica_claim_newer(&feed->until, &feed->feed.tier[TIER_FEDERATION]) ||
+         feed_end_is_final(node, code));
     view->other_seq = feed->feed.tier[TIER_FEDERATION].seq;
 }
 

@@ -378,6 +378,7 @@ static void read_erasure(struct sim_resident *resident, struct slice result)
 {
     struct sim_erasure_wish *wish = &resident->erasure;
     const unsigned confirmed = confirmed_in(result);
+    char id[UUID_TEXT_SIZE];
 
     world.hits[FAULT_CUSTODY] +=
         says(result, "done") && !wish->done && wish->node != wish->feed;
@@ -388,6 +389,13 @@ static void read_erasure(struct sim_resident *resident, struct slice result)
     for (int i = 0; i < world.plan.nodes && !world.tainted[wish->node]; i++)
         if ((confirmed >> i & 1) && !wish->in_transit)
             sim_check_resident_purged(i, resident, wish->feed);
+    /* The id was that of a former membership, and the report names the present one. */
+    uuid_format(resident->ids[wish->feed], id);
+    if (wish->in_transit && memcmp(wish->id, resident->ids[wish->feed], ID_SIZE) != 0 &&
+        memmem(result.data, result.size, id, strlen(id)) != NULL) {
+        memcpy(wish->id, resident->ids[wish->feed], ID_SIZE);
+        wish->acknowledged = wish->done = wish->clean = false;
+    }
 }
 
 static void hear_about_erasure(size_t k)
@@ -436,6 +444,7 @@ static void relocate(int from, int to, uint32_t draw)
             !sees(from, k, from) || (request = sim_open_request(from)) == NULL)
             continue;
         residents.list[k].relocated = true;
+        residents.list[k].destination = 1u << to;
         uuid_format(residents.list[k].ids[from], id);
         sim_begin_request(&writer, "members.transfer", 2);
         mp_write_key_text(&writer, "id", id);

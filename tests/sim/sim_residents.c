@@ -434,7 +434,7 @@ static bool is_reported_lost(const struct sim_resident *resident)
     for (int i = 0; i < world.plan.nodes; i++)
         if (sim_has_alarm(0, AUDIT_MEMBER_LOST, resident->ids[i]))
             return (resident->relocated && (resident->homes & residents.views[0].dissolved)) ||
-                   has_several(resident->homes &
+                   has_several((resident->homes | resident->destination) &
                                (restored_nodes() | residents.views[0].revoked));
     return false;
 }

@@ -22,6 +22,7 @@ struct sim_resident {
     char expires[16];
     unsigned homes; /* the feeds that have ever had the resident */
     uint8_t ids[SIM_DISSOLUTION_NODES_MAX][ID_SIZE]; /* the last id in each of them */
+    unsigned destination;                            /* of the resident's transfer, as a set */
     bool relocated;                                  /* a chapter was asked to transfer them */
     uint8_t transfer[ID_SIZE];                       /* the id of that transfer */
     unsigned named_at_hq; /* the feeds in which HQ has held the name since its restore */
