@@ -46,14 +46,16 @@ static bool database_lags(const struct node *node, const struct database *databa
 }
 
 /* R13.19: a closed epoch may have gone further than this node knew when it began the next.  A
- * later epoch is one that HQ has signed for a revoked chapter. */
+ * later epoch is one that HQ has signed for a revoked chapter, and a frozen one has two
+ * histories. */
 static bool is_of_other_history(const struct node *node, uint32_t feed,
                                 const struct store_purged *purged, uint64_t seq)
 {
     const uint64_t epoch = feeds_own_mark(node)->epoch;
 
     return feed == node->feeds->own && !BUG(CONFIRMED_IN_ANY_EPOCH) &&
-           ((purged->epoch > epoch && purged->seq > feeds_own_mark(node)->seq) ||
+           (feed_frozen(&feeds_own(node)->replica.feed, purged->epoch) ||
+            (purged->epoch > epoch && purged->seq > feeds_own_mark(node)->seq) ||
             (purged->epoch < epoch && seq > signing_term(node).closed_seq));
 }
 

@@ -20,13 +20,15 @@
 
 #include <string.h>
 
-/* Check whether a revocation has discarded the arrival. */
+/* Check whether a revocation has discarded the arrival, before HQ could pass the member on. */
 static bool is_stranded(struct node *node, const struct trail_stop *later)
 {
+    const struct trail_stop at_hq = trail_at("hq", later->member);
     struct trail_stop former;
 
     return feed_end_is_final(node, later->chapter) && !BUG(STRANDED_FORGOTTEN) &&
-           trail_follow(node, RECORD_ARRIVAL, later, &former) == NOT_FOUND;
+           trail_follow(node, RECORD_ARRIVAL, later, &former) == NOT_FOUND &&
+           trail_follow(node, RECORD_ARRIVAL, &at_hq, &former) == NOT_FOUND;
 }
 
 /* Check whether a recovery has brought back the departure, but not the member's removal. */
