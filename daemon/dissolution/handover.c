@@ -12,6 +12,7 @@
 #include "daemon/records/day_start.h"
 #include "daemon/records/feed_end.h"
 #include "daemon/records/rows.h"
+#include "daemon/transfers/transfer_view.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -141,8 +142,8 @@ static enum status settle(struct node *node, const struct receivers *receivers,
 }
 
 /* Check whether the receiver took the member in before its roster entry last changed, and has
- * no fields of theirs in tier hq.  It may then have lost them in a recovery.  *out_since gets
- * the sequence number of that change. */
+ * neither name nor address in tier hq.  It may then have lost them in a recovery.  *out_since
+ * gets the sequence number of that change. */
 static bool may_have_lost(struct node *node, const struct transfer *offer, uint64_t *out_since)
 {
     const struct trail_stop there = trail_after(offer);
@@ -153,7 +154,8 @@ static bool may_have_lost(struct node *node, const struct transfer *offer, uint6
 
     if (offer->state != TRANSFER_RELEASED || BUG(LOST_FIELDS_PURGED) ||
         !typed_records_get(node, feed, RECORD_MEMBER, there.member, &record) ||
-        node->feeds->list[feed]->replica.revoked || record.value[TIER_HQ].size != 1 ||
+        node->feeds->list[feed]->replica.revoked || !(record.tiers & TIERS_HQ) ||
+        !transfer_view_lacks_details(record.value[TIER_HQ]) ||
         whereabouts_answer(node, offer, &answer) != OK || answer.state != TRANSFER_ARRIVED)
         return false;
     roster_id_of(node->self->federation, offer->to, id);
@@ -353,7 +355,7 @@ static enum status refill(struct node *node, const char *chapter, const struct c
     mp_writer_init(&merged, all, sizeof all);
     if (value_is_removal(row->value[TIER_HQ]) || history_fields(values, &merged) != OK ||
         !typed_records_get(node, node->feeds->own, RECORD_MEMBER, stop.member, &member) ||
-        member.value[TIER_HQ].size > 1)
+        !transfer_view_lacks_details(member.value[TIER_HQ]))
         return OK;
     mp_writer_init(&writer, sent, sizeof sent);
     transfer_write_fields(&writer, &(struct transfer){ .seq = 0 }, mp_writer_bytes(&merged));

@@ -253,6 +253,11 @@ static bool get_private(struct node *node, const uint8_t id[ID_SIZE], struct sli
     return status == OK || status == NOT_FOUND;
 }
 
+bool transfer_view_lacks_details(struct slice hq_value)
+{
+    return mp_map_get(hq_value, "name").size == 0 && mp_map_get(hq_value, "email").size == 0;
+}
+
 bool transfer_view_lacks_fields(struct node *node, const uint8_t member[ID_SIZE],
                                 const uint8_t record[ID_SIZE])
 {
@@ -266,7 +271,7 @@ bool transfer_view_lacks_fields(struct node *node, const uint8_t member[ID_SIZE]
     if (history_text(values, "name").size == 0)
         return true;
     /* An organization's name is public, and it may never have had a field in tier hq. */
-    return values[TIER_HQ].size <= 1 &&
+    return transfer_view_lacks_details(values[TIER_HQ]) &&
            store_get_row(&node->turn->txn, generation, record, &row) == OK &&
            store_get_offered(&node->turn->txn, record, &recovered) == OK &&
            recovered.put_seq == row.seq[TIER_FEDERATION];

@@ -35,6 +35,9 @@ bool transfer_walk_next(struct transfer_walk *walk, struct transfer_view *out_vi
 bool transfer_view_of_member(struct node *node, const uint8_t member[ID_SIZE],
                              struct transfer_view *out_view);
 
+/* Check whether a member's value in tier hq may be one that a recovery has emptied.  Other
+ * fields may have been added to it since. */
+bool transfer_view_lacks_details(struct slice hq_value);
 /* Check whether a recovery has cost one of this chapter's members their fields in tier hq.
  * `record` is the id of the arrival or the offer that was written while they had them. */
 bool transfer_view_lacks_fields(struct node *node, const uint8_t member[ID_SIZE],

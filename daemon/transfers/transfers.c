@@ -477,8 +477,8 @@ static enum status take_in(struct node *node, const struct transfer_view *view,
     const bool merges = find_known(node, view, op.fields, keep);
 
     transfer_new_member(&view->old, member);
-    if (view->lacks_fields ||
-        (typed_records_get_member(node, member, values) && values[TIER_HQ].size <= 1))
+    if (view->lacks_fields || (typed_records_get_member(node, member, values) &&
+                               transfer_view_lacks_details(values[TIER_HQ])))
         status = transfers_refill(node, member, op.fields);
     else if (!view->is_at_new && (status = write_member(node, op, member, result)) == REFUSED)
         return answer(node, view, TRANSFER_REFUSED, WHY_UNFIT);
