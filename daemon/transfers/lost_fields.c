@@ -16,6 +16,7 @@
 static bool is_outdated(const struct node *node, const struct lost_fields *state)
 {
     return state->epoch != feeds_own_mark(node)->epoch ||
+           state->reissued != node->turn->counters.reissued ||
            state->commits_failed != node->turn->counters.commits_failed;
 }
 
@@ -25,6 +26,7 @@ static struct lost_fields *current_state(struct node *node)
 
     if (is_outdated(node, state))
         *state = (struct lost_fields){ .epoch = feeds_own_mark(node)->epoch,
+                                       .reissued = node->turn->counters.reissued,
                                        .commits_failed = node->turn->counters.commits_failed };
     return state;
 }
