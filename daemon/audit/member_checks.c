@@ -38,11 +38,7 @@ bool member_checks_is_active(struct node *node, uint32_t feed, const uint8_t id[
 /* A chapter may keep names to itself, so no other node can tell. */
 static bool is_nameless(struct node *node, uint32_t feed, const struct slice values[TIERS_ALL])
 {
-    if (feed != node->feeds->own)
-        return false;
-    const struct slice name = history_text(values, "name");
-
-    return name.size == 0 || slice_is_text(name, "(name unknown)"); /* R25.9 */
+    return feed == node->feeds->own && history_is_nameless(values);
 }
 
 static bool is_lapsed(const struct slice values[TIERS_ALL])

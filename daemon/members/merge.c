@@ -7,6 +7,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/gate.h"
 #include "daemon/own/merges.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/removals.h"
 #include "daemon/turn/log.h"
@@ -173,11 +174,16 @@ enum status merge_arrival(struct node *node, const uint8_t keep[ID_SIZE],
     return OK;
 }
 
-static bool is_member(struct node *node, const struct trail_stop *stop)
+/* Another chapter can name any id in its records, so the names must not contradict them. */
+static bool may_be_one_person(struct node *node, const uint8_t one[ID_SIZE],
+                              const uint8_t other[ID_SIZE])
 {
-    bool found = false;
+    struct slice values[2][TIERS_ALL];
 
-    return trail_is_member(node, stop, &found) == OK && found;
+    return memcmp(one, other, ID_SIZE) != 0 && typed_records_get_member(node, one, values[0]) &&
+           typed_records_get_member(node, other, values[1]) &&
+           (history_is_nameless(values[0]) || history_is_nameless(values[1]) ||
+            slice_equal(history_text(values[0], "name"), history_text(values[1], "name")));
 }
 
 enum status merge_second_arrival(struct node *node, const uint8_t arrived[ID_SIZE])
@@ -191,8 +197,7 @@ enum status merge_second_arrival(struct node *node, const uint8_t arrived[ID_SIZ
                                            trail_after_offer(&former, here.chapter) };
 
         for (size_t i = 0; i < sizeof ways / sizeof ways[0]; i++)
-            if (memcmp(ways[i].member, arrived, ID_SIZE) != 0 && is_member(node, &ways[i]) &&
-                is_member(node, &here))
+            if (may_be_one_person(node, ways[i].member, arrived))
                 return merge_arrival(node, ways[i].member, arrived);
     }
     return OK;

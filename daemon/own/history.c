@@ -253,3 +253,10 @@ bool history_has_hash(const struct slice values[TIERS_ALL], struct slice hash)
     }
     return slice_equal(hash, slice_of(sum, sizeof sum));
 }
+
+bool history_is_nameless(const struct slice values[TIERS_ALL])
+{
+    const struct slice name = history_text(values, "name");
+
+    return name.size == 0 || slice_is_text(name, "(name unknown)");
+}

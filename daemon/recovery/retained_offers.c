@@ -76,8 +76,8 @@ void retained_offers_forget(struct node *node)
 
     offers->swept = false;
     offers->fetch.active = false;
-    offers->settled_count = offers->settled_next =
-        0; /* the dropped turn may have settled one */
+    offers->settled_count = 0; /* the dropped turn may have settled a state */
+    offers->settled_next = 0;
     if (offers->fetch.request != 0 && *not_before_ms < turn_now(node) + RETRY_MS_MIN)
         *not_before_ms = turn_now(node) + RETRY_MS_MIN;
 }

@@ -13,8 +13,7 @@ struct node;
 
 /* Progress, which is only kept to save work. */
 struct lost_fields {
-    uint64_t epoch, commits_failed,
-        reissued;            /* the work begins again if one of these changes */
+    uint64_t epoch, commits_failed, reissued; /* a change of one restarts the work */
     uint64_t seen_seq;       /* this node's members have been examined up to here */
     uint64_t history_before; /* the search of the history continues below this; 0: none */
     uint64_t asked_seq[ORIGINS_MAX]; /* by feed: the last request that has begun a search */

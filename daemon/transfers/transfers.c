@@ -449,11 +449,13 @@ static bool find_known(struct node *node, const struct transfer_view *view, stru
 {
     const struct companions companions = { .from = former_chapter(&view->old) };
 
-    if (view->new.merges)
+    if (view->new.merges) {
         memcpy(out_member, view->new.into, ID_SIZE);
-    return view->new.merges ||
-           (!view->new.apart && !view->is_at_new &&addresses_find(
-                                    node, BY_PERSON, fields, companions, out_member) == OK);
+        return true;
+    }
+    if (view->new.apart || view->is_at_new)
+        return false;
+    return addresses_find(node, BY_PERSON, fields, companions, out_member) == OK;
 }
 
 static enum status take_in(struct node *node, const struct transfer_view *view,

@@ -48,8 +48,7 @@ struct node_feed {
     bool persons_due;  /* HQ: some rows are not yet in the table of distinct persons */
     uint64_t persons_reached; /* the sequence number up to which they are */
     struct rate beats;        /* rate limit for new heartbeats */
-    int64_t
-        end_missed_ms; /* since when this node has lacked the end of this revoked feed, or 0 */
+    int64_t end_missed_ms;    /* since when the end of a revoked feed has been missing, or 0 */
 };
 
 #define NO_PEER UINT32_MAX
