@@ -230,7 +230,9 @@ def close_a_chapter(f, page):
 
 def correct_a_code(f, page):
     sw = new_chapter(f, "sw", "Urs Meier")
+    cuts = f.hq.counters()["cuts"]
     page.run("invite ch")
+    wait_until(lambda: f.hq.counters()["cuts"] > cuts, MENDED, "HQ reopens its ports")
     sw.stop()
     page.run("chapterd join")
     ch = f.nodes["ch"] = Node(f, "ch")
