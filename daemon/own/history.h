@@ -49,7 +49,7 @@ bool history_tells_of_member(const struct history_entry *entry);
 struct slice history_field(const struct slice values[TIERS_ALL], struct slice name);
 /* Like history_field(), but return the field's text. */
 struct slice history_text(const struct slice values[TIERS_ALL], const char *name);
-/* Check whether a member has no name, or only the placeholder of R25.9. */
+/* Check whether a member has no name, or is named "(name unknown)" (R25.9). */
 bool history_is_nameless(const struct slice values[TIERS_ALL]);
 /* Write all fields, except those that the daemon sets, as one map suitable for
  * gate_apply(). */

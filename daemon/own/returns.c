@@ -294,7 +294,7 @@ static enum status judge_note(void *context, const struct gone_note *note)
     const bool erased = has_record(search->node, RECORD_ERASURE, note);
     uint8_t id[ID_SIZE];
 
-    /* A mover may have been erased when the history no longer had their details. */
+    /* If a mover is erased after their history expires, only the note identifies them. */
     if (is_deliberate(search))
         return erased && note->match == FINGERPRINT_SAME &&
                        has_record(search->node, RECORD_DEPARTURE, note)
