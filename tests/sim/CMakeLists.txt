@@ -2,7 +2,7 @@
 # The simulator runs the daemon's code with a simulated network, clock, randomness and crashes.
 file(GLOB sim_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/sim_*.c)
 list(APPEND sim_sources ${PROJECT_SOURCE_DIR}/daemon/io/transport/backoff.c)
-set(sim_link_options -Wl,--wrap=crypto_sign_verify_detached
+set(sim_link_options -Wl,--wrap=crypto_sign_detached,--wrap=crypto_sign_verify_detached
     -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
 
 # The fuzzer of a whole node uses these objects too.

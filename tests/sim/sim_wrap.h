@@ -1,13 +1,19 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sim_wrap.h - Declare the functions that the simulator intercepts with the linker's --wrap.
  *
- * sim_nodes.c wraps memory allocation to make it fail.  sim_crypto.c wraps signature
- * verification to cache its results. */
+ * sim_nodes.c wraps memory allocation to make it fail.  sim_crypto.c wraps signing and
+ * verification to cache the results. */
 #ifndef CHAPTERD_SIM_WRAP_H
 #define CHAPTERD_SIM_WRAP_H
 
 #include <stddef.h>
 
+int __wrap_crypto_sign_detached(unsigned char *signature, unsigned long long *signature_size,
+                                const unsigned char *message, unsigned long long size,
+                                const unsigned char *secret);
+int __real_crypto_sign_detached(unsigned char *signature, unsigned long long *signature_size,
+                                const unsigned char *message, unsigned long long size,
+                                const unsigned char *secret);
 int __wrap_crypto_sign_verify_detached(const unsigned char *signature,
                                        const unsigned char *message, unsigned long long size,
                                        const unsigned char *key);
