@@ -52,14 +52,15 @@ static void flood_evidence(struct node *node, const char *origin, struct slice a
     links_flood(node, origin, mp_writer_bytes(writer), LINKS_ALL);
 }
 
-/* R14.2: Freeze the feed, because two valid heads of one origin and epoch conflict. */
+/* R14.2: Freeze the feed, because two valid heads of one origin and epoch conflict. A head of a
+ * later epoch ends a freeze (R14.6), also if that head has arrived first. */
 static void freeze(struct node *node, uint32_t index, struct slice a, struct slice b,
                    uint64_t epoch)
 {
     struct node_feed *feed = node->feeds->list[index];
     enum status status;
 
-    if (turn_write(node) == NULL)
+    if (epoch < feeds_mark(node, index, TIER_FEDERATION)->epoch || turn_write(node) == NULL)
         return;
     status = store_put_evidence(&node->turn->txn, feed->stored.origin, a, b);
     if (status == EXISTS)
