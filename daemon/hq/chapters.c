@@ -313,6 +313,17 @@ static bool lacks_closed_head(struct node *node, uint32_t index)
     return mark->seq < term.closed_seq && ++feed->looks_behind >= LOOKS_BEHIND_MAX;
 }
 
+/* R21.13: the entry may name a head of tier hq that only HQ before its restore held. */
+static void name_tier_hq_again(struct node *node, uint32_t index, struct roster_entry entry)
+{
+    const char *error;
+    const char *remedy;
+
+    memcpy(entry.closed_hq_hash, feeds_mark(node, index, TIER_HQ)->hash, HASH_SIZE);
+    if (signing_ready(node, &error, &remedy) == OK)
+        (void)put_entry(node, &entry, &error);
+}
+
 static void look_at_places(struct node *node)
 {
     for (size_t i = 0; i < node->roster->count && !node->turn->failed; i++) {
@@ -328,6 +339,8 @@ static void look_at_places(struct node *node)
                    was_begun_before(node->feeds->list[index])) {
             node->feeds->list[index]->closed_for_that++;
             close_again(node, &entry);
+        } else if (roster_omits_tier_hq(node, index)) {
+            name_tier_hq_again(node, index, entry);
         }
     }
 }

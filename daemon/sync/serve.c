@@ -321,7 +321,8 @@ void serve_on_want(struct node *node, struct link *link, struct slice message)
         refuse(node, link->handle, want.request, REFUSAL_NOTHING_NEWER);
         return;
     }
-    if (is_deferred(node, link, index, &want)) {
+    if (is_deferred(node, link, index, &want) ||
+        ((want.tiers & TIERS_HQ) && roster_omits_tier_hq(node, index))) {
         refuse(node, link->handle, want.request, REFUSAL_BUSY);
         return;
     }

@@ -4,6 +4,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"
+#include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/pending_work.h"
@@ -367,6 +368,22 @@ bool roster_head_proven(struct node *node, struct slice envelope, const struct h
         return true;
     node->turn->counters.signatures_checked++;
     return roster_signed(node, head->origin, head->epoch, head->seq, envelope, head_verify);
+}
+
+bool roster_omits_tier_hq(struct node *node, uint32_t index)
+{
+    const struct store_feed *stored = &node->feeds->list[index]->stored;
+    const struct slice envelope = signed_head_bytes(&stored->tier[TIER_HQ].head);
+    const struct roster_node *place = roster_find(node, stored->origin);
+    struct head head;
+
+    if (!node->self->is_hq || index == node->feeds->own || place == NULL ||
+        (node->hq_closure->stated.epoch == 0 && !node->signing->recovering))
+        return false;
+    /* A head that the former key signed outside its bounds is never named (R21.9). */
+    return place->entry.state == CHAPTER_ENROLLED && head_read(envelope, &head) == OK &&
+           head.epoch < place->entry.epoch && !roster_head_proven(node, envelope, &head) &&
+           head_verify(envelope, place->entry.former_key) != OK;
 }
 
 bool roster_admit(void *context, enum transport_port port, const uint8_t key[KEY_SIZE])

@@ -50,6 +50,9 @@ void roster_term_of(const struct node *node, const char *code, struct feed_term 
 /* Check that a well-formed head is authentic. Either a key of its origin signed it, or the
  * roster names it by its hash (R13.3). */
 bool roster_head_proven(struct node *node, struct slice envelope, const struct head *head);
+/* Check whether this node is a restored HQ whose copy of a feed's tier hq is at a head that the
+ * roster has yet to name, because the head's key has left the roster (R21.13). */
+bool roster_omits_tier_hq(struct node *node, uint32_t index);
 /* Check that the origin signed a head or heartbeat with a key that is valid at (epoch, seq). */
 bool roster_signed(const struct node *node, const char *code, uint64_t epoch, uint64_t seq,
                    struct slice envelope, roster_verify *verify);
