@@ -4,12 +4,14 @@
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/expected.h"
+#include "daemon/own/horizon.h"
 #include "daemon/own/import_lock.h"
 #include "daemon/own/member_index.h"
 #include "daemon/own/membership.h"
 #include "daemon/own/movers.h"
 #include "daemon/own/numbers.h"
 #include "daemon/own/returns.h"
+#include "daemon/records/erased.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
@@ -198,7 +200,12 @@ enum status gate_reissue(struct node *node, const struct change *change, uint64_
     if (change->type != RECORD_MEMBER)
         return write_again(node, change, out_seq);
     memcpy(op.id, change->id, ID_SIZE);
-    if ((status = gate_apply(node, &op, "", &result)) == OK)
-        *out_seq = result.seq;
-    return status;
+    if ((status = gate_apply(node, &op, "", &result)) != OK)
+        return status;
+    *out_seq = result.seq;
+    /* A tombstone holds the id, so an erasure is not over before the horizon has passed it. */
+    status = op.remove ? erased_renumber(node, op.id, result.seq) : NOT_FOUND;
+    if (status == OK)
+        status = horizon_withdraw(node, result.seq);
+    return status == NOT_FOUND ? OK : status;
 }

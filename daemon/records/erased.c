@@ -318,33 +318,39 @@ enum status erased_find(struct node *node, enum erased_kind kind, struct slice v
     return status == NOT_FOUND ? OK : status;
 }
 
-/* The value is [time] or [time, ERASED_BY_RECOVERY]. For an id it is [time, who, sequence
- * number of the tombstone]. */
-static enum status put_note(struct node *node, enum erased_kind kind,
-                            const uint8_t hash[ERASED_HASH_SIZE], const char *who, uint64_t seq)
+/* What is stored under a hash: [time] or [time, ERASED_BY_RECOVERY]. For an id it is [time, who,
+ * sequence number of the tombstone]. */
+struct note {
+    uint8_t hash[ERASED_HASH_SIZE];
+    uint64_t time_s;
+    struct slice who;
+    uint64_t seq;
+};
+
+static enum status put_note(struct node *node, enum erased_kind kind, const struct note *note)
 {
     uint8_t bytes[128];
     struct mp_writer writer;
 
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, kind == ERASED_ID ? 3 : who[0] != '\0' ? 2 : 1);
-    mp_write_uint(&writer, clock_wall_s());
-    if (kind == ERASED_ID || who[0] != '\0')
-        mp_write_text(&writer, who);
+    mp_write_array(&writer, kind == ERASED_ID ? 3 : note->who.size != 0 ? 2 : 1);
+    mp_write_uint(&writer, note->time_s);
+    if (kind == ERASED_ID || note->who.size != 0)
+        mp_write_str(&writer, note->who);
     if (kind == ERASED_ID)
-        mp_write_uint(&writer, seq);
+        mp_write_uint(&writer, note->seq);
     if (writer.status != OK)
         return writer.status;
-    return store_put_erased(&node->turn->txn, kind, hash, mp_writer_bytes(&writer));
+    return store_put_erased(&node->turn->txn, kind, note->hash, mp_writer_bytes(&writer));
 }
 
 enum status erased_note_id(struct node *node, const uint8_t id[ID_SIZE], const char *who,
                            uint64_t seq)
 {
-    uint8_t hash[ERASED_HASH_SIZE];
+    struct note note = { .time_s = clock_wall_s(), .who = slice_of_text(who), .seq = seq };
 
-    hash_of(node, ERASED_ID, slice_of(id, ID_SIZE), hash);
-    return put_note(node, ERASED_ID, hash, who, seq);
+    hash_of(node, ERASED_ID, slice_of(id, ID_SIZE), note.hash);
+    return put_note(node, ERASED_ID, &note);
 }
 
 /* The fields that identify an erased person who is added again. */
@@ -361,7 +367,7 @@ enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
                                const struct slice values[TIERS_ALL], const char *who)
 {
     uint8_t normal[PERSON_HASH_SIZE];
-    uint8_t hash[TRAITS * TIERS_ALL][ERASED_HASH_SIZE];
+    struct note notes[TRAITS * TIERS_ALL];
     enum erased_kind kind[TRAITS * TIERS_ALL];
     char name[NAME_KEY_SIZE] = "";
     size_t count = 0;
@@ -375,12 +381,13 @@ enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
                 !mp_map_get_text(values[tier], traits[i].field, &text) || text.size == 0)
                 continue;
             kind[count] = traits[i].kind;
-            hash_of(node, kind[count], normal_of(kind[count], text, normal), hash[count]);
+            notes[count] = (struct note){ .time_s = clock_wall_s(), .who = slice_of_text(who) };
+            hash_of(node, kind[count], normal_of(kind[count], text, normal), notes[count].hash);
             if (kind[count++] == ERASED_NAME && (status = name_key(node, text, name)) != OK)
                 return status;
         }
     for (size_t i = 0; i < count && status == OK; i++)
-        status = put_note(node, kind[i], hash[i], who, 0);
+        status = put_note(node, kind[i], &notes[i]);
     return status == OK && name[0] != '\0' ? note_name(node, id, name) : status;
 }
 
@@ -405,40 +412,55 @@ enum status erased_make_key(struct node *node)
     return erased_store_key(node);
 }
 
-enum status erased_seq(struct node *node, struct store_txn *txn, const uint8_t id[ID_SIZE],
-                       uint64_t *out_seq)
+static enum status get_id_note(struct node *node, struct store_txn *txn,
+                               const uint8_t id[ID_SIZE], struct note *out_note)
 {
-    uint8_t hash[ERASED_HASH_SIZE];
     struct mp_reader reader;
     struct slice value;
     enum status status;
 
     if (!node->erased->has_key)
         return NOT_FOUND;
-    hash_of(node, ERASED_ID, slice_of(id, ID_SIZE), hash);
-    if ((status = store_get_erased(txn, ERASED_ID, hash, &value)) != OK)
+    hash_of(node, ERASED_ID, slice_of(id, ID_SIZE), out_note->hash);
+    if ((status = store_get_erased(txn, ERASED_ID, out_note->hash, &value)) != OK)
         return status;
     mp_reader_init(&reader, value);
     mp_read_array_exact(&reader, 3);
-    (void)mp_read_uint(&reader, UINT64_MAX);
-    (void)mp_read_str(&reader, SIZE_MAX);
-    *out_seq = mp_read_uint(&reader, UINT64_MAX);
+    out_note->time_s = mp_read_uint(&reader, UINT64_MAX);
+    out_note->who = mp_read_str(&reader, SIZE_MAX);
+    out_note->seq = mp_read_uint(&reader, UINT64_MAX);
     return mp_reader_finish(&reader) == OK ? OK : STORE_DAMAGED;
+}
+
+enum status erased_seq(struct node *node, struct store_txn *txn, const uint8_t id[ID_SIZE],
+                       uint64_t *out_seq)
+{
+    struct note note;
+    const enum status status = get_id_note(node, txn, id, &note);
+
+    if (status == OK)
+        *out_seq = note.seq;
+    return status;
+}
+
+enum status erased_renumber(struct node *node, const uint8_t id[ID_SIZE], uint64_t seq)
+{
+    struct note note;
+    enum status status = get_id_note(node, &node->turn->txn, id, &note);
+
+    if (status != OK)
+        return status;
+    note.seq = seq;
+    status = put_note(node, ERASED_ID, &note);
+    return status == OK ? erased_ask_pass(node, seq) : status;
 }
 
 bool erased_is_by_rule(struct node *node, const uint8_t id[ID_SIZE])
 {
-    uint8_t hash[ERASED_HASH_SIZE];
-    struct mp_reader reader;
-    struct slice value;
+    struct note note;
 
-    hash_of(node, ERASED_ID, slice_of(id, ID_SIZE), hash);
-    if (store_get_erased(&node->turn->txn, ERASED_ID, hash, &value) != OK)
-        return false;
-    mp_reader_init(&reader, value);
-    mp_read_array_exact(&reader, 3);
-    (void)mp_read_uint(&reader, UINT64_MAX);
-    return slice_is_text(mp_read_str(&reader, SIZE_MAX), ERASED_BY_RULE);
+    return get_id_note(node, &node->turn->txn, id, &note) == OK &&
+           slice_is_text(note.who, ERASED_BY_RULE);
 }
 
 enum status erased_not_presumed(struct node *node, const uint8_t id[ID_SIZE])

@@ -67,6 +67,10 @@ enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
  * here. */
 enum status erased_seq(struct node *node, struct store_txn *txn, const uint8_t id[ID_SIZE],
                        uint64_t *out_seq) MUST_CHECK;
+/* Record that a recovery has written the id's tombstone again, at `seq`. Return NOT_FOUND if the
+ * id was not erased here. */
+enum status erased_renumber(struct node *node, const uint8_t id[ID_SIZE],
+                            uint64_t seq) MUST_CHECK;
 /* Check whether the id was recorded with ERASED_BY_RULE. */
 bool erased_is_by_rule(struct node *node, const uint8_t id[ID_SIZE]);
 /* Check whether an erased person had this name in another word order, with other accents, or
