@@ -54,7 +54,7 @@ static bool find_transfer(struct node *node, const struct trail_stop *former,
 
 /* --- at the chapter that has recovered ---------------------------------------------------- */
 
-static void examine(struct node *node, const uint8_t member[ID_SIZE])
+static void examine(struct node *node, struct lost_fields *state, const uint8_t member[ID_SIZE])
 {
     const struct trail_stop here = trail_here(node, member);
     uint8_t buffer[TRANSFER_PLAIN_MAX];
@@ -72,6 +72,9 @@ static void examine(struct node *node, const uint8_t member[ID_SIZE])
         find_transfer(node, &former, &here, &view) && view.lacks_fields &&
         view.new.state != TRANSFER_TAKEN)
         (void)transfers_step(node, &view, STEP_ANSWER);
+    /* The member may have come back after a removal, which left their fields in the history. */
+    if (transfer_view_lacks_fields(node, member, member))
+        state->history_before = UINT64_MAX;
 }
 
 /* List the next members without a name in tier hq.  Returns true if rows are left. */
@@ -79,15 +82,11 @@ static bool list_members(struct node *node, struct lost_fields *state,
                          uint8_t out_ids[SLICE_MEMBERS][ID_SIZE], size_t *count)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    const uint32_t own = node->feeds->own;
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
     struct change row;
-    enum status status = NOT_FOUND;
+    enum status status =
+        store_cursor_open(&node->turn->txn, generation, TIERS_BOTH, state->seen_seq, &cursor);
 
-    if (!typed_records_none(node, own, RECORD_ARRIVAL) ||
-        !typed_records_none(node, own, RECORD_TRANSFER))
-        status = store_cursor_open(&node->turn->txn,
-                                   feeds_own(node)->stored.tier[TIER_FEDERATION].generation,
-                                   TIERS_BOTH, state->seen_seq, &cursor);
     for (size_t rows = 0; rows < SLICE_READS && *count < SLICE_MEMBERS && status == OK &&
                           (status = store_cursor_next(&cursor, &row)) == OK;
          rows++) {
@@ -145,8 +144,10 @@ void lost_fields_note_departure(struct node *node, const struct change *departur
     }
 }
 
-/* A page of the history's releases, newest first. */
-struct releases {
+/* --- the history -------------------------------------------------------------------------- */
+
+/* A page of the history's removals, newest first. */
+struct removal_page {
     uint64_t numbers[SLICE_MEMBERS];
     size_t count, reads;
     uint64_t before; /* where the next page begins; 0: this is the last */
@@ -154,51 +155,61 @@ struct releases {
 
 static enum status collect(void *context, uint64_t number, uint64_t time_s, struct slice value)
 {
-    struct releases *releases = context;
+    struct removal_page *page = context;
     struct history_entry entry;
 
     (void)time_s;
-    if (history_read_head(value, &entry) && history_may_be_release(&entry) &&
+    if (history_read_head(value, &entry) && history_is_removal(&entry) &&
         history_read(value, &entry) && history_holds_member(&entry))
-        releases->numbers[releases->count++] = number;
-    if (++releases->reads < SLICE_READS && releases->count < SLICE_MEMBERS)
+        page->numbers[page->count++] = number;
+    if (++page->reads < SLICE_READS && page->count < SLICE_MEMBERS)
         return OK;
-    releases->before = number;
+    page->before = number;
     return AGAIN;
 }
 
-static enum status resend(struct node *node, uint64_t number)
+static enum status resend(struct node *node, const struct history_entry *entry)
 {
     uint8_t fields[TRANSFER_FIELDS_MAX];
     uint8_t id[ID_SIZE];
-    struct store_history_entry stored;
-    struct history_entry entry;
     struct transfer_view view;
     struct change departure;
     struct mp_writer writer;
 
+    erased_record_id(RECORD_DEPARTURE, entry->id, id);
+    mp_writer_init(&writer, fields, sizeof fields);
+    if (!typed_records_get(node, node->feeds->own, RECORD_DEPARTURE, id, &departure) ||
+        !is_requested(node, &departure, &view) || history_fields(entry->before, &writer) != OK)
+        return OK;
+    return transfers_resend(node, &view.old, mp_writer_bytes(&writer));
+}
+
+/* Pass a removed member's fields to the chapter that lacks them, which may be this one. */
+static enum status pass_on(struct node *node, uint64_t number)
+{
+    struct store_history_entry stored;
+    struct history_entry entry;
+
     if (store_next_history(&node->turn->txn, number - 1, &stored) != OK ||
         !history_read(stored.value, &entry))
         return OK;
-    erased_record_id(RECORD_DEPARTURE, entry.id, id);
-    mp_writer_init(&writer, fields, sizeof fields);
-    if (!typed_records_get(node, node->feeds->own, RECORD_DEPARTURE, id, &departure) ||
-        !is_requested(node, &departure, &view) || history_fields(entry.before, &writer) != OK)
-        return OK;
-    return transfers_resend(node, &view.old, mp_writer_bytes(&writer));
+    if (transfer_view_lacks_fields(node, entry.id, entry.id))
+        return transfers_refill_from(node, entry.id, entry.before[TIER_HQ],
+                                     entry.before[TIER_CHAPTER]);
+    return history_may_be_release(&entry) ? resend(node, &entry) : OK;
 }
 
 /* One search serves all requests, because the history has no index by member. */
 static void search_history(struct node *node, struct lost_fields *state)
 {
-    struct releases releases = { .count = 0 };
+    struct removal_page page = { .count = 0 };
     enum status status =
-        store_scan_history(&node->turn->txn, state->history_before, collect, &releases);
+        store_scan_history(&node->turn->txn, state->history_before, collect, &page);
 
-    for (size_t i = 0; i < releases.count && status == OK; i++)
+    for (size_t i = 0; i < page.count && status == OK; i++)
         if ((status = transfers_make_room(node)) == OK)
-            status = resend(node, releases.numbers[i]);
-    state->history_before = status == OK ? releases.before : 0;
+            status = pass_on(node, page.numbers[i]);
+    state->history_before = status == OK ? page.before : 0;
     if (status == TOO_LARGE) /* try again when the feed has room */
         memset(state->asked_seq, 0, sizeof state->asked_seq);
 }
@@ -226,7 +237,7 @@ bool lost_fields_slice(struct node *node)
     if (state->epoch > 1)
         more = list_members(node, state, ids, &count);
     for (size_t i = 0; i < count && !node->turn->failed && transfers_make_room(node) == OK; i++)
-        examine(node, ids[i]);
+        examine(node, state, ids[i]);
     if (state->history_before != 0 && !node->turn->failed)
         search_history(node, state);
     return more;
