@@ -39,6 +39,8 @@ static int usage(void)
         "       sim --case FILE... [--trace]           runs such files\n"
         "       sim --case FILE -o FILE                a failing one made small\n"
         "       sim --large N [--trace]                a federation of N nodes, and its cost\n"
+        "       --losses N                             only seeds with N restores or lost "
+        "disks\n"
         "       --restores                             a restore of HQ in every seed\n"
         "       --clocks                               wrong clocks in most seeds\n"
         "       --lines                                a slow line in most seeds\n"
@@ -332,6 +334,8 @@ static bool read_number_option(const char *name, const char *text, struct option
         options->batch.first = number;
     } else if (strcmp(name, "--jobs") == 0) {
         options->batch.jobs = (int)number;
+    } else if (strcmp(name, "--losses") == 0) {
+        options->batch.losses = (int)number;
     } else if (strcmp(name, "--nodes") == 0) {
         options->batch.nodes = (int)number;
     } else if (strcmp(name, "--large") == 0 && number >= 2) {

@@ -149,9 +149,10 @@ struct sim_seen {
         uint64_t epoch, since;
         uint8_t hash[HASH_SIZE]; /* of zeros: it goes on with what was staged */
         int64_t at_ms;
-        bool ended;         /* the roster had suspended or revoked the origin */
-    } want[TIERS_BOTH + 1]; /* the last, by its tiers */
-    uint32_t damaged;       /* number whose sum was damaged on purpose, 0: none */
+        uint8_t held[HASH_SIZE]; /* the head at which the node held the feed */
+        bool ended;              /* the roster had suspended or revoked the origin */
+    } want[TIERS_BOTH + 1];      /* the last, by its tiers */
+    uint32_t damaged;            /* number whose sum was damaged on purpose, 0: none */
     struct sim_end { /* where HQ ended the feed, as the node knew it after its last turn */
         bool known;
         bool was_merging; /* its rows, then */
@@ -337,6 +338,8 @@ extern const char *const sim_fields[SIM_FIELDS];
 /* What operators do when the faults are over: HQ's recovery key, new keys, ends of suspensions.
  */
 void sim_operators_help(void);
+/* Check whether the operators have yet to replace a chapter's outdated keys.  HQ must run. */
+bool sim_awaits_new_keys(int index);
 /* A request's bytes: the map of arguments is to follow. */
 void sim_begin_request(struct mp_writer *writer, const char *command, size_t arguments);
 /* False if it was refused; else the map that came. */
@@ -434,6 +437,7 @@ struct sim_batch {
     double seconds; /* 0: until the seeds are through */
     int nodes;      /* 0: as drawn */
     int large;      /* every 500th run has so many nodes, 0: none does */
+    int losses;     /* skip seeds with fewer restores, rollbacks and lost disks */
     int jobs;
     uint64_t allowed; /* faults */
     bool stop;        /* at the first failure */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "daemon/core/census.h"
+#include "daemon/sync/answer.h"
 #include "daemon/sync/compress.h"
 #include "daemon/sync/serve.h"
 #include "daemon/trust/roster.h"
@@ -540,8 +541,12 @@ static void check_want(struct sim_node *sim, int to, struct slice message)
     last = &sim->seen[origin].want[want.tiers];
     feed = feeds_find(sim->node, want.origin);
     roster_term_of(sim->node, want.origin, &term);
-    /* A request that follows the news of the feed's end asks for another head. */
-    if (last->ended == term.ended && !sim->node->feeds->list[feed]->replica.tier[0].damaged &&
+    const uint8_t *held = feeds_mark(sim->node, feed, answer_leading_tier(want.tiers))->hash;
+
+    /* A request that follows the news of the feed's end asks for another head.  A request that
+     * has advanced the feed did not fail. */
+    if (last->ended == term.ended && memcmp(last->held, held, HASH_SIZE) == 0 &&
+        !sim->node->feeds->list[feed]->replica.tier[0].damaged &&
         !sim->node->feeds->list[feed]->replica.own &&
         last->at_ms > world.nodes[to].started_ms && last->at_ms > sim->started_ms &&
         last->at_ms > broke_at_ms && last->to == to && last->epoch == want.epoch &&
@@ -556,6 +561,7 @@ static void check_want(struct sim_node *sim, int to, struct slice message)
                                .at_ms = world.now_ms,
                                .ended = term.ended };
     memcpy(last->hash, want.hash, HASH_SIZE);
+    memcpy(last->held, held, HASH_SIZE);
 }
 
 /* Starts are counted: no beat is older than one before. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sim_clocks.c - Set the nodes' clocks, and compare what the nodes do with the true time. */
 #include "tests/sim/sim_clocks.h"
+#include "daemon/daily.h"
 #include "daemon/hq/invitation.h"
 #include "daemon/members/imports.h"
 #include "daemon/members/lapse.h"
@@ -285,6 +286,16 @@ static int32_t first_of_month(int32_t date)
     return date_parse(slice_of_text(text), &date) ? date : 0;
 }
 
+/* A node that could not sign repeats its daily job within a minute. */
+static bool daily_job_is_due(struct node *node)
+{
+    uint64_t day = 0;
+
+    return daily_next_ms(node) <= world.now_ms + 60000 && turn_read(node) != NULL &&
+           store_get_meta_uint(&node->turn->txn, META_LAPSE_DAY, &day) == OK &&
+           day != (uint64_t)clocks.date;
+}
+
 static const char *node_unsettled(int index)
 {
     struct node *node = world.nodes[index].node;
@@ -298,6 +309,8 @@ static const char *node_unsettled(int index)
         return NULL;
     if (due * DAY_MS > SIM_BEGINS_MS && is_sound(0) && node->day_start->last < due)
         return "a count date is not signed";
+    if (is_sound(0) && daily_job_is_due(node))
+        return "the daily job has not run";
     return members_unsettled(index);
 }
 

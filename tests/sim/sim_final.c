@@ -183,6 +183,8 @@ static const char *unsettled(void)
             return "not all are current";
         if (!sim_is_shut_out(i) && is_about_to_sign(i))
             return "a tally after a recovery";
+        if (sim_awaits_new_keys(i))
+            return "new keys for a chapter";
     }
     if (!sim_transfers_settled())
         return "a member who moves";

@@ -360,11 +360,15 @@ void sim_doubt_promises(int origin, uint64_t seq)
     for (size_t i = 0; i < world.op_count; i++) {
         struct sim_op *op = &world.ops[i];
         struct store_row row;
+        struct slice own;
 
+        /* No other node has a name that a recovery has moved into tier chapter. */
         if (op->origin == origin)
             op->unsure |= store_get_feed(&txn, world.nodes[origin].code, &feed) != OK ||
                           store_get_row(&txn, feed.tier[0].generation, op->id, &row) != OK ||
-                          row.seq[0] > seq || row.seq[1] > seq;
+                          row.seq[0] > seq || row.seq[1] > seq ||
+                          (store_get_private(&txn, op->id, &own) == OK &&
+                           number_in(own, "name", "name ") != 0);
     }
     store_abort(&txn);
     store_close(&store);

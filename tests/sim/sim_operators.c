@@ -503,6 +503,15 @@ static bool has_void_keys(const struct sim_node *sim, const struct roster_entry 
             memcmp(node->self->identity.curve_public, entry->curve_key, KEY_SIZE) != 0);
 }
 
+bool sim_awaits_new_keys(int index)
+{
+    const struct node *hq = world.nodes[0].node;
+    const struct roster_node *place = roster_find(hq, world.nodes[index].code);
+
+    return place != NULL && !hq->signing->recovering && may_lose(index) &&
+           has_void_keys(&world.nodes[index], &place->entry);
+}
+
 static void look_after_chapter(int index)
 {
     const struct node *hq = world.nodes[0].node;
@@ -514,8 +523,7 @@ static void look_after_chapter(int index)
         ask_hq("chapters.resume", index);
     if (world.disk_is_gone[index])
         let_in_again(index);
-    else if (may_lose(index) &&
-             lasts(index, has_void_keys(&world.nodes[index], &place->entry), WAIT_KEYS_MS)) {
+    else if (may_lose(index) && lasts(index, sim_awaits_new_keys(index), WAIT_KEYS_MS)) {
         lose_disk(index);
         let_in_again(index);
     }
