@@ -81,13 +81,14 @@ void sim_note_signed(int origin, const struct feed_mark *mark)
         (struct sim_signed){ *mark, world.now_ms, origin != 0 && world.active == 0 };
 }
 
+/* Return the newest epoch that the origin itself has signed. */
 static uint64_t newest_epoch(int origin)
 {
     const struct sim_history *history = &world.history[origin];
     uint64_t newest = 0;
 
     for (size_t i = 0; i < history->count; i++)
-        if (history->list[i].mark.epoch > newest)
+        if (!history->list[i].by_hq && history->list[i].mark.epoch > newest)
             newest = history->list[i].mark.epoch;
     return newest;
 }
