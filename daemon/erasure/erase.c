@@ -352,24 +352,11 @@ static enum status refuse(struct write_result *result, enum status status, const
     return OK;
 }
 
-/* Schedule another compaction for a member whose tombstone has already expired on all nodes,
- * and who remains only in the local history.  Once the history is purged, this node confirms
- * again that its files are clean. */
-static enum status tell_anew(struct node *node)
-{
-    struct store_purged purged = { .epoch = 0 };
-
-    memcpy(purged.node, node->self->code, CODE_SIZE);
-    memcpy(purged.origin, node->self->code, CODE_SIZE);
-    pending_work_compact(node);
-    return store_put_purged(&node->turn->txn, &purged);
-}
-
 enum status erase_purge_again(struct node *node)
 {
     const enum status status = begin_purge(node);
 
-    return status == OK ? tell_anew(node) : status;
+    return status == OK ? erased_withdraw_confirmation(node, node->self->code) : status;
 }
 
 enum status erase_prepare_office(struct node *node, const uint8_t id[ID_SIZE])
@@ -405,9 +392,10 @@ static enum status remove_it(struct node *node, const uint8_t id[ID_SIZE], uint6
     *out_seq = scratch->old_seq;
     if (scratch->removed)
         return OK;
+    /* The tombstone has expired on all nodes, and the member remains only in the history. */
     if (!scratch->exists) {
         *out_seq = feeds_own(node)->stored.tier[TIER_FEDERATION].horizon;
-        return tell_anew(node);
+        return erased_withdraw_confirmation(node, node->self->code);
     }
     memcpy(op.id, id, ID_SIZE);
     status = gate_apply(node, &op, "", &result);

@@ -252,8 +252,12 @@ static enum status keep(struct node *node, const struct store_purged *purged, bo
 
     if (txn == NULL)
         return node->turn->error;
-    if ((status = is_news(txn, purged, out_news)) != OK || !*out_news)
+    if ((status = is_news(txn, purged, out_news)) != OK)
         return status;
+    /* R13.19: HQ withdraws its confirmation while it carries an offered state. */
+    *out_news |= purged->epoch == 0 && strcmp(purged->node, "hq") == 0;
+    if (!*out_news)
+        return OK;
     return turn_write(node) == NULL ? node->turn->error
                                     : store_put_purged(&node->turn->txn, purged);
 }
@@ -444,6 +448,9 @@ void purge_prepare(struct node *node)
     struct compaction *compaction = node->compaction;
     struct pending_work *pending_work = node->pending_work;
 
+    if (node->self->is_hq && node->retained_offers->withdrew)
+        purge_tell_all(node);
+    node->retained_offers->withdrew = false;
     if (!node->self->is_hq && turn_now(node) >= compaction->say_at_ms)
         tell_hq(node);
     if (compaction->copy != NULL || pending_work->compact_at_ms == 0 ||

@@ -5,6 +5,8 @@
 #include "daemon/records/persons.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/spelling.h"
@@ -496,6 +498,16 @@ enum status erased_ask_pass(struct node *node, uint64_t seq)
     else
         erased->pass.again = true;
     return store_put_meta_uint(&node->turn->txn, META_PURGE_FROM, 1);
+}
+
+enum status erased_withdraw_confirmation(struct node *node, const char *origin)
+{
+    struct store_purged purged = { .epoch = 0 };
+
+    memcpy(purged.node, node->self->code, CODE_SIZE);
+    memcpy(purged.origin, origin, CODE_SIZE);
+    pending_work_compact(node);
+    return store_put_purged(&node->turn->txn, &purged);
 }
 
 uint64_t erased_unpurged_seq(const struct node *node)

@@ -71,6 +71,9 @@ enum status erased_seq(struct node *node, struct store_txn *txn, const uint8_t i
  * id was not erased here. */
 enum status erased_renumber(struct node *node, const uint8_t id[ID_SIZE],
                             uint64_t seq) MUST_CHECK;
+/* Take back this node's purge confirmation of a feed, and schedule the compaction that renews
+ * it. */
+enum status erased_withdraw_confirmation(struct node *node, const char *origin) MUST_CHECK;
 /* Check whether the id was recorded with ERASED_BY_RULE. */
 bool erased_is_by_rule(struct node *node, const uint8_t id[ID_SIZE]);
 /* Check whether an erased person had this name in another word order, with other accents, or

@@ -8,6 +8,7 @@
  * records/apply.c. */
 #include "daemon/recovery/retained_offers.h"
 #include "daemon/core/validate.h"
+#include "daemon/records/erased.h"
 #include "daemon/records/retained.h"
 #include "daemon/recovery/reissue.h"
 #include "daemon/recovery/surplus.h"
@@ -50,6 +51,14 @@ static void note_settled(struct retained_offers *offers, unsigned tiers,
 
 /* --- beginning and end -------------------------------------------------------------------- */
 
+/* Check whether an offered state of the feed may have members whom this node has purged. */
+static bool was_purged(const struct node *node, const char *origin)
+{
+    const uint32_t index = feeds_find(node, origin);
+
+    return index != NO_PEER && feeds_mark(node, index, TIER_FEDERATION)->horizon != 0;
+}
+
 static enum status discard_staging(struct node *node, const char *origin, unsigned tiers)
 {
     struct store_staging staging;
@@ -62,8 +71,7 @@ static enum status discard_staging(struct node *node, const char *origin, unsign
         status = store_discard(&node->turn->txn, origin, staging.generation, TIERS_BOTH);
     if (status == OK)
         status = store_delete_staging(&node->turn->txn, origin, tiers | STAGING_OF_OFFER);
-    /* The offered state may have had members whom this node has already purged. */
-    if (status == OK && feeds_own_mark(node)->horizon != 0)
+    if (status == OK && was_purged(node, origin))
         pending_work_compact(node);
     node->pending_work->sweep_more = true;
     return status == NOT_FOUND ? OK : status;
@@ -127,6 +135,10 @@ static enum status begin_fetch(struct node *node, const struct link *link, uint3
     const char *origin = node->feeds->list[index]->stored.origin;
     enum status status = discard_staging(node, origin, tiers);
 
+    if (status == OK && was_purged(node, origin)) { /* R13.19 */
+        status = erased_withdraw_confirmation(node, origin);
+        node->retained_offers->withdrew = true;
+    }
     if (status != OK)
         return status;
     memcpy(staging.origin, origin, CODE_SIZE);
