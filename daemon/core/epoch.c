@@ -25,12 +25,16 @@ static bool is_mine(const struct epoch_own *own, const struct feed_term *term)
 /* R21.2 h: Check whether the current epoch has a head that this directory signed and then lost,
  * for example in a restore. */
 static bool was_begun(const struct epoch_own *own, const struct feed_term *term,
-                      const struct feed_mark *mine, uint64_t proven_epoch)
+                      const struct feed *feed, uint64_t proven_epoch)
 {
+    const struct feed_mark *mine = &feed->tier[TIER_FEDERATION];
+    /* Tier hq is fetched back beyond the closed head, so it may show that head first. */
+    const bool holds_head =
+        mine->epoch >= term->epoch || feed->tier[TIER_HQ].epoch == term->epoch;
+
     if (own->wanted != 0)
-        return own->wanted == term->instance &&
-               (proven_epoch >= term->epoch || mine->epoch >= term->epoch);
-    return own->instance == 0 && mine->seq != 0 && mine->epoch >= term->epoch;
+        return own->wanted == term->instance && (proven_epoch >= term->epoch || holds_head);
+    return own->instance == 0 && mine->seq != 0 && holds_head;
 }
 
 static bool is_named(const struct epoch_own *own, const struct feed_term *term)
@@ -54,7 +58,7 @@ enum epoch_reason epoch_recovery_reason(const struct epoch_own *own,
 {
     const struct feed_mark *mine = &feed->tier[TIER_FEDERATION];
 
-    if (was_begun(own, term, mine, proven_epoch))
+    if (was_begun(own, term, feed, proven_epoch))
         return EPOCH_BEHIND;
     if (was_closed_at_nothing(own, term, mine))
         return own->wanted != 0 ? own->reason : EPOCH_FORGOTTEN;
