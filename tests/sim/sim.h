@@ -150,9 +150,10 @@ struct sim_seen {
         uint8_t hash[HASH_SIZE]; /* of zeros: it goes on with what was staged */
         int64_t at_ms;
         uint8_t held[HASH_SIZE]; /* the head at which the node held the feed */
-        bool ended;              /* the roster had suspended or revoked the origin */
-    } want[TIERS_BOTH + 1];      /* the last, by its tiers */
-    uint32_t damaged;            /* number whose sum was damaged on purpose, 0: none */
+        uint32_t handovers;
+        bool ended;         /* the roster had suspended or revoked the origin */
+    } want[TIERS_BOTH + 1]; /* the last, by its tiers */
+    uint32_t damaged;       /* number whose sum was damaged on purpose, 0: none */
     struct sim_end { /* where HQ ended the feed, as the node knew it after its last turn */
         bool known;
         bool was_merging; /* its rows, then */

@@ -494,6 +494,15 @@ static bool is_step(const struct wire_changes *chunk, const struct feed_mark *se
     return true;
 }
 
+static bool is_retained(const struct sim_node *sim, const struct head *head)
+{
+    CLEANUP(store_abort) struct store_txn txn = { 0 };
+    struct store_retained state;
+
+    return store_begin_read(sim->node->turn->store, &txn) == OK &&
+           store_get_retained(&txn, head->origin, head->epoch, head->hash, &state) == OK;
+}
+
 static void check_chunk(const struct sim_node *sim, int to, struct slice message)
 {
     struct wire_changes chunk;
@@ -520,7 +529,9 @@ static void check_chunk(const struct sim_node *sim, int to, struct slice message
     if (chunk.head.size == 0 || sim_failed() || head_read(chunk.head, &head) != OK)
         return;
     feed_mark_of(&head, &sent);
-    if (!marks_equal(&sent, &mark) && !is_step(&chunk, &sent, &mark))
+    /* A restore of HQ can set the roster back to the epoch of a retained state. */
+    if (!marks_equal(&sent, &mark) && !is_step(&chunk, &sent, &mark) &&
+        !is_retained(sim, &head))
         sim_fail("%s serves head %llu of %s and stands at %llu", sim->code,
                  (unsigned long long)sent.seq, chunk.origin, (unsigned long long)mark.seq);
 }
@@ -543,10 +554,12 @@ static void check_want(struct sim_node *sim, int to, struct slice message)
     feed = feeds_find(sim->node, want.origin);
     roster_term_of(sim->node, want.origin, &term);
     const uint8_t *held = feeds_mark(sim->node, feed, answer_leading_tier(want.tiers))->hash;
+    const uint32_t handovers = sim->node->feeds->list[feed]->replica.tier[0].handovers;
 
-    /* A request that follows the news of the feed's end asks for another head.  A request that
-     * has advanced the feed did not fail. */
-    if (last->ended == term.ended && memcmp(last->held, held, HASH_SIZE) == 0 &&
+    /* A request that follows the news of the feed's end asks for another head.  A request did
+     * not fail if it has advanced the feed, or if a faster peer has taken over one tier. */
+    if (last->ended == term.ended && last->handovers == handovers &&
+        memcmp(last->held, held, HASH_SIZE) == 0 &&
         !sim->node->feeds->list[feed]->replica.tier[0].damaged &&
         !sim->node->feeds->list[feed]->replica.own &&
         last->at_ms > world.nodes[to].started_ms && last->at_ms > sim->started_ms &&
@@ -560,6 +573,7 @@ static void check_want(struct sim_node *sim, int to, struct slice message)
                                .epoch = want.epoch,
                                .since = want.since,
                                .at_ms = world.now_ms,
+                               .handovers = handovers,
                                .ended = term.ended };
     memcpy(last->hash, want.hash, HASH_SIZE);
     memcpy(last->held, held, HASH_SIZE);
