@@ -163,6 +163,7 @@ static void on_unproven(struct node *node, uint32_t peer, const struct wire_evid
 {
     const struct roster_node *place;
     struct head head;
+    struct head other;
 
     if (head_read(evidence->head[0], &head) != OK ||
         memcmp(head.federation, node->self->federation, HASH_SIZE) != 0 ||
@@ -176,9 +177,13 @@ static void on_unproven(struct node *node, uint32_t peer, const struct wire_evid
     }
     evidence_note_begun_before(node, evidence->head[0]);
     evidence_note_begun_before(node, evidence->head[1]);
-    if (node->self->is_hq && place->entry.former_seq != 0 &&
-        place->entry.former_epoch == head.epoch)
+    if (!node->self->is_hq)
+        return;
+    if (place->entry.former_seq != 0 && place->entry.former_epoch == head.epoch)
         pass_to_origin(node, peer, head.origin, message);
+    /* R21.13: restores may have lost the key of one side of a fork, which only the peer sees. */
+    else if (head_read(evidence->head[1], &other) == OK && heads_conflict(&head, &other))
+        node->feeds->list[feeds_find(node, head.origin)]->begun_before = true;
 }
 
 /* R14.3 */
