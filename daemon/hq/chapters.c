@@ -282,8 +282,8 @@ static void close_again(struct node *node, const struct roster_entry *old)
 }
 
 /* R21.13: a peer has shown heads of the current epoch from another instance or key.  Only HQ
- * before its restore can have named that instance or key.  The peer may also be lying, so the number
- * of such closures is limited. */
+ * before its restore can have named that instance or key.  The peer may also be lying, so the
+ * number of such closures is limited. */
 static bool was_begun_before(struct node_feed *feed)
 {
     const bool noted = feed->begun_before;

@@ -320,8 +320,8 @@ enum status erased_find(struct node *node, enum erased_kind kind, struct slice v
     return status == NOT_FOUND ? OK : status;
 }
 
-/* What is stored under a hash: [time] or [time, ERASED_BY_RECOVERY]. For an id it is [time, who,
- * sequence number of the tombstone]. */
+/* What is stored under a hash: [time] or [time, ERASED_BY_RECOVERY]. For an id it is [time,
+ * who, sequence number of the tombstone]. */
 struct note {
     uint8_t hash[ERASED_HASH_SIZE];
     uint64_t time_s;

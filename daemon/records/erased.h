@@ -67,8 +67,8 @@ enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
  * here. */
 enum status erased_seq(struct node *node, struct store_txn *txn, const uint8_t id[ID_SIZE],
                        uint64_t *out_seq) MUST_CHECK;
-/* Record that a recovery has written the id's tombstone again, at `seq`. Return NOT_FOUND if the
- * id was not erased here. */
+/* Record that a recovery has written the id's tombstone again, at `seq`. Return NOT_FOUND if
+ * the id was not erased here. */
 enum status erased_renumber(struct node *node, const uint8_t id[ID_SIZE],
                             uint64_t seq) MUST_CHECK;
 /* Take back this node's purge confirmation of a feed, and schedule the compaction that renews

@@ -181,7 +181,7 @@ static void on_unproven(struct node *node, uint32_t peer, const struct wire_evid
         return;
     if (place->entry.former_seq != 0 && place->entry.former_epoch == head.epoch)
         pass_to_origin(node, peer, head.origin, message);
-    /* R21.13: restores may have lost the key of one side of a fork, which only the peer sees. */
+    /* R21.13: restores may have lost the key of one of the fork's heads. */
     else if (head_read(evidence->head[1], &other) == OK && heads_conflict(&head, &other))
         node->feeds->list[feeds_find(node, head.origin)]->begun_before = true;
 }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* lost_fields.h - Get back the fields that a recovery has cost a member (R24.16).
  *
- * In a transfer, the old chapter takes them from its own box.  The new chapter writes `taken` again, and the
- * old chapter then repeats the release with the fields in its history.  A member who has come
- * back after a removal gets them from this node's own history.  schedule.c calls this
- * module before it takes any step, because a step may replace a box. */
+ * In a transfer, the old chapter takes them from its own box.  The new chapter writes `taken`
+ * again, and the old chapter then repeats the release with the fields in its history.  A member
+ * who has come back after a removal gets them from this node's own history.  schedule.c calls
+ * this module before it takes any step, because a step may replace a box. */
 #ifndef CHAPTERD_TRANSFERS_LOST_FIELDS_H
 #define CHAPTERD_TRANSFERS_LOST_FIELDS_H
 

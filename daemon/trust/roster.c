@@ -4,7 +4,6 @@
 #include "daemon/io/clock.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"
-#include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/pending_work.h"
@@ -378,7 +377,7 @@ bool roster_omits_tier_hq(struct node *node, uint32_t index)
     struct head head;
 
     if (!node->self->is_hq || index == node->feeds->own || place == NULL ||
-        (node->hq_closure->stated.epoch == 0 && !node->signing->recovering))
+        (node->hq_closure->stated.epoch == 0 && !feeds_own(node)->replica.feed.recovering))
         return false;
     /* A head that the former key signed outside its bounds is never named (R21.9). */
     return place->entry.state == CHAPTER_ENROLLED && head_read(envelope, &head) == OK &&
