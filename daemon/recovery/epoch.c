@@ -211,6 +211,21 @@ static void claim_again(struct node *node)
     }
 }
 
+/* R21.6: a restored HQ may have closed an earlier epoch than this node's, at a higher sequence
+ * number.  No delta leads there.  The roster does not name that epoch, but HQ's claim does. */
+static bool is_closed_in_earlier_epoch(const struct node *node)
+{
+    const uint32_t hq = feeds_find_peer(node, "hq");
+
+    if (hq == NO_PEER)
+        return false;
+    const struct replica_claim *claim =
+        &node->feeds->peers[hq]->claim[node->feeds->own][TIER_FEDERATION];
+
+    return claim->seq == signing_term(node).closed_seq &&
+           claim->epoch < feeds_own_mark(node)->epoch;
+}
+
 static void set_fetching(struct node *node)
 {
     struct replica_feed *own = &feeds_own(node)->replica;
@@ -223,7 +238,8 @@ static void set_fetching(struct node *node)
         node->signing->recovering &&
         !(asking && (own->feed.freeze != FREEZE_NONE || node->signing->locked_out));
     own->feed.replacing = node->signing->phase == EPOCH_REPLACING ||
-                          (node->signing->phase == EPOCH_FETCHING && federation->snapshot);
+                          (node->signing->phase == EPOCH_FETCHING &&
+                           (federation->snapshot || is_closed_in_earlier_epoch(node)));
     if (own->feed.replacing)
         federation->snapshot = true;
     if (own->feed.recovering && !was)
