@@ -341,16 +341,26 @@ enum status handover_begin(struct node *node, const struct roster_entry *chapter
  * the chapter had transferred them itself. */
 static enum status refill(struct node *node, const char *chapter, const struct change *row)
 {
+    const struct slice values[TIERS_ALL] = { SLICE_NONE, row->value[TIER_HQ], SLICE_NONE };
     struct trail_stop stop = trail_at(chapter, row->id);
+    uint8_t all[RECORD_SIZE_MAX];
+    uint8_t sent[RECORD_SIZE_MAX];
+    struct mp_writer merged;
+    struct mp_writer writer;
     struct change member;
+    enum status status;
 
     if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, stop.member, &member))
         stop = trail_after_transfer(&stop, "hq");
-    if (value_is_removal(row->value[TIER_HQ]) ||
+    mp_writer_init(&merged, all, sizeof all);
+    if (value_is_removal(row->value[TIER_HQ]) || history_fields(values, &merged) != OK ||
         !typed_records_get(node, node->feeds->own, RECORD_MEMBER, stop.member, &member) ||
         !transfer_view_lacks_details(member.value[TIER_HQ]))
         return OK;
-    return transfers_refill_from(node, stop.member, row->value[TIER_HQ], SLICE_NONE);
+    mp_writer_init(&writer, sent, sizeof sent);
+    transfer_write_fields(&writer, &(struct transfer){ .seq = 0 }, mp_writer_bytes(&merged));
+    status = transfers_refill(node, stop.member, mp_writer_bytes(&writer));
+    return status == REFUSED ? OK : status;
 }
 
 enum status handover_refill(struct node *node, const struct roster_entry *chapter)

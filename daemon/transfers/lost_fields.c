@@ -184,6 +184,19 @@ static enum status resend(struct node *node, const struct history_entry *entry)
     return transfers_resend(node, &view.old, mp_writer_bytes(&writer));
 }
 
+static enum status refill(struct node *node, struct history_entry *entry)
+{
+    uint8_t fields[TRANSFER_FIELDS_MAX];
+    struct mp_writer writer;
+    enum status status = OK;
+
+    entry->before[TIER_FEDERATION] = SLICE_NONE; /* the recovery has a later version of it */
+    mp_writer_init(&writer, fields, sizeof fields);
+    if (history_fields(entry->before, &writer) == OK)
+        status = transfers_refill(node, entry->id, mp_writer_bytes(&writer));
+    return status == REFUSED ? OK : status;
+}
+
 /* Pass a removed member's fields to the chapter that lacks them, which may be this one. */
 static enum status pass_on(struct node *node, uint64_t number)
 {
@@ -194,8 +207,7 @@ static enum status pass_on(struct node *node, uint64_t number)
         !history_read(stored.value, &entry))
         return OK;
     if (transfer_view_lacks_fields(node, entry.id, entry.id))
-        return transfers_refill_from(node, entry.id, entry.before[TIER_HQ],
-                                     entry.before[TIER_CHAPTER]);
+        return refill(node, &entry);
     return history_may_be_release(&entry) ? resend(node, &entry) : OK;
 }
 

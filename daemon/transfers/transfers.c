@@ -408,25 +408,6 @@ enum status transfers_refill(struct node *node, const uint8_t member[ID_SIZE],
         member, &result);
 }
 
-enum status transfers_refill_from(struct node *node, const uint8_t member[ID_SIZE],
-                                  struct slice hq_value, struct slice chapter_value)
-{
-    const struct slice values[TIERS_ALL] = { SLICE_NONE, hq_value, chapter_value };
-    uint8_t all[TRANSFER_FIELDS_MAX];
-    uint8_t sent[TRANSFER_FIELDS_MAX];
-    struct mp_writer merged;
-    struct mp_writer writer;
-    enum status status;
-
-    mp_writer_init(&merged, all, sizeof all);
-    if (history_fields(values, &merged) != OK)
-        return OK;
-    mp_writer_init(&writer, sent, sizeof sent);
-    transfer_write_fields(&writer, &(struct transfer){ .seq = 0 }, mp_writer_bytes(&merged));
-    status = transfers_refill(node, member, mp_writer_bytes(&writer));
-    return status == REFUSED ? OK : status;
-}
-
 void transfers_count_awaited(struct node *node)
 {
     struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);

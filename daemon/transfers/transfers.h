@@ -75,10 +75,6 @@ enum status transfers_refuse(struct node *node, const struct transfer_view *view
 /* Add those of the fields that one of this chapter's members lacks. */
 enum status transfers_refill(struct node *node, const uint8_t member[ID_SIZE],
                              struct slice offered) MUST_CHECK;
-/* Do the same with the private tiers of an earlier version of the member, except for the fields
- * that a transfer never takes along.  A refusal by the gate is no error. */
-enum status transfers_refill_from(struct node *node, const uint8_t member[ID_SIZE],
-                                  struct slice hq_value, struct slice chapter_value) MUST_CHECK;
 /* Write a finished transfer as released again, with these fields (R24.16). */
 enum status transfers_resend(struct node *node, const struct transfer *transfer,
                              struct slice fields) MUST_CHECK;

@@ -91,5 +91,29 @@ def test_a_member_without_a_name_lapses():
               "a name was removed")
 
 
+def test_members_who_were_removed_at_the_backup_keep_their_details():
+    with Dated() as f:
+        f.join("fr", listen=False)
+        details = [{"name": "Ann", "email": "ann@example.org", "external_id": "1"},
+                   {"name": "Band", "email": "band@example.org", "kind": "organization"}]
+        members = [f.hq.add(country="FR", **fields)["id"] for fields in details]
+        for member in members:
+            f.hq.ctl("members", "remove", member)
+        backup = back_up(f)
+        for member in members:
+            f.hq.ctl("members", "restore", member)
+            f.hq.ctl("members", "edit", member, "country=")
+        f.agree()
+        last = f.hq.feeds()["hq"]
+        restore(f, backup)
+        wait_until(lambda: f.hq.feeds()["hq"] == last, MENDED, "HQ fetches its feed back")
+        recover(f)
+        for member, fields in zip(members, details):
+            wait_until(lambda: fields.items() <= f.hq.json("members", "show", member).items(),
+                       MENDED, "the details of %s are back" % fields["name"])
+            check(not f.hq.json("members", "show", member).get("country"), "an edit was undone")
+
+
 if __name__ == "__main__":
-    main(test_a_forgotten_rekey, test_a_member_without_a_name_lapses)
+    main(test_a_forgotten_rekey, test_a_member_without_a_name_lapses,
+         test_members_who_were_removed_at_the_backup_keep_their_details)
