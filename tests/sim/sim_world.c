@@ -525,13 +525,18 @@ static void run(void)
     if (is_harmless(&world.plan))
         check_blame();
     heal();
-    heal_until = world.now_ms + HEAL_MS + sim_transfers_patience_ms();
+    const int64_t healed_ms = world.now_ms;
+
+    heal_until = healed_ms + HEAL_MS + sim_transfers_patience_ms();
     /* The minute of R25.1 begins only once a forgotten revocation has come back as surplus. */
     if (sim_has_dissolutions() && world.restored[0])
         heal_until += 60000;
     sim_run_until(world.now_ms + 4000); /* a start may wait 3 s before it signs */
     write_once_more();
     sim_run_until(world.now_ms + 1000);
+    /* The faults are not over before the messages that a relay has held back have arrived. */
+    if (world.plan.faults >> FAULT_RELAY & 1)
+        sim_run_until(healed_ms + SIM_RELAY_DELAY_MS / 2);
     while (!come_to_rest(heal_until))
         ;
     sim_check_final(true);
