@@ -225,6 +225,14 @@ bool retained_outlasts_horizon(const char *origin, const struct change *row)
              custody_rank(row->value[TIER_FEDERATION]) != 0));
 }
 
+int retained_compare_rank(const struct change *row, const struct store_row *held)
+{
+    return row->type != RECORD_CHAPTER || BUG(DISSOLUTION_OUTRANKED)
+               ? 0
+               : custody_rank(row->value[TIER_FEDERATION]) -
+                     custody_rank(held->value[TIER_FEDERATION]);
+}
+
 /* R21.19: Check whether the feed's current rows lack anything from the old generation. */
 static enum status lacks(struct node *node, const struct node_feed *feed, uint32_t generation,
                          uint64_t closed_seq, bool *out_lacks)
@@ -251,7 +259,8 @@ static enum status lacks(struct node *node, const struct node_feed *feed, uint32
             const bool same = old.seq == seq && slice_equal(old.value[TIER_FEDERATION],
                                                             row.value[TIER_FEDERATION]);
 
-            *out_lacks = !(row.tiers & TIERS_FEDERATION) || (!later && !same);
+            *out_lacks = !(row.tiers & TIERS_FEDERATION) || (!later && !same) ||
+                         retained_compare_rank(&old, &row) > 0;
         }
     }
     if (status == OK)

@@ -19,6 +19,7 @@ struct head;
 struct change;
 struct node;
 struct store_retained;
+struct store_row;
 struct store_txn;
 
 /* Bits of store_retained.flags. */
@@ -42,6 +43,9 @@ enum status retained_leave_hq(struct node *node, uint32_t index,
 /* R25.7: Check whether the row is never removed, so that it counts as surplus even behind the
  * horizon. */
 bool retained_outlasts_horizon(const char *origin, const struct change *row);
+/* Return more than 0 if the row is a roster entry that outranks the held version, and less than
+ * 0 if that outranks the row (R25.7).  The rank decides before the sequence numbers do. */
+int retained_compare_rank(const struct change *row, const struct store_row *held);
 /* Drop the retained state if the new rows contain all of its changes (R21.19). Call this after
  * the federation tier has switched away from that generation. */
 enum status retained_review(struct node *node, uint32_t index, uint32_t generation,

@@ -300,16 +300,13 @@ static enum status judge_surplus(struct node *node, const struct change *row,
     /* Dealing with the tombstone would store the erased id again. */
     if (out->erased && (!out->held || value_is_removal(out->row.value[TIER_FEDERATION])))
         return OK;
-    const int rank = row->type == RECORD_CHAPTER && out->held
-                         ? custody_rank(row->value[TIER_FEDERATION]) -
-                               custody_rank(out->row.value[TIER_FEDERATION])
-                         : 0;
+    const int rank = out->held ? retained_compare_rank(row, &out->row) : 0;
 
     if (row->type == RECORD_TALLY) /* never removed, and never replaced */
         out->verdict = out->held ? SURPLUS_NONE : SURPLUS_REISSUE;
     else if (!out->held && out->former.epoch == 0 && outlasts_horizon(node, row, state))
         out->verdict = SURPLUS_REISSUE;
-    else if (rank != 0 && !BUG(DISSOLUTION_OUTRANKED)) /* R25.7 */
+    else if (rank != 0) /* R25.7 */
         out->verdict = rank > 0 ? SURPLUS_REISSUE : SURPLUS_NONE;
     else if (!out->held && row->seq <= mine->horizon)
         judge_gone(row, state, out);
