@@ -190,6 +190,14 @@ enum status invitation_of(struct node *node, const char *code,
     return status;
 }
 
+/* Only the clock that made the invitation can vouch for its date by becoming trusted. */
+static bool may_be_misdated(struct node *node, const struct invitation *invitation,
+                            uint64_t now_s)
+{
+    return invitation->guessed || invitation->created > now_s + AHEAD_S ||
+           invitation->created < today_unchanged_since_s(node);
+}
+
 enum status invitation_redate(struct node *node, uint64_t now_s)
 {
     uint8_t hash[HASH_SIZE];
@@ -202,8 +210,7 @@ enum status invitation_redate(struct node *node, uint64_t now_s)
     status = store_next_invite(&node->turn->txn, NULL, hash, &value);
     while (status == OK && (status = invitation_read(value, &invitation)) == OK) {
         if (invitation.created != 0) {
-            if (!invitation.used &&
-                (invitation.guessed || invitation.created > now_s + AHEAD_S))
+            if (!invitation.used && may_be_misdated(node, &invitation, now_s))
                 invitation.expires = now_s + (invitation.expires - invitation.created);
             invitation.created = 0;
             invitation.guessed = false;

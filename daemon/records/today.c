@@ -119,6 +119,12 @@ unsigned today_steps(struct node *node)
     return node->today->steps;
 }
 
+uint64_t today_unchanged_since_s(struct node *node)
+{
+    (void)read_clock(node);
+    return (uint64_t)(node->today->offset_ms + node->today->changed_ms) / 1000;
+}
+
 uint32_t today_stated(void)
 {
     const int64_t wall_ms = clock_wall_ms();

@@ -97,6 +97,9 @@ bool today_is_confirmed(const struct node *node);
 bool today_dissenter(const struct node *node, uint32_t *out_peer, int64_t *out_ahead_ms);
 /* Return a number that changes whenever the clock is stepped. */
 unsigned today_steps(struct node *node);
+/* Return the time at which the daemon started or the clock was last stepped, by the present
+ * clock. An earlier timestamp was made with a clock that may have been corrected since. */
+uint64_t today_unchanged_since_s(struct node *node);
 /* Record the operator's confirmation that the clock is right. */
 void today_confirm(struct node *node);
 
