@@ -65,14 +65,18 @@ static bool state_of_feed(const struct node *node, const struct node_feed *feed,
     return held && out->seq != 0;
 }
 
+static bool rises(const struct store_purged *now, const struct store_purged *before)
+{
+    return before->seq < now->seq || before->epoch < now->epoch;
+}
+
 static enum status is_news(struct store_txn *txn, const struct store_purged *now,
                            bool *out_news)
 {
     struct store_purged before;
     const enum status status = store_get_purged(txn, now->node, now->origin, &before);
 
-    *out_news = status == NOT_FOUND ||
-                (status == OK && (before.seq < now->seq || before.epoch < now->epoch));
+    *out_news = status == NOT_FOUND || (status == OK && rises(now, &before));
     return status == NOT_FOUND ? OK : status;
 }
 
@@ -245,17 +249,32 @@ void purge_tell_all(struct node *node)
         tell_origin(node, node->feeds->list[i]->replica.feed.origin);
 }
 
+/* R13.19: a confirmation only rises, unless HQ withdraws its own, or the stored one names an
+ * epoch that has not been opened. */
+static bool replaces(const struct node *node, const struct store_purged *now,
+                     const struct store_purged *before)
+{
+    struct feed_term term;
+
+    roster_term_of(node, now->origin, &term);
+    if (now->epoch == before->epoch && now->seq == before->seq)
+        return false;
+    return rises(now, before) || before->epoch > term.epoch ||
+           (now->epoch == 0 && strcmp(now->node, "hq") == 0);
+}
+
 static enum status keep(struct node *node, const struct store_purged *purged, bool *out_news)
 {
     struct store_txn *txn = turn_read(node);
+    struct store_purged before;
     enum status status;
 
     if (txn == NULL)
         return node->turn->error;
-    if ((status = is_news(txn, purged, out_news)) != OK)
+    status = store_get_purged(txn, purged->node, purged->origin, &before);
+    if (status != OK && status != NOT_FOUND)
         return status;
-    /* R13.19: HQ withdraws its confirmation while it carries an offered state. */
-    *out_news |= purged->epoch == 0 && strcmp(purged->node, "hq") == 0;
+    *out_news = status == NOT_FOUND || replaces(node, purged, &before);
     if (!*out_news)
         return OK;
     return turn_write(node) == NULL ? node->turn->error
