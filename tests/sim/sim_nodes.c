@@ -324,7 +324,7 @@ static void note_who_holds(int index)
 void sim_restore(int index, bool first, uint32_t pause_ms)
 {
     struct sim_node *sim = &world.nodes[index];
-    const bool running = sim->node != NULL;
+    bool renewed = false; /* the marker, which a full store does not allow */
     char data[300];
     char former[300];
     char from[300];
@@ -335,15 +335,19 @@ void sim_restore(int index, bool first, uint32_t pause_ms)
     sim_forget_seen(index);
     /* The daemon is stopped in order, or its file goes before the older one comes: what a kill
      * and a copy into the very same file leave, only peers can tell. */
-    if (running) {
+    if (sim->node != NULL) {
         world.active = SIM_NODES_MAX;
-        sim_must(store_marker_renew(sim->node->turn->store, sim->dir), "marker");
+        const enum status status = store_marker_renew(sim->node->turn->store, sim->dir);
+
+        renewed = status == OK;
+        if (status != NO_SPACE)
+            sim_must(status, "marker");
         sim_stop(index);
     }
     sim_doubt_promises(index, sim_held_by_others(index));
     (void)snprintf(data, sizeof data, "%s/db/data.mdb", sim->dir);
     (void)snprintf(former, sizeof former, "%s/db/former", sim->dir);
-    if (!running && rename(data, former) != 0)
+    if (!renewed && rename(data, former) != 0)
         sim_fail("cannot rename %s", data);
     note_who_holds(index);
     sim_copy_directory(from, sim->dir);
