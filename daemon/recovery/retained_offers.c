@@ -77,17 +77,26 @@ static enum status discard_staging(struct node *node, const char *origin, unsign
     return status == NOT_FOUND ? OK : status;
 }
 
-void retained_offers_forget(struct node *node)
+/* Ignore the offers of the last fetch's peer for at least that long. */
+static void pause_offerer(struct node *node, int64_t pause_ms)
 {
     struct retained_offers *offers = node->retained_offers;
     int64_t *not_before_ms = &offers->offerer[offers->fetch.peer].not_before_ms;
+
+    if (*not_before_ms < turn_now(node) + pause_ms)
+        *not_before_ms = turn_now(node) + pause_ms;
+}
+
+void retained_offers_forget(struct node *node)
+{
+    struct retained_offers *offers = node->retained_offers;
 
     offers->swept = false;
     offers->fetch.active = false;
     offers->settled_count = 0; /* the dropped turn may have settled a state */
     offers->settled_next = 0;
-    if (offers->fetch.request != 0 && *not_before_ms < turn_now(node) + RETRY_MS_MIN)
-        *not_before_ms = turn_now(node) + RETRY_MS_MIN;
+    if (offers->fetch.request != 0)
+        pause_offerer(node, RETRY_MS_MIN);
 }
 
 static void drop_fetch(struct node *node)
@@ -107,13 +116,13 @@ static void fetch_failed(struct node *node, bool mismatch)
 {
     const struct offer_fetch *fetch = &node->retained_offers->fetch;
     struct offerer *offerer = &node->retained_offers->offerer[fetch->peer];
-    const int64_t now = turn_now(node);
 
-    if (mismatch || now - fetch->begun_ms >= WANT_TIMEOUT_MS) {
+    pause_offerer(node, RETRY_MS_MIN);
+    if (mismatch || turn_now(node) - fetch->begun_ms >= WANT_TIMEOUT_MS) {
         offerer->pause_ms = offerer->pause_ms == 0 ? PAUSE_MS : 2 * offerer->pause_ms;
         if (offerer->pause_ms > PAUSE_MS_MAX)
             offerer->pause_ms = PAUSE_MS_MAX;
-        offerer->not_before_ms = now + offerer->pause_ms;
+        pause_offerer(node, offerer->pause_ms);
     }
     drop_fetch(node);
 }
