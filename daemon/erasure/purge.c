@@ -259,7 +259,7 @@ static bool replaces(const struct node *node, const struct store_purged *now,
     roster_term_of(node, now->origin, &term);
     if (now->epoch == before->epoch && now->seq == before->seq)
         return false;
-    return rises(now, before) || before->epoch > term.epoch ||
+    return rises(now, before) || (term.epoch != 0 && before->epoch > term.epoch) ||
            (now->epoch == 0 && strcmp(now->node, "hq") == 0);
 }
 
