@@ -71,11 +71,13 @@ static void test_who_stalls_waits(void **state)
         assert_false(fetch_of(hq)->active);
         assert_false(offer(hq, &fr));
         assert_true(offer(hq, &lu));
-        retained_offers_refused(hq->node,
-                                fetch_of(hq)->request); /* at once: that costs nobody */
+        /* A prompt refusal holds nobody up, and costs only the shortest pause. */
+        retained_offers_refused(hq->node, fetch_of(hq)->request);
+        assert_false(offer(hq, &lu));
+        pass(hq, RETRY_MS_MIN);
         assert_true(offer(hq, &lu));
         retained_offers_refused(hq->node, fetch_of(hq)->request);
-        pass(hq, pauses_ms[i] - 1);
+        pass(hq, pauses_ms[i] - RETRY_MS_MIN - 1);
         assert_false(offer(hq, &fr));
         pass(hq, 1);
     }
