@@ -190,7 +190,7 @@ static enum status refill(struct node *node, struct history_entry *entry)
     struct mp_writer writer;
     enum status status = OK;
 
-    entry->before[TIER_FEDERATION] = SLICE_NONE; /* the recovery has a later version of it */
+    entry->before[TIER_FEDERATION] = SLICE_NONE; /* the feed has a later version of this tier */
     mp_writer_init(&writer, fields, sizeof fields);
     if (history_fields(entry->before, &writer) == OK)
         status = transfers_refill(node, entry->id, mp_writer_bytes(&writer));

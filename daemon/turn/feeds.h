@@ -37,7 +37,7 @@ struct node_feed {
     uint32_t unproven_times;     /* how many times in a row that head arrived */
     /* HQ: consecutive checks that found the feed behind its closed head */
     uint32_t looks_behind;
-    bool begun_before;        /* HQ: the epoch was already begun before HQ was restored */
+    bool begun_before;        /* HQ: the epoch has heads of a forgotten instance or key */
     uint32_t closed_for_that; /* HQ: epochs closed for that reason since startup */
     struct quota quota;
     bool met_other_history; /* the last list of changes collided with rows of another history */
