@@ -230,7 +230,8 @@ static struct meaning in_flag_column(const struct meaning_column *column, struct
     }
     if (is_doubted(text) && (!column->any_text || text.size == 1))
         return unknown;
-    if (!meaning_expects_yes(holds) && vocabulary_has("never", text))
+    if ((!meaning_expects_yes(holds) && vocabulary_has("never", text)) ||
+        (holds == HOLDS_LEFT_ON && vocabulary_has("no_end", text)))
         return nothing;
     /* Under "Do not email", "OK" may answer the column's name or the offer of mail. */
     if ((answer = choice_answer(text)) != ANSWER_UNKNOWN &&

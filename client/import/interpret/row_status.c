@@ -397,6 +397,30 @@ static bool read_day(const struct status_columns *columns, const struct csv_row 
            date_period(columns_cell(row, at), &rules, out_days);
 }
 
+/* Recognize a placeholder such as 9999-12-31. */
+static bool is_never(int32_t days)
+{
+    return date_month(days) / 12 >= 2200;
+}
+
+static bool says_never(const struct status_columns *columns, const struct csv_row *row, size_t at)
+{
+    int32_t days;
+
+    return read_day(columns, row, at, &days) ? is_never(days)
+                                             : vocabulary_has("no_end", columns_cell(row, at));
+}
+
+bool row_status_never_ends(const struct status_columns *columns, const struct csv_row *row)
+{
+    const struct survey *survey = columns->reading->survey;
+    const size_t expires = survey_find(survey, HOLDS_EXPIRES);
+
+    return says_never(columns, row,
+                      columns_cell(row, expires).size > 0 ? expires
+                                                          : survey_find(survey, HOLDS_LEFT_ON));
+}
+
 /* Read a date of leaving.  A later join date shows that the member came back. */
 static struct meaning read_leaving(const struct status_columns *columns, size_t at,
                                    const struct csv_row *row, struct row_status *result)
@@ -413,7 +437,7 @@ static struct meaning read_leaving(const struct status_columns *columns, size_t 
         return meaning;
     else if (left < columns->reading->today)
         meaning.status = MEMBER_LEFT;
-    else if (date_month(left) / 12 < 2200) { /* a later date means "never" */
+    else if (!is_never(left)) {
         result->leaves = true;
         result->last_day = left;
     }

@@ -54,6 +54,8 @@ struct row_status {
 };
 /* Read a member's row.  This can raise further questions, such as about an empty cell. */
 struct row_status row_status_read(struct status_columns *columns, const struct csv_row *row);
+/* Check whether the row's end date, or else its date of leaving, stands for "never". */
+bool row_status_never_ends(const struct status_columns *columns, const struct csv_row *row);
 /* Return what one cell says by itself, without raising a question. */
 struct row_status row_status_of_cell(const struct status_columns *columns, size_t at,
                                      struct slice text);

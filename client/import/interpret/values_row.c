@@ -419,6 +419,7 @@ const struct csv_row *values_row(struct values *values, const struct csv_row *ro
     struct csv_row *out = &values->row;
     size_t size = 0;
 
+    values->file_row = row;
     out->line = row->line;
     out->count = values->layout.count;
     values->texts_size = 0;
@@ -443,6 +444,12 @@ const struct csv_row *values_row(struct values *values, const struct csv_row *ro
     if (values->telling)
         values->told = row->line;
     return out;
+}
+
+bool values_never_expires(const struct values *values)
+{
+    return !values->rules.exported && !values->row_status.leaves &&
+           row_status_never_ends(&values->status_columns, values->file_row);
 }
 
 void values_end_pass(struct values *values)

@@ -35,6 +35,7 @@ struct values {
     struct date_columns *dates;
     struct status_columns status_columns;
     struct remarks remarks;
+    const struct csv_row *file_row; /* the current row, before it was converted */
     struct row_status row_status; /* of the current row */
     struct distinct asked_countries;
     uint64_t told;     /* notices were added up to this line */

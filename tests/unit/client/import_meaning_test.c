@@ -71,6 +71,8 @@ static struct slice field_of(struct values *values, const struct csv_row *row,
     const struct csv_row *header = values_header(values);
 
     row = values_row(values, row);
+    if (strcmp(field, "never") == 0)
+        return slice_of_text(values_never_expires(values) ? "yes" : "no");
     for (size_t i = 0; i < header->count && row->broken[0] == '\0'; i++)
         if (slice_is_text(header->cells[i], field))
             return csv_restore(row->cells[i]);
@@ -251,6 +253,9 @@ static void test_status(void **state)
           PLAIN("Paid;x;;x", "?empty-cells"), PLAIN("Paid|expires;no|2030-01-01", ""),
           PLAIN("id|status|Date left;" EXPORT_ID "|active|2019-01-01", "active"));
     CHECK("expires", PLAIN("Date left;2026-12-31;9999-12-31;2019-01-01", "2026-12-31,,"));
+    CHECK("never", PLAIN("End date;Lifetime;à vie;31.12.9999;;unknown;2030-01-01", "yes,yes,yes,no,no,no"),
+          PLAIN("Date left;never;unbefristet;9999-12-31;;2026-12-31", "yes,yes,yes,no,no"),
+          PLAIN("End date|Date left;2030-01-01|never;life|2026-12-31;life|", "no,no,yes"));
 }
 
 /* A value beyond the set of distinct values is judged too. */
