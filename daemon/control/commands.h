@@ -72,7 +72,8 @@
     X("bulk.undo", control_bulk_undo, TAKES(bulk) | TAKES(time), TAKES(bulk), WRITES)          \
     X("members.history", control_members_history, TAKES(cursor) | TAKES(id), TAKES(id), READS) \
     X("members.removed", control_members_removed,                                              \
-      TAKES(chapter) | TAKES(cursor) | TAKES(limit) | TAKES(search), 0, READS)                 \
+      TAKES(chapter) | TAKES(cursor) | TAKES(limit) | TAKES(private) | TAKES(search), 0,       \
+      READS)                                                                                   \
     X("members.apply", control_members_apply,                                                  \
       TAKES(brief) | TAKES(confirm) | TAKES(import) | TAKES(ops) | TAKES(plan), TAKES(ops),    \
       WRITES)                                                                                  \
@@ -125,7 +126,8 @@
     X("health.set", control_health_set, TAKES(fields), TAKES(fields), WRITES)                  \
     X("import.begin", control_import_begin, TAKES(file), TAKES(file), WRITES)                  \
     X("import.check", control_import_check, TAKES(after) | TAKES(ops), TAKES(ops), READS)      \
-    X("import.edits", control_import_edits, TAKES(cursor) | TAKES(since), TAKES(since), READS) \
+    X("import.edits", control_import_edits, TAKES(added) | TAKES(cursor) | TAKES(since),       \
+      TAKES(since), READS)                                                                     \
     X("import.limits", control_import_limits, 0, 0, READS)                                     \
     X("import.list", control_import_list, 0, 0, READS)                                         \
     X("import.lock", control_import_lock, 0, 0, READS)                                         \

@@ -41,6 +41,7 @@ enum argument_form {
 /* X(name, type).  An argument has the same type in every command. */
 #define ARGUMENT_TABLE(X)                                                                      \
     X(address, FORM_TEXT)                                                                      \
+    X(added, FORM_BOOL)                                                                        \
     X(after, FORM_MAP)                                                                         \
     X(again, FORM_BOOL)                                                                        \
     X(against, FORM_CODE)                                                                      \

@@ -216,6 +216,17 @@ void fields_revert(struct write_scratch *scratch, const char *name)
     field->given = false;
 }
 
+void fields_set(struct write_scratch *scratch, const char *name, struct slice raw)
+{
+    struct write_field *field = find_field(scratch, slice_of_text(name));
+
+    if (field == NULL)
+        field = new_field(scratch, slice_of_text(name), field_rule_of(slice_of_text(name)));
+    field->raw = raw;
+    field->dropped = false;
+    field->tier = tiers_of_value(scratch->tier_config, field->name, raw, false);
+}
+
 void fields_set_status(struct write_scratch *scratch, enum member_status status)
 {
     struct write_field *field = find_field(scratch, slice_of_text("status"));

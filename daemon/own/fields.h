@@ -95,6 +95,8 @@ bool fields_merge(struct write_scratch *scratch, struct slice fields,
 struct field_edit fields_edit(struct write_scratch *scratch, const char *name);
 /* Take back the edit of one field after fields_merge(). */
 void fields_revert(struct write_scratch *scratch, const char *name);
+/* Set a field after fields_merge().  `raw` is MessagePack, and must outlive the write. */
+void fields_set(struct write_scratch *scratch, const char *name, struct slice raw);
 /* Replace the status after fields_merge(). */
 void fields_set_status(struct write_scratch *scratch, enum member_status status);
 /* Pack the three tiers' values.  Sets `*out_any` if anything has changed.  Sets

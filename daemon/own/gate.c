@@ -14,6 +14,7 @@
 #include "daemon/records/erased.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/mirrored.h"
 
 #include <string.h>
 #include <strings.h>
@@ -32,6 +33,37 @@ bool gate_refuses_mail(struct slice mail)
     return mail.size == 2 && strncasecmp((const char *)mail.data, "no", 2) == 0;
 }
 
+static bool list_refuses_mail(struct write_scratch *scratch)
+{
+    return slice_is_text(fields_edit(scratch, MIRRORED_FIELD).old, MIRRORED_NO_MAIL);
+}
+
+/* Record what the member has from a mirrored list.  Nobody else can claim that, so a member who
+ * is transferred or merged does not bring the mark along. */
+static void mark_mirrored(struct write_scratch *scratch, const struct write_op *op)
+{
+    static const char yes[] = "\xa3" MIRRORED_YES;
+    static const char no_mail[] = "\xb1" MIRRORED_NO_MAIL;
+    const struct field_edit mark = fields_edit(scratch, MIRRORED_FIELD);
+
+    _Static_assert(sizeof yes == 3 + 2 && sizeof no_mail == 0x11 + 2, "MessagePack sizes");
+    if (!op->mirrors && mark.text.size == 0)
+        return;
+    const struct field_edit mail = fields_edit(scratch, "mail");
+    /* A list gives the mark only to a returning member who had unsubscribed here. */
+    const bool made_here = fields_is_present(scratch)
+                               ? gate_refuses_mail(mail.old) && !list_refuses_mail(scratch)
+                               : mark.given;
+
+    if (op->mirrors)
+        fields_set(scratch, MIRRORED_FIELD,
+                   slice_of_text(gate_refuses_mail(mail.text) && !made_here ? no_mail : yes));
+    else if (list_refuses_mail(scratch) && mail.given && !op->whole_row)
+        fields_set(scratch, MIRRORED_FIELD, slice_of_text(yes));
+    else
+        fields_revert(scratch, MIRRORED_FIELD);
+}
+
 /* Another program may not know that the member has unsubscribed or lapsed. */
 static void keep_local_facts(struct write_scratch *scratch, const struct write_op *op,
                              struct write_result *result)
@@ -40,7 +72,8 @@ static void keep_local_facts(struct write_scratch *scratch, const struct write_o
 
     if (value_is_removal(mp_map_get(op->fields, "status")))
         fields_revert(scratch, "status");
-    if (!mail.given || !gate_refuses_mail(mail.old))
+    if (!mail.given || !gate_refuses_mail(mail.old) ||
+        (list_refuses_mail(scratch) && (op->mirrors || gate_refuses_mail(mail.text))))
         return;
     fields_revert(scratch, "mail");
     if (!gate_refuses_mail(mail.text))
@@ -106,8 +139,10 @@ static enum status put(struct node *node, const struct write_op *op, const char 
         return status;
     if (present && op->listed)
         keep_local_facts(scratch, op, result);
-    if (present && (op->listed || op->age != AGE_CURRENT))
+    if (present && !op->mirrors && (op->listed || op->age != AGE_CURRENT))
         keep_paid_time(node, op, result);
+    if (!op->exact)
+        mark_mirrored(scratch, op);
     if (!op->exact)
         membership_apply(node, scratch,
                          (struct membership_source){ .listed = op->listed,

@@ -8,6 +8,7 @@
  *   erased stays erased, and moved stays moved         returns.h
  *   fields are valid                                   fields.h
  *   older facts do not replace newer ones              proto/paid_time.h
+ *   a mirror replaces only its own facts               proto/mirrored.h
  *   the status follows the end date                    membership.h
  *   a number belongs to one member                     numbers.h
  *   the feed stays within HQ's limits                  write.h

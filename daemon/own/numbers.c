@@ -130,7 +130,7 @@ static enum status check_number(struct node *node, const struct write_op *op,
                                (claim != CLAIM_HOLDER ||
                                 memcmp(op->other_than, result->number_holder, ID_SIZE) == 0);
 
-        if (is_new && !ruled_out)
+        if (is_new && !ruled_out && !op->mirrors)
             return refuse(node, result, "Import the list again to match the row");
         result->warnings |= 1u << WARNING_NUMBER_MOVED;
     } else if (claim == CLAIM_HOLDER && !op->transfers) {

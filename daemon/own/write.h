@@ -28,6 +28,7 @@ struct write_op {
     bool erases;    /* the removal is an erasure, and leaves no history */
     bool exact;     /* put back an earlier state, without the rule in membership.h */
     bool listed;    /* the put is a row of an imported list */
+    bool mirrors;   /* the list is the authority on this member (proto/mirrored.h) */
     bool whole_row; /* the fields include unchanged ones, so a repeated status means nothing */
     bool renews;    /* the put is a renewal, even if the expiry date stays the same */
     bool planned;   /* the change is part of the plan that has the lock (import_lock.h) */

@@ -155,7 +155,8 @@ static size_t write_missing(const struct node *node, bool is_alarm, struct mp_wr
         return 0;
     (void)snprintf(text, sizeof text,
                    "%" PRIu64
-                   " active %s not in the list of the scheduled import, and still counted",
+                   " %s not in the list of the scheduled import. Add them to the list, or "
+                   "change their status here",
                    count, words_plural(count, "member is", "members are"));
     alarm_code_write(writer, ALARM("source-missing", .count = count),
                      is_alarm ? "warning" : NULL, text,

@@ -4,6 +4,7 @@
  * A page walks the history from its newest entry backward.  Each member is listed with the last
  * version that the history holds.  The cursor is the number of the last entry examined. */
 #include "daemon/control/commands.h"
+#include "daemon/control/history/held.h"
 #include "daemon/control/history/history_index.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/members/record.h"
@@ -24,7 +25,9 @@ struct page {
     struct store_txn *txn;
     struct search_query search;
     struct newest_first range;
+    bool with_fields;
     size_t visits;
+    size_t size; /* of the fields to list */
     bool more;
     size_t count;
     uint64_t numbers[CONTROL_PAGE_ROWS_MAX]; /* of the entries to list */
@@ -77,7 +80,8 @@ static enum status collect(void *context, uint64_t number, uint64_t time_s, stru
     enum status status;
 
     (void)time_s;
-    page->more = page->count == page->range.limit || page->visits++ == CONTROL_VISITS_MAX;
+    page->more = page->count == page->range.limit || page->visits++ == CONTROL_VISITS_MAX ||
+                 page->size > CONTROL_SIZE_MAX / 4;
     if (page->more)
         return AGAIN;
     page->range.before = number;
@@ -85,8 +89,10 @@ static enum status collect(void *context, uint64_t number, uint64_t time_s, stru
         return OK;
     if ((status = is_gone(page->node, entry.id, &gone)) != OK || !gone)
         return status;
-    if ((status = history_index_versions(page->node, entry.id, check_newer, &number)) == OK)
+    if ((status = history_index_versions(page->node, entry.id, check_newer, &number)) == OK) {
         page->numbers[page->count++] = number;
+        page->size += page->with_fields ? value.size : 0;
+    }
     return status == EXISTS ? OK : status;
 }
 
@@ -115,6 +121,10 @@ static enum status list_one(const struct page *page, uint64_t number, struct lis
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", page->node->self->code);
     value_write_key_text(writer, "email", history_text(entry.before, "email"));
+    if (page->with_fields) {
+        mp_write_text(writer, "fields");
+        held_write_fields(writer, entry.before);
+    }
     value_write_key_uuid(writer, "id", entry.id);
     if (merged)
         value_write_key_uuid(writer, "merged_into", keep);
@@ -146,7 +156,8 @@ static enum status read_request(struct request *request, struct page *page)
 enum status control_members_removed(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(listing_done) struct listing listing = { 0 };
-    struct page page = { .node = request->node };
+    struct page page = { .node = request->node,
+                         .with_fields = ARGUMENT(request, private)->flag };
     enum status status;
 
     if ((status = read_request(request, &page)) != OK ||

@@ -2,17 +2,21 @@
 /* import_edits.c - Handle "import.edits": list the members that were edited since a time.
  *
  * A member's `updated` does not show edits to fields that stay in the chapter, so the importer
- * needs the history to notice that a file is out of date. */
+ * needs the history to notice that a file is out of date.  With "added", the request lists the
+ * members that imports have added instead, whom a mirror takes for its own. */
 #include "daemon/control/commands.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
 #include "daemon/io/store.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
+#include "daemon/own/trail.h"
 
 #include <sodium.h>
 
 struct walk {
+    struct node *node;
+    bool added;
     uint64_t since_s;
     uint64_t position;   /* the number of the entry that was visited last */
     uint64_t imported_s; /* the time of the newest change by an import, or 0 */
@@ -27,13 +31,33 @@ static void walk_done(struct walk *walk)
     listing_done(&walk->edits);
 }
 
+static enum status list(struct walk *walk, const struct history_entry *entry, uint64_t time_s)
+{
+    struct mp_writer *writer = listing_add(&walk->edits);
+
+    mp_write_map(writer, 2);
+    value_write_key_uuid(writer, "id", entry->id);
+    value_write_key_time(writer, "time", time_s);
+    return OK;
+}
+
+/* An import that takes in the members of a revoked chapter is more like a transfer. */
+static enum status list_added(struct walk *walk, const struct history_entry *entry,
+                              uint64_t time_s)
+{
+    const struct trail_stop here = trail_here(walk->node, entry->id);
+    struct trail_stop former;
+    const enum status status = trail_follow(walk->node, RECORD_ARRIVAL, &here, &former);
+
+    return status == NOT_FOUND ? list(walk, entry, time_s) : status;
+}
+
 static enum status visit(void *context, uint64_t number, uint64_t time_s, struct slice value)
 {
     struct walk *walk = context;
     const bool imported = walk->marked;
     struct history_entry entry;
     struct import_mark mark;
-    struct mp_writer *writer;
 
     /* A page must not end between a mark and its change. */
     walk->full = !imported && (walk->visits >= CONTROL_VISITS_MAX ||
@@ -53,22 +77,24 @@ static enum status visit(void *context, uint64_t number, uint64_t time_s, struct
             walk->imported_s = time_s;
         return OK;
     }
+    if (walk->added)
+        return imported && slice_is_text(entry.op, "add") ? list_added(walk, &entry, time_s)
+                                                          : OK;
     if (imported || authors_name_automatic(entry.who))
         return OK;
     if (!history_read(value, &entry))
         return STORE_DAMAGED;
-    if (!history_holds_member(&entry) || history_is_removal(&entry))
-        return OK;
-    writer = listing_add(&walk->edits);
-    mp_write_map(writer, 2);
-    value_write_key_uuid(writer, "id", entry.id);
-    value_write_key_time(writer, "time", time_s);
-    return OK;
+    return history_holds_member(&entry) && !history_is_removal(&entry)
+               ? list(walk, &entry, time_s)
+               : OK;
 }
 
 enum status control_import_edits(struct request *request, struct mp_writer *writer)
 {
-    CLEANUP(walk_done) struct walk walk = { .since_s = ARGUMENT(request, since)->number };
+    CLEANUP(walk_done)
+    struct walk walk = { .node = request->node,
+                         .added = ARGUMENT(request, added)->flag,
+                         .since_s = ARGUMENT(request, since)->number };
     const struct argument *cursor = ARGUMENT(request, cursor);
     char next[2 * sizeof walk.position + 1];
     uint64_t before = UINT64_MAX;

@@ -74,7 +74,8 @@ static const char *read_op_field(struct slice name, struct mp_reader *reader,
         out->has_op = true;
         out->op.remove = slice_is_text(text, "remove");
         out->op.screen = out->op.trial && slice_is_text(text, "screen");
-        return out->op.remove || out->op.screen || slice_is_text(text, "put")
+        out->op.mirrors = slice_is_text(text, "mirror");
+        return out->op.remove || out->op.screen || out->op.mirrors || slice_is_text(text, "put")
                    ? NULL
                    : "\"op\" must be put or remove";
     }
@@ -123,7 +124,7 @@ static enum status apply_one(struct request *request, struct op_context *context
 
     read_op(raw, request->trial != NULL, &read);
     read.op.usage = request->trial;
-    read.op.listed = request->import != NULL || read.op.trial;
+    read.op.listed = request->import != NULL || read.op.trial || read.op.mirrors;
     /* An unsubscription holds for any state of the member. */
     read.op.planned = ARGUMENT(request, plan)->given && read.error == NULL &&
                       !operation_only_unsubscribes(&read.op);

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* mirrored.h - Define the field that records what a member has from a mirrored list.
+ *
+ * A mirror must tell its own facts from those that were entered at the node.  The daemon writes
+ * the field (daemon/own/gate.c), and the importer reads it. */
+#ifndef CHAPTERD_PROTO_MIRRORED_H
+#define CHAPTERD_PROTO_MIRRORED_H
+
+#define MIRRORED_FIELD "mirrored"
+/* The member has been in the list, and is removed when the list no longer has them. */
+#define MIRRORED_YES "yes"
+/* The same, and only the list has set mail=no, so the list can also take that back. */
+#define MIRRORED_NO_MAIL "yes, with mail=no"
+
+#endif
