@@ -54,7 +54,8 @@ static enum exit_code read_and_interpret(struct import *import)
 
     if (join_init(&import->join, SORTER_MEMORY) != OK)
         return state_no_memory(import);
-    if ((exit_code = open_list(import)) != EXIT_OK ||
+    if ((exit_code = absent_check_daemon(import)) != EXIT_OK ||
+        (exit_code = open_list(import)) != EXIT_OK ||
         (exit_code = rows_decide(import)) != EXIT_OK)
         return exit_code;
     return lock_and_load(import, import->lapse || import->settings->compare ||
@@ -91,6 +92,7 @@ static enum exit_code plan_again(struct import *import)
     import->replans++;
     import->counts.absent = 0;
     repeats_free(&import->repeats);
+    removed_done(&import->removed);
     requests_done(&import->requests);
     if (join_init(&import->join, SORTER_MEMORY) != OK)
         return state_no_memory(import);
@@ -114,6 +116,7 @@ static enum exit_code apply(struct import *import)
     import->counts.added = import->requests.prechecked[REQUEST_ADD];
     import->counts.changed = import->requests.prechecked[REQUEST_CHANGE];
     import->counts.lapsed = import->requests.prechecked[REQUEST_LAPSE];
+    import->counts.removed = import->requests.prechecked[REQUEST_REMOVE];
     precheck_note_unchecked(import);
     do {
         join_done(&import->join);
@@ -248,6 +251,7 @@ static enum exit_code attempt(struct session *session, const struct import_setti
     join_done(&import->join);
     existing_done(&import->members);
     repeats_free(&import->repeats);
+    removed_done(&import->removed);
     requests_done(&import->requests);
     requests_done(&import->reviews);
     refusals_done(&import->stale);

@@ -42,21 +42,28 @@ static bool check_answers(const struct options *options, const json_t *answers)
 bool import_settings_read(const struct options *options, const json_t *args,
                           struct import_settings *settings)
 {
-    static const char *const modes[] = {
-        [PLAN_UPDATE] = "update", [PLAN_FILL] = "fill", [PLAN_LEAVE] = "skip", NULL
-    };
+    static const char *const modes[] = { [PLAN_UPDATE] = "update",
+                                         [PLAN_FILL] = "fill",
+                                         [PLAN_LEAVE] = "skip",
+                                         [PLAN_MIRROR] = "mirror",
+                                         NULL };
     static const char *const absents[] = { "keep", "lapse", NULL };
     static const char *const orders[] = {
         [DATES_UNDECIDED] = "", [DATES_DAY_FIRST] = "dmy", [DATES_MONTH_FIRST] = "mdy", NULL
     };
-    const int mode = choose(options, args, "mode", modes, "update, fill, skip");
+    const int mode = choose(options, args, "mode", modes, "update, fill, skip, mirror");
     const int absent = mode < 0 ? -1 : choose(options, args, "absent", absents, "keep, lapse");
     const int dates = absent < 0 ? -1 : choose(options, args, "dates", orders, "dmy, mdy");
 
     if (dates < 0 || !check_answers(options, json_object_get(args, "answer")))
         return false;
+    if (mode == PLAN_MIRROR && absent == 0 && json_is_string(json_object_get(args, "absent"))) {
+        report_error(options, "chapterctl help import",
+                     "--mode mirror removes absent members, so it cannot have --absent keep");
+        return false;
+    }
     settings->mode = (enum plan_mode)mode;
-    settings->lapse = absent == 1;
+    settings->lapse = absent == 1 || mode == PLAN_MIRROR;
     settings->dates = (enum date_order)dates;
     settings->apply = json_is_true(json_object_get(args, "apply"));
     settings->force = json_is_true(json_object_get(args, "force"));

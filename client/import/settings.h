@@ -19,8 +19,8 @@ struct import_settings {
     enum plan_mode mode;
     bool apply;     /* false: only show the changes */
     bool read_only; /* the user may not import, and must not learn who was erased */
-    bool lapse;     /* mark members who are not in the file as lapsed */
-    bool force;     /* lapse them even if there are many */
+    bool lapse;     /* lapse members who are not in the file; a mirror removes them */
+    bool force;     /* do so even if there are many */
     bool undated; /* another program sends the list, so its time says nothing about its facts */
     bool compare; /* only report the differences to the view */
     const char *encoding;         /* the file's encoding; NULL: detect it */

@@ -13,6 +13,7 @@
 #include "client/import/interpret/values.h"
 #include "client/import/match/join.h"
 #include "client/import/notices.h"
+#include "client/import/plan/removed.h"
 #include "client/import/plan/requests.h"
 #include "client/import/questions/questions.h"
 #include "client/import/read/garbled.h"
@@ -28,15 +29,11 @@ struct import_counts {
     uint64_t same;
     uint64_t superseded; /* of those: rows that a later row for the person replaces */
     uint64_t rejected;
-    uint64_t absent;        /* active members that no row matches */
-    uint64_t lapsed;        /* absent members that --absent lapse marked */
-    uint64_t guessed;       /* rows matched by name and other details */
-    uint64_t first_guessed; /* the line of the first */
-    uint64_t namesakes;     /* new members named like a member with few details */
-    uint64_t first_namesake;
-    uint64_t lapsed_rows; /* rows that match a lapsed member and give no status */
-    uint64_t first_lapsed;
-    uint64_t warnings;                    /* notices that row_dates.h has added */
+    uint64_t absent;    /* active members that no row matches */
+    uint64_t lapsed;    /* absent members that --absent lapse marked */
+    uint64_t removed;   /* absent members of any status that a mirror removed */
+    uint64_t outsiders; /* absent members who came another way than by a mirrored list */
+    uint64_t warnings;  /* notices that row_dates.h has added */
     uint64_t different[DIFFERENCE_KINDS]; /* only when comparing */
 };
 
@@ -91,7 +88,10 @@ struct import {
     struct notices notices;
     struct questions questions;
     struct import_counts counts;
-    uint64_t unknown_rejects; /* rejected rows that could belong to any member */
+    struct removed removed;     /* the members whom a mirror can bring back */
+    bool many_absent;           /* too many members would lapse or be removed */
+    bool rejects_may_be_absent; /* a rejected row may belong to one of those members */
+    uint64_t unknown_rejects;   /* rejected rows that could belong to any member */
     struct import_rejects rejects;
     struct progress progress; /* of the current pass */
     bool decided;             /* the columns have been identified */

@@ -88,7 +88,8 @@ static void note_result(void *context, struct import *import)
     pass->finished = true;
     pass->counts = import->counts;
     pass->number = import->number;
-    pass->unknown_rejects = import->unknown_rejects > 0;
+    pass->many_absent = import->many_absent;
+    pass->rejects_may_be_absent = import->rejects_may_be_absent;
     pass->erased_unknown = import->erased_unknown;
     while (notices_next(&import->notices, &offset, &notice) == OK)
         list(pass, "notices",

@@ -20,8 +20,9 @@ struct pass {
     char header[SHEET_KIND_SIZE]; /* identifies the column names; "" if they were not found */
     /* Identifies the values that the rows give, whatever their order and the file's format. */
     uint8_t content[PASS_HASH_SIZE];
-    uint64_t active;      /* members before the import */
-    bool unknown_rejects; /* see struct import for these two */
+    uint64_t active;  /* members before the import */
+    bool many_absent; /* see struct import for these three */
+    bool rejects_may_be_absent;
     bool erased_unknown;
     struct import_counts counts;
     uint64_t number; /* of the import; 0 if there is none */

@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "client/import/apply/lock.h"
+#include "client/import/plan/absent.h"
 #include "client/import/read/kind.h"
 #include "client/output/json.h"
 #include "client/source/download.h"
@@ -39,6 +40,11 @@ static void note_count(struct source_run *run, const char *key, uint64_t count)
 static bool is_undone(const json_t *source)
 {
     return json_is_true(json_object_get(source, "undone"));
+}
+
+bool source_run_mirrors(const struct source_run *run)
+{
+    return strcmp(json_text(json_object_get(run->source, "options"), "mode"), "mirror") == 0;
 }
 
 /* --- judging ------------------------------------------------------------------------------ */
@@ -65,30 +71,31 @@ static const char *content_of(const struct source_run *run, char out[CONTENT_SIZ
     return out;
 }
 
-/* Fewer rejected rows mean that a row can now be imported, as after HQ has raised a limit. */
+static bool has_changes(const struct import_counts *counts)
+{
+    return counts->added + counts->changed + counts->lapsed + counts->removed > 0;
+}
+
+/* A mirror also takes back edits that were made on this node.  Fewer rejected rows mean that a row can now be imported, as after HQ has raised a limit. */
 static bool is_unchanged(const struct source_run *run)
 {
     char content[CONTENT_SIZE];
 
     return !run->again && run->answers == NULL && !is_undone(run->source) &&
-           run->pass.finished &&
+           run->pass.finished && !(source_run_mirrors(run) && has_changes(&run->pass.counts)) &&
            strcmp(json_text(run->notes, "content"), content_of(run, content)) == 0 &&
            run->pass.counts.rejected >= noted(run, "rejected");
-}
-
-static bool has_changes(const struct import_counts *counts)
-{
-    return counts->added + counts->changed + counts->lapsed > 0;
 }
 
 /* Accepting that members are missing does not mean that they may lapse later. */
 static bool lacks_many(const struct source_run *run, bool lapse)
 {
-    const uint64_t accepted = lapse ? 0 : noted(run, "missing_accepted");
+    const uint64_t accepted = noted(run, "missing_accepted");
     const uint64_t absent = run->pass.counts.absent;
 
-    return absent > accepted &&
-           (absent - accepted) * 100 > (run->pass.active - accepted) * LAPSE_PERCENT_MAX;
+    return lapse ? run->pass.many_absent
+                 : absent > accepted &&
+                       absent_are_many(absent - accepted, run->pass.active - accepted);
 }
 
 static enum source_stop judge(const struct source_run *run, bool lapse)
@@ -111,8 +118,7 @@ static enum source_stop judge(const struct source_run *run, bool lapse)
         return STOP_EMPTY;
     if (lacks_many(run, lapse) && !run->accepts[STOP_MISSING])
         return STOP_MISSING;
-    if (lapse && pass->counts.absent > 0 && pass->unknown_rejects &&
-        !run->accepts[STOP_REJECTS])
+    if (pass->rejects_may_be_absent && !run->accepts[STOP_REJECTS])
         return STOP_REJECTS;
     if (pass->erased_unknown && pass->counts.added > 0 && !run->accepts[STOP_RESTORED])
         return STOP_RESTORED;
@@ -158,7 +164,9 @@ static enum source_stop apply(struct source_run *run, struct session *session,
 static void note_success(struct source_run *run)
 {
     const struct import_counts *counts = &run->pass.counts;
-    const uint64_t missing = counts->absent - (run->unchanged ? 0 : counts->lapsed);
+    const uint64_t missing = source_run_mirrors(run)
+                                 ? counts->outsiders
+                                 : counts->absent - (run->unchanged ? 0 : counts->lapsed);
     char content[CONTENT_SIZE];
 
     (void)json_object_set_new(run->notes, "content", json_string(content_of(run, content)));
@@ -166,7 +174,8 @@ static void note_success(struct source_run *run)
     note_count(run, "rows", counts->rows);
     note_count(run, "rejected", counts->rejected);
     note_count(run, "missing", missing);
-    if (run->accepts[STOP_MISSING] || missing < noted(run, "missing_accepted"))
+    if ((run->accepts[STOP_MISSING] && !(source_run_mirrors(run) && run->pass.many_absent)) ||
+        missing < noted(run, "missing_accepted"))
         note_count(run, "missing_accepted", missing);
 }
 
@@ -237,12 +246,14 @@ static enum source_stop import_list(struct source_run *run, int fd)
 /* --- the run ------------------------------------------------------------------------------ */
 
 /* Check whether "not modified" would settle this run.  Rejected rows and missing members can
- * also be resolved on this node, so such a list is always read. */
+ * also be resolved on this node, so such a list is always read.  A person who runs a mirror
+ * expects it to be exact afterward. */
 static bool may_skip_download(const struct source_run *run)
 {
     return strcmp(json_text(run->source, "cause"), "") == 0 &&
            json_text(run->source, "last_run")[0] != '\0' && !run->dry && !run->again &&
-           run->answers == NULL && noted(run, "rejected") == 0 &&
+           (run->unattended || !source_run_mirrors(run)) && run->answers == NULL &&
+           noted(run, "rejected") == 0 &&
            noted(run, "missing") <= (run->unattended ? noted(run, "missing_accepted") : 0);
 }
 

@@ -34,6 +34,7 @@ struct source_run {
 
 /* Return EXIT_OK if the outcome is known and recorded, even if the run has stopped. */
 enum exit_code source_run(struct source_run *run);
+bool source_run_mirrors(const struct source_run *run);
 void source_run_done(struct source_run *run);
 
 #endif

@@ -170,10 +170,9 @@ static void on_notices(void *context, struct import *import)
 static void check_removed(struct import_preview *preview, struct import *import,
                           const struct csv_row *row)
 {
-    if (!preview->knows_removed && removed_fetch(import, &preview->removed) != EXIT_OK)
+    if (removed_fetch(import, &preview->removed) != EXIT_OK)
         preview->failed = true;
-    preview->knows_removed = true;
-    if (removed_match(&preview->removed, import, row))
+    if (removed_match(&preview->removed, import, row) != NULL)
         add_notice(preview, &(struct notice){ row->line, NULL, "adds-removed", "" });
 }
 
@@ -242,7 +241,7 @@ static void on_row(void *context, struct import *import, const struct csv_row *r
 
     if (asks)
         add_one(preview->object, "doubtful");
-    if (action == PLAN_ADD && !import->apply)
+    if (action == PLAN_ADD && !import->apply && import->mode != PLAN_MIRROR)
         check_removed(preview, import, row);
     if ((asks ? preview->asked++ : preview->shown[action]++) >= ROWS_MAX)
         return;

@@ -39,8 +39,7 @@ struct import_preview {
     uint64_t asked;                  /* rows that wait for a review */
     uint64_t noticed;                /* offset of the next notice */
     struct removed removed;          /* members removed after the file was saved */
-    bool knows_removed;
-    bool failed; /* out of memory, or a request failed */
+    bool failed;                     /* out of memory, or a request failed */
 };
 
 /* Initialize the preview.  Return false if memory runs out. */

@@ -70,7 +70,7 @@ static void restart_import(void *context)
 
 COMMAND(import, "import", "",
         "FILE [--apply] [--answer LINE] [--map FILE] [--dates dmy|mdy] [--encoding NAME]"
-        " [--mode update|fill|skip] [--absent keep|lapse] [--force]",
+        " [--mode update|fill|skip|mirror] [--absent keep|lapse] [--force]",
         N_("import members from a spreadsheet or CSV file"), WORDS(1, 1),
         /* xgettext:no-c-format */
         N_("Reads an .xlsx, .ods, CSV or vCard file and shows what would change. Nothing\n"
@@ -100,10 +100,11 @@ COMMAND(import, "import", "",
            "                   such as Windows-1250 or IBM850\n"
            "  --mode MODE      choose what happens to existing members: update their\n"
            "                   fields (the default), fill only their empty fields, or skip\n"
-           "                   them\n"
+           "                   them. With mirror, the members become a copy of the file:\n"
+           "                   an empty cell clears a field, and absent members are removed.\n"
            "  --absent ACTION  choose what happens to members who are not in the file:\n"
            "                   keep them as they are (the default) or lapse them\n"
-           "  --force          allow --absent lapse to affect more than 10% of the members\n"
+           "  --force          lapse or remove absent members even if they are more than 10%\n"
            "\n"
            "Examples:\n"
            "  chapterctl import members.xlsx\n"

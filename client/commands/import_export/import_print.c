@@ -228,7 +228,11 @@ static void print_absent(const struct import *import)
     const struct import_counts *counts = &import->counts;
     const uint64_t absent = counts->absent;
 
-    if (import->lapse && import->apply)
+    if (import->mode == PLAN_MIRROR)
+        print_line(import->apply ? _("members no longer in the file: %" PRIu64 " removed")
+                                 : _("members no longer in the file: %" PRIu64 " to remove"),
+                   counts->removed);
+    else if (import->lapse && import->apply)
         print_line("active members not in the file: %" PRIu64 ", marked as lapsed: %" PRIu64,
                    absent, counts->lapsed);
     else if (import->lapse)

@@ -127,6 +127,8 @@ static json_t *read_source(const struct options *options, const struct arguments
     if (!import_settings_read(options, arguments->args, &settings))
         return NULL;
     (void)json_object_update(chosen, arguments->args);
+    if (settings.mode == PLAN_MIRROR)
+        (void)json_object_set_new(chosen, "absent", json_null());
     every_s = json_count(chosen, "every");
     (void)json_object_del(chosen, "every");
     if (location == NULL ||
@@ -185,7 +187,7 @@ static bool check_source(struct session *session, const struct place *place,
 
 COMMAND(source_set, "source", "set",
         "URL|FILE [--every TIME] [--credentials FILE] [--absent keep|lapse] "
-        "[--mode update|fill|skip] [--answer LINE] [--timeout TIME]",
+        "[--mode update|fill|skip|mirror] [--answer LINE] [--timeout TIME]",
         "import a link or a file on a schedule", WORDS(1, 1),
         "Sets the source, which is the list that a timer imports again and again. It\n"
         "replaces the earlier source and all its options. To keep a secret link out of\n"
@@ -198,7 +200,8 @@ COMMAND(source_set, "source", "set",
         "                      keep members who are not in the list (default), or mark\n"
         "                      them as lapsed\n"
         "  --mode MODE         update existing members (default), only fill their empty\n"
-        "                      fields, or skip them\n"
+        "                      fields, or skip them. With mirror, the members are a copy\n"
+        "                      of the list, and absent members are removed.\n"
         "  --answer LINE       give this answer in every run; can be repeated\n"
         "  --timeout TIME      allow this long for a download, up to 1h (default: 5m)\n"
         "\n"

@@ -40,15 +40,17 @@ static void print_settings(const json_t *source)
 {
     const json_t *answers = json_object_get(source, "answer");
     const json_int_t every_s = json_count(source, "every_seconds");
+    const char *absent = json_text(source, "absent");
     const bool hours = every_s % 3600 == 0;
 
     print_wrapped("source:      ", json_text(source, "location"));
     if (json_text(source, "credentials")[0] != '\0')
         print_wrapped("credentials: ", json_text(source, "credentials"));
     print_line("options:     --every %" JSON_INTEGER_FORMAT
-               "%s --absent %s --mode %s --timeout %" JSON_INTEGER_FORMAT "s",
-               every_s / (hours ? 3600 : 60), hours ? "h" : "m", json_text(source, "absent"),
-               json_text(source, "mode"), json_count(source, "timeout_seconds"));
+               "%s%s%s --mode %s --timeout %" JSON_INTEGER_FORMAT "s",
+               every_s / (hours ? 3600 : 60), hours ? "h" : "m",
+               absent[0] == '\0' ? "" : " --absent ", absent, json_text(source, "mode"),
+               json_count(source, "timeout_seconds"));
     for (size_t i = 0; i < json_array_size(answers); i++)
         if (json_is_string(json_array_get(answers, i)))
             print_wrapped("answer:      ", json_string_value(json_array_get(answers, i)));
@@ -131,7 +133,7 @@ static void print_details(const struct options *options, const struct source_run
 {
     const json_t *details = run->pass.details;
 
-    if (!run->dry && !run->unchanged && run->stop == STOP_NONE)
+    if (!run->dry && !run->unchanged && (run->stop == STOP_NONE || run->stop == STOP_MISSING))
         print_entries(options, "notice", json_object_get(details, "notices"), "text");
     if (!run->dry)
         print_entries(options, "reject", json_object_get(details, "rejects"), "reason");
@@ -142,6 +144,7 @@ static void print_details(const struct options *options, const struct source_run
 static void print_success(const struct options *options, const struct source_run *run)
 {
     const struct import_counts *counts = &run->pass.counts;
+    const bool mirrors = source_run_mirrors(run);
     const uint64_t differing = counts->added + counts->changed;
 
     if (run->unchanged)
@@ -149,10 +152,10 @@ static void print_success(const struct options *options, const struct source_run
     else if (run->dry)
         print_line("this was a dry run, so nothing was changed");
     else
-        print_line("%" PRIu64 " added, %" PRIu64 " changed, %" PRIu64 " lapsed, %" PRIu64
+        print_line("%" PRIu64 " added, %" PRIu64 " changed, %" PRIu64 " %s, %" PRIu64
                    " unchanged, %" PRIu64 " rejected",
-                   counts->added, counts->changed, counts->lapsed, counts->same,
-                   counts->rejected);
+                   counts->added, counts->changed, mirrors ? counts->removed : counts->lapsed,
+                   mirrors ? "removed" : "lapsed", counts->same, counts->rejected);
     if (run->unchanged && differing > 0)
         print_line(
             "%" PRIu64
@@ -163,7 +166,8 @@ static void print_success(const struct options *options, const struct source_run
                    run->pass.number, options->program, run->pass.number);
     if (!run->dry &&
         json_count(run->notes, "missing") > json_count(run->notes, "missing_accepted"))
-        print_line("members who are missing from the list are still counted. Change their "
+        print_line("members who are missing from the list stay as they are. Add them to the "
+                   "list, change their "
                    "status, or keep them with --accept missing");
 }
 
@@ -178,13 +182,14 @@ static json_t *describe_run(const struct source_run *run)
                           : run->dry             ? "checked"
                                                  : "imported";
 
-    return json_pack("{s:s, s:s?, s:I, s:I, s:I, s:I, s:I, s:o?}", "outcome", outcome, "cause",
-                     run->stop == STOP_NONE ? NULL : source_stop_words(run->stop)->name,
-                     "added", (json_int_t)changes->added, "changed",
-                     (json_int_t)changes->changed, "lapsed", (json_int_t)changes->lapsed,
-                     "rejected", (json_int_t)counts->rejected, "missing",
-                     (json_int_t)counts->absent, "import_id",
-                     run->pass.number == 0 ? NULL : json_integer((json_int_t)run->pass.number));
+    return json_pack(
+        "{s:s, s:s?, s:I, s:I, s:I, s:I, s:I, s:o?, s:I}", "outcome", outcome, "cause",
+        run->stop == STOP_NONE ? NULL : source_stop_words(run->stop)->name, "added",
+        (json_int_t)changes->added, "changed", (json_int_t)changes->changed, "lapsed",
+        (json_int_t)changes->lapsed, "rejected", (json_int_t)counts->rejected, "missing",
+        (json_int_t)counts->absent, "import_id",
+        run->pass.number == 0 ? NULL : json_integer((json_int_t)run->pass.number), "removed",
+        (json_int_t)changes->removed);
 }
 
 static void report_stop(const struct options *options, const struct source_run *run)

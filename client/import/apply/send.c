@@ -29,7 +29,7 @@
 _Static_assert(BATCHES_UNDER_WAY <= SESSION_WINDOW, "BATCHES_UNDER_WAY");
 
 struct operation {
-    uint64_t line; /* 0 for a lapse */
+    uint64_t line; /* 0 for a lapse or a removal */
     enum request_sort sort;
 };
 
@@ -65,13 +65,13 @@ static struct batch *filled(struct application *application)
 
 /* --- answers ------------------------------------------------------------------------------ */
 
-/* A renewal or a removal that prevents a lapse counts as made after the import. */
+/* A change that prevents a lapse or a removal counts as made after the import. */
 static bool is_overtaken(struct slice cause)
 {
     char word[16];
 
     return cause.size != 0 && slice_copy_text(cause, word, sizeof word) &&
-           words_contain("conflict no-member erased transferred merged", word);
+           words_contain("conflict plan-stale no-member erased transferred merged", word);
 }
 
 static enum exit_code take_refusal(struct application *application, const struct batch *batch,
@@ -90,7 +90,9 @@ static enum exit_code take_refusal(struct application *application, const struct
     operation = &batch->operations[at];
     application->done[operation->sort]--;
     (void)mp_map_get_text(failed, "cause", &cause);
-    if (operation->sort == REQUEST_LAPSE) {
+    if (operation->sort == REQUEST_NOTE)
+        return EXIT_OK; /* the next import repeats it */
+    if (operation->line == 0) {
         application->lapses_refused += !is_overtaken(cause);
         return EXIT_OK;
     }
@@ -154,15 +156,19 @@ static enum exit_code receive_batch(struct application *application)
 static void write_args(struct application *application, size_t count)
 {
     const uint64_t plan = application->import->apply ? application->import->lock->plan : 0;
+    /* absent_check() has replaced the daemon's guard on removals. */
+    const bool confirms = application->import->requests.count[REQUEST_REMOVE] != 0;
     struct mp_writer *args = &application->args;
 
     mp_writer_reset(args);
     /* Count the keys here, because mp_map_end() would parse every operation. */
-    mp_write_map(args, application->import->apply    ? 3u + (plan != 0)
+    mp_write_map(args, application->import->apply    ? 3u + confirms + (plan != 0)
                        : application->after.size > 0 ? 2
                                                      : 1);
     if (application->import->apply) {
         mp_write_key_bool(args, "brief", true);
+        if (confirms)
+            mp_write_key_bool(args, "confirm", true);
         mp_write_key_uint(args, "import", application->import->number);
     } else if (application->after.size > 0) {
         mp_write_text(args, "after");
@@ -224,8 +230,8 @@ static enum exit_code drain(struct application *application)
 }
 
 /* A member is not absent if the list has a record that was merged into theirs. */
-static enum exit_code add_lapse(struct application *application,
-                                const struct import_request *request)
+static enum exit_code add_absent(struct application *application,
+                                 const struct import_request *request)
 {
     const enum exit_code exit_code = application->lapsing ? EXIT_OK : drain(application);
     struct slice id;
@@ -237,7 +243,7 @@ static enum exit_code add_lapse(struct application *application,
         json_object_getn(application->listed, (const char *)id.data, id.size) == NULL)
         return add_request(application, request);
     application->answered++;
-    application->import->counts.absent--;
+    application->import->counts.absent -= application->import->counts.absent > 0;
     return EXIT_OK;
 }
 
@@ -269,8 +275,8 @@ static enum exit_code send_all(struct application *application)
 
     while (exit_code == EXIT_OK && !interrupted() &&
            (status = requests_next(&import->requests, &request)) == OK)
-        exit_code = request.sort == REQUEST_LAPSE ? add_lapse(application, &request)
-                                                  : add_request(application, &request);
+        exit_code = request.line == 0 ? add_absent(application, &request)
+                                      : add_request(application, &request);
     if (exit_code == EXIT_OK && status != OK && status != NOT_FOUND)
         exit_code = state_spool_failed(import, status);
     return exit_code == EXIT_OK ? drain(application) : exit_code;
@@ -364,6 +370,7 @@ static enum exit_code conclude(struct application *application, enum exit_code e
     import->counts.added += application->done[REQUEST_ADD];
     import->counts.changed += application->done[REQUEST_CHANGE];
     import->counts.lapsed += application->done[REQUEST_LAPSE];
+    import->counts.removed += application->done[REQUEST_REMOVE];
     if (exit_code != EXIT_OK || application->answered < total) {
         if (import->apply)
             report_part(application, total);
@@ -375,8 +382,8 @@ static enum exit_code conclude(struct application *application, enum exit_code e
     exit_code = write_refusals(application);
     if (exit_code == EXIT_OK && application->lapses_refused > 0) {
         report_error(import->options, "chapterctl status",
-                     ngettext("%" PRIu64 " member could not be marked as lapsed",
-                              "%" PRIu64 " members could not be marked as lapsed",
+                     ngettext("%" PRIu64 " absent member could not be lapsed or removed",
+                              "%" PRIu64 " absent members could not be lapsed or removed",
                               application->lapses_refused),
                      application->lapses_refused);
         exit_code = EXIT_FAILED;

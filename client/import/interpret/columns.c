@@ -15,6 +15,7 @@
 #include "client/csv/write.h"
 #include "client/import/text.h"
 #include "proto/fields.h"
+#include "proto/mirrored.h"
 
 const char *const columns_canonical[] = { FIELDS_EXPORTED };
 const size_t columns_canonical_count = sizeof columns_canonical / sizeof columns_canonical[0];
@@ -84,7 +85,7 @@ static void give_role(struct import_column *column)
         column->role = COLUMN_NAMELESS;
     else if (strcmp(column->folded, "id") == 0)
         column->role = COLUMN_ID;
-    else if (daemons)
+    else if (daemons || strcmp(column->header, MIRRORED_FIELD) == 0)
         column->role = COLUMN_IGNORED;
     else
         column->role = COLUMN_FIELD;
@@ -148,6 +149,7 @@ enum status columns_find(struct import_columns *columns, char out_reason[COLUMNS
     columns->joined = columns_place(columns, "joined");
     columns->expires = columns_place(columns, "expires");
     columns->status = columns_place(columns, "status");
+    columns->mail = columns_place(columns, "mail");
     if (columns->name != COLUMN_NONE)
         return OK;
     size = (size_t)snprintf(out_reason, COLUMNS_REASON_SIZE, "%s",

@@ -38,7 +38,7 @@ struct import_column {
 #define COLUMN_NONE SIZE_MAX
 struct import_columns {
     size_t count;
-    size_t id; /* this and the next nine are COLUMN_NONE if the file has no such column */
+    size_t id; /* this and the next ten are COLUMN_NONE if the file has no such column */
     size_t external_id;
     size_t name;
     size_t email;
@@ -47,6 +47,7 @@ struct import_columns {
     size_t joined;
     size_t expires;
     size_t status;
+    size_t mail;
     size_t reason; /* the column of a rejects file that says why the row was rejected */
     bool any_unknown;
     bool from_civicrm; /* the file has the column "Status Override" */

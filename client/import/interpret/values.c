@@ -62,6 +62,11 @@ void values_set_marks_left(struct values *values)
     values->survey.marks_left = true;
 }
 
+void values_want_status(struct values *values)
+{
+    values->wants_status = true;
+}
+
 /* Count the row's values.  A total or a repeated header must not add any. */
 static void count_values(struct values *values, const struct csv_row *row)
 {
@@ -132,7 +137,8 @@ enum status values_decide(struct values *values, struct values_question *out_que
     countries_check_states(&values->reading);
     if (!derive(&values->layout, values->status_columns.sets_mail, HOLDS_MAIL) ||
         !derive(&values->layout,
-                values->status_columns.sets_status || survey->sections.set_status,
+                values->status_columns.sets_status || survey->sections.set_status ||
+                    values->wants_status,
                 HOLDS_STATUS) ||
         !derive(&values->layout, values->status_columns.sets_expires, HOLDS_EXPIRES)) {
         (void)snprintf(out_question->text, sizeof out_question->text,

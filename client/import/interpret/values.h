@@ -31,6 +31,8 @@ void values_free(struct values **values);
 void values_set_path(struct values *values, const char *path);
 /* Say that the last column is not from the file.  It sets the status and becomes no field. */
 void values_set_marks_left(struct values *values);
+/* Give the canonical rows a status column, even if the file says nothing about a status. */
+void values_want_status(struct values *values);
 
 void values_look(struct values *values, const struct csv_row *row);
 

@@ -36,7 +36,7 @@ struct values {
     struct status_columns status_columns;
     struct remarks remarks;
     const struct csv_row *file_row; /* the current row, before it was converted */
-    struct row_status row_status; /* of the current row */
+    struct row_status row_status;   /* of the current row */
     struct distinct asked_countries;
     uint64_t told;     /* notices were added up to this line */
     bool telling;      /* add notices for the current row */
@@ -44,6 +44,7 @@ struct values {
     bool said[26][26]; /* country codes that already have a notice */
     /* A column in which no cell needed converting is passed through in later passes. */
     bool converted[CSV_COLUMNS_MAX];
+    bool wants_status;
     bool all_seen; /* `converted` covers every row */
     struct kept kept[1 << KEPT_BITS];
     struct distinct distinct[CSV_COLUMNS_MAX];

@@ -53,6 +53,7 @@ void compare_keys(const struct row_keys *keys, const struct import_member *membe
 
     out->line = member->line;
     out->contested = member->contested;
+    out->claimed = member->claimed;
     out->identified = member->identified;
     out->rivaled = member->rivaled;
     out->active = member->active;
@@ -83,6 +84,7 @@ enum status compare_member(struct import_members *members, const struct row_keys
                         existing_text(&member, trait_field((enum trait)trait))))
             return NO_MEMORY;
     out->number = number;
+    out->mirrored = existing_is_mirrored(&member);
     out->likeness = traits_compare(&traits, &keys->traits);
     compare_keys(keys, &member, out);
     out->organization = out->names != NAMES_SAME &&
@@ -137,6 +139,22 @@ enum judgement compare_by_name(const struct row_keys *keys, const struct candida
         return one->other_email && likeness->same == 0 ? IS_ANOTHER : IS_UNSURE;
     return (one->other_email ? likeness->certain : likeness->same) > 0 ? IS_THE_SAME
                                                                        : IS_UNSURE;
+}
+
+bool compare_is_likely(const struct row_keys *keys, const struct candidate *one)
+{
+    const bool same_number = keys->has_external_id && one->has_number && !one->other_number;
+
+    if (one->line != 0 || one->identified || (one->claimed && !same_number))
+        return false;
+    /* A relative's row must not overwrite somebody who came another way. */
+    if (one->names < NAMES_CLOSE && !one->mirrored)
+        return one->names == NAMES_RENAMED && one->same_email && !one->family_first;
+    if (one->names == NAMES_DIFFERENT)
+        return one->same_email && !one->other_number;
+    return one->same_email || one->likeness.same_phone ||
+           (one->names == NAMES_SAME && same_number) ||
+           !(one->likeness.other_joined || (one->other_number && one->other_email));
 }
 
 /* --- by number ---------------------------------------------------------------------------- */

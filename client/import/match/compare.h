@@ -23,7 +23,9 @@ struct candidate {
     bool has_number;
     bool other_number;
     bool contested;
+    bool claimed;
     bool identified;
+    bool mirrored;
     bool rivaled;
     bool active;
     bool organization; /* set only if the names differ */
@@ -50,6 +52,8 @@ enum status compare_member(struct import_members *members, const struct row_keys
  * only if neither has any other identifying detail.  The row counts as a new member if only the
  * row has such a detail, or if it has its own number and a different e-mail address. */
 enum judgement compare_by_name(const struct row_keys *keys, const struct candidate *one);
+/* Settle a doubt without a review, for a member whom no other row describes. */
+bool compare_is_likely(const struct row_keys *keys, const struct candidate *one);
 /* Check whether a row that has the member's external id describes that member.  An organization
  * can take any new name. */
 bool compare_fits_number(const struct row_keys *keys, const struct candidate *one);

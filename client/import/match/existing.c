@@ -5,6 +5,7 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "proto/mirrored.h"
 #include "proto/text_key.h"
 
 #define RIVALED 0x80 /* added to a claim */
@@ -206,6 +207,17 @@ struct slice existing_text(const struct import_member *member, const char *field
 
     (void)mp_map_get_text(member->fields, field, &text);
     return text_trim(text);
+}
+
+struct paid_term existing_term(const struct import_member *member)
+{
+    return (struct paid_term){ existing_text(member, "status"),
+                               existing_text(member, "expires") };
+}
+
+bool existing_is_mirrored(const struct import_member *member)
+{
+    return existing_text(member, MIRRORED_FIELD).size > 0;
 }
 
 void existing_texts(const struct import_member *member, struct member_texts *out_texts)

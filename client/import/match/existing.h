@@ -9,6 +9,7 @@
 
 #include "client/base/spool.h"
 #include "client/import/interpret/columns.h"
+#include "proto/paid_time.h"
 
 struct import_members {
     struct spool spool;
@@ -70,6 +71,9 @@ enum status existing_set_line(struct import_members *members, uint64_t number,
                               uint64_t line) MUST_CHECK;
 /* Return the trimmed text of a field, which is empty if the member lacks the field. */
 struct slice existing_text(const struct import_member *member, const char *field);
+struct paid_term existing_term(const struct import_member *member);
+/* Check whether a mirrored list has had the member. */
+bool existing_is_mirrored(const struct import_member *member);
 /* Get the texts that existing_add() returned. */
 void existing_texts(const struct import_member *member, struct member_texts *out_texts);
 /* Get the member's value for each column.  out_values has CSV_COLUMNS_MAX elements, which are

@@ -14,6 +14,7 @@
 
 #define ROW_BIT (1ull << 63) /* set in a key's value if it is a line, not a member's number */
 #define FINDING_SHIFT 60     /* a finding's value has its type above the first row's line */
+#define NAMELESS 1           /* replaces the name's key for a row that has only an address */
 #define NAME_BITS 16
 #define NAME_MASK ((1u << NAME_BITS) - 1)
 
@@ -202,6 +203,8 @@ enum status join_add_row(struct import_join *join, const struct row_keys *keys, 
         status = add_id(join, keys->id, line | ROW_BIT);
     if (status == OK && keys->has_external_id)
         status = add_external_id(join, keys->external_id, name, line | ROW_BIT);
+    if (status == OK && keys->name.size == 0 && keys->has_email)
+        status = add_person(join, keys->email, NAMELESS, with_numbered(line | ROW_BIT, false));
     if (status != OK || keys->name.size == 0)
         return status;
     if (keys->has_email)
@@ -300,15 +303,32 @@ static enum status add_row(struct pass *pass, struct group *group, enum finding 
                         : status;
 }
 
+/* Choose between two members with one key, such as a listed member who has also filled in a join
+ * form.  Otherwise a mirror would replace the listed one in every run. */
+static enum status prefer_mirrored(struct pass *pass, struct group *group, uint64_t number)
+{
+    struct import_member member;
+    enum status status = existing_get(pass->members, number, &member);
+
+    if (status != OK || !existing_is_mirrored(&member))
+        return status;
+    if ((status = existing_get(pass->members, group->member, &member)) == OK)
+        group->member = existing_is_mirrored(&member) ? MEMBER_AMBIGUOUS : number;
+    return status;
+}
+
 /* Add a member to the group.  A key that two members share cannot identify either of them. */
 static enum status add_member(struct pass *pass, struct group *group, uint64_t number)
 {
     bool outdated = false;
     const enum status status = existing_is_outdated(pass->members, number, &outdated);
 
-    if (status == OK && !outdated)
-        group->member = group->member == 0 ? number : MEMBER_AMBIGUOUS;
-    return status;
+    if (status != OK || outdated)
+        return status;
+    if (pass->join->mirrors && group->member != 0 && group->member != MEMBER_AMBIGUOUS)
+        return prefer_mirrored(pass, group, number);
+    group->member = group->member == 0 ? number : MEMBER_AMBIGUOUS;
+    return OK;
 }
 
 /* Join by id.  A member that changed during the listing appears twice, and the last copy
@@ -409,6 +429,10 @@ static enum status join_person(struct pass *pass, struct mailbox *mailbox, struc
     }
     if ((record->value & ROW_BIT) == 0)
         return add_member(pass, group, place);
+    if (record->low == NAMELESS)
+        return mailbox->member == 0
+                   ? OK
+                   : add_finding(pass, place, FINDING_MEMBERS_MAILBOX, mailbox->member, 0);
     if (group->first == 0 && (status = add_name(pass, mailbox, group, place, numbered)) != OK)
         return status;
     return add_row(pass, group, FINDING_PERSON, place, CLAIM_CERTAIN);

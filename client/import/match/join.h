@@ -42,6 +42,7 @@ struct import_join {
     struct sorter *findings; /* the results for each row */
     struct sorter *repeats;  /* (line, first line) of rows that share a key with another row */
     bool history;            /* set by the caller: a person may have one row for each term */
+    bool mirrors;            /* set by the caller: nobody reviews an ambiguous key */
     bool counts_rows;
     bool has_members;
     bool compares_rows;   /* names holds rows with their traits */

@@ -489,6 +489,11 @@ enum status match_row(struct import_members *members, const struct row_keys *key
         return findings->by[FINDING_ID].member != 0
                    ? take_by_id(members, keys, findings, verdict)
                    : take_by_number(members, keys, findings, verdict);
+    if (keys->name.size == 0 && findings->has[FINDING_MEMBERS_MAILBOX]) {
+        verdict->candidate = findings->by[FINDING_MEMBERS_MAILBOX].member;
+        verdict->same_mailbox = true;
+        return OK;
+    }
     if (keys->has_email && keys->name.size > 0 &&
         (status = find_by_person(members, keys, findings, verdict)) != OK)
         return status;
@@ -496,4 +501,62 @@ enum status match_row(struct import_members *members, const struct row_keys *key
         return OK;
     return findings->has[FINDING_NAME] ? compare_with_earlier(members, keys, findings, verdict)
                                        : find_by_name(members, keys, findings, verdict);
+}
+
+/* --- in a mirror -------------------------------------------------------------------------- */
+
+/* Reject a row that repeats an earlier one.  The members have no bearing on this. */
+static bool reject_repeat(const struct row_keys *keys, const struct findings *findings,
+                          struct match_verdict *verdict)
+{
+    const struct same_key *by = findings->by;
+
+    if (by[FINDING_ID].first != findings->line)
+        reject_as_duplicate(verdict, SAME_ID, by[FINDING_ID].first);
+    else if (by[FINDING_EXTERNAL_ID].first != findings->line)
+        reject_as_duplicate(verdict, SAME_EXTERNAL_ID, by[FINDING_EXTERNAL_ID].first);
+    else if (by[FINDING_PERSON].first != findings->line && !keys->has_id &&
+             !keys->has_external_id)
+        reject_as_duplicate(verdict, SAME_PERSON, by[FINDING_PERSON].first);
+    else if (findings->has[FINDING_NAME] && by[FINDING_NAME].member == 0)
+        reject_as_duplicate(verdict, SAME_NAME, by[FINDING_NAME].first);
+    return verdict->result == MATCH_REJECT;
+}
+
+enum status match_mirrored_row(struct import_members *members, const struct row_keys *keys,
+                               const struct findings *findings,
+                               struct match_verdict *out_verdict)
+{
+    uint64_t number = findings->by[FINDING_ID].member;
+    struct match_verdict usual;
+    struct candidate candidate;
+    enum status status;
+
+    memset(out_verdict, 0, sizeof *out_verdict);
+    if (reject_repeat(keys, findings, out_verdict))
+        return OK;
+    if (!keys->has_id) {
+        if ((status = match_row(members, keys, findings, &usual)) != OK)
+            return status;
+        if (usual.result != MATCH_REJECT) {
+            *out_verdict = (struct match_verdict){ .result = usual.result,
+                                                   .number = usual.number,
+                                                   .renamed = usual.renamed,
+                                                   .copy = usual.copy,
+                                                   .candidate = usual.candidate,
+                                                   .same_mailbox = usual.same_mailbox };
+            return OK;
+        }
+        if (usual.candidate == 0)
+            return OK;
+        if ((status = compare_member(members, keys, usual.candidate, &candidate)) != OK)
+            return status;
+        number = compare_is_likely(keys, &candidate) ? usual.candidate : 0;
+        out_verdict->renamed = number != 0 && candidate.names != NAMES_SAME;
+    }
+    if (number != 0 && (status = take(members, number, findings->line, out_verdict)) != OK)
+        return status;
+    if (out_verdict->result == MATCH_REJECT) /* an earlier row has taken the member */
+        memset(out_verdict, 0, sizeof *out_verdict);
+    return OK;
 }

@@ -52,6 +52,11 @@ struct match_verdict {
 enum status match_row(struct import_members *members, const struct row_keys *keys,
                       const struct findings *findings,
                       struct match_verdict *out_verdict) MUST_CHECK;
+/* Do the same for a mirror, where the list decides who exists.  A row is rejected only because
+ * of another row.  In doubt, it goes to the likely member or adds a new one. */
+enum status match_mirrored_row(struct import_members *members, const struct row_keys *keys,
+                               const struct findings *findings,
+                               struct match_verdict *out_verdict) MUST_CHECK;
 /* Turn a match into a review, because of compare_born_apart(). */
 void match_doubt_birth(struct match_verdict *verdict);
 

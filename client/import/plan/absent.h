@@ -1,12 +1,20 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* absent.h - Keep a damaged file from ending memberships with --absent lapse. */
+/* absent.h - Lapse or remove the members whom no row describes, unless the file looks damaged. */
 #ifndef CHAPTERCTL_ABSENT_H
 #define CHAPTERCTL_ABSENT_H
 
-#include "client/import/state.h"
+#include "client/import/plan/reverts.h"
 
-/* Check whether the members who are missing from the file may lapse.  A dry run only adds a
- * notice. */
+#define ABSENT_NOT_IN_LIST "not-in-list" /* the code of a warning */
+
+/* Fail if the import is a mirror and the daemon is too old for that.  Report any failure. */
+enum exit_code absent_check_daemon(struct import *import) MUST_CHECK;
+/* Count the absent members and queue their changes, after all rows have been matched.  Report
+ * any failure. */
+enum exit_code absent_plan(struct import *import, const struct reverts *reverts) MUST_CHECK;
+/* Check whether those changes may be made without --force.  A dry run only adds a notice. */
 enum exit_code absent_check(struct import *import) MUST_CHECK;
+/* Check whether so many absent members suggest that the list is incomplete. */
+bool absent_are_many(uint64_t absent, uint64_t members);
 
 #endif

@@ -14,9 +14,13 @@
 #include "client/import/match/compare.h"
 #include "client/import/match/match.h"
 #include "client/import/match/repeats.h"
+#include "client/import/plan/absent.h"
+#include "client/import/plan/consent.h"
 #include "client/import/plan/implausible.h"
+#include "client/import/plan/outdated.h"
 #include "client/import/plan/reverts.h"
 #include "client/import/plan/row_dates.h"
+#include "client/import/plan/row_notes.h"
 #include "client/import/plan/suspended.h"
 #include "client/import/read/rows.h"
 
@@ -51,6 +55,7 @@ static enum exit_code join_rows(struct import *import)
     enum exit_code exit_code;
     enum status status;
 
+    import->join.mirrors = import->mode == PLAN_MIRROR;
     if ((exit_code = rows_each(import, "reading rows", note_keys, NULL)) != EXIT_OK)
         return exit_code;
     if (import->repeats != NULL && (status = repeats_resolve(import->repeats, add_keys)) != OK)
@@ -122,7 +127,7 @@ static void keep_exported(struct import *import, const struct csv_row *row)
 {
     const struct csv_row *file = import->file_row;
 
-    if (!values_exported(import->row_values))
+    if (!values_exported(import->row_values) || import->mode == PLAN_MIRROR)
         return;
     values_keep_consent(import->row_values, file, import->values);
     for (size_t i = 0; i < import->columns.count && i < row->count; i++) {
@@ -148,16 +153,11 @@ static void allow_for_civicrm(struct import *import)
             "Cancelled");
 }
 
-static struct paid_term term_of(const struct import_member *member)
-{
-    return (struct paid_term){ existing_text(member, "status"),
-                               existing_text(member, "expires") };
-}
-
 /* Fill in import->plan.  If the verdict names a member, also fill in member. */
-static enum status plan(struct import *import, const struct csv_row *row,
+static enum status plan(struct import *import, const struct repeat *repeat,
                         const struct match_verdict *verdict, struct import_member *member)
 {
+    const struct csv_row *row = repeat->row;
     const bool known = verdict->number != 0;
     const char *doubt = reason_to_reject_again(import, row, verdict);
     enum status status;
@@ -170,7 +170,8 @@ static enum status plan(struct import *import, const struct csv_row *row,
         if ((status = existing_get(&import->members, verdict->number, member)) != OK)
             return status;
         existing_values(member, &import->columns, import->values);
-        import->plan.stored = term_of(member);
+        import->plan.stored = existing_term(member);
+        outdated_find(import, row, repeat->kind == REPEAT_LATEST, member);
         keep_exported(import, row);
         allow_for_civicrm(import);
     }
@@ -221,6 +222,8 @@ static enum status match(struct import *import, const struct csv_row *row,
     keys->same_list =
         import->join.confirmed * 2 >= import->members.active_count + import->counts.absent &&
         import->join.confirmed > 0;
+    if (import->mode == PLAN_MIRROR)
+        return match_mirrored_row(&import->members, keys, &findings, verdict);
     status = match_row(&import->members, keys, &findings, verdict);
     return status == OK && verdict->number != 0 && !keys->has_id && !keys->confirmed
                ? check_birth(import, row, verdict)
@@ -247,6 +250,15 @@ static void reject_as_unclear(struct match_verdict *verdict, uint64_t other_line
 static bool is_stray(const struct import *import, const struct match_verdict *verdict)
 {
     return values_stray(import->row_values) == STRAY_OTHER && verdict->number == 0;
+}
+
+/* Check whether a rejected row that matches nobody may still be a member's.  A mirror leaves no
+ * match in doubt, unless the row's keys cannot be read. */
+static bool may_be_anybody(const struct import *import, const struct csv_row *row,
+                           const struct row_keys *keys)
+{
+    return import->mode != PLAN_MIRROR || row->broken[0] != '\0' ||
+           row->count > import->columns.count || (keys->name.size == 0 && keys_are_bare(keys));
 }
 
 /* Plan a row that takes paid time away again, if it predates the member's last change. */
@@ -282,7 +294,9 @@ static enum status decide(struct import *import, const struct repeat *repeat, bo
         import->plan.may_join_later = keys.has_id || literal;
         import->plan.age = AGE_CURRENT;
         if (status == OK)
-            status = plan(import, row, verdict, member);
+            status = plan(import, repeat, verdict, member);
+        if (status == OK && !literal)
+            status = consent_match_nameless(import, row, verdict, member);
     }
     if (status == OK && is_stray(import, verdict))
         return OK;
@@ -290,7 +304,8 @@ static enum status decide(struct import *import, const struct repeat *repeat, bo
         status = existing_set_mentioned(&import->members, verdict->rival);
     if (status == OK && verdict->candidate != 0)
         status = existing_set_mentioned(&import->members, verdict->candidate);
-    else if (import->plan.action == PLAN_REJECT && verdict->number == 0 && !verdict->known)
+    else if (import->plan.action == PLAN_REJECT && verdict->number == 0 && !verdict->known &&
+             may_be_anybody(import, row, &keys))
         import->unknown_rejects++;
     return status;
 }
@@ -315,45 +330,34 @@ static enum status keep_request(struct import *import, const struct csv_row *row
                                 const struct import_member *member)
 {
     const bool add = import->plan.action == PLAN_ADD;
+    json_t *former = removed_match(&import->removed, import, row);
     uint8_t id[ID_SIZE];
     bool has_id = true;
 
-    if (!add)
-        memcpy(id, member->id, ID_SIZE);
-    else
+    if (former != NULL)
+        return removed_bring_back(import, row->line, former);
+    if (add) {
         has_id = uuid_parse(columns_cell(row, import->columns.id), id);
+    } else {
+        memcpy(id, member->id, ID_SIZE);
+        (void)consent_repeat(import, row, member);
+    }
     return requests_add(&import->requests, row->line, add ? REQUEST_ADD : REQUEST_CHANGE,
                         has_id ? id : NULL, &import->columns, &import->plan);
 }
 
-/* Record an unsubscription at once, even if the row needs a review.  It applies to the member
- * who has this e-mail address, whatever name the row gives. */
-static enum status stop_mail(struct import *import, const struct csv_row *row,
-                             const struct match_verdict *verdict)
+/* Let the daemon record where an unchanged member's facts come from (proto/mirrored.h). */
+static enum status note_origin(struct import *import, const struct csv_row *row,
+                               const struct import_member *member)
 {
-    struct plan *const plan = &import->plan;
-    struct import_member member;
-    const size_t mail = columns_place(&import->columns, "mail");
-    enum status status;
+    const bool needed = import->mode == PLAN_MIRROR
+                            ? !import->suspended && !existing_is_mirrored(member)
+                            : consent_repeat(import, row, member);
 
-    if (!verdict->same_mailbox || verdict->candidate == 0 ||
-        !slice_is_text(columns_cell(row, mail), "no"))
+    if (!import->apply || !needed)
         return OK;
-    if ((status = existing_get(&import->members, verdict->candidate, &member)) != OK)
-        return status;
-    existing_values(&member, &import->columns, import->values);
-    if (slice_is_text(import->values[mail], "no"))
-        return OK;
-    notices_add(
-        &import->notices, row->line, "mail", "unsubscribed",
-        "the owner of this e-mail address has unsubscribed. The member with this address will "
-        "get no more mail, even if the row turns out to be a different person");
-    plan->change_count = 1;
-    plan->status = SLICE_NONE;
-    plan->expires = SLICE_NONE;
-    plan->changes[0] = (struct plan_change){ mail, import->values[mail], slice_of_text("no") };
-    return requests_add(&import->requests, row->line, REQUEST_CHANGE, member.id,
-                        &import->columns, plan);
+    return requests_add(&import->requests, row->line, REQUEST_NOTE, member->id,
+                        &import->columns, &import->plan);
 }
 
 /* Write the row to the rejects file and queue it for review.  The user can resolve it in either
@@ -382,29 +386,12 @@ static enum exit_code reject_and_ask(struct import *import, const struct csv_row
     return status == OK ? EXIT_OK : state_spool_failed(import, status);
 }
 
-/* Check whether the member is lapsed and the row gives neither a status nor a new end date. */
-static bool stays_lapsed(const struct import *import, const struct import_member *member)
-{
-    const struct plan *plan = &import->plan;
-    const size_t status = import->columns.status;
-    struct slice text = SLICE_NONE;
-
-    if (member->active || plan->action == PLAN_REJECT ||
-        !mp_map_get_text(member->fields, "status", &text) || !slice_is_text(text, "lapsed"))
-        return false;
-    for (size_t i = 0; i < plan->change_count; i++)
-        if (plan->changes[i].column == status ||
-            plan->changes[i].column == import->columns.expires)
-            return false;
-    return status == COLUMN_NONE ||
-           columns_cell(import->file_row, values_source(import->row_values, status)).size == 0;
-}
-
 /* What the pass over the rows keeps besides import->counts. */
 struct checks {
     bool lapses_accepted; /* the user has answered IMPLAUSIBLE_MOST_LAPSE */
     struct reverts reverts;
     struct symptoms symptoms;
+    struct row_notes notes;
     uint64_t stale_line; /* the next row to plan again */
 };
 
@@ -431,19 +418,14 @@ static void count_row(struct import *import, struct checks *checks, const struct
     counts->added += action == PLAN_ADD;
     counts->changed += action == PLAN_CHANGE;
     counts->same += action == PLAN_SAME;
-    if (verdict->by_guess && action != PLAN_REJECT && counts->guessed++ == 0)
-        counts->first_guessed = row->line;
-    if (verdict->namesake && action == PLAN_ADD && counts->namesakes++ == 0)
-        counts->first_namesake = row->line;
-    if (member != NULL && stays_lapsed(import, member) && counts->lapsed_rows++ == 0)
-        counts->first_lapsed = row->line;
+    row_notes_count(&checks->notes, import, row, verdict, member);
     if (verdict->renamed && name != NULL)
         notices_add(&import->notices, row->line, NULL, "renamed",
                     "the member %.*s is renamed to %.*s. Check that this is the same person",
                     (int)name->old.size, (const char *)name->old.data, (int)name->text.size,
                     (const char *)name->text.data);
     row_dates_note_row(import, row->line, member != NULL);
-    if (member != NULL && action == PLAN_CHANGE)
+    if (member != NULL && action == PLAN_CHANGE && import->mode != PLAN_MIRROR)
         reverts_check(&checks->reverts, import, row, member);
     implausible_count(&checks->symptoms, import, row, verdict, member);
 }
@@ -457,20 +439,21 @@ static enum exit_code queue_row(struct import *import, const struct csv_row *row
     enum exit_code exit_code;
     enum status status;
 
-    if (action == PLAN_REJECT && (verdict->review || verdict->unclear)) {
+    if (action == PLAN_REJECT) {
         exit_code = import->apply && verdict->review && !import->suspended
                         ? reject_and_ask(import, row, verdict)
                         : rejects_add(import, row, import->plan.reason);
         if (exit_code != EXIT_OK)
             return exit_code;
-        status = stop_mail(import, row, verdict);
-        return status == OK ? EXIT_OK : state_spool_failed(import, status);
+        status = consent_keep_from_rejected(import, row, verdict);
+    } else if (action == PLAN_SAME) {
+        status = note_origin(import, row, member);
+    } else {
+        if (action == PLAN_ADD && import->mode == PLAN_MIRROR &&
+            (exit_code = removed_fetch(import, &import->removed)) != EXIT_OK)
+            return exit_code;
+        status = keep_request(import, row, member);
     }
-    if (action == PLAN_REJECT)
-        return rejects_add(import, row, import->plan.reason);
-    if (action == PLAN_SAME)
-        return EXIT_OK;
-    status = keep_request(import, row, member);
     return status == OK ? EXIT_OK : state_spool_failed(import, status);
 }
 
@@ -509,70 +492,6 @@ static enum exit_code check_row(struct import *import, const struct csv_row *row
     return queue_row(import, row, &verdict, &member);
 }
 
-static enum status check_absent(struct import *import, const struct checks *checks)
-{
-    struct import_member member;
-    uint64_t number = 0;
-    enum status status;
-
-    while ((status = existing_next(&import->members, &number, &member)) == OK) {
-        if (!member.active || member.outdated || member.mentioned || member.line != 0)
-            continue;
-        import->counts.absent++;
-        if (import->view.absent != NULL)
-            import->view.absent(import->view.context, import, &member);
-        if (!import->lapse)
-            continue;
-        const struct paid_term term = term_of(&member);
-        if (paid_time_runs(term, import->plan.statuses.today) &&
-            reverts_row_is_older(&checks->reverts, import, NULL, &member))
-            row_dates_note_spared(import, existing_text(&member, "name"));
-        else if ((status =
-                      requests_add_lapse(&import->requests, member.id,
-                                         import->lock->plan != 0 ? &term.expires : NULL)) != OK)
-            return status;
-    }
-    return status == NOT_FOUND ? OK : status;
-}
-
-static void note_guesses(struct import *import)
-{
-    const struct import_counts *counts = &import->counts;
-
-    if (counts->guessed > 0)
-        notices_add(&import->notices, 0, NULL, "matched-by-name",
-                    ngettext("%" PRIu64 " row has no known e-mail address and was matched to a "
-                             "member by name and other details (line %" PRIu64 ")",
-                             "%" PRIu64
-                             " rows have no known e-mail address and were matched to members "
-                             "by name and other details (the first is on line %" PRIu64 ")",
-                             counts->guessed),
-                    counts->guessed, counts->first_guessed);
-    if (counts->lapsed_rows > 0)
-        notices_add(
-            &import->notices, 0, NULL, "still-lapsed",
-            ngettext(
-                "%" PRIu64 " row matches a lapsed member, who stays lapsed (line %" PRIu64
-                "). To record a renewal, add an end date or a status to the list",
-                "%" PRIu64
-                " rows match lapsed members, who stay lapsed (the first is on line %" PRIu64
-                "). To record renewals, add an end date or a status to the list",
-                counts->lapsed_rows),
-            counts->lapsed_rows, counts->first_lapsed);
-    if (counts->namesakes > 0)
-        notices_add(
-            &import->notices, 0, NULL, "namesakes",
-            ngettext(
-                "%" PRIu64 " new member has the same name as an existing member, but there are "
-                "too few details to compare them (line %" PRIu64
-                "). A phone, joined or city column can show whether they are the same person",
-                "%" PRIu64 " new members have the same names as existing members, but there "
-                "are too few details to compare them (the first is on line %" PRIu64
-                "). A phone, joined or city column can show whether they are the same people",
-                counts->namesakes),
-            counts->namesakes, counts->first_namesake);
-}
-
 static enum exit_code checks_init(struct checks *checks, struct import *import)
 {
     checks->symptoms.unlisted = import->counts.absent;
@@ -590,15 +509,13 @@ enum exit_code decide_rows(struct import *import)
 {
     CLEANUP(checks_done) struct checks checks = { 0 };
     enum exit_code exit_code;
-    enum status status;
 
     if ((exit_code = checks_init(&checks, import)) != EXIT_OK ||
         (exit_code = rows_each(import, "checking", check_row, &checks)) != EXIT_OK)
         return exit_code;
     implausible_ask(&checks.symptoms, import);
-    note_guesses(import);
-    status = check_absent(import, &checks);
-    return status == OK ? EXIT_OK : state_spool_failed(import, status);
+    row_notes_tell(&checks.notes, import);
+    return absent_plan(import, &checks.reverts);
 }
 
 /* --- rows whose plan has become stale ----------------------------------------------------- */
@@ -633,7 +550,7 @@ static enum exit_code check_stale_row(struct import *import, const struct csv_ro
         plan_row(&import->columns, import->mode, repeat.row, import->values, &import->plan);
         row_dates_note_row(import, row->line, true);
     }
-    if (import->plan.action == PLAN_CHANGE)
+    if (import->plan.action == PLAN_CHANGE && import->mode != PLAN_MIRROR)
         reverts_check(&checks->reverts, import, repeat.row, &member);
     import->counts.same += import->plan.action == PLAN_SAME;
     if (import->plan.action == PLAN_REJECT && import->view.refused != NULL)

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* decide.h - Decide whether each row adds a member, changes one or is rejected.
  *
- * The module also finds the active members who are missing from the file.  import.c calls it
- * after the members are loaded and before anything is sent.  diff.c uses it for `export
- * --diff`. */
+ * import.c calls this module after the members are loaded and before anything is sent.  diff.c
+ * uses it for `export --diff`. */
 #ifndef CHAPTERCTL_DECIDE_H
 #define CHAPTERCTL_DECIDE_H
 

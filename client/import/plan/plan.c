@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* plan.c - Compare the cells of a row with the fields of a member.
  *
- * An empty cell never clears a field, and an old list does not undo newer dates. */
+ * Except in a mirror, an empty cell clears no field, and an old list does not undo newer
+ * dates. */
 #include "client/import/plan/plan.h"
 
 #include <stdio.h>
@@ -85,11 +86,11 @@ const char *plan_objection(const struct import_column *column, struct slice text
     return text.size > PLAN_UNKNOWN_SIZE_MAX ? N_("is longer than 4096 bytes") : NULL;
 }
 
-/* Check whether the field records an unsubscription.  An import never reverses one, because a
- * list cannot show that the member subscribed again. */
-static bool stays(const struct import_column *column, struct slice old)
+/* Check whether the field records an unsubscription.  A list reverses only its own, because it
+ * may not know about the others. */
+static bool stays(const struct import_column *column, struct slice old, const struct plan *plan)
 {
-    return slice_is_text(old, "no") && strcmp(column->name, "mail") == 0;
+    return !plan->may_get_mail && slice_is_text(old, "no") && strcmp(column->name, "mail") == 0;
 }
 
 /* Check whether a date may be only the year or the month of the stored date. */
@@ -128,7 +129,7 @@ static bool keeps_old(const struct import_columns *columns, size_t at, struct sl
     int32_t given;
     int32_t stored;
 
-    if (column->fill_only || column->counts_rows || stays(column, old))
+    if (column->fill_only || column->counts_rows)
         return true;
     if (plan->may_be_affiliate && slice_is_text(old, "affiliate") &&
         strcmp(column->name, "kind") == 0)
@@ -149,21 +150,28 @@ static bool plan_cell(const struct import_columns *columns, enum plan_mode mode,
 {
     const struct import_column *column = &columns->column[at];
     const struct slice raw = csv_restore(cell);
+    const bool copies = mode == PLAN_MIRROR || (at == columns->expires && plan->end_withdrawn);
     struct slice text = text_trim(raw);
     const char *objection;
 
+    if (text.size == 0 && (!copies || old.size == 0 || at == columns->status))
+        return true;
     /* A cell that equals the stored value needs no change, even if tidy() would alter it. */
-    if (text.size == 0 || (old.size > 0 && slice_equal(raw, old)))
+    if (old.size > 0 && slice_equal(raw, old))
         return true;
-    text = tidy(plan, column->rule, text);
-    if (old.size > 0 && (slice_equal(text, old) || number_was_cut(old, text)))
+    if (text.size > 0)
+        text = tidy(plan, column->rule, text);
+    else if (column->rule != NULL && column->rule->form == FIELD_KIND)
+        text = slice_of_text(member_kind_name(KIND_INDIVIDUAL));
+    if (old.size > 0 && (slice_equal(text, old) || (!copies && number_was_cut(old, text))))
         return true;
-    if ((objection = plan_objection(column, text)) != NULL) {
+    if (text.size > 0 && (objection = plan_objection(column, text)) != NULL) {
         reject(plan, column->label[0] == '\0' ? column->name : column->label, objection);
         return false;
     }
-    if (mode == PLAN_LEAVE ||
-        (old.size > 0 && (mode == PLAN_FILL || keeps_old(columns, at, text, old, plan))))
+    if (mode == PLAN_LEAVE || stays(column, old, plan) ||
+        (old.size > 0 && !copies &&
+         (mode == PLAN_FILL || keeps_old(columns, at, text, old, plan))))
         return true;
     if (plan->change_count == PLAN_FIELDS_MAX) {
         reject(plan, "", N_("the row has more than 120 filled cells"));
@@ -190,13 +198,44 @@ const struct plan_change *plan_change_of(const struct plan *plan, size_t column)
     return at == plan->change_count ? NULL : &plan->changes[at];
 }
 
+/* Show the status that the member will have in place of the row's. */
+static void show_status(const struct import_columns *columns, struct slice had,
+                        enum member_status outcome, struct plan *plan)
+{
+    struct plan_change *status = &plan->changes[place_of_change(plan, columns->status)];
+
+    plan->change_count += status == &plan->changes[plan->change_count];
+    *status = (struct plan_change){ columns->status, had,
+                                    slice_of_text(member_status_name(outcome)) };
+    if (slice_equal(status->text, had))
+        *status = plan->changes[--plan->change_count];
+}
+
+/* Give an existing member the status that the row would give a new one.  The daemon is sent the
+ * outcome, so that the former status has no bearing on it. */
+static void restart_status(const struct import_columns *columns, const struct csv_row *row,
+                           struct plan *plan)
+{
+    const struct plan_change *expires = plan_change_of(plan, columns->expires);
+    const enum member_status given = member_status_of(columns_cell(row, columns->status));
+    enum member_status outcome = MEMBER_NONE;
+    int32_t date;
+
+    if (date_parse(expires != NULL ? expires->text : plan->stored.expires, &date))
+        outcome = statuses_find(
+            &plan->statuses, (struct status_row){ .given = given, .date_changed = true }, date);
+    if (outcome == MEMBER_NONE)
+        outcome = given != MEMBER_NONE ? given : MEMBER_ACTIVE;
+    plan->status = slice_of_text(member_status_name(outcome));
+    show_status(columns, plan->stored.status, outcome, plan);
+}
+
 /* Show the status that the daemon will derive from the end date, and note what it needs for
  * that. */
 static void foresee_status(const struct import_columns *columns, enum plan_mode mode,
                            const struct slice *old, struct plan *plan)
 {
-    const size_t at = place_of_change(plan, columns->status);
-    struct plan_change *status = at == plan->change_count ? NULL : &plan->changes[at];
+    const struct plan_change *status = plan_change_of(plan, columns->status);
     const struct plan_change *expires = plan_change_of(plan, columns->expires);
     struct slice had = SLICE_NONE;
     enum member_status outcome;
@@ -225,15 +264,9 @@ static void foresee_status(const struct import_columns *columns, enum plan_mode 
                             date);
     if (outcome == MEMBER_NONE)
         return;
-    if (status == NULL) {
-        status = &plan->changes[plan->change_count++];
-        *status = (struct plan_change){ columns->status, had, SLICE_NONE };
-    }
-    status->text = slice_of_text(member_status_name(outcome));
     if (plan->statuses.older_daemon)
-        plan->status = status->text;
-    if (slice_equal(status->text, had))
-        *status = plan->changes[--plan->change_count];
+        plan->status = slice_of_text(member_status_name(outcome));
+    show_status(columns, had, outcome, plan);
 }
 
 /* The daemon packs the fields of a tier into a map of at most RECORD_SIZE_MAX bytes. */
@@ -263,11 +296,20 @@ void plan_reject(struct plan *plan, const char *reason)
     reject(plan, "", reason);
 }
 
+void plan_only_unsubscribe(struct plan *plan, size_t mail, struct slice old)
+{
+    plan->changes[0] = (struct plan_change){ mail, old, slice_of_text("no") };
+    plan->change_count = 1;
+    plan->status = SLICE_NONE;
+    plan->expires = SLICE_NONE;
+}
+
 void plan_row(const struct import_columns *columns, enum plan_mode mode,
               const struct csv_row *row, const struct slice *old, struct plan *out_plan)
 {
     struct plan *const plan = out_plan;
 
+    plan->mirrors = mode == PLAN_MIRROR;
     plan->reason[0] = '\0';
     plan->change_count = 0;
     plan->texts_size = 0;
@@ -293,13 +335,16 @@ void plan_row(const struct import_columns *columns, enum plan_mode mode,
             return;
         }
         if (columns->column[i].role == COLUMN_FIELD &&
-            (old == NULL || !columns->column[i].for_new) &&
+            (old == NULL || plan->mirrors || !columns->column[i].for_new) &&
             !plan_cell(columns, old == NULL ? PLAN_UPDATE : mode, i, row->cells[i], value,
                        plan))
             return;
     }
-    foresee_status(columns, old == NULL ? PLAN_UPDATE : mode, old, plan);
-    if (old == NULL && columns_cell(row, columns->name).size == 0)
+    if (old != NULL && plan->status_as_new)
+        restart_status(columns, row, plan);
+    else
+        foresee_status(columns, old == NULL ? PLAN_UPDATE : mode, old, plan);
+    if ((old == NULL || plan->mirrors) && columns_cell(row, columns->name).size == 0)
         reject(plan, "name", N_("is missing"));
     else if (!fits(columns, plan))
         reject(plan, "", N_("the row's fields add up to more than 16 KiB"));

@@ -13,7 +13,8 @@
 enum plan_mode {
     PLAN_UPDATE, /* non-empty cells overwrite fields */
     PLAN_FILL,   /* cells fill only empty fields */
-    PLAN_LEAVE   /* existing members are not changed */
+    PLAN_LEAVE,  /* existing members are not changed */
+    PLAN_MIRROR  /* members get the values that they would get if they were new */
 };
 
 enum plan_action { PLAN_ADD, PLAN_CHANGE, PLAN_SAME, PLAN_REJECT };
@@ -27,19 +28,23 @@ enum plan_action { PLAN_ADD, PLAN_CHANGE, PLAN_SAME, PLAN_REJECT };
 
 struct plan_change {
     size_t column;
-    struct slice old; /* empty if the member had no value */
-    struct slice text;
+    struct slice old;  /* empty if the member had no value */
+    struct slice text; /* empty if the field is cleared */
 };
 
 struct plan {
-    /* The caller sets the first six. */
+    /* The caller sets the first nine. */
     struct statuses statuses;
     bool may_join_later;     /* a later date may replace the join date */
     enum record_age age;     /* of the row */
     struct paid_term stored; /* of the member, even if the file lacks these columns */
     bool may_be_affiliate;   /* the row's "organization" also stands for an affiliate */
     bool may_be_suspended;   /* the row's "left" also stands for a suspended member */
+    bool may_get_mail;       /* the row may take back the member's mail=no */
+    bool end_withdrawn;      /* the stored end date no longer holds, even if the row has none */
+    bool status_as_new;      /* the member gets the status that a new member would get */
 
+    bool mirrors;     /* the row is from a mirrored list */
     bool kept_joined; /* the row's join date is ignored, because it is later */
     enum paid_time_loss loss;
     bool kept_expires; /* the row's status and end date are ignored, because of that loss */
@@ -64,6 +69,8 @@ void plan_row(const struct import_columns *columns, enum plan_mode mode,
 const struct plan_change *plan_change_of(const struct plan *plan, size_t column);
 /* Return why a column cannot have this value, or NULL if it can. */
 const char *plan_objection(const struct import_column *column, struct slice text);
+/* Replace the plan's changes by mail=no.  `mail` is that column. */
+void plan_only_unsubscribe(struct plan *plan, size_t mail, struct slice old);
 /* Set the plan to PLAN_REJECT with the given reason. */
 void plan_reject(struct plan *plan, const char *reason);
 

@@ -8,6 +8,7 @@
 #include "client/import/plan/preview_columns.h"
 #include "client/import/state.h"
 #include "client/import/text.h"
+#include "proto/mirrored.h"
 
 #define SAMPLES_SHOWN 3
 #define SAMPLES_MAX 12
@@ -184,7 +185,8 @@ static void set_field(json_t *fields, struct slice name, struct slice value)
     char *key = text_whole(name);
     char *text = text_whole(value);
 
-    if (key != NULL && text != NULL && !column_is_daemons(key) && strcmp(key, "id") != 0)
+    if (key != NULL && text != NULL && !column_is_daemons(key) && strcmp(key, "id") != 0 &&
+        strcmp(key, MIRRORED_FIELD) != 0)
         (void)json_object_set_new(fields, key, json_string(text));
     free(key);
     free(text);
@@ -218,9 +220,12 @@ json_t *preview_fields(const struct import *import, const struct import_member *
         set_stored_fields(fields, member->fields);
     for (size_t i = 0; i < import->plan.change_count; i++) {
         const struct plan_change *change = &import->plan.changes[i];
+        const char *name = import->columns.column[change->column].name;
 
-        set_field(fields, slice_of_text(import->columns.column[change->column].name),
-                  change->text);
+        if (change->text.size == 0)
+            (void)json_object_del(fields, name);
+        else
+            set_field(fields, slice_of_text(name), change->text);
     }
     (void)json_object_set(ordered, "name", json_object_get(fields, "name"));
     for (size_t i = 0; i < columns_canonical_count; i++)

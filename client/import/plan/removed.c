@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* removed.c - Index the members of "members.removed" by name and address. */
+/* removed.c - Index the members of "members.removed" by name, address and number. */
 #include "client/import/plan/removed.h"
 
 #include <string.h>
@@ -7,15 +7,22 @@
 #include "client/base/interrupt.h"
 #include "client/import/match/name_likeness.h"
 #include "client/import/match/recency.h"
+#include "client/import/state.h"
 #include "client/output/json.h"
 #include "proto/fold.h"
+#include "proto/mirrored.h"
+
+static const char *number_of(const json_t *member)
+{
+    return json_text(json_object_get(member, "fields"), "external_id");
+}
 
 /* Return false if memory runs out. */
-static bool add(struct removed *removed, json_t *member, const char *field)
+static bool add(struct removed *removed, json_t *member, const char *text)
 {
     char key[FOLD_SIZE];
 
-    fold_text(slice_of_text(json_text(member, field)), key);
+    fold_text(slice_of_text(text), key);
     if (key[0] == '\0')
         return true;
     if (removed->by_key == NULL)
@@ -25,8 +32,10 @@ static bool add(struct removed *removed, json_t *member, const char *field)
     return json_array_append(json_object_get(removed->by_key, key), member) == 0;
 }
 
-static bool was_removed_later(const struct import *import, const json_t *member)
+static bool is_wanted(const struct import *import, const json_t *member)
 {
+    if (import->mode == PLAN_MIRROR)
+        return json_is_true(json_object_get(member, "restorable"));
     return !json_is_true(json_object_get(member, "transferred")) &&
            recency_seconds(slice_of_text(json_text(member, "removed")), DATES_UNDECIDED) >
                import->input.state.st_mtime;
@@ -34,19 +43,23 @@ static bool was_removed_later(const struct import *import, const json_t *member)
 
 enum exit_code removed_fetch(struct import *import, struct removed *removed)
 {
-    json_auto_t *args = json_object();
+    json_auto_t *args =
+        import->mode == PLAN_MIRROR ? json_pack("{s:b}", "private", true) : json_object();
     CLEANUP(pages_done) struct pages pages = pages_of(import->session, "members.removed", args);
 
-    if (import->read_only)
+    if (import->read_only || removed->fetched)
         return EXIT_OK;
+    removed->fetched = true;
     while (!interrupted() && pages_next(&pages)) {
         const json_t *members = json_object_get(pages.reply, "members");
 
         for (size_t i = 0; i < json_array_size(members); i++) {
             json_t *member = json_array_get(members, i);
 
-            if (was_removed_later(import, member) &&
-                !(add(removed, member, "name") && add(removed, member, "email")))
+            if (is_wanted(import, member) &&
+                !(add(removed, member, json_text(member, "name")) &&
+                  add(removed, member, json_text(member, "email")) &&
+                  add(removed, member, number_of(member))))
                 return state_no_memory(import);
         }
     }
@@ -54,43 +67,82 @@ enum exit_code removed_fetch(struct import *import, struct removed *removed)
     return pages.ended || pages.code != EXIT_OK ? pages.code : EXIT_FAILED;
 }
 
-/* Check for the same address with a similar name, or the same name without another address. */
-static bool is_among(const json_t *members, struct slice name, const char *email)
+/* Check for a similar name with the same address or number.  If nothing else tells them apart,
+ * the same name is enough. */
+static bool is_described(const json_t *member, const struct import_columns *columns,
+                         const struct csv_row *row)
 {
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        const json_t *member = json_array_get(members, i);
-        const enum name_likeness likeness =
-            names_compare(name, slice_of_text(json_text(member, "name")));
-        char known[FOLD_SIZE];
+    const struct slice id = columns_cell(row, columns->id);
+    const struct slice number = columns_cell(row, columns->external_id);
+    const bool numbered = number.size > 0 && number_of(member)[0] != '\0';
+    const bool same_number = numbered && slice_is_text(number, number_of(member));
+    const enum name_likeness names = names_compare(columns_cell(row, columns->name),
+                                                   slice_of_text(json_text(member, "name")));
+    char email[FOLD_SIZE];
+    char known[FOLD_SIZE];
 
-        fold_text(slice_of_text(json_text(member, "email")), known);
-        if (email[0] == '\0' || known[0] == '\0'
-                ? likeness == NAMES_SAME
-                : strcmp(email, known) == 0 && likeness != NAMES_DIFFERENT)
-            return true;
-    }
-    return false;
+    if (json_object_get(member, "taken") != NULL)
+        return false;
+    if (id.size > 0)
+        return slice_is_text(id, json_text(member, "id"));
+    fold_text(columns_cell(row, columns->email), email);
+    fold_text(slice_of_text(json_text(member, "email")), known);
+    if (email[0] != '\0' && strcmp(email, known) == 0)
+        return same_number || names != NAMES_DIFFERENT;
+    return numbered ? same_number && names >= NAMES_CLOSE
+                    : names == NAMES_SAME && (email[0] == '\0' || known[0] == '\0');
 }
 
-bool removed_match(const struct removed *removed, const struct import *import,
-                   const struct csv_row *row)
+json_t *removed_match(const struct removed *removed, const struct import *import,
+                      const struct csv_row *row)
 {
     const struct import_columns *columns = &import->columns;
-    char name_key[FOLD_SIZE];
-    char email_key[FOLD_SIZE];
-    struct slice name;
+    const size_t keys[] = { columns->external_id, columns->email, columns->name };
 
     if (removed->by_key == NULL || import->plan.action != PLAN_ADD)
-        return false;
-    name = columns_cell(row, columns->name);
-    fold_text(name, name_key);
-    fold_text(columns_cell(row, columns_place(columns, "email")), email_key);
-    return is_among(json_object_get(removed->by_key, email_key), name, email_key) ||
-           is_among(json_object_get(removed->by_key, name_key), name, email_key);
+        return NULL;
+    for (size_t at = 0; at < sizeof keys / sizeof keys[0]; at++) {
+        char key[FOLD_SIZE];
+
+        fold_text(columns_cell(row, keys[at]), key);
+        const json_t *members = json_object_get(removed->by_key, key);
+        for (size_t i = 0; i < json_array_size(members) && i < NAMESAKES_MAX; i++)
+            if (is_described(json_array_get(members, i), columns, row))
+                return json_array_get(members, i);
+    }
+    return NULL;
+}
+
+/* The fields that the list has no column for come back, and so does an unsubscription that was
+ * made here.  The daemon recognizes the latter by the mark beside it. */
+enum status removed_bring_back(struct import *import, uint64_t line, json_t *member)
+{
+    const struct import_columns *columns = &import->columns;
+    json_t *kept = json_object_get(member, "fields");
+    const bool made_here = strcmp(json_text(kept, "mail"), "no") == 0 &&
+                           strcmp(json_text(kept, MIRRORED_FIELD), MIRRORED_NO_MAIL) != 0;
+    uint8_t id[ID_SIZE];
+    const char *name;
+    json_t *value;
+    void *next;
+
+    if (!uuid_parse(slice_of_text(json_text(member, "id")), id) ||
+        json_object_set_new(member, "taken", json_true()) != 0)
+        return NO_MEMORY;
+    for (size_t i = 0; i < columns->count; i++)
+        if (columns->column[i].role == COLUMN_FIELD &&
+            (!made_here || strcmp(columns->column[i].name, "mail") != 0))
+            (void)json_object_del(kept, columns->column[i].name);
+    json_object_foreach_safe(kept, next, name, value)
+    {
+        if (!json_is_string(value) || (!made_here && strcmp(name, MIRRORED_FIELD) == 0))
+            (void)json_object_del(kept, name);
+    }
+    return requests_add_again(&import->requests, line, id, columns, &import->plan, kept);
 }
 
 void removed_done(struct removed *removed)
 {
     json_decref(removed->by_key);
-    removed->by_key = NULL;
+    *removed = (struct removed){ 0 };
 }

@@ -1,22 +1,29 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* removed.h - Recognize a row as a member who was removed after the file was saved.
+/* removed.h - Recognize a row as a member who was removed.
  *
- * Such a row is imported, but the web UI warns about it. */
+ * A mirror gives such a member their record back.  In other imports, the web UI warns if the
+ * member was removed after the file was saved. */
 #ifndef CHAPTERCTL_PLAN_REMOVED_H
 #define CHAPTERCTL_PLAN_REMOVED_H
 
-#include "client/import/state.h"
+#include "client/csv/row.h"
+#include "client/session/session.h"
+
+struct import;
 
 /* A zeroed struct is empty. */
 struct removed {
-    json_t *by_key; /* folded name or address -> [{name, email}]; NULL if there are none */
+    bool fetched;
+    json_t *by_key; /* folded name, address or number -> [member]; NULL if there are none */
 };
 
-/* Fetch those members.  Report any failure. */
+/* Fetch those members, unless that has been done.  Report any failure. */
 enum exit_code removed_fetch(struct import *import, struct removed *removed) MUST_CHECK;
-/* Check whether the planned row adds one of them. */
-bool removed_match(const struct removed *removed, const struct import *import,
-                   const struct csv_row *row);
+/* Return the one whom the planned row adds, as "members.removed" lists them, or NULL. */
+json_t *removed_match(const struct removed *removed, const struct import *import,
+                      const struct csv_row *row);
+/* Queue the planned row of a mirror as the return of that member. */
+enum status removed_bring_back(struct import *import, uint64_t line, json_t *member) MUST_CHECK;
 void removed_done(struct removed *removed);
 
 #endif

@@ -57,40 +57,63 @@ static void end(struct mp_writer *writer, const uint8_t *id, const char *op)
     mp_write_key_text(writer, "op", op);
 }
 
-/* If `only` is not NULL, write just the name and the columns that it marks. */
+/* Write the kept fields from *next on whose names precede `before`, or all if that is NULL. */
+static void write_kept(struct mp_writer *writer, json_t *kept, void **next, const char *before)
+{
+    while (*next != NULL &&
+           (before == NULL || strcmp(json_object_iter_key(*next), before) < 0)) {
+        mp_write_key_text(writer, json_object_iter_key(*next),
+                          json_string_value(json_object_iter_value(*next)));
+        *next = json_object_iter_next(kept, *next);
+    }
+}
+
+/* If `only` is not NULL, write just the name and the columns that it marks.  `kept` may be
+ * NULL. */
 static void write_fields(struct mp_writer *writer, const struct import_columns *columns,
-                         const struct plan *plan, const bool *only)
+                         const struct plan *plan, const bool *only, json_t *kept)
 {
     struct slice texts[CSV_COLUMNS_MAX];
-    size_t count = 0;
+    bool sent[CSV_COLUMNS_MAX];
+    size_t count = json_object_size(kept);
+    void *next = json_object_iter(kept);
 
     memset(texts, 0, columns->count * sizeof *texts);
-    for (size_t i = 0; i < plan->change_count; i++)
+    memset(sent, 0, columns->count * sizeof *sent);
+    for (size_t i = 0; i < plan->change_count; i++) {
         texts[plan->changes[i].column] = plan->changes[i].text;
+        sent[plan->changes[i].column] = plan->changes[i].text.size == 0;
+    }
     if (columns->status != COLUMN_NONE)
         texts[columns->status] = plan->status;
     if (plan->expires.size != 0)
         texts[columns->expires] = plan->expires;
     for (size_t i = 0; i < columns->count; i++) {
-        if (only != NULL && !only[i] && i != columns->name)
-            texts[i] = SLICE_NONE;
-        count += texts[i].size != 0;
+        sent[i] = (sent[i] || texts[i].size != 0) &&
+                  (only == NULL || only[i] || i == columns->name) &&
+                  (kept == NULL || json_object_get(kept, columns->column[i].name) == NULL);
+        count += sent[i];
     }
     mp_write_text(writer, "fields");
     mp_write_map(writer, count);
     for (size_t i = 0; i < columns->field_count; i++) {
         const size_t column = columns->by_name[i];
 
-        if (texts[column].size == 0)
+        if (!sent[column])
             continue;
+        write_kept(writer, kept, &next, columns->column[column].name);
         mp_write_text(writer, columns->column[column].name);
-        mp_write_str(writer, texts[column]);
+        if (texts[column].size == 0)
+            mp_write_nil(writer);
+        else
+            mp_write_str(writer, texts[column]);
     }
+    write_kept(writer, kept, &next, NULL);
 }
 
 enum need { NEED_NOTHING, NEED_SCREENING, NEED_IDENTITY, NEED_EVERYTHING };
 
-/* Decide how much of a request the daemon must see.  plan is NULL for a lapse. */
+/* Decide how much of a request the daemon must see.  plan is NULL for an absent member. */
 static enum need need_of(const struct precheck *precheck, enum request_sort sort, bool has_id,
                          const struct plan *plan)
 {
@@ -132,9 +155,20 @@ enum status requests_add(struct import_requests *requests, uint64_t line,
     }
     writer = begin(requests, id == NULL ? 2 : 3);
     write_fields(writer, columns, plan,
-                 need == NEED_EVERYTHING ? NULL : requests->precheck.watched);
-    end(writer, id, need == NEED_SCREENING ? "screen" : "put");
+                 need == NEED_EVERYTHING ? NULL : requests->precheck.watched, NULL);
+    end(writer, id, need == NEED_SCREENING ? "screen" : plan->mirrors ? "mirror" : "put");
     return keep(requests, line, sort, id);
+}
+
+enum status requests_add_again(struct import_requests *requests, uint64_t line,
+                               const uint8_t id[ID_SIZE], const struct import_columns *columns,
+                               const struct plan *plan, json_t *kept)
+{
+    struct mp_writer *writer = begin(requests, 3);
+
+    write_fields(writer, columns, plan, NULL, kept);
+    end(writer, id, "mirror");
+    return keep(requests, line, REQUEST_ADD, NULL);
 }
 
 enum status requests_add_review(struct import_requests *requests, uint64_t line,
@@ -144,7 +178,7 @@ enum status requests_add_review(struct import_requests *requests, uint64_t line,
     struct mp_writer *writer = begin(requests, member == NULL ? 2 : 3);
     char text[UUID_TEXT_SIZE];
 
-    write_fields(writer, columns, plan, NULL);
+    write_fields(writer, columns, plan, NULL, NULL);
     if (member != NULL) {
         uuid_format(member, text);
         mp_write_key_text(writer, "member", text);
@@ -154,15 +188,15 @@ enum status requests_add_review(struct import_requests *requests, uint64_t line,
     return keep(requests, line, REQUEST_ADD, NULL);
 }
 
-enum status requests_add_lapse(struct import_requests *requests, const uint8_t id[ID_SIZE],
-                               const struct slice *expires)
+static enum status add_lapse(struct import_requests *requests, enum request_sort sort,
+                             const uint8_t id[ID_SIZE], const struct slice *expires)
 {
     struct mp_writer *writer;
 
     /* The answer to an addition may show that the member is in the list after all. */
     if (requests->count[REQUEST_ADD] == 0 &&
-        need_of(&requests->precheck, REQUEST_LAPSE, true, NULL) == NEED_NOTHING) {
-        requests->prechecked[REQUEST_LAPSE]++;
+        need_of(&requests->precheck, sort, true, NULL) == NEED_NOTHING) {
+        requests->prechecked[sort]++;
         return OK;
     }
     writer = begin(requests, expires == NULL ? 3 : 4);
@@ -177,7 +211,27 @@ enum status requests_add_lapse(struct import_requests *requests, const uint8_t i
     mp_write_map(writer, 1);
     mp_write_key_text(writer, "status", member_status_name(MEMBER_LAPSED));
     end(writer, id, "put");
-    return keep(requests, 0, REQUEST_LAPSE, NULL);
+    return keep(requests, 0, sort, NULL);
+}
+
+enum status requests_add_lapse(struct import_requests *requests, const uint8_t id[ID_SIZE],
+                               const struct slice *expires)
+{
+    return add_lapse(requests, REQUEST_LAPSE, id, expires);
+}
+
+enum status requests_add_removal(struct import_requests *requests, const uint8_t id[ID_SIZE],
+                                 bool apply)
+{
+    if (!apply)
+        return add_lapse(requests, REQUEST_REMOVE, id, NULL);
+    end(begin(requests, 2), id, "remove");
+    return keep(requests, 0, REQUEST_REMOVE, NULL);
+}
+
+uint64_t requests_count(const struct import_requests *requests, enum request_sort sort)
+{
+    return requests->count[sort] + requests->prechecked[sort];
 }
 
 uint64_t requests_total(const struct import_requests *requests)

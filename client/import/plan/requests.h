@@ -7,13 +7,22 @@
 #ifndef CHAPTERCTL_REQUESTS_H
 #define CHAPTERCTL_REQUESTS_H
 
+#include <jansson.h>
+
 #include "client/base/sorter.h"
 #include "client/base/spool.h"
 #include "client/import/plan/plan.h"
 
 #define REQUESTS_UNSORTED_MAX 16384
 
-enum request_sort { REQUEST_ADD, REQUEST_CHANGE, REQUEST_LAPSE, REQUEST_SORTS };
+enum request_sort {
+    REQUEST_ADD,
+    REQUEST_CHANGE,
+    REQUEST_NOTE, /* changes only the field of proto/mirrored.h, so the row counts as unchanged */
+    REQUEST_LAPSE,
+    REQUEST_REMOVE,
+    REQUEST_SORTS
+};
 
 /* The requests that a dry run need not send, because the daemon cannot refuse them.  precheck.h
  * fills this in.  A zeroed struct lets every request through. */
@@ -49,6 +58,14 @@ enum status requests_add(struct import_requests *requests, uint64_t line,
                          enum request_sort sort, const uint8_t *id,
                          const struct import_columns *columns,
                          const struct plan *plan) MUST_CHECK;
+/* Queue a request that adds a removed member again.  `kept` has their former fields, in
+ * alphabetical order, as far as the list does not replace them. */
+enum status requests_add_again(struct import_requests *requests, uint64_t line,
+                               const uint8_t id[ID_SIZE], const struct import_columns *columns,
+                               const struct plan *plan, json_t *kept) MUST_CHECK;
+/* Queue a request that removes a member.  A dry run cannot check one, and sends a lapse. */
+enum status requests_add_removal(struct import_requests *requests, const uint8_t id[ID_SIZE],
+                                 bool apply) MUST_CHECK;
 /* Queue a request that marks a member as lapsed.  Unless `expires` is NULL, the member must
  * still be active and have that end date.  Fails in the same ways as requests_add(). */
 enum status requests_add_lapse(struct import_requests *requests, const uint8_t id[ID_SIZE],
@@ -59,10 +76,12 @@ enum status requests_add_review(struct import_requests *requests, uint64_t line,
                                 const uint8_t *member, struct slice reason,
                                 const struct import_columns *columns,
                                 const struct plan *plan) MUST_CHECK;
+/* Count the requests of one sort, including those that were only prechecked. */
+uint64_t requests_count(const struct import_requests *requests, enum request_sort sort);
 uint64_t requests_total(const struct import_requests *requests);
 
 struct import_request {
-    uint64_t line; /* 0 for a lapse */
+    uint64_t line; /* 0 for a lapse or a removal */
     enum request_sort sort;
     struct slice op; /* a members.apply operation, valid until the next call */
 };

@@ -24,7 +24,8 @@ enum exit_code reverts_init(struct reverts *reverts, const struct import *import
     const bool all_edits =
         dated_rows || (import->settings->undated && import->columns.expires != COLUMN_NONE);
 
-    if (import->members.count == 0 || (import->mode != PLAN_UPDATE && !import->lapse))
+    if (import->members.count == 0 || import->mode == PLAN_MIRROR ||
+        (import->mode != PLAN_UPDATE && !import->lapse))
         return EXIT_OK;
     return edits_fetch(import->session, all_edits ? 0 : import->input.state.st_mtime,
                        &reverts->edits);

@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "client/import/match/own.h"
+#include "client/import/plan/absent.h"
 #include "client/import/plan/reverts.h"
 #include "proto/date.h"
 
@@ -21,7 +22,7 @@ bool row_dates_is_warning(const char *code)
     return strcmp(code, JOINS_LATER) == 0 || strcmp(code, STAYS_LAPSED) == 0 ||
            strcmp(code, LAPSES_PAID) == 0 || strcmp(code, RENEWAL_KEPT) == 0 ||
            strcmp(code, ENDS_EARLIER) == 0 || strcmp(code, REVERTS_EDIT) == 0 ||
-           strcmp(code, NOT_LAPSED) == 0;
+           strcmp(code, NOT_LAPSED) == 0 || strcmp(code, ABSENT_NOT_IN_LIST) == 0;
 }
 
 enum exit_code row_dates_ask(struct import *import)

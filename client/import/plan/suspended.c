@@ -15,7 +15,7 @@ enum status suspended_check_row(struct import *import, const struct csv_row *row
 
     if (!import->suspended || (plan->action != PLAN_ADD && plan->action != PLAN_CHANGE))
         return OK;
-    mail = plan_change_of(plan, columns_place(&import->columns, "mail"));
+    mail = plan_change_of(plan, import->columns.mail);
     if (plan->action == PLAN_ADD || mail == NULL || !slice_is_text(mail->text, "no")) {
         import->suspended_rows++;
         plan_reject(plan, N_("HQ has suspended this chapter, so only unsubscriptions of its "
@@ -23,10 +23,7 @@ enum status suspended_check_row(struct import *import, const struct csv_row *row
         return OK;
     }
     alone = plan->change_count == 1;
-    plan->changes[0] = *mail;
-    plan->change_count = 1;
-    plan->status = SLICE_NONE;
-    plan->expires = SLICE_NONE;
+    plan_only_unsubscribe(plan, mail->column, mail->old);
     if (alone)
         return OK;
     status = requests_add(&import->requests, row->line, REQUEST_CHANGE, member->id,
@@ -39,7 +36,9 @@ enum status suspended_check_row(struct import *import, const struct csv_row *row
 
 enum exit_code suspended_check(const struct import *import)
 {
-    const bool lapses = import->lapse && import->counts.absent > 0;
+    const bool lapses = import->mode == PLAN_MIRROR
+                            ? requests_count(&import->requests, REQUEST_REMOVE) > 0
+                            : import->lapse && import->counts.absent > 0;
 
     if (!import->suspended)
         return EXIT_OK;

@@ -156,6 +156,8 @@ enum exit_code rows_decide(struct import *import)
     values_set_path(import->row_values, import->path);
     if (import->sheet.marks_left)
         values_set_marks_left(import->row_values);
+    if (import->lapse)
+        values_want_status(import->row_values);
     look_at_titles(import);
     if ((exit_code = rows_each(import, "analyzing columns", look, NULL)) != EXIT_OK)
         return exit_code;

@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* row_notes.c - Count the rows of each note, and remember the first. */
+#include "client/import/plan/row_notes.h"
+
+#include <inttypes.h>
+
+#include "client/base/language.h"
+
+static void count_if(struct row_notes *notes, enum row_note note, bool holds, uint64_t line)
+{
+    if (holds && notes->count[note]++ == 0)
+        notes->first_line[note] = line;
+}
+
+/* Check whether neither the row's own status cell nor the plan has a status for the member. */
+static bool keeps_status(const struct import *import)
+{
+    const size_t status = import->columns.status;
+
+    return status == COLUMN_NONE ||
+           (plan_change_of(&import->plan, status) == NULL &&
+            columns_cell(import->file_row, values_source(import->row_values, status)).size ==
+                0);
+}
+
+void row_notes_count(struct row_notes *notes, const struct import *import,
+                     const struct csv_row *row, const struct match_verdict *verdict,
+                     const struct import_member *member)
+{
+    const struct import_columns *columns = &import->columns;
+    const struct plan *plan = &import->plan;
+
+    if (plan->action == PLAN_REJECT)
+        return;
+    count_if(notes, ROW_GUESSED, verdict->by_guess, row->line);
+    count_if(notes, ROW_NAMESAKE, verdict->namesake && plan->action == PLAN_ADD, row->line);
+    if (member == NULL)
+        return;
+    count_if(notes, ROW_UNSUBSCRIBED,
+             columns->mail != COLUMN_NONE &&
+                 slice_is_text(import->values[columns->mail], "no") &&
+                 !slice_is_text(columns_cell(row, columns->mail), "no") &&
+                 plan_change_of(plan, columns->mail) == NULL,
+             row->line);
+    if (member->active || import->mode == PLAN_MIRROR || !keeps_status(import))
+        return;
+    const enum member_status status = member_status_of(existing_term(member).status);
+
+    count_if(notes, ROW_PENDING, status == MEMBER_PENDING, row->line);
+    count_if(notes, ROW_LAPSED,
+             status == MEMBER_LAPSED && plan_change_of(plan, columns->expires) == NULL,
+             row->line);
+}
+
+void row_notes_tell(const struct row_notes *notes, struct import *import)
+{
+    const uint64_t *count = notes->count;
+    const uint64_t *line = notes->first_line;
+
+    if (count[ROW_GUESSED] > 0)
+        notices_add(&import->notices, 0, NULL, "matched-by-name",
+                    ngettext("%" PRIu64 " row has no known e-mail address and was matched to a "
+                             "member by name and other details (line %" PRIu64 ")",
+                             "%" PRIu64
+                             " rows have no known e-mail address and were matched to members "
+                             "by name and other details (the first is on line %" PRIu64 ")",
+                             count[ROW_GUESSED]),
+                    count[ROW_GUESSED], line[ROW_GUESSED]);
+    if (count[ROW_LAPSED] > 0)
+        notices_add(
+            &import->notices, 0, NULL, "still-lapsed",
+            ngettext(
+                "%" PRIu64 " row matches a lapsed member, who stays lapsed (line %" PRIu64
+                "). To record a renewal, add an end date or a status to the list",
+                "%" PRIu64
+                " rows match lapsed members, who stay lapsed (the first is on line %" PRIu64
+                "). To record renewals, add an end date or a status to the list",
+                count[ROW_LAPSED]),
+            count[ROW_LAPSED], line[ROW_LAPSED]);
+    if (count[ROW_NAMESAKE] > 0)
+        notices_add(
+            &import->notices, 0, NULL, "namesakes",
+            ngettext(
+                "%" PRIu64 " new member has the same name as an existing member, but there are "
+                "too few details to compare them (line %" PRIu64
+                "). A phone, joined or city column can show whether they are the same person",
+                "%" PRIu64 " new members have the same names as existing members, but there "
+                "are too few details to compare them (the first is on line %" PRIu64
+                "). A phone, joined or city column can show whether they are the same people",
+                count[ROW_NAMESAKE]),
+            count[ROW_NAMESAKE], line[ROW_NAMESAKE]);
+    if (count[ROW_PENDING] > 0)
+        notices_add(
+            &import->notices, 0, NULL, "still-pending",
+            ngettext("%" PRIu64 " row matches an applicant, who stays pending (line %" PRIu64
+                     "). To accept applicants, add a status to the list",
+                     "%" PRIu64
+                     " rows match applicants, who stay pending (the first is on line %" PRIu64
+                     "). To accept applicants, add a status to the list",
+                     count[ROW_PENDING]),
+            count[ROW_PENDING], line[ROW_PENDING]);
+    if (count[ROW_UNSUBSCRIBED] > 0)
+        notices_add(
+            &import->notices, 0, NULL, "still-unsubscribed",
+            ngettext("%" PRIu64
+                     " row accepts mail, but the member stays unsubscribed (line %" PRIu64
+                     "). If they have subscribed again, remove their field mail",
+                     "%" PRIu64 " rows accept mail, but the members stay unsubscribed (the "
+                                "first is on line %" PRIu64
+                     "). If they have subscribed again, remove their field mail",
+                     count[ROW_UNSUBSCRIBED]),
+            count[ROW_UNSUBSCRIBED], line[ROW_UNSUBSCRIBED]);
+}
