@@ -33,6 +33,8 @@ struct import_settings {
     struct lock *lock; /* NULL, or the import lock if the caller holds it for several runs */
     struct import_view view;
     const char *remedy; /* for open questions; NULL: name the options of `import` */
+    /* NULL, or the charset that the sender names; it decides if the bytes leave a doubt */
+    const char *declared_encoding;
 };
 
 /* Read the options mode, absent, dates, apply, force, encoding and answer from args, which must

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "client/import/read/input.h"
+#include "client/import/settings.h"
 #include "client/output/report.h"
 
 static enum exit_code report_unsupported(const struct import *import, const char *given)
@@ -47,6 +48,17 @@ static enum exit_code ask(struct import *import)
     return state_check_questions(import);
 }
 
+/* Servers declare UTF-8 or ASCII by default, but the bytes have ruled those out.  To iconv, a
+ * slash begins options that would hide invalid bytes. */
+static bool open_declared(const struct import *import, struct csv_encoding *out_encoding)
+{
+    const char *const name = import->settings->declared_encoding;
+
+    return name != NULL && strncasecmp(name, "UTF", 3) != 0 &&
+           strcasestr(name, "ASCII") == NULL && strchr(name, '/') == NULL &&
+           csv_encoding_open(name, false, out_encoding) == OK;
+}
+
 enum exit_code decode_choose(struct import *import, const struct csv_source *text,
                              struct csv_encoding *out_encoding)
 {
@@ -67,7 +79,7 @@ enum exit_code decode_choose(struct import *import, const struct csv_source *tex
     if (status != OK)
         return status == IO ? input_report_unreadable(import, errno) : state_no_memory(import);
     if (!guess->certain)
-        return ask(import);
+        return open_declared(import, out_encoding) ? EXIT_OK : ask(import);
     notices_add(&import->notices, 0, NULL, "encoding-guessed",
                 "the file was read in the encoding %s, which gives text such as \"%s\". If "
                 "that looks wrong, choose the encoding with --encoding",

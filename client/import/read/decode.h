@@ -10,7 +10,7 @@
 /* Make the import's input UTF-8. */
 enum exit_code decode_file(struct import *import) MUST_CHECK;
 /* Open the encoding of text that is not in Unicode.  --encoding decides, then the map, then the
- * text itself.  The caller closes out_encoding. */
+ * text itself, then the sender's declaration.  The caller closes out_encoding. */
 enum exit_code decode_choose(struct import *import, const struct csv_source *text,
                              struct csv_encoding *out_encoding) MUST_CHECK;
 
