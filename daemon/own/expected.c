@@ -46,7 +46,9 @@ bool expected_holds(const struct write_scratch *scratch, struct slice expected,
         return fields_refuse(out_result, REFUSAL("no-member"), NOT_FOUND, SLICE_NONE,
                              "this chapter has no member with that id");
     mp_reader_init(&reader, expected);
-    count = mp_read_map(&reader, RECORD_FIELDS_MAX);
+    if ((count = mp_read_map(&reader, SIZE_MAX)) > RECORD_FIELDS_MAX)
+        return fields_refuse(out_result, REFUSAL("too-many-fields"), TOO_LARGE, SLICE_NONE,
+                             "\"expect\" has too many fields for one member");
     for (size_t i = 0; i < count; i++) {
         const struct slice name = mp_read_key(&reader, &last);
         const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);

@@ -283,7 +283,9 @@ bool fields_merge(struct write_scratch *scratch, struct slice fields,
     /* A recovery can lose a member's name.  That member must still lapse and renew. */
     name_was_lost = fields_is_present(scratch) && !field_is(scratch, "name", &name);
     mp_reader_init(&reader, fields);
-    count = mp_read_map(&reader, RECORD_FIELDS_MAX);
+    if ((count = mp_read_map(&reader, SIZE_MAX)) > RECORD_FIELDS_MAX)
+        return fields_refuse(out_result, REFUSAL("too-many-fields"), TOO_LARGE, SLICE_NONE,
+                             "the change has too many fields for one member");
     for (size_t i = 0; i < count; i++) {
         const struct slice key = mp_read_key(&reader, &last);
         const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
