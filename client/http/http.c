@@ -45,8 +45,9 @@ struct http {
 /* The state of a request, from its first line to its response. */
 struct http_exchange {
     char *body;
-    size_t size; /* from Content-Length */
-    size_t filled;
+    size_t capacity;
+    size_t received; /* including what was discarded */
+    bool is_chunked;
     bool is_refused; /* `answer` is sent when the body has been discarded */
     bool is_sending; /* the library has the handler's answer */
     struct http *http;
@@ -203,10 +204,15 @@ static bool accepts_gzip(struct MHD_Connection *connection)
 /* Check whether the client already has this version of the body. */
 static bool is_unchanged(struct MHD_Connection *connection, const struct http_answer *answer)
 {
-    const char *known =
-        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "If-None-Match");
+    const struct http_request request = { .connection = connection };
+    const char *known;
 
-    return answer->etag != NULL && known != NULL && strstr(known, answer->etag) != NULL;
+    for (size_t i = 0; answer->etag != NULL &&
+                       (known = http_header_line(&request, "If-None-Match", i)) != NULL;
+         i++)
+        if (strcmp(known, "*") == 0 || strstr(known, answer->etag) != NULL)
+            return true;
+    return false;
 }
 
 /* Compress the body for slow connections.  Return false if it is left unchanged. */
@@ -262,15 +268,23 @@ static enum MHD_Result send_answer(struct MHD_Connection *connection,
     return result;
 }
 
+/* Word an error that the server itself has found, and return false. */
+static bool refuse(const struct http *http, const struct http_request *request, unsigned code,
+                   const char *text, struct http_answer *out)
+{
+    if (http->settings.refuse != NULL)
+        http->settings.refuse(request, code, text, out);
+    else
+        http_say(out, code, text);
+    return false;
+}
+
 static enum MHD_Result send_error(const struct http *http, const struct http_request *request,
                                   unsigned code, const char *text)
 {
     struct http_answer out = { 0 };
 
-    if (http->settings.refuse != NULL)
-        http->settings.refuse(request, code, text, &out);
-    else
-        http_say(&out, code, text);
+    (void)refuse(http, request, code, text, &out);
     return send_answer(request->connection, &out);
 }
 
@@ -368,15 +382,38 @@ static bool admit_reader(const struct http_request *request, struct http_answer 
     return true;
 }
 
-/* Get the declared size of the body.  Return false if there is no valid one. */
+/* A target may repeat the scheme and the host before its path (RFC 9112, section 3.2.2). */
+static const char *path_of(const struct http_request *request, const char *target)
+{
+    const char *host = http_header(request, "Host");
+    const char *rest = target + strspn(target, "HTPShtps");
+
+    if (host == NULL || strncmp(rest, "://", 3) != 0 ||
+        strncasecmp(rest + 3, host, strlen(host)) != 0)
+        return target;
+    rest += 3 + strlen(host);
+    return rest[0] == '/' ? rest : rest[0] == '\0' ? "/" : target;
+}
+
+/* Get the declared size of the body, which is 0 for chunks.  Return false if a proxy could see
+ * the body end elsewhere (RFC 9112, section 6). */
 static bool read_size(const struct http_request *request, size_t *out_size)
 {
+    const char *coding = http_header(request, "Transfer-Encoding");
     const char *text = http_header(request, "Content-Length");
+    const char *other;
     char *end;
 
     *out_size = 0;
+    if (coding != NULL)
+        return text == NULL && strcasecmp(coding, "chunked") == 0 &&
+               http_header_line(request, "Transfer-Encoding", 1) == NULL &&
+               strcmp(request->version, "HTTP/1.0") != 0;
     if (text == NULL)
-        return http_header(request, "Transfer-Encoding") == NULL;
+        return true;
+    for (size_t i = 1; (other = http_header_line(request, "Content-Length", i)) != NULL; i++)
+        if (strcmp(other, text) != 0)
+            return false;
     errno = 0;
     *out_size = strtoull(text, &end, 10);
     return errno == 0 && text[0] >= '0' && text[0] <= '9' && *end == '\0';
@@ -390,68 +427,116 @@ static bool has_large_headers(const struct http_request *request)
     return info != NULL && info->header_size > HEADERS_SIZE_MAX;
 }
 
-/* Lingering is not enough behind a hosted chapter's relay, which closes both directions after
- * an answer.  nginx uses HTTP/1.0 and already has the whole body, so discard that body
- * first. */
-static enum MHD_Result send_refusal(const struct http_request *request,
-                                    struct http_answer *answer, void **state)
+/* Check whether a refusal must wait until the body has been discarded.  Lingering is not enough
+ * behind a hosted chapter's relay, which closes both directions after an answer.  A proxy shows
+ * itself by the public host name, or by HTTP/1.0. */
+static bool awaits_body(const struct http_request *request)
 {
-    struct http_exchange *exchange;
+    const char *host = http_header(request, "Host");
 
-    if (strcmp(request->version, "HTTP/1.0") != 0 || request->body_size > BODIES_SIZE_MAX ||
-        (exchange = calloc(1, sizeof *exchange)) == NULL)
-        return send_answer(request->connection, answer);
-    exchange->is_refused = true;
-    exchange->answer = *answer;
-    *state = exchange;
-    return MHD_YES;
+    return (strcmp(request->version, "HTTP/1.0") == 0 ||
+            (host != NULL && !http_host_is_local(host))) &&
+           http_header(request, "Expect") == NULL && request->body_size <= BODIES_SIZE_MAX;
 }
 
-/* Handle the headers.  *state stays NULL if the request has already been answered. */
-static enum MHD_Result begin(struct http *http, struct http_request *request, void **state)
+/* Decide on a body of request->body_size bytes, and make the buffer hold `capacity` bytes.
+ * Return false with the refusal in the exchange's answer. */
+static bool admit(const struct http_request *request, struct http_exchange *exchange,
+                  size_t capacity)
 {
-    const struct http_settings *settings = &http->settings;
-    struct http_answer out = { 0 };
-    struct http_exchange *exchange;
-    bool admitted;
+    struct http *http = exchange->http;
+    const size_t others = http->bodies_size - counted_size(exchange->capacity);
+    struct http_answer *out = &exchange->answer;
+    char *body;
 
     if (has_large_headers(request))
-        return send_error(
+        return refuse(
             http, request, MHD_HTTP_REQUEST_HEADER_FIELDS_TOO_LARGE,
-            "the request's headers are too large. Delete this site's cookies and try again");
+            "the request's headers are too large. Delete this site's cookies and try again",
+            out);
+    if (http->settings.admit == NULL
+            ? !admit_reader(request, out)
+            : !http->settings.admit(http->settings.context, request, out))
+        return false;
+    *out = (struct http_answer){ 0 };
+    if (counted_size(capacity) > BODIES_SIZE_MAX - others ||
+        (body = realloc(exchange->body, capacity + 1)) == NULL)
+        return refuse(http, request, MHD_HTTP_SERVICE_UNAVAILABLE,
+                      "the server is busy, so try again later", out);
+    exchange->body = body;
+    exchange->capacity = capacity;
+    http->bodies_size = others + counted_size(capacity);
+    return true;
+}
+
+static void drop_body(struct http_exchange *exchange)
+{
+    exchange->http->bodies_size -= counted_size(exchange->capacity);
+    exchange->capacity = 0;
+    free(exchange->body);
+    exchange->body = NULL;
+}
+
+/* Handle the headers.  *state stays NULL if the request has already been answered.  The library
+ * closes the connection after such an answer. */
+static enum MHD_Result begin(struct http *http, struct http_request *request, void **state)
+{
+    struct http_exchange *exchange;
+    struct http_answer refusal;
+    size_t capacity;
+
     if (!read_size(request, &request->body_size))
-        return send_error(http, request, MHD_HTTP_LENGTH_REQUIRED,
-                          "the request must have a valid Content-Length header");
-    admitted = settings->admit == NULL ? admit_reader(request, &out)
-                                       : settings->admit(settings->context, request, &out);
-    note_activity(request->connection, false);
-    if (!admitted)
-        return send_refusal(request, &out, state);
-    if (settings->admit == NULL)
-        request->body_size = 0; /* the body is ignored */
-    if (counted_size(request->body_size) > BODIES_SIZE_MAX - http->bodies_size)
-        return send_error(http, request, MHD_HTTP_SERVICE_UNAVAILABLE,
-                          "the server is busy, so try again later");
-    if ((exchange = calloc(1, sizeof *exchange)) == NULL ||
-        (exchange->body = malloc(request->body_size + 1)) == NULL) {
-        free(exchange);
+        return send_error(http, request, MHD_HTTP_BAD_REQUEST,
+                          "a body needs either one valid Content-Length header or, in "
+                          "HTTP/1.1, \"Transfer-Encoding: chunked\"");
+    if ((exchange = calloc(1, sizeof *exchange)) == NULL)
         return MHD_NO;
-    }
-    exchange->size = request->body_size;
-    http->bodies_size += counted_size(exchange->size);
     exchange->http = http;
-    *state = exchange;
-    return MHD_YES;
+    exchange->is_chunked = http_header(request, "Transfer-Encoding") != NULL;
+    capacity = exchange->is_chunked ? HTTP_SMALL_BODY : request->body_size;
+    exchange->is_refused =
+        !admit(request, exchange, http->settings.admit == NULL ? 0 : capacity);
+    note_activity(request->connection, false);
+    if (!exchange->is_refused || awaits_body(request)) {
+        *state = exchange;
+        return MHD_YES;
+    }
+    refusal = exchange->answer;
+    free(exchange);
+    return send_answer(request->connection, &refusal);
 }
 
 static void discard_body(struct http *http, const struct http_request *request)
 {
     size_t size;
 
-    if (!read_size(request, &size) || size != 0)
+    if (!read_size(request, &size) || size != 0 ||
+        http_header(request, "Transfer-Encoding") != NULL)
         linger_add(&http->linger, MHD_get_connection_info(request->connection,
                                                           MHD_CONNECTION_INFO_CONNECTION_FD)
                                       ->connect_fd);
+}
+
+/* Keep one piece of the body.  The library cannot answer in the middle of a body, so a refusal
+ * waits for its end.  Return false if there is too much to wait for. */
+static bool receive(struct http_request *request, struct http_exchange *exchange,
+                    const char *piece, size_t size)
+{
+    const bool is_wanted = !exchange->is_refused && exchange->http->settings.admit != NULL;
+
+    request->body_size = exchange->received += size;
+    if (is_wanted && exchange->received > exchange->capacity) {
+        /* A piece is smaller than the first buffer, so doubling makes enough room. */
+        if (!exchange->is_chunked || size > exchange->capacity)
+            return false;
+        exchange->is_refused = !admit(request, exchange, 2 * exchange->capacity);
+    }
+    if (exchange->is_refused)
+        drop_body(exchange);
+    else if (is_wanted)
+        memcpy(exchange->body + exchange->received - size, piece, size);
+    note_activity(request->connection, false);
+    return exchange->received <= BODIES_SIZE_MAX;
 }
 
 static enum MHD_Result finish(struct http *http, struct http_request *request,
@@ -459,14 +544,16 @@ static enum MHD_Result finish(struct http *http, struct http_request *request,
 {
     struct http_answer out = { 0 };
 
+    request->body_size = http->settings.admit == NULL ? 0 : exchange->received;
+    if (exchange->is_chunked && !exchange->is_refused && exchange->work == NULL)
+        exchange->is_refused = !admit(request, exchange, request->body_size);
     if (exchange->is_refused) {
         out = exchange->answer;
         exchange->answer.body = NULL;
         return send_answer(request->connection, &out);
     }
-    exchange->body[exchange->filled] = '\0';
+    exchange->body[request->body_size] = '\0';
     request->body = exchange->body;
-    request->body_size = exchange->filled;
     request->exchange = exchange;
     if (exchange->work != NULL)
         out = end_deferred(exchange);
@@ -486,14 +573,15 @@ static enum MHD_Result finish(struct http *http, struct http_request *request,
 /* Called once after the headers, then for each piece of the body, and once more at its end.
  * The last call is repeated when a deferred request has its answer. */
 static enum MHD_Result on_request(void *context, struct MHD_Connection *connection,
-                                  const char *path, const char *method, const char *version,
+                                  const char *target, const char *method, const char *version,
                                   const char *upload, size_t *upload_size, void **state)
 {
-    struct http_request request = {
-        .method = method, .path = path, .version = version, .connection = connection
-    };
+    struct http_request request = { .method = method,
+                                    .version = version,
+                                    .connection = connection };
     struct http_exchange *exchange = *state;
 
+    request.path = path_of(&request, target);
     if (exchange == NULL) {
         const enum MHD_Result result = begin(context, &request, state);
 
@@ -503,13 +591,8 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
     }
     if (*upload_size == 0)
         return finish(context, &request, exchange);
-    note_activity(connection, false);
-    if (exchange->size != 0) {
-        if (*upload_size > exchange->size - exchange->filled)
-            return MHD_NO;
-        memcpy(exchange->body + exchange->filled, upload, *upload_size);
-        exchange->filled += *upload_size;
-    }
+    if (!receive(&request, exchange, upload, *upload_size))
+        return MHD_NO;
     *upload_size = 0;
     return MHD_YES;
 }
@@ -530,8 +613,7 @@ static void on_completed(void *context, struct MHD_Connection *connection, void 
         free(exchange->answer.body);
     if (exchange->is_sending)
         http->sending_count--;
-    http->bodies_size -= counted_size(exchange->size);
-    free(exchange->body);
+    drop_body(exchange);
     free(exchange);
     *state = NULL;
 }

@@ -24,13 +24,16 @@ struct http_request {
     const char *path;    /* from '/', decoded, without the query; %00 becomes invalid UTF-8 */
     const char *version; /* such as HTTP/1.1 */
     const char *body;    /* NULL until the whole body has arrived */
-    size_t body_size;    /* the declared size at first, then the actual size */
+    size_t body_size;    /* the declared size, or else what has arrived so far */
     void *connection;    /* for the functions below */
     struct http_exchange *exchange;
 };
 /* Get a header or a query argument.  Return NULL if the request has none. */
 const char *http_header(const struct http_request *request, const char *name);
 const char *http_argument(const struct http_request *request, const char *name);
+/* Get one line, counted from 0, of a header that may be repeated.  NULL follows the last. */
+const char *http_header_line(const struct http_request *request, const char *name,
+                             size_t index);
 /* Visit each query argument in order, until the visitor returns false.  Return whether none
  * did. */
 typedef bool http_argument_visitor(void *context, const char *name, const char *value);
@@ -55,7 +58,7 @@ struct http_answer {
     struct http_added_header {
         const char *name;
         char value[96];
-    } added[2];
+    } added[3];
     size_t added_count;
 };
 /* Add a header whose value is computed.  The name must outlive the handler. */
@@ -68,7 +71,8 @@ void http_say(struct http_answer *out, unsigned code, const char *text);
 typedef void http_handler(void *context, const struct http_request *request,
                           struct http_answer *out);
 /* Accepts or refuses a request by its headers, before the body is read.  Returns false after
- * filling in the refusal. */
+ * filling in the refusal.  A chunked body has no declared size, so this is asked again whenever
+ * such a body outgrows its buffer, and at its end. */
 typedef bool http_admission(void *context, const struct http_request *request,
                             struct http_answer *out);
 /* Words an error that the server itself has found. */

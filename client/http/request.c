@@ -12,6 +12,32 @@ const char *http_header(const struct http_request *request, const char *name)
     return MHD_lookup_connection_value(request->connection, MHD_HEADER_KIND, name);
 }
 
+struct line_search {
+    const char *name;
+    size_t skip;
+    const char *value;
+};
+
+static enum MHD_Result search_lines(void *context, enum MHD_ValueKind kind, const char *header,
+                                    const char *text)
+{
+    struct line_search *search = context;
+
+    (void)kind;
+    if (strcasecmp(header, search->name) == 0 && search->skip-- == 0)
+        search->value = text;
+    return search->value == NULL ? MHD_YES : MHD_NO;
+}
+
+const char *http_header_line(const struct http_request *request, const char *name, size_t index)
+{
+    struct line_search search = { name, index, NULL };
+
+    (void)MHD_get_connection_values(request->connection, MHD_HEADER_KIND, search_lines,
+                                    &search);
+    return search.value;
+}
+
 const char *http_argument(const struct http_request *request, const char *name)
 {
     return MHD_lookup_connection_value(request->connection, MHD_GET_ARGUMENT_KIND, name);

@@ -111,6 +111,7 @@ def test_slow_links():
         code, headers, _ = page.request("GET", "/", If_None_Match='W/"0"',
                                         Accept_Encoding="gzip;q=0")
         check(code == 200 and "Content-Encoding" not in headers, "an older version, without gzip")
+        check(page.request("GET", "/", If_None_Match="*")[0] == 304, "any version")
         french = gettext.GNUTranslations(io.BytesIO(page.request("GET", "/fr.mo")[2]))
         check(french.gettext("Page not found") != "Page not found", "a text of the page")
         check(french.gettext("is missing") == "is missing", "a text of the command line")

@@ -122,8 +122,8 @@ static bool check_body(const struct route *route, const struct api_call *call)
                        "send the body without Content-Encoding");
 }
 
-/* Count the request against its token's allowance. */
-static bool check_rate(struct api *api, const struct api_call *call)
+/* Check the token's allowance, and take the request from it if `counts` is set. */
+static bool check_rate(struct api *api, const struct api_call *call, bool counts)
 {
     const int64_t cost_ms = 1000 / RATE_PER_SECOND;
     const int64_t now_ms = time_monotonic_ms();
@@ -138,8 +138,8 @@ static bool check_rate(struct api *api, const struct api_call *call)
             "a token may make %d requests in a row, and then %d per second. To change "
             "many members, use POST " API_ROOT "/imports",
             RATE_BURST, RATE_PER_SECOND);
-    return json_object_set_new(api->refilled_ms, call->token_name, json_integer(refilled_ms)) ==
-           0;
+    return !counts || json_object_set_new(api->refilled_ms, call->token_name,
+                                          json_integer(refilled_ms)) == 0;
 }
 
 /* Begin a call, and make every check except that of the rate. */
@@ -156,18 +156,13 @@ static bool begin(const struct api *api, const struct route *route,
 
 /* A large body is refused before it is read.  A small one is read first, which saves looking up
  * the token twice. */
-static bool is_checked_early(const struct http_request *request)
-{
-    return request->body_size > HTTP_SMALL_BODY;
-}
-
 bool api_admit(struct api *api, const struct http_request *request, struct http_answer *out)
 {
     CLEANUP(api_call_done) struct api_call call = { 0 };
 
-    return !is_checked_early(request) ||
+    return request->body_size <= HTTP_SMALL_BODY ||
            (begin(api, find_route(request, out), request, &call, out) &&
-            check_rate(api, &call));
+            check_rate(api, &call, false));
 }
 
 /* This thread needs its own session.  An upload's token may also be revoked while it waits. */
@@ -193,8 +188,7 @@ void api_answer(struct api *api, const struct http_request *request, struct http
     CLEANUP(api_call_done) struct api_call call = { 0 };
     const struct route *route = find_route(request, out);
 
-    if (!begin(api, route, request, &call, out) ||
-        (!is_checked_early(request) && !check_rate(api, &call)))
+    if (!begin(api, route, request, &call, out) || !check_rate(api, &call, true))
         return;
     if (route->kind == ROUTE_QUICK)
         route->handle(&call);
