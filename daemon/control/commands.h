@@ -48,7 +48,7 @@
           TAKES(wait_ms),                                                                      \
       0, READS)                                                                                \
     X("members.facets", control_members_facets, TAKES(chapter) | TAKES(wait_ms), 0, READS)     \
-    X("members.get", control_members_get, TAKES(id), TAKES(id), READS)                         \
+    X("members.get", control_members_get, TAKES(external_id) | TAKES(id), 0, READS)            \
     X("members.similar", control_members_similar, TAKES(fields) | TAKES(id), 0, READS)         \
     X("members.status_rule", control_members_status_rule, 0, 0, READS)                         \
     X("members.renew", control_members_renew,                                                  \
@@ -79,7 +79,7 @@
       WRITES)                                                                                  \
     X("members.save", control_members_save,                                                    \
       TAKES(again) | TAKES(by) | TAKES(confirm) | TAKES(fields) | TAKES(id) | TAKES(remove) |  \
-          TAKES(versions),                                                                     \
+          TAKES(idempotency_key) | TAKES(versions),                                            \
       0, WRITES)                                                                               \
     X("members.check", control_members_check, TAKES(email) | TAKES(external_id) | TAKES(id),   \
       0, READS)                                                                                \

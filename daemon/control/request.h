@@ -75,6 +75,7 @@ enum argument_form {
     X(file, FORM_TEXT)                                                                         \
     X(header, FORM_TEXT)                                                                       \
     X(id, FORM_ID)                                                                             \
+    X(idempotency_key, FORM_TEXT)                                                              \
     X(ids, FORM_LIST)                                                                          \
     X(import, FORM_UINT)                                                                       \
     X(invitation, FORM_TEXT)                                                                   \

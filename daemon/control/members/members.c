@@ -5,6 +5,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
+#include "daemon/own/numbers.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 
@@ -111,9 +112,57 @@ enum status members_find(struct request *request, struct store_txn *txn,
                          "no member has the id %s", text);
 }
 
+enum status members_refuse_two(struct request *request, const uint8_t one[ID_SIZE],
+                               const uint8_t other[ID_SIZE], const char *shared)
+{
+    char ids[2][UUID_TEXT_SIZE];
+
+    uuid_format(one, ids[0]);
+    uuid_format(other, ids[1]);
+    return request_error(request, EXISTS, "merge them, or correct one of them",
+                         "the members %s and %s both have this %s", ids[0], ids[1], shared);
+}
+
+enum status members_find_holder(struct request *request, struct slice fields,
+                                uint8_t out_id[ID_SIZE])
+{
+    uint8_t second[ID_SIZE];
+    enum status status = numbers_find(request->node, fields, NULL, out_id);
+
+    if (status == NOT_FOUND)
+        return NOT_FOUND;
+    if (status == OK && (status = numbers_find(request->node, fields, out_id, second)) == OK)
+        return members_refuse_two(request, out_id, second, "external id");
+    return status == NOT_FOUND ? OK : request_store_error(request, status);
+}
+
+static enum status find_by_external_id(struct request *request, struct store_txn *txn,
+                                       struct store_row *out_row)
+{
+    CLEANUP(mp_writer_done) struct mp_writer fields = { 0 };
+    uint8_t id[ID_SIZE];
+    enum status status;
+
+    mp_writer_init_heap(&fields, RECORD_SIZE_MAX);
+    mp_write_map(&fields, 1);
+    mp_write_text(&fields, "external_id");
+    mp_write_str(&fields, ARGUMENT(request, external_id)->text);
+    if (fields.status != OK)
+        return request_store_error(request, fields.status);
+    if ((status = members_find_holder(request, mp_writer_bytes(&fields), id)) == NOT_FOUND)
+        return request_error(request, NOT_FOUND, "",
+                             "no member of this chapter has that external id");
+    if (status != OK)
+        return status;
+    status = store_get_row(
+        txn, feeds_own(request->node)->stored.tier[TIER_FEDERATION].generation, id, out_row);
+    return status == OK ? OK : request_store_error(request, status);
+}
+
 enum status control_members_get(struct request *request, struct mp_writer *writer)
 {
-    const struct node_feed *feed = NULL;
+    const bool by_id = ARGUMENT(request, id)->given;
+    const struct node_feed *feed = feeds_own(request->node);
     struct store_txn *txn = NULL;
     struct record_view view;
     struct store_row row = { .tiers = 0 };
@@ -121,8 +170,12 @@ enum status control_members_get(struct request *request, struct mp_writer *write
     struct change change;
     enum status status;
 
+    if (by_id == ARGUMENT(request, external_id)->given)
+        return request_error(request, USAGE, "pass one of them",
+                             "members.get requires the argument \"id\" or \"external_id\"");
     if ((status = request_read(request, &txn)) != OK ||
-        (status = members_find(request, txn, &feed, &row)) != OK)
+        (status = by_id ? members_find(request, txn, &feed, &row)
+                        : find_by_external_id(request, txn, &row)) != OK)
         return status;
     members_row_as_change(&row, &change);
     if ((status = record_view_init(&view, request->node, feed, txn, &change, true)) != OK)

@@ -25,6 +25,13 @@ enum status members_look_up(const struct node *node, struct store_txn *txn,
 enum status members_find(struct request *request, struct store_txn *txn,
                          const struct node_feed **out_feed,
                          struct store_row *out_row) MUST_CHECK;
+/* Find this chapter's member who has the external id in a map of fields.  NOT_FOUND is the only
+ * failure that does not set the request's error. */
+enum status members_find_holder(struct request *request, struct slice fields,
+                                uint8_t out_id[ID_SIZE]) MUST_CHECK;
+/* Refuse to choose between two members who share something.  Returns EXISTS. */
+enum status members_refuse_two(struct request *request, const uint8_t one[ID_SIZE],
+                               const uint8_t other[ID_SIZE], const char *shared);
 /* Read the argument "status", if given.  An unknown status sets the error and returns USAGE. */
 enum status members_read_status(struct request *request,
                                 enum member_status *out_status) MUST_CHECK;
