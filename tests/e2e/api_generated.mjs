@@ -24,7 +24,8 @@ assert.equal((await expect(200, waiting)).changes[0].id, id);
 assert.deepEqual(await expect(200, api.checkMembership({ external_id: "2026/é 1" })), { active: true });
 
 const ifMatch = (await api.getMember(id)).headers.get("ETag");
-await expect(200, api.editMember(id, { name: "Zoé Durand" }, { ifMatch }));
+const member = await expect(200, api.getMemberByExternalId("2026/é 1"));
+await expect(200, api.editMember(id, { ...member, name: "Zoé Durand" }, { ifMatch }));
 assert.equal((await expect(412, api.removeMember(id, { ifMatch }))).cause, "conflict");
 await expect(204, api.removeMember((await expect(201, api.addMember({ name: "Bo" }))).id));
 

@@ -3,8 +3,9 @@
 
 import concurrent.futures
 import os
+import urllib.parse
 
-from api import Api, add, api_of, equal, member_list, own_members
+from api import Api, add, api_of, equal, member_list, new_token, own_members
 from dated import Dated
 from federation import MENDED, Federation, check, main, wait_until
 from page_server import page_of
@@ -34,7 +35,7 @@ def test_one_member():
         api.expect(200, "PATCH", path, {"status": "lapsed"}, {"If-Match": "*"})
         equal(api.expect(200, "PATCH", path, {"expires": "2099-01-01"})["status_change"],
               {"from": "lapsed", "to": "active"})
-        for field, value in (("email", "x"), ("name", None), ("id", member), ("joined", "1.2.03")):
+        for field, value in (("email", "x"), ("name", None), ("id", "7"), ("joined", "1.2.03")):
             equal(api.expect(422, "PATCH", path, {field: value})["field"], field)
         api.expect(422, "PATCH", path, {"phone": 351})
         equal([x["member"] for x in api.expect(201, "POST", "/members", ANA)["warnings"]], [member])
@@ -86,8 +87,118 @@ def test_a_nightly_put_undoes_nothing():
         renewed = api.expect(200, "PUT", BY + "1", {**row, "expires": "2099-01-01", "mail": "no"})
         equal((renewed["member"]["status"], renewed.get("warnings")), ("active", None))
         equal(api.expect(200, "PATCH", path, {"mail": None})["member"].get("mail"), None)
-        many = {"field %d" % n: "x" for n in range(3000)}
-        api.expect(422, "PUT", BY + "1", many)
+
+
+def test_too_many_fields():
+    with Federation() as f, api_of(f.hq) as api:
+        member = api.expect(201, "PUT", BY + "1", ANA)["id"]
+        for count in (126, 129, 3000):
+            many = {**ANA, **{"field %d" % n: "x" for n in range(count)}}
+            for request in (("PUT", BY + "1"), ("PUT", BY + "2"), ("POST", "/members"),
+                            ("PATCH", "/members/" + member)):
+                refusal = api.expect(422, *request, many)
+                check(refusal["cause"] == "too-many-fields" and "too many" in refusal["detail"],
+                      refusal)
+        refusal, = f.hq.ask("members.apply", ops=[
+            {"op": "put", "id": member, "fields": {}, "expect": many}])["results"]
+        equal(refusal["cause"], "too-many-fields")
+
+
+def test_a_put_names_what_it_clears():
+    def cleared(fields):
+        warnings = api.expect(200, "PUT", BY + "1", fields).get("warnings", [])
+        return [x["field"] for x in warnings if x["code"] == "cleared"]
+
+    with Federation() as f, api_of(f.hq) as api:
+        add(f.hq, **ANA, mail="no", shoe="41", kind="affiliate", status="lapsed")
+        equal(cleared({**ANA, "phone": "", "city": ""}), ["phone"])
+        blank = {"email": None, "kind": "", "mail": "", "shoe": "", "status": ""}
+        equal(cleared({**blank, "expires": "2099-01-01"}), ["email", "kind", "shoe"])
+        equal(cleared(blank), [])
+
+
+def test_numbers_and_lookups():
+    with Federation() as f, api_of(f.hq) as api:
+        api.expect(404, "GET", BY + "77")
+        saved = api.send("PUT", BY + "77", {**ANA, "external_id": 77, "postcode": 69001})
+        found = api.send("GET", BY + "77")
+        equal((found.body, found.headers["ETag"]), (saved.body["member"], saved.headers["ETag"]))
+        equal((found.body["external_id"], found.body["postcode"]), ("77", "69001"))
+        equal((api.is_active(external_id=77), api.is_active(external_id=7)), (True, False))
+        for value in (77.5, True, [77]):
+            api.expect(422, "POST", "/members", {**ANA, "external_id": value})
+        for other in ("077", "7", "%20"):
+            api.expect(404, "GET", BY + other)
+        etag = found.headers["ETag"]
+        for name, value, code in (("If-None-Match", "*", 304), ("If-None-Match", '"old"', 200),
+                                  ("If-Match", '"old"', 412), ("If-Match", etag, 200)):
+            api.expect(code, "GET", BY + "77", None, {name: value})
+        api.expect(200, "PUT", BY + "77", {}, {"If-Match": etag[:-1] + '-gzip"'})
+        api.expect(412, "PUT", BY + "78", ANA, {"If-Match": '"-gzip"'})
+        second = add(f.hq, name="Bo", external_id="77")
+        check(second in api.expect(409, "GET", BY + "77")["detail"], "both are named")
+        api.expect(204, "DELETE", "/members/" + saved.body["id"])
+        equal(api.get(BY + "77")["id"], second)
+
+
+def test_a_member_is_sent_back():
+    with Federation() as f, api_of(f.hq) as api:
+        other = add(f.hq, name="Bo", external_id="2")
+        path = "/members/" + add(f.hq, **ANA, external_id="1", expires="2020-01-01",
+                                 status="lapsed")
+        read = api.get(path)
+        for request in (("PATCH", path), ("PUT", BY + "1")):
+            equal(api.expect(200, *request, read),
+                  {"id": read["id"], "created": False, "member": read})
+            equal(api.expect(422, *request, {**read, "chapter": "fr"})["field"], "chapter")
+        before = own_members(f.hq)
+        del read["external_id"]
+        for request in (("PATCH", "/members/" + other), ("PUT", BY + "2"), ("PUT", BY + "3"),
+                        ("POST", "/members")):
+            equal(api.expect(422, *request, read)["field"], "id")
+        equal(own_members(f.hq), before)
+        renewed = api.expect(200, "PATCH", path, {**read, "expires": "2099-01-01"})["member"]
+        equal(renewed["status"], "active")
+        # Without the id, these details would be a newcomer's.
+        married = {**renewed, "name": "Wanda Weber", "email": "w@example.org", "phone": "+49 2"}
+        equal(api.expect(200, "PUT", BY + "1", married)["id"], read["id"])
+
+
+def test_idempotency_keys():
+    def join(client, key, fields=ANA, **query):
+        return client.send("POST", "/members", fields, {"Idempotency-Key": key}, **query)
+
+    with Federation() as f, api_of(f.hq) as api, page_of(f.hq) as second:
+        equal(join(api, "a", {**ANA, "email": "x"}).code, 422)
+        equal(join(api, '""').code, 400)
+        with concurrent.futures.ThreadPoolExecutor(6) as pool:
+            answers = list(pool.map(lambda x: join(x, "a"), [api, Api(second, api.token)] * 3))
+        member, = own_members(f.hq)
+        equal([(x.code, x.body) for x in answers],
+              [(201, {"id": member["id"], "created": True, "member": member})] * 6)
+        equal(["Idempotent-Replayed" in x.headers for x in answers].count(False), 1)
+        f.hq.ctl("members", "edit", member["id"], "phone=+351 2")
+        f.hq.stop()
+        f.hq.start()
+        with page_of(f.hq) as third:
+            api = Api(third, api.token)
+            again = join(api, "a", dict(reversed(ANA.items())))
+            equal((again.code, again.body["member"]["phone"]), (201, "+351 2"))
+            refused = join(api, "a", {"name": "Bo"})
+            equal((refused.code, refused.body["field"]), (422, "idempotency_key"))
+            equal(len(own_members(f.hq)), 1)
+
+            site = Api(third, new_token(f.hq, "site", "write"))
+            removed = join(site, "a", {"name": "Bo"}).body["id"]
+            api.expect(204, "DELETE", "/members/" + removed)
+            equal(join(site, "a", {"name": "Bo"}).code, 409)
+
+            wait_until(lambda: f.hq.ask("members.erase", id=member["id"])["done"], MENDED, "erased")
+            equal([join(api, "a", again=x).code for x in (0, 1)], [409, 409])
+            equal(own_members(f.hq), [])
+            check(not f.files_contain("hq", ANA["email"]), "the address is still stored")
+            equal(join(api, "b", again=1).code, 201)
+        f.verify_all()
 
 
 def test_guards_and_visibility():
@@ -187,6 +298,34 @@ def test_imports():
         equal(api.get("/members", search="silva")["members"][0]["joined"], "2020-02-01")
 
 
+def test_queries_of_php():
+    with Federation() as f, api_of(f.hq) as api:
+        data = b"Who,Where\nAna Silva,Lyon\n"
+        for flag, names in ((0, ("answer[]",) * 2), (1, ("answer[0]", "answer[1]"))):
+            query = urllib.parse.urlencode(
+                [("apply", flag), *zip(names, ("name = Who", "city = Where"))])
+            equal(api.expect(200, "POST", "/imports?" + query, data)["added"], 1)
+            equal([x["city"] for x in own_members(f.hq)], ["Lyon"] * flag)
+
+
+def test_a_declared_charset():
+    def send(code, text, actual, declared, **query):
+        return api.expect(code, "POST", "/imports", ("name\n%s\n" % text).encode(actual),
+                          {"Content-Type": "text/csv; " + declared}, **query)
+
+    with Federation() as f, api_of(f.hq) as api:
+        name = "Ada Yıldız"
+        for useless in ("header=present", "charset=", "charset=utf-8", "charset=US-ASCII",
+                        "charset=unknown", "charset=cp1254//IGNORE"):
+            equal(send(422, name, "cp1254", useless)["questions"][0]["code"], "encoding")
+        for actual, declared in (("cp1254", "charset=windows-1254; header=present"),
+                                 ("cp1254", 'Charset="ISO-8859-9"'),
+                                 ("utf-8", "charset=windows-1254")):
+            equal(send(200, name, actual, declared)["plan"][0]["name"], name)
+        chosen = send(200, name, "cp1254", "charset=latin1", encoding="cp1254")
+        equal(chosen["plan"][0]["name"], name)
+
+
 def test_pages():
     with Federation() as f, api_of(f.hq) as api:
         # The daemon examines 20,000 rows for a page, so its first page has no match.
@@ -222,4 +361,7 @@ def test_same_json_as_the_cli():
 
 if __name__ == "__main__":
     main(test_one_member, test_external_ids, test_guards_and_visibility, test_membership_checks,
-         test_imports, test_a_nightly_put_undoes_nothing, test_pages, test_same_json_as_the_cli)
+         test_imports, test_a_nightly_put_undoes_nothing, test_too_many_fields,
+         test_a_put_names_what_it_clears, test_numbers_and_lookups, test_a_member_is_sent_back,
+         test_idempotency_keys, test_queries_of_php, test_a_declared_charset, test_pages,
+         test_same_json_as_the_cli)

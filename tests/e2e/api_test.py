@@ -2,22 +2,26 @@
 """The HTTP API's frame: its description, tokens, errors, limits and crashes."""
 
 import concurrent.futures
+import contextlib
 import http.client
 import itertools
 import json
 import random
 import re
+import select
 import signal
+import socket
 import time
 import urllib.parse
 
 from api import (DOCUMENT, OPERATIONS, Api, add, api_of, equal, member_list, new_token, own_members,
                  read)
-from federation import Federation, check, main, wait_until
+from federation import SLOW, Federation, check, main, wait_until
 from page_server import page_of
 
 SCOPES = ["check", "read", "write"]
 MIB = 1024 * 1024
+CHUNKED = {"Transfer-Encoding": "chunked", "Content-Length": None}
 
 
 def scope_of(operation):
@@ -86,7 +90,8 @@ def test_malformed_requests():
                       "limit=1001", "limit=-1", "limit=1x", "cursor=x", "search=%ff", "%ff=1",
                       "chapter=hq%00x", "chapter=", "expires_before=1.2.2030"):
             api.expect(400, "GET", "/members?" + query)
-        for query in ("apply", "apply=yes", "aply=true", "mode=all", "answer=nonsense"):
+        for query in ("apply", "apply=yes", "aply=true", "mode=all", "answer=nonsense",
+                      "apply=2", "apply[0]=1", "answer[x]=name%3Dname"):
             api.expect(400, "POST", "/imports?" + query, member_list(1))
         for body in (b"", b"[]", b"name=Ana", b'{"name":"A","name":"B"}', b'{"name":"Zo\xe9"}',
                      b'{"name":"A\\u0000B"}'):
@@ -97,7 +102,6 @@ def test_malformed_requests():
         api.expect(404, "GET", "/members", chapter="xx")
         equal(api.send("DELETE", "/members").headers["Allow"], "GET, POST")
         api.expect(403, "GET", "/status", None, {"Host": "other.example.org"})
-        api.expect(411, "POST", "/members", None, {"Transfer-Encoding": "chunked"})
         for header in ({"Content-Type": "multipart/form-data"}, {"Content-Encoding": "gzip"}):
             api.expect(415, "POST", "/imports", member_list(1), header, apply=True)
         equal(own_members(f.hq), [])
@@ -179,6 +183,92 @@ def test_uploads_hold_up_nothing():
         equal(sorted(json.load(x.getresponse()).get("added", -1) for x in uploads), [0, 20000])
 
 
+def in_chunks(data, size=50000):
+    pieces = [data[at:at + size] for at in range(0, len(data), size)]
+    return b"".join(b"%x\r\n%s\r\n" % (len(x), x) for x in (*pieces, b""))
+
+
+def test_chunked_bodies():
+    def send(client, code, path, data, size=50000):
+        return client.expect(code, "POST", path, in_chunks(data, size), CHUNKED)
+
+    with Federation() as f, api_of(f.hq) as api:
+        ana = b'{"name": "Ana"}'
+        equal(send(api, 201, "/members", ana, 1)["member"]["name"], "Ana")
+        send(api, 400, "/members", b"")
+        send(api, 201, "/members", ana.ljust(MIB // 4))
+        send(api, 413, "/members", ana.ljust(MIB // 4 + 1))
+        rows = b"name,notes\n" + b"".join(b"M %d,%s\n" % (i, b"x" * 4000) for i in range(300))
+        done = send(api, 200, "/imports?apply=1", rows)
+        equal((done["added"], done["rejected"]), (300, 0))
+        equal({x.get("notes") for x in own_members(f.hq)}, {None, "x" * 4000})
+        send(Api(api.page, None), 401, "/imports", rows)
+        send(api, 413, "/imports", b" " * (64 * MIB + 1), MIB)
+        # Both uploads fit only if the refused one has given its memory back.
+        stalled = [begin_upload(api, 64 * MIB, b"name\n") for _ in range(2)]
+        api.get("/counts")
+        send(api, 503, "/imports", rows)
+        equal(select.select([x.sock for x in stalled], [], [], 0)[0], [])
+        for connection in stalled:
+            connection.close()
+        api.page.enter()
+        for method, path, code in (("POST", "/api/page", 200), ("GET", "/", 413)):
+            equal(api.page.request(method, path, in_chunks(b"{}"), **CHUNKED)[0], code)
+
+
+def exchange(api, line, *headers, body=b""):
+    """Send one request as it is.  Return the status, once the server has closed the connection."""
+    with socket.create_connection(("127.0.0.1", api.page.port), 10 * SLOW) as client:
+        client.sendall("\r\n".join([line, "Host: " + api.page.host, "Authorization: Bearer "
+                                    + api.token, *headers, "", ""]).encode() + body)
+        with client.makefile("rb") as answer:
+            return int(answer.read().split()[1])
+
+
+def test_unusual_framing():
+    with Federation() as f, api_of(f.hq) as api:
+        chunked, close = "Transfer-Encoding: chunked", "Connection: close"
+        post, ana = "POST /api/v1/members HTTP/1.1", b'{"name": "Ana"}'
+        for headers in ((chunked, "Content-Length: 15"), (chunked, chunked),
+                        ("Transfer-Encoding: gzip, chunked",)):
+            equal(exchange(api, post, *headers, body=in_chunks(ana)), 400)
+        equal(exchange(api, post[:-1] + "0", chunked, body=in_chunks(ana)), 400)
+        equal(exchange(api, post, "Content-Length: 15", "Content-Length: 16", body=ana), 400)
+        equal(own_members(f.hq), [])
+        equal(exchange(api, post, close, *["Content-Length: 15"] * 2, body=ana), 201)
+        equal(exchange(api, "GET %s/counts HTTP/1.1" % api.url, close), 200)
+        equal(exchange(api, "GET http://other.example.org/api/v1/counts HTTP/1.1", close), 404)
+        path = "/members/" + own_members(f.hq)[0]["id"]
+        etag = api.send("GET", path).headers["ETag"]
+        for method, name, code in (("GET", "If-None-Match", 304), ("DELETE", "If-Match", 204)):
+            equal(exchange(api, "%s /api/v1%s HTTP/1.1" % (method, path), close, name + ': "old"',
+                           name + ": " + etag), code)
+
+
+def test_refusals_wait_for_a_proxy():
+    """A host's relay drops the answer if the server closes while the body is still coming."""
+    with Federation() as f, api_of(f.hq, "--origin", "https://members.example.org") as api:
+        def begin(token, **more):
+            connection = api.page.connect()
+            connection.request("POST", "/api/v1/imports", b"", {
+                "Host": "members.example.org", "Authorization": "Bearer " + token,
+                "Content-Length": str(MIB), **more})
+            return connection
+
+        stalled = [begin_upload(api, 64 * MIB, b"name\n") for _ in range(2)]
+        api.get("/counts")
+        for token, code in (("revoked", 401), (api.token, 503)):
+            with contextlib.closing(begin(token, Expect="100-continue")) as connection:
+                equal(connection.getresponse().status, code)
+            with contextlib.closing(begin(token)) as connection:
+                api.get("/counts")  # The server has now seen the headers.
+                equal(select.select([connection.sock], [], [], 0)[0], [])
+                connection.send(b" " * MIB)
+                equal(connection.getresponse().status, code)
+        for connection in stalled:
+            connection.close()
+
+
 def write_until_failure(api, numbers, acknowledged):
     for number in itertools.islice(numbers, 1000):
         try:
@@ -221,4 +311,5 @@ def test_kill_loses_nothing_acknowledged():
 if __name__ == "__main__":
     main(test_routes_are_documented, test_every_route_checks_its_token,
          test_a_token_named_after_a_person, test_malformed_requests, test_random_requests,
-         test_limits, test_uploads_hold_up_nothing, test_kill_loses_nothing_acknowledged)
+         test_limits, test_uploads_hold_up_nothing, test_chunked_bodies, test_unusual_framing,
+         test_refusals_wait_for_a_proxy, test_kill_loses_nothing_acknowledged)

@@ -43,6 +43,7 @@ static bool find_token(struct api_call *call, const char *token)
         return problem_say(call->out, 401, "invalid-token",
                            "the token is unknown here or has been revoked");
     }
+    call->token = token;
     call->scope = scope_of(slice_of_text(json_text(found, "scope")));
     (void)snprintf(call->token_name, sizeof call->token_name, "%s", json_text(found, "name"));
     session_act_for(call->reply.session, call->token_name);
@@ -64,6 +65,22 @@ bool api_call_authenticate(struct api_call *call)
     return find_token(call, header + strspn(header, " "));
 }
 
+/* A whole number has only one spelling, except as a phone number, which has lost its leading 0
+ * or +. */
+static json_t *with_numbers_as_text(json_t *body)
+{
+    const char *name;
+    json_t *value;
+
+    json_object_foreach(body, name, value)
+    {
+        if (json_is_integer(value) && strcmp(name, "phone") != 0)
+            (void)json_object_set_new(
+                body, name, json_sprintf("%" JSON_INTEGER_FORMAT, json_integer_value(value)));
+    }
+    return body;
+}
+
 json_t *api_call_body(struct api_call *call)
 {
     const struct slice mark = slice_of_text("\xef\xbb\xbf"); /* which Windows programs add */
@@ -75,7 +92,7 @@ json_t *api_call_body(struct api_call *call)
         text = slice_of(text.data + mark.size, text.size - mark.size);
     body = json_loadb((const char *)text.data, text.size, JSON_REJECT_DUPLICATES, &error);
     if (json_is_object(body))
-        return body;
+        return with_numbers_as_text(body);
     (void)problem_say(call->out, 400, "invalid-json",
                       "the body must be a JSON object in UTF-8: %s",
                       body == NULL ? error.text : "it is an array");

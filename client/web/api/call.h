@@ -14,6 +14,7 @@ struct api_call {
     struct http_answer *out;
     struct reply reply;
     json_t *args;        /* the parameters from the path and the query */
+    const char *token;   /* as the client sent it */
     char token_name[64]; /* the author of any change */
     enum scope scope;
 };
@@ -26,7 +27,7 @@ void api_call_done(struct api_call *call);
 /* Look up the bearer token.  The daemon is asked every time, so revoking takes effect at
  * once. */
 bool api_call_authenticate(struct api_call *call) MUST_CHECK;
-/* Parse the body as a JSON object, which the caller releases. */
+/* Parse the body as a JSON object, which the caller releases.  Whole numbers become texts. */
 json_t *api_call_body(struct api_call *call);
 /* Send a command with call->args, and return its result, which the caller releases. */
 json_t *api_call_ask(struct api_call *call, const char *command);

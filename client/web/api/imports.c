@@ -3,6 +3,7 @@
 #include "client/web/api/routes.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "client/import/questions/questions.h"
@@ -58,9 +59,25 @@ static void run(struct api_call *call, struct import_settings *settings)
     import_preview_done(&preview);
 }
 
+/* Copy the parameter "charset" of Content-Type, or return NULL. */
+static char *charset_of(const struct http_request *request)
+{
+    const char *type = http_header(request, "Content-Type");
+    const char *at = type == NULL ? NULL : strcasestr(type, "charset=");
+
+    if (at == NULL)
+        return NULL;
+    at += strlen("charset=");
+    at += at[0] == '"';
+    return strndup(at, strcspn(at, "\"; \t"));
+}
+
 void api_import(struct api_call *call)
 {
-    struct import_settings settings = { .path = upload_name(call->args), .undated = true };
+    char *charset = charset_of(call->request);
+    struct import_settings settings = { .path = upload_name(call->args),
+                                        .undated = true,
+                                        .declared_encoding = charset };
 
     if (!import_settings_read(&call->reply.options, call->args, &settings)) {
         (void)problem_from_reply(call->out, &call->reply, EXIT_USAGE, NULL);
@@ -73,6 +90,7 @@ void api_import(struct api_call *call)
         run(call, &settings);
         (void)close(settings.fd);
     }
+    free(charset);
 }
 
 void api_list_imports(struct api_call *call)

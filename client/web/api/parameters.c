@@ -10,7 +10,7 @@
 
 #define FLAGS "again apply confirm force"
 #define NUMBERS "import limit wait"
-#define LISTS "answer"
+#define LIST "answer"
 #define DIGITS_MAX 15
 
 /* Return the part of the path that stands for the pattern's parameter.  It is empty if the path
@@ -54,9 +54,11 @@ static bool add(struct api_call *call, const char *name, const char *text)
     if (earlier != NULL && !json_is_array(earlier))
         return refuse(call, name, "is given twice");
     if (words_contain(FLAGS, name)) {
-        if (strcasecmp(text, "true") != 0 && strcasecmp(text, "false") != 0)
-            return refuse(call, name, "must be true or false");
-        value = json_boolean(strcasecmp(text, "true") == 0);
+        const bool is_set = strcasecmp(text, "true") == 0 || strcmp(text, "1") == 0;
+
+        if (!is_set && strcasecmp(text, "false") != 0 && strcmp(text, "0") != 0)
+            return refuse(call, name, "must be true, false, 1 or 0");
+        value = json_boolean(is_set);
     } else if (words_contain(NUMBERS, name)) {
         const size_t digits = strspn(text, "0123456789");
 
@@ -69,8 +71,7 @@ static bool add(struct api_call *call, const char *name, const char *text)
     if (earlier != NULL)
         return json_array_append_new(earlier, value) == 0;
     return json_object_set_new(call->args, name,
-                               words_contain(LISTS, name) ? json_pack("[o]", value) : value) ==
-           0;
+                               strcmp(name, LIST) == 0 ? json_pack("[o]", value) : value) == 0;
 }
 
 static bool read_path(struct api_call *call, const char *pattern, const char *path)
@@ -91,10 +92,21 @@ struct query {
     const char *allowed;
 };
 
+/* PHP and Ruby write the items of a list as name[0] or name[]. */
+static bool is_item(const char *name)
+{
+    if (strncmp(name, LIST "[", strlen(LIST "[")) != 0)
+        return false;
+    name += strlen(LIST "[");
+    return strcmp(name + strspn(name, "0123456789"), "]") == 0;
+}
+
 static bool read_argument(void *context, const char *name, const char *value)
 {
     const struct query *query = context;
 
+    if (is_item(name))
+        name = LIST;
     if (words_contain(query->allowed, name))
         return add(query->call, name, value);
     return problem_say(query->call->out, 400, "invalid-parameter",

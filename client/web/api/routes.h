@@ -26,10 +26,11 @@ enum route_kind {
     X("POST", "/imports/{import}/undo", api_undo_import, WRITE, SLOW, "time")                  \
     X("GET", "/members", api_list_members, READ, SLOW,                                         \
       "chapter country cursor expires_before kind limit search status")                        \
-    X("POST", "/members", api_save_member, WRITE, QUICK, "again")                              \
+    X("POST", "/members", api_add_member, WRITE, QUICK, "again")                               \
+    X("GET", "/members/by-external-id/{external_id}", api_get_member, READ, QUICK, "")         \
     X("PUT", "/members/by-external-id/{external_id}", api_put_member, WRITE, QUICK, "again")   \
     X("GET", "/members/{id}", api_get_member, READ, QUICK, "")                                 \
-    X("PATCH", "/members/{id}", api_save_member, WRITE, QUICK, "")                             \
+    X("PATCH", "/members/{id}", api_edit_member, WRITE, QUICK, "")                             \
     X("DELETE", "/members/{id}", api_remove_member, WRITE, QUICK, "confirm")                   \
     X("GET", "/changes", api_list_changes, READ, SLOW, "after chapter limit wait")             \
     X("GET", "/counts", api_counts, READ, QUICK, "by date")                                    \
