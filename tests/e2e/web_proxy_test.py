@@ -121,6 +121,13 @@ def use_link(client):
     return [client.token, own.split("=")[1]]
 
 
+def ask_about_a_person(client):
+    """Return the details that went through the proxy."""
+    for path in ("?search=lovelace", "/by-external-id/lovelace"):
+        check(client.request("GET", "/api/v1/members" + path)[0] == 401, path)
+    return ["lovelace"]
+
+
 def upload(client):
     """Import four megabytes."""
     rows = b"".join(b"Member %d,%s\n" % (i, b"x" * 1000) for i in range(4000))
@@ -157,6 +164,7 @@ def try_proxy(name, configure):
                         secrets += use_link(client)
                     if host == NAME:
                         refuse_upload(folder, port)
+                        secrets += ask_about_a_person(client)
                         upload(client)
                         check(f.hq.ask("counts")["memberships"] == 4000, "all rows have arrived")
             # The server is down.  A browser shows the proxy's error page, and asks for its icon.
