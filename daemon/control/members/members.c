@@ -126,14 +126,18 @@ enum status members_refuse_two(struct request *request, const uint8_t one[ID_SIZ
 enum status members_find_holder(struct request *request, struct slice fields,
                                 uint8_t out_id[ID_SIZE])
 {
+    uint8_t first[ID_SIZE];
     uint8_t second[ID_SIZE];
-    enum status status = numbers_find(request->node, fields, NULL, out_id);
+    enum status status = numbers_find(request->node, fields, NULL, first);
 
     if (status == NOT_FOUND)
         return NOT_FOUND;
-    if (status == OK && (status = numbers_find(request->node, fields, out_id, second)) == OK)
-        return members_refuse_two(request, out_id, second, "external id");
-    return status == NOT_FOUND ? OK : request_store_error(request, status);
+    if (status == OK && (status = numbers_find(request->node, fields, first, second)) == OK)
+        return members_refuse_two(request, first, second, "external id");
+    if (status != NOT_FOUND)
+        return request_store_error(request, status);
+    memcpy(out_id, first, ID_SIZE);
+    return OK;
 }
 
 static enum status find_by_external_id(struct request *request, struct store_txn *txn,
