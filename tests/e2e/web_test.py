@@ -57,7 +57,7 @@ def test_sizes():
                 found = page.request("POST", path, b"", Content_Length=str(size))[0]
                 check(found == code, "%s of %s bytes: %s" % (path, size, found))
             check(page.request("POST", "/api/status", b"2\r\n{}\r\n0\r\n\r\n", Content_Length=None,
-                               Transfer_Encoding="chunked")[0] == 411, "no size")
+                               Transfer_Encoding="chunked")[0] == 200, "chunks")
             check(page.request("GET", "/", None, X_Long="x" * 40000)[0] in (413, 431), "long headers")
             for body in (b"", b"[]", b"{", b'{"a":1,"a":2}', b"\xff" * 100, b"[" * 100000):
                 check(page.request("POST", "/api/status", body)[0] == 400, "the body %s" % body[:20])
