@@ -173,9 +173,11 @@ static enum status decode(struct parser *parser, const struct vcard_property *pr
 }
 
 /* Take the text up to an unescaped separator, without escapes and surrounding spaces.  The
- * result is valid until the next call. */
+ * result is valid until the next call.  Since version 3.0, a part of N is a list of names. */
 static struct slice take_part(struct parser *parser, struct slice *rest, int separator)
 {
+    const char *const escaped = parser->lines.is_version_2 ? ";" : "nN\\,;:\"";
+    const bool is_list = parser->last == FAMILY && !parser->lines.is_version_2;
     uint8_t *const out = parser->part.data;
     size_t size = 0;
     size_t at = 0;
@@ -185,9 +187,14 @@ static struct slice take_part(struct parser *parser, struct slice *rest, int sep
 
         if (byte == separator)
             break;
-        if (byte == '\\' && at < rest->size && memchr("nN\\,;:\"", rest->data[at], 7) != NULL) {
+        if (byte == '\\' && at < rest->size &&
+            memchr(escaped, rest->data[at], strlen(escaped)) != NULL) {
             byte = rest->data[at++];
             byte = byte == 'n' || byte == 'N' ? '\n' : byte;
+        } else if (byte == ',' && is_list) {
+            if (at < rest->size && rest->data[at] == ' ')
+                continue;
+            byte = ' ';
         }
         if (byte != '\r' && (size > 0 || (byte != ' ' && byte != '\n')))
             out[size++] = byte;
@@ -229,14 +236,16 @@ static void prefer(struct parser *parser, struct text *cell, struct text *others
 
 /* Spread the parts of N or ADR over cells.  All parts come from the same property, so that a
  * city is never paired with the country of another address. */
-static void take_parts(struct parser *parser, const enum cell *cells, size_t count, int rank)
+static void take_parts(struct parser *parser, const enum cell *cells, size_t count,
+                       const struct vcard_property *property)
 {
+    const int rank = property->rank;
     struct slice rest = slice_in(&parser->value);
     bool any = false;
     bool known = false;
 
     for (size_t i = 0; i < count; i++) {
-        any |= take_part(parser, &rest, ';').size > 0;
+        any |= take_part(parser, &rest, property->separator).size > 0;
         known |= parser->cells[cells[i]].size > 0;
     }
     if (!any || (known && rank >= parser->cells[cells[0]].rank))
@@ -246,7 +255,37 @@ static void take_parts(struct parser *parser, const enum cell *cells, size_t cou
     parser->cells[cells[0]].rank = rank;
     rest = slice_in(&parser->value);
     for (size_t i = 0; i < count; i++)
-        add(parser, &parser->cells[cells[i]], ", ", take_part(parser, &rest, ';'));
+        add(parser, &parser->cells[cells[i]], ", ",
+            take_part(parser, &rest, property->separator));
+}
+
+static void take_phone(struct parser *parser, const struct vcard_property *property,
+                       struct slice number)
+{
+    struct text *const cells = parser->cells;
+    const bool is_both = property->is_fax && property->is_voice;
+
+    prefer(parser, &cells[property->is_fax && !is_both ? FAX : PHONE], &cells[OTHER_PHONES],
+           property->rank, number);
+    if (is_both)
+        prefer(parser, &cells[FAX], NULL, VCARD_RANK_NONE, number);
+}
+
+/* Write a date whose year is only a placeholder as version 4.0 does: --MM-DD. */
+static void take_birthday(struct parser *parser, const struct vcard_property *property,
+                          struct slice date)
+{
+    char text[sizeof "--MM-DD"];
+
+    if (property->omitted_year[0] != '\0' && date.size >= 8 &&
+        memcmp(date.data, property->omitted_year, 4) == 0) {
+        const size_t dash = date.data[4] == '-' && date.size >= 10;
+
+        (void)snprintf(text, sizeof text, "--%.2s-%.2s", (const char *)date.data + 4 + dash,
+                       (const char *)date.data + 6 + 2 * dash);
+        date = slice_of_text(text);
+    }
+    prefer(parser, &parser->cells[BIRTHDAY], NULL, property->rank, date);
 }
 
 static void take_value(struct parser *parser, enum cell cell,
@@ -259,26 +298,30 @@ static void take_value(struct parser *parser, enum cell cell,
     struct slice rest = slice_in(&parser->value);
 
     if (cell == FAMILY)
-        take_parts(parser, name, sizeof name / sizeof name[0], property->rank);
+        take_parts(parser, name, sizeof name / sizeof name[0], property);
     else if (cell == STREET)
-        take_parts(parser, address, sizeof address / sizeof address[0], property->rank);
+        take_parts(parser, address, sizeof address / sizeof address[0], property);
     else if (cell == NOTES || cell == CATEGORIES)
         add(parser, &cells[cell], cell == NOTES ? "\n" : ",", take_part(parser, &rest, EOF));
     else if (cell == EMAIL)
         prefer(parser, &cells[EMAIL], &cells[OTHER_EMAILS], property->rank,
                without_scheme(take_part(parser, &rest, EOF), "mailto:"));
     else if (cell == PHONE)
-        prefer(parser, &cells[property->is_fax ? FAX : PHONE], &cells[OTHER_PHONES],
-               property->rank, without_scheme(take_part(parser, &rest, EOF), "tel:"));
+        take_phone(parser, property, without_scheme(take_part(parser, &rest, EOF), "tel:"));
+    else if (cell == BIRTHDAY)
+        take_birthday(parser, property, take_part(parser, &rest, EOF));
     else
         prefer(parser, &cells[cell], NULL, property->rank,
-               take_part(parser, &rest, cell == COMPANY ? ';' : EOF));
+               take_part(parser, &rest, cell == COMPANY ? property->separator : EOF));
 }
 
 static enum status take_property(struct parser *parser, const struct vcard_property *property)
 {
     enum status status;
 
+    if (strcmp(property->name, "VERSION") == 0)
+        parser->lines.is_version_2 =
+            memmem(property->value.data, property->value.size, "2.1", 3) != NULL;
     /* A line without a name is the rest of a value that its writer did not fold. */
     if (property->name[0] != '\0') {
         parser->last = CELL_COUNT;
@@ -369,19 +412,22 @@ static void write_row(const struct parser *parser, uint64_t line)
 static void end_card(struct parser *parser)
 {
     struct vcard_file *const file = parser->file;
-    const bool is_group = is_word(slice_in(&parser->cells[CARD_KIND]), "group");
+    const struct slice kind = slice_in(&parser->cells[CARD_KIND]);
+    const bool is_skipped = is_word(kind, "group") || is_word(kind, "location") ||
+                            is_word(kind, "device") || is_word(kind, "application");
 
     name_card(parser);
     if (parser->stream == NULL) {
-        file->groups += is_group;
-        file->contacts += !is_group;
-        for (size_t i = 0; i < COLUMN_COUNT && !is_group; i++)
+        file->groups += is_skipped;
+        file->contacts += !is_skipped;
+        for (size_t i = 0; i < COLUMN_COUNT && !is_skipped; i++)
             file->columns |= (uint32_t)(parser->cells[i].size > 0) << i;
-    } else if (!is_group) {
+    } else if (!is_skipped) {
         write_row(parser, parser->card_line);
     }
     for (size_t i = 0; i < CELL_COUNT; i++)
         parser->cells[i].size = 0;
+    parser->lines.is_version_2 = false;
 }
 
 static enum status refuse_unfinished(struct parser *parser)

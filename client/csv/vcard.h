@@ -20,7 +20,7 @@ struct vcard_file {
     /* Set by vcard_survey(). */
     uint32_t columns; /* one bit for each column that a card fills */
     uint64_t contacts;
-    uint64_t groups; /* cards that stand for a mailing list; they give no row */
+    uint64_t groups; /* cards for a mailing list, a place or a thing; they give no row */
     size_t undeclared_size;
     uint8_t
         undeclared[VCARD_UNDECLARED_SIZE]; /* values that have no CHARSET and are not UTF-8 */

@@ -6,13 +6,15 @@
 #include <string.h>
 
 #define HEAD_SIZE_MAX 1024 /* of a name with its parameters */
+#define UNIT_SEPARATOR 0x1f
 
 /* --- names and parameters ----------------------------------------------------------------- */
 
-/* Copy the text before the colon in capitals and without quotes.  Return the offset of the
- * value, or 0 if there is no colon. */
+/* Copy the text before the colon in capitals, without quotes and without spaces in parameters.
+ * Return the offset of the value, or 0 if there is no colon. */
 static size_t copy_head(struct slice line, char out[HEAD_SIZE_MAX])
 {
+    bool in_parameters = false;
     bool quoted = false;
     size_t size = 0;
 
@@ -23,9 +25,10 @@ static size_t copy_head(struct slice line, char out[HEAD_SIZE_MAX])
             out[size] = '\0';
             return at + 1;
         }
+        in_parameters |= byte == ';';
         if (byte == '"')
             quoted = !quoted;
-        else
+        else if (!in_parameters || (byte != ' ' && byte != '\t'))
             out[size++] = (char)(byte >= 'a' && byte <= 'z' ? byte - 'a' + 'A' : byte);
     }
     return 0;
@@ -43,6 +46,9 @@ static void take_parameter(const char *text, struct vcard_property *property)
         property->rank = (int)(strtoul(value, NULL, 10) % VCARD_RANK_NONE);
     else if (strcmp(value, "PREF") == 0)
         property->rank = 1;
+    else if (strncmp(text, "X-APPLE-OMIT-YEAR=", 18) == 0)
+        (void)snprintf(property->omitted_year, sizeof property->omitted_year, "%.4s", value);
+    property->is_voice |= strcmp(value, "VOICE") == 0 || strcmp(value, "CELL") == 0;
     property->is_fax |= strcmp(value, "FAX") == 0;
     property->is_quoted |= strcmp(value, "QUOTED-PRINTABLE") == 0;
     property->is_base64 |= strcmp(value, "BASE64") == 0 || strcmp(text, "ENCODING=B") == 0;
@@ -77,6 +83,19 @@ static int hex_digit(uint8_t byte)
         return byte - '0';
     byte |= 0x20;
     return byte >= 'a' && byte <= 'f' ? byte - 'a' + 10 : -1;
+}
+
+/* Keep the semicolons between parts distinct from the encoded ones, which are text.  If all are
+ * encoded, the writer has encoded the value as a whole, and they still separate its parts. */
+static void mark_parts(uint8_t *text, size_t size, struct vcard_property *property)
+{
+    if ((strcmp(property->name, "N") != 0 && strcmp(property->name, "ADR") != 0 &&
+         strcmp(property->name, "ORG") != 0) ||
+        (memmem(text, size, "=3B", 3) == NULL && memmem(text, size, "=3b", 3) == NULL))
+        return;
+    for (size_t at = 0; at < size; at++)
+        if (text[at] == ';' && (at == 0 || text[at - 1] != '\\'))
+            text[at] = property->separator = UNIT_SEPARATOR;
 }
 
 /* Decode quoted-printable text in place, and return its new size. */
@@ -136,7 +155,7 @@ static enum status append(struct vcard_lines *lines, size_t skipped,
 }
 
 /* Join a line with its continuations.  These begin with a space, or follow a quoted-printable
- * line that ends with "=". */
+ * line that ends with "=".  In version 2.1, that space is part of the value. */
 static enum status unfold(struct vcard_lines *lines, struct vcard_property *property,
                           size_t *out_value_at)
 {
@@ -163,6 +182,8 @@ static enum status unfold(struct vcard_lines *lines, struct vcard_property *prop
                 break;
         } else if (skipped == 0) {
             break;
+        } else if (lines->is_version_2 && *out_value_at != 0) {
+            skipped = 0;
         }
     } while (true);
     return status == NOT_FOUND ? OK : status;
@@ -176,8 +197,9 @@ enum status vcard_lines_next(struct vcard_lines *lines, struct vcard_property *o
     do {
         if ((status = peek(lines)) != OK)
             return status;
-        *out_property =
-            (struct vcard_property){ .line = lines->lines.piece_line, .rank = VCARD_RANK_NONE };
+        *out_property = (struct vcard_property){ .line = lines->lines.piece_line,
+                                                 .rank = VCARD_RANK_NONE,
+                                                 .separator = ';' };
         if ((status = unfold(lines, out_property, &value_at)) != OK)
             return status;
         /* DOS programs end a file with Ctrl-Z. */
@@ -185,8 +207,10 @@ enum status vcard_lines_next(struct vcard_lines *lines, struct vcard_property *o
                memchr(" \t\x1a", lines->text[lines->size - 1], 4) != NULL)
             lines->size--;
     } while (lines->size == 0);
-    if (out_property->is_quoted)
+    if (out_property->is_quoted) {
+        mark_parts(lines->text + value_at, lines->size - value_at, out_property);
         lines->size = value_at + unquote(lines->text + value_at, lines->size - value_at);
+    }
     out_property->value = slice_of(lines->text + value_at, lines->size - value_at);
     return OK;
 }

@@ -18,7 +18,10 @@ struct vcard_property {
     char name[VCARD_NAME_SIZE]; /* in capitals, without its group; "" if the line has none */
     char charset[CSV_ENCODING_NAME_SIZE]; /* or "" */
     int rank;                             /* the lowest is preferred */
+    char omitted_year[5];                 /* the year that stands for "unknown", or "" */
+    uint8_t separator;                    /* between the parts of N, ADR or ORG */
     bool is_fax;
+    bool is_voice;
     bool is_quoted; /* the value was quoted-printable */
     bool is_base64;
     bool is_cut;        /* the rest beyond VCARD_LINE_SIZE_MAX was skipped */
@@ -30,6 +33,7 @@ struct vcard_lines {
     struct csv_lines lines;
     struct csv_piece piece; /* read ahead */
     bool has_piece;
+    bool is_version_2; /* set by the caller for the lines of such a card */
     size_t size;
     uint8_t text[VCARD_LINE_SIZE_MAX];
 };

@@ -53,6 +53,41 @@ static void test_quoted_printable_and_charsets(void **state)
            "line 2: this system does not know the encoding in CHARSET");
 }
 
+static void test_encoded_semicolons(void **state)
+{
+    (void)state;
+    expect(
+        CARD("VERSION:2.1\r\nN;QUOTED-PRINTABLE:a=3bb;c;;;\r\nNOTE;QUOTED-PRINTABLE:d=3Be;f\r\n"
+             "ADR;CHARSET=SHIFT_JIS;QUOTED-PRINTABLE:;;A=3B=203\\;4;Lyon;;;\r\n"),
+        "0,name,city,notes,street\n1,\"c a;b\",Lyon,\"d;e;f\",\"A; 3;4\"\n");
+    expect(CARD("N;QUOTED-PRINTABLE:Roy=3BLuc=3B=3B\r\nORG;QUOTED-PRINTABLE:Acme=3BSales\r\n"),
+           "0,name,employer\n1,Luc Roy,Acme\n");
+}
+
+static void test_each_card_follows_its_version(void **state)
+{
+#define LINES "N:Roy,Li;Eva, Mar\r\n ie\r\nNOTE:D:\\new\r\n"
+    (void)state;
+    expect(CARD("VERSION:2.1\r\n" LINES) CARD(LINES) CARD("VERSION:4.0\r\n" LINES),
+           "0,name,notes\n1,\"Eva, Mar ie Roy,Li\",D:\\new\n7,Eva Marie Roy Li,\"D:\new\"\n"
+           "12,Eva Marie Roy Li,\"D:\new\"\n");
+    expect(CARD("N:Roy\\, Jr.;Luc\r\n"), "0,name\n1,\"Luc Roy, Jr.\"\n");
+}
+
+static void test_parameters(void **state)
+{
+    (void)state;
+    expect(CARD("FN; CHARSET = ISO-8859-1 :\xf1\r\nTEL; WORK;\tFAX :1\r\n"),
+           "0,name,fax\n1,ñ,1\n");
+    expect(CARD("FN:A\r\nTEL;TYPE=voice,fax:1\r\n")
+               CARD("FN:B\r\nTEL;FAX:2\r\nTEL;PREF;CELL;FAX:3\r\n"),
+           "0,name,phone,fax\n1,A,1,1\n5,B,3,2\n");
+    expect(CARD("BDAY;X-APPLE-OMIT-YEAR=1604:1604-04-12\r\n")
+               CARD("BDAY;X-APPLE-OMIT-YEAR=1604:16040413\r\n")
+                   CARD("BDAY;X-APPLE-OMIT-YEAR=1604:1980-04-14\r\n"),
+           "0,name,birthday\n1,,'--04-12\n4,,'--04-13\n7,,1980-04-14\n");
+}
+
 static void test_the_preferred_value_wins(void **state)
 {
     (void)state;
@@ -76,6 +111,7 @@ static void test_names_and_kinds(void **state)
                        CARD("FN:Board\r\nKIND:group\r\n"),
            "0,name,kind,employer\n1,\"Roy, Inc.\",organization,\n5,Luc "
            "Roy,,Acme\n9,Acme,organization,\n");
+    expect(CARD("FN:Room 2\r\nKIND:location\r\n") CARD("FN:A\r\n"), "0,name\n5,A\n");
     expect(CARD("FN:a@x\r\nEMAIL:a@x\r\n"), "0,name,email\n1,,a@x\n");
     expect(CARD("AGENT:\r\n" CARD("FN:Agent\r\n") "FN:A\r\n"), "0,name\n1,A\n");
     expect("\xef\xbb\xbf"
@@ -124,6 +160,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_quoted_printable_and_charsets),
+        cmocka_unit_test(test_encoded_semicolons),
+        cmocka_unit_test(test_each_card_follows_its_version),
+        cmocka_unit_test(test_parameters),
         cmocka_unit_test(test_the_preferred_value_wins),
         cmocka_unit_test(test_names_and_kinds),
         cmocka_unit_test(test_joined_files),
