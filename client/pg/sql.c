@@ -2,6 +2,10 @@
 /* sql.c - Wrap libpq's calls, and add remedies to its errors. */
 #include "client/pg/sql.h"
 
+/* A server that waits for a lock does not read.  tcp_user_timeout ends the connection if it has
+ * more data than that server's socket takes, so a pipeline stays below 32 KiB. */
+#define PIPELINE_MAX 256
+
 static const char how_to_connect[] =
     "check that the server is running and that the database and the role exist. Set PGHOST, "
     "PGDATABASE, PGUSER or PGSERVICE, and put the password in ~/.pgpass or PGPASSFILE. See man "
@@ -214,8 +218,8 @@ bool sql_ask(struct pg *pg, const char *statement, bool *out_answer)
     return result != NULL;
 }
 
-bool sql_do_each(struct pg *pg, const char *statement, const char *chapter,
-                 const uint8_t *const *ids, size_t count)
+static bool run_pipeline(struct pg *pg, const char *statement, const char *chapter,
+                         const uint8_t *const *ids, size_t count)
 {
     static const int sizes[] = { 0, ID_SIZE };
     static const int binary[] = { 0, 1 };
@@ -223,8 +227,6 @@ bool sql_do_each(struct pg *pg, const char *statement, const char *chapter,
     PGconn *connection = pg->connection;
     bool ok;
 
-    if (count == 0)
-        return true;
     ok = PQenterPipelineMode(connection) && PQsendPrepare(connection, "", statement, 2, NULL);
     for (size_t i = 0; ok && i < count; i++)
         ok = PQsendQueryPrepared(connection, "", 2, WITH(chapter, (const char *)ids[i]), sizes,
@@ -235,6 +237,16 @@ bool sql_do_each(struct pg *pg, const char *statement, const char *chapter,
         ok = take_results(pg, ok);
     PQclear(PQgetResult(connection)); /* the result of the sync */
     return PQexitPipelineMode(connection) ? ok : give_up(pg);
+}
+
+bool sql_do_each(struct pg *pg, const char *statement, const char *chapter,
+                 const uint8_t *const *ids, size_t count)
+{
+    for (size_t at = 0; at < count; at += PIPELINE_MAX)
+        if (!run_pipeline(pg, statement, chapter, ids + at,
+                          count - at < PIPELINE_MAX ? count - at : PIPELINE_MAX))
+            return false;
+    return true;
 }
 
 static bool put(struct pg *pg, const void *data, size_t size)

@@ -27,7 +27,7 @@ PGresult *sql_query(struct pg *pg, const char *statement, const char *const *par
 bool sql_do(struct pg *pg, const char *statement, const char *const *parameters);
 /* Run a query that returns one boolean. */
 bool sql_ask(struct pg *pg, const char *statement, bool *out_answer);
-/* Run the statement once per id, in one round trip.  $1 is the chapter and $2 is the id. */
+/* Run the statement once per id, in few round trips.  $1 is the chapter and $2 is the id. */
 bool sql_do_each(struct pg *pg, const char *statement, const char *chapter,
                  const uint8_t *const *ids, size_t count);
 /* Insert rows, encoded as in row.h, and empty the buffer.  target is a table with its

@@ -13,6 +13,7 @@ from pg_test import same, says
 from skips import finish, skip
 
 LEADER = "SELECT pid FROM pg_locks WHERE locktype = 'advisory'"
+ON_LOOPBACK = ("fsync=off", "listen_addresses=127.0.0.1")
 
 
 @contextlib.contextmanager
@@ -117,17 +118,48 @@ def test_failover():
         same(postgres.Database(second, "view", f.hq).column("SELECT name FROM member"), ["Ann"])
 
 
+def listen_on_loopback(server, db):
+    with open(os.path.join(server.data, "pg_hba.conf"), "a") as file:
+        file.write("host all all 127.0.0.1/32 trust\n")
+    server.tool("psql", "-Xc", "SELECT pg_reload_conf()")
+    db.env["PGHOST"] = "127.0.0.1"
+
+
+def unread_bytes(port):
+    """Count the bytes that the client with this port has sent and its server has not read."""
+    with open("/proc/net/tcp") as file:
+        rows = [line.split() for line in file]
+    return sum(int(row[4].split(":")[side], 16) for row in rows for side in (0, 1)
+               if row[1 + side].endswith(":%04X" % port))
+
+
+def test_a_lock_does_not_fill_the_connection():
+    """tcp_user_timeout would end a connection that stays full."""
+    if network.MISSING:
+        skip(network.MISSING)
+        return
+    with Federation() as f, network.inside(None), postgres.Server(ON_LOOPBACK) as server:
+        db = server.database("view", f.hq)
+        listen_on_loopback(server, db)
+        added = f.hq.apply([{"op": "put", "fields": {"name": "N %d" % n}} for n in range(2000)])
+        db.start().in_step()
+        with session(db) as send:
+            send("SELECT FROM chapterd.record FOR SHARE \\g /dev/null\n")
+            f.hq.apply([{"op": "remove", "id": member["id"]} for member in added])
+            is_blocked(db)
+            port = db.psql(f"SELECT client_port FROM pg_stat_activity WHERE pid = {leader(db)}")
+            unread = unread_bytes(int(port.stdout))
+            check(0 < unread < 32768, "%d bytes wait for the server" % unread)
+        same(db.in_step().column("SELECT count(*) FROM member"), [0])
+
+
 def test_a_server_vanishes():
     if network.MISSING:
         skip(network.MISSING)
         return
-    settings = ("fsync=off", "listen_addresses=127.0.0.1")
-    with Federation() as f, network.inside(None), postgres.Server(settings) as server:
-        with open(os.path.join(server.data, "pg_hba.conf"), "a") as file:
-            file.write("host all all 127.0.0.1/32 trust\n")
-        server.tool("psql", "-Xc", "SELECT pg_reload_conf()")
+    with Federation() as f, network.inside(None), postgres.Server(ON_LOOPBACK) as server:
         db = server.database("view", f.hq)
-        db.env["PGHOST"] = "127.0.0.1"
+        listen_on_loopback(server, db)
         db.start().logs("is in sync")
         network.ip("link set lo down")
         f.hq.add(name="Ann")
@@ -140,4 +172,5 @@ def test_a_server_vanishes():
 if __name__ == "__main__":
     if not postgres.available():
         finish()
-    main(test_limits_and_locks, test_failover, test_a_server_vanishes)
+    main(test_limits_and_locks, test_failover, test_a_lock_does_not_fill_the_connection,
+         test_a_server_vanishes)
