@@ -11,6 +11,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -28,6 +29,7 @@
 #define QUEUED_MAX (2 * CONTROL_REQUESTS_MAX + 1)
 
 enum { FLAG_MORE = 1, FLAG_LONG = 2, FLAG_COMMAND = 4 };
+enum { OLD_REQ = 3, OLD_DEALER = 5, OLD_ROUTER = 6 }; /* socket types in version 2.0 */
 
 #define BYTES(literal) slice_of((literal), sizeof(literal) - 1)
 #define READY(type) BYTES("\4\51\5READY\13Socket-Type\0\0\0\6" type "\10Identity\0\0\0\0")
@@ -83,7 +85,8 @@ void zmtp_flush(struct zmtp *zmtp)
 
 static enum status send_frame(struct zmtp *zmtp, unsigned flags, struct slice body)
 {
-    const size_t header = body.size > UINT8_MAX ? HEADER_SIZE_MAX : 2;
+    const size_t lead = zmtp->has_delimiter && flags == 0 ? 2 : 0;
+    const size_t header = lead + (body.size > UINT8_MAX ? HEADER_SIZE_MAX : 2);
     struct zmtp_frame *frame;
 
     if (zmtp->queued == QUEUED_MAX)
@@ -91,8 +94,9 @@ static enum status send_frame(struct zmtp *zmtp, unsigned flags, struct slice bo
     if ((frame = malloc(sizeof *frame + header + body.size)) == NULL)
         return NO_MEMORY;
     *frame = (struct zmtp_frame){ .size = header + body.size };
-    frame->bytes[0] = (uint8_t)(header == 2 ? flags : flags | FLAG_LONG);
-    for (size_t i = 1; i < header; i++)
+    memcpy(frame->bytes, (const uint8_t[]){ FLAG_MORE, 0 }, lead);
+    frame->bytes[lead] = (uint8_t)(body.size > UINT8_MAX ? flags | FLAG_LONG : flags);
+    for (size_t i = lead + 1; i < header; i++)
         frame->bytes[i] = (uint8_t)((uint64_t)body.size >> 8 * (header - 1 - i));
     if (body.size > 0)
         memcpy(frame->bytes + header, body.data, body.size);
@@ -132,8 +136,13 @@ static enum status parse_greeting(struct zmtp *zmtp, struct slice input, size_t 
     if (!is_old &&
         memcmp(input.data + MECHANISM_AT, greeting + MECHANISM_AT, MECHANISM_SIZE) != 0)
         return INVALID;
+    const uint8_t old_type = input.data[OLD_GREETING_SIZE - 1];
+
     if (!is_old)
         write_handshake(zmtp, zmtp->is_router ? READY("ROUTER") : READY("DEALER"));
+    else if (old_type != OLD_REQ && old_type != OLD_DEALER && old_type != OLD_ROUTER)
+        return INVALID;
+    zmtp->has_delimiter = is_old && old_type == OLD_REQ;
     zmtp->stage = is_old ? ZMTP_OPEN : ZMTP_READY;
     zmtp->skips_frame = is_old;
     zmtp->at += *needed;
@@ -168,16 +177,51 @@ static void answer_ping(struct zmtp *zmtp, struct slice ping)
     (void)send_frame(zmtp, FLAG_COMMAND, slice_of(pong, 5 + ping.size - PING_SIZE));
 }
 
+/* Find the socket type among the properties of READY: name size 1, name, value size 4, value.
+ * Take a peer that names none for a DEALER. */
+static struct slice socket_type(struct slice ready)
+{
+    static const char name[] = "\13Socket-Type";
+    size_t at = sizeof "READY";
+
+    while (at < ready.size && ready.size - at >= 5u + ready.data[at]) {
+        const size_t value_at = at + 5 + ready.data[at];
+        size_t size = 0;
+
+        for (size_t i = value_at - 4; i < value_at; i++)
+            size = size << 8 | ready.data[i];
+        if (size > ready.size - value_at)
+            return SLICE_NONE;
+        if (strncasecmp((const char *)ready.data + at, name, sizeof name - 1) == 0)
+            return slice_of(ready.data + value_at, size);
+        at = value_at + size;
+    }
+    return BYTES("DEALER");
+}
+
+/* Accept the socket types that are legal peers of a ROUTER. */
+static bool accept_type(struct zmtp *zmtp, struct slice type)
+{
+    zmtp->has_delimiter = slice_is_text(type, "REQ");
+    if (zmtp->has_delimiter || slice_is_text(type, "DEALER") || slice_is_text(type, "ROUTER"))
+        return true;
+    write_handshake(zmtp, BYTES("\4\32\5ERROR\23use a DEALER socket"));
+    return false;
+}
+
 /* Handle and consume a frame that is not a message for the caller. */
 static enum status take_other(struct zmtp *zmtp, unsigned flags, struct slice body)
 {
     if (zmtp->stage == ZMTP_READY) {
-        if (!slice_begins(body, BYTES("\5READY")))
+        if (!slice_begins(body, BYTES("\5READY")) ||
+            (zmtp->is_router && !accept_type(zmtp, socket_type(body))))
             return INVALID;
         zmtp->stage = ZMTP_OPEN;
         zmtp_flush(zmtp);
     } else if (!(flags & FLAG_COMMAND)) {
-        zmtp->skips_frame = flags & FLAG_MORE;
+        const bool is_delimiter = zmtp->has_delimiter && !zmtp->skips_frame && body.size == 0;
+
+        zmtp->skips_frame = (flags & FLAG_MORE) && !is_delimiter;
     } else if (slice_begins(body, BYTES("\4PING"))) {
         answer_ping(zmtp, body);
     }

@@ -17,6 +17,7 @@ enum zmtp_stage { ZMTP_VERSION, ZMTP_GREETING, ZMTP_READY, ZMTP_OPEN };
 struct zmtp {
     int fd; /* -1 if closed */
     bool is_router;
+    bool has_delimiter;    /* the peer is a REQ socket, whose messages follow an empty frame */
     enum zmtp_stage stage; /* what the peer must send next */
     bool skips_frame;      /* the next frame is not a message of its own */
     uint8_t *input;        /* the bytes from `at` to `end` are unconsumed */

@@ -391,7 +391,8 @@ static void test_control_round_trip(void **state)
     assert_int_equal(stat(place.path, &found), 0);
     assert_int_equal(found.st_mode & 07777, 0660);
     client = control_client(ZMQ_DEALER, place.path);
-    wrong = control_client(ZMQ_REQ, place.path); /* its delimiter makes two frames */
+    wrong = control_client(ZMQ_DEALER, place.path);
+    assert_int_equal(zmq_send(wrong.socket, "", 0, ZMQ_SNDMORE), 0);
     assert_int_equal(zmq_send(wrong.socket, "status", 6, 0), 6);
     assert_int_equal(zmq_send(client.socket, "status", 6, 0), 6);
     await(world, end, TRANSPORT_CONTROL, 1);
@@ -407,6 +408,15 @@ static void test_control_round_trip(void **state)
     pump_for(world, SILENCE_MS);
     assert_int_equal(end->count[TRANSPORT_CONTROL], 1);
     stranger_close(&wrong);
+    stranger_close(&client);
+    client = control_client(ZMQ_REQ, place.path);
+    assert_int_equal(zmq_send(client.socket, "version", 7, 0), 7);
+    await(world, end, TRANSPORT_CONTROL, 2);
+    assert_true(slice_is_text(got->data, "version"));
+    assert_int_equal(transport_send(end->transport, got->link, slice_of(reply, sizeof reply)),
+                     OK);
+    assert_int_equal(stranger_receive(world, &client, buffer, sizeof buffer, PATIENCE_MS),
+                     sizeof reply);
     stranger_close(&client);
     pump_for(world, SILENCE_MS);
     send_text(end, got->link, "to a client that left");

@@ -112,6 +112,32 @@ static void test_version_2(void **state)
     assert_true(slice_equal(answer(), BYTES(SIGNATURE "\3\6\0\0\0\2ok")));
 }
 
+static void test_a_req_socket(void **state)
+{
+    assert_int_equal(feed(slice_of(greeting, sizeof greeting)), AGAIN);
+    (void)answer();
+    assert_int_equal(feed(BYTES("\4\46\5READY\10Identity\0\0\0\0\13socket-type\0\0\0\3REQ"
+                                "\1\1a\1\0\0\1b\1\0\0\2hi")),
+                     OK);
+    assert_true(slice_equal(message, BYTES("hi")));
+    assert_int_equal(zmtp_send(&router, BYTES("ok")), OK);
+    assert_true(slice_equal(answer(), BYTES("\1\0\0\2ok")));
+    close_pair(state);
+    open_pair(state);
+    assert_int_equal(feed(BYTES(SIGNATURE "\1\3\0\0\1\0\0\2hi")), OK);
+}
+
+static void test_a_wrong_socket_type(void **state)
+{
+    assert_int_equal(feed(slice_of(greeting, sizeof greeting)), AGAIN);
+    (void)answer();
+    assert_int_equal(feed(BYTES("\4\31\5READY\13Socket-Type\0\0\0\3PUB")), INVALID);
+    assert_true(slice_equal(answer(), BYTES("\4\32\5ERROR\23use a DEALER socket")));
+    close_pair(state);
+    open_pair(state);
+    assert_int_equal(feed(BYTES(SIGNATURE "\1\1")), INVALID);
+}
+
 static void test_a_wrong_handshake(void **state)
 {
     static const uint8_t plain[64] = SIGNATURE "\3\0PLAIN";
@@ -158,6 +184,8 @@ int main(void)
         TEST(test_messages_of_every_size),
         TEST(test_pings_are_answered_and_other_frames_dropped),
         TEST(test_version_2),
+        TEST(test_a_req_socket),
+        TEST(test_a_wrong_socket_type),
         TEST(test_a_wrong_handshake),
         TEST(test_limits),
         TEST(test_the_last_message_of_a_peer_that_has_gone),
