@@ -390,7 +390,7 @@ class Course:
         victim.strike.disarm()
         copies = []
         if victim.gone():
-            copies = glob.glob(os.path.join(self.node.dir, "db.tmp-*"))
+            copies = glob.glob(os.path.join(self.node.dir, "db", "db.tmp-*"))
             victim.start()
         check(victim.until(victim.answers, "it answers after the start"), self.died())
         check(not any(map(os.path.exists, copies)), "a start leaves an unfinished copy")

@@ -252,7 +252,7 @@ def test_compact():
         fr.kill()
         fr.start()
         f.agree()
-        check(not [n for n in os.listdir(fr.dir) if n.startswith("db.tmp")], "no leftover")
+        check(not [n for n in os.listdir(fr.dir + "/db") if n.startswith("db.tmp")], "no leftover")
 
 
 def test_the_old_file_stays_whole_for_others():

@@ -53,17 +53,24 @@ static bool holds(const struct place *place, const char *text)
     return found;
 }
 
-static bool leftover(const struct place *place)
+static bool has_copy(const struct place *place, const char *folder)
 {
-    DIR *directory = opendir(place->dir);
     const struct dirent *entry;
     bool found = false;
+    char path[256];
+    DIR *directory;
 
-    assert_non_null(directory);
+    (void)snprintf(path, sizeof path, "%s/%s", place->dir, folder);
+    assert_non_null(directory = opendir(path));
     while ((entry = readdir(directory)) != NULL)
         found |= strncmp(entry->d_name, TEMPORARY_NAME, strlen(TEMPORARY_NAME)) == 0;
     closedir(directory);
     return found;
+}
+
+static bool leftover(const struct place *place)
+{
+    return has_copy(place, "db") || has_copy(place, ".");
 }
 
 static void private_of(struct place *place, uint64_t n, const char *text)
@@ -185,24 +192,38 @@ static void a_failure_makes_no_copy_of_it(void **state)
 }
 
 /* A crash left the copy half made. */
-static void a_leftover_is_removed(void **state)
+static void leave_copy(const struct place *place, const char *folder)
 {
-    struct place *place = *state;
     char path[256];
     FILE *file;
 
-    failing = NULL;
-    fill(place);
-    (void)snprintf(path, sizeof path, "%s/" TEMPORARY_NAME "abcdef", place->dir);
+    (void)snprintf(path, sizeof path, "%s/%s/" TEMPORARY_NAME "abcdef", place->dir, folder);
     assert_int_equal(mkdir(path, 0700), 0);
-    (void)snprintf(path, sizeof path, "%s/" TEMPORARY_NAME "abcdef/data.mdb", place->dir);
+    (void)snprintf(path, sizeof path, "%s/%s/" TEMPORARY_NAME "abcdef/data.mdb", place->dir,
+                   folder);
     assert_non_null(file = fopen(path, "wb"));
     assert_int_equal(fwrite(CANARY, 1, sizeof CANARY, file), sizeof CANARY);
     fclose(file);
-    assert_true(leftover(place));
-    assert_ok(compact_at_once(place));
-    assert_false(leftover(place));
-    assert_whole(place);
+    assert_true(has_copy(place, folder));
+}
+
+/* Earlier versions left theirs next to the store. */
+static void a_leftover_is_removed(void **state)
+{
+    struct place *place = *state;
+
+    failing = NULL;
+    fill(place);
+    for (int at_start = 0; at_start < 2; at_start++) {
+        leave_copy(place, "db");
+        leave_copy(place, ".");
+        if (at_start)
+            store_compact_clean(place->dir);
+        else
+            assert_ok(compact_at_once(place));
+        assert_false(leftover(place));
+        assert_whole(place);
+    }
 }
 
 /* --- while the store is in use ------------------------------------------------------------ */
@@ -216,6 +237,7 @@ static struct store_copy *begin(struct place *place)
     failing = NULL;
     fill(place);
     assert_ok(store_compact_begin(place->store, place->dir, &copy));
+    assert_true(has_copy(place, "db") && !has_copy(place, ".")); /* the units hide only db */
     return copy;
 }
 

@@ -9,7 +9,8 @@
  * The copy advances table by table, in key order. Meanwhile table.c lists the keys that are
  * written. Each step first reads those keys again, if the copy has passed them. It finds only
  * committed values, so a turn that was rolled back needs no special treatment. Until the copy
- * is renamed, nothing depends on it.
+ * is renamed, nothing depends on it. It is made inside DIR/db, which the systemd units hide
+ * from the daemon's clients.
  *
  * table.c shows deferred writes as if they were merged, so the copy gets no journal. */
 #include "daemon/io/store/compact.h"
@@ -43,6 +44,7 @@
 struct store_copy {
     struct store *store;
     const char *dir;
+    char db[PATH_MAX];   /* the store's directory */
     char path[PATH_MAX]; /* the temporary directory */
     int fd;              /* the copy's data file; after the replacement, the old one */
     struct filler filler;
@@ -61,6 +63,18 @@ static enum status checked(struct store_copy *copy, enum status status)
 
 /* --- beginning and end -------------------------------------------------------------------- */
 
+/* Earlier versions made the copy next to DIR/db. */
+static enum status remove_copies(const char *dir)
+{
+    const enum status beside = temporary_remove(dir);
+    char db[PATH_MAX];
+    enum status status;
+
+    if ((status = file_path(db, dir, "db")) != OK || (status = temporary_remove(db)) != OK)
+        return status;
+    return beside;
+}
+
 static enum status open_files(struct store_copy *copy)
 {
     const uint64_t map_size = copy->store->map_pages * copy->store->page_size;
@@ -68,8 +82,9 @@ static enum status open_files(struct store_copy *copy)
     enum status status;
 
     /* An earlier copy that cannot be removed would keep the deleted data. */
-    if ((status = temporary_remove(copy->dir)) != OK ||
-        (status = temporary_make(copy->dir, copy->path)) != OK ||
+    if ((status = remove_copies(copy->dir)) != OK ||
+        (status = file_path(copy->db, copy->dir, "db")) != OK ||
+        (status = temporary_make(copy->db, copy->path)) != OK ||
         (status = filler_open(copy->path, map_size, &copy->filler)) != OK ||
         (status = file_path(data, copy->path, "data.mdb")) != OK)
         return checked(copy, status);
@@ -105,7 +120,7 @@ void store_compact_close(struct store_copy **copy)
     (*copy)->store->written = NULL;
     mp_writer_done(&(*copy)->written);
     filler_close(&(*copy)->filler);
-    temporary_remove((*copy)->dir);
+    remove_copies((*copy)->dir);
     file_close_deleted((*copy)->fd);
     free(*copy);
     *copy = NULL;
@@ -113,7 +128,7 @@ void store_compact_close(struct store_copy **copy)
 
 void store_compact_clean(const char *dir)
 {
-    temporary_remove(dir);
+    remove_copies(dir);
 }
 
 /* --- copying ------------------------------------------------------------------------------ */
@@ -278,12 +293,11 @@ static enum status put_in_place(struct store_copy *copy)
 {
     struct store *store = copy->store;
     const int old_fd = store->watch_fd;
-    char path[PATH_MAX];
+    const char *const path = copy->db;
     char data[PATH_MAX];
     enum status status;
 
-    if ((status = file_path(path, copy->dir, "db")) != OK ||
-        (status = file_path(data, path, "data.mdb")) != OK ||
+    if ((status = file_path(data, path, "data.mdb")) != OK ||
         (status = move_file(copy->path, path, "lock.mdb")) != OK)
         return status;
     if ((status = move_file(copy->path, path, "data.mdb")) == OK) {

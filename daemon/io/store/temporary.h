@@ -11,7 +11,7 @@
 #include <limits.h>
 
 #define TEMPORARY_NAME "db.tmp-" /* followed by six random characters */
-/* Create a temporary directory next to DIR/db, after removing any that a crash left behind. */
+/* Create a temporary directory in `dir`, after removing any that a crash left behind. */
 enum status temporary_make(const char *dir, char out_path[PATH_MAX]) MUST_CHECK;
 enum status temporary_remove(const char *dir); /* removes all of them */
 
