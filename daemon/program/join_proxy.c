@@ -3,10 +3,10 @@
 #include "daemon/program/join_proxy.h"
 
 #include "daemon/io/file.h"
-#include "daemon/io/proxy/bypass.h"
 #include "daemon/program/command.h"
 #include "daemon/program/config.h"
 #include "daemon/program/proxy_settings.h"
+#include "proto/proxy_bypass.h"
 #include "proto/token.h"
 #include "proto/trouble.h"
 #include "proto/words.h"
@@ -66,9 +66,9 @@ static void add_bypass(char setting[SETTING_TEXT_SIZE], const char *list)
         const size_t size = strcspn(list, PROXY_BYPASS_SEPARATORS);
         const size_t used = strlen(setting);
 
-        if (strspn(list, PROXY_BYPASS_CHARACTERS) != size)
+        if (!proxy_bypass_is_entry(list, size))
             command_note("An entry of no_proxy is ignored, because it is not a host, a domain "
-                         "or a network such as 10.0.0.0/8.");
+                         "or a network such as 10.0.0.0/8. An entry cannot have a port.");
         else if (used + 1 + size < SETTING_TEXT_SIZE)
             (void)snprintf(setting + used, SETTING_TEXT_SIZE - used, "%s%.*s",
                            used > 0 ? "," : "", (int)size, list);

@@ -3,8 +3,8 @@
  *
  * Only config.c uses zconfig, so this file can be tested on its own. */
 #include "daemon/program/settings.h"
-#include "daemon/io/proxy/bypass.h"
 #include "daemon/turn/log.h"
+#include "proto/proxy_bypass.h"
 #include "proto/size.h"
 #include "proto/token.h"
 #include "proto/words.h"

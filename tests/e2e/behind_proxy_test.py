@@ -104,9 +104,10 @@ def test_http_proxy_from_the_environment():
         conf = write(os.path.join(f.dir, "ml", "chapterd.conf"), 'history_days = 99\nproxy = ""')
         ml, said = f.join_through("ml", https_proxy="%s@%s/" % (ENCODED, proxy.address),
                                   HTTPS_PROXY="http://127.0.0.1:1", ALL_PROXY="127.0.0.1:1",
-                                  no_proxy="*.example.org, 10.0.0.0/8,192.168.*")
+                                  no_proxy="*.example.org, 10.0.0.0/8,192.168.*,[::2]:443,"
+                                  "%s:443,10.0.0.0/33" % HQ)
         check("Using the proxy %s from https_proxy" % proxy.url in said, said)
-        check("port 444" not in said and "An entry of no_proxy is ignored" in said, said)
+        check("port 444" not in said and said.count("An entry of no_proxy is ignored") == 4, said)
         check(read(conf) == 'history_days = 99\nproxy = "%s"\n' % proxy.url +
               'proxy_credentials = "proxy-credentials"\n'
               'no_proxy = "localhost,127.0.0.0/8,::1,example.org,10.0.0.0/8"\n', read(conf))

@@ -4,8 +4,8 @@
  * Each also reads seeded mutations of its examples. */
 #include "tests/store/store_fixture.h"
 
-#include "daemon/io/proxy/bypass.h"
 #include "daemon/io/proxy/handshake.h"
+#include "proto/proxy_bypass.h"
 #include "proto/trouble.h"
 
 #include <sys/socket.h>

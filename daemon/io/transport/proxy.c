@@ -2,8 +2,8 @@
 /* proxy.c - Hold the proxy of the process, and limit the attempts to log in to it. */
 #include "daemon/io/transport/proxy.h"
 
-#include "daemon/io/proxy/bypass.h"
 #include "daemon/io/proxy/handshake.h"
+#include "proto/proxy_bypass.h"
 
 #include <czmq.h>
 #include <poll.h>

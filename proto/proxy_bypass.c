@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* bypass.c - Match a host against the entries of a no_proxy list. */
-#include "daemon/io/proxy/bypass.h"
+/* proxy_bypass.c - Match a host against the entries of a no_proxy list. */
+#include "proto/proxy_bypass.h"
 
 #include "chapterd/limits.h"
 
@@ -24,10 +24,10 @@ static unsigned parse_ip(const char *text, uint8_t out_bytes[16])
     return inet_pton(AF_INET, text, out_bytes + 12) == 1 ? V4_BITS : 0;
 }
 
-static bool network_matches(char *entry, const uint8_t host[16])
+/* Parse ADDRESS[/BITS], and overwrite the entry. The bits count from the start of IPv6. */
+static bool parse_network(char *entry, uint8_t out_network[16], unsigned long *out_bits)
 {
     char *slash = strchr(entry, '/');
-    uint8_t network[16];
     unsigned long bits;
     unsigned width;
     char *end;
@@ -38,13 +38,21 @@ static bool network_matches(char *entry, const uint8_t host[16])
         entry[strlen(entry) - 1] = '\0';
         entry++;
     }
-    if ((bits = width = parse_ip(entry, network)) == 0)
+    if ((bits = width = parse_ip(entry, out_network)) == 0)
         return false;
     if (slash != NULL &&
         ((bits = strtoul(slash + 1, &end, 10)) > width || end == slash + 1 || *end != '\0'))
         return false;
-    bits += V6_BITS - width;
-    return memcmp(network, host, bits / 8) == 0 &&
+    *out_bits = bits + V6_BITS - width;
+    return true;
+}
+
+static bool network_matches(char *entry, const uint8_t host[16])
+{
+    uint8_t network[16];
+    unsigned long bits;
+
+    return parse_network(entry, network, &bits) && memcmp(network, host, bits / 8) == 0 &&
            (bits % 8 == 0 || (network[bits / 8] ^ host[bits / 8]) >> (8 - bits % 8) == 0);
 }
 
@@ -85,4 +93,15 @@ bool proxy_bypass_matches(const char *list, const char *host)
         list += size;
     }
     return false;
+}
+
+bool proxy_bypass_is_entry(const char *text, size_t size)
+{
+    char entry[ADDRESS_SIZE];
+    uint8_t network[16];
+    unsigned long bits;
+
+    return snprintf(entry, sizeof entry, "%.*s", (int)size, text) < ADDRESS_SIZE &&
+           strspn(entry, PROXY_BYPASS_CHARACTERS) == size &&
+           (strpbrk(entry, ":/[]") == NULL || parse_network(entry, network, &bits));
 }
