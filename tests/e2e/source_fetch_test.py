@@ -3,10 +3,12 @@
 
 import base64
 import gzip
+import json
 import os
 import re
 import shutil
 import subprocess
+import tempfile
 from unittest import mock
 
 from federation import BIN, Federation, check, free_port_pair, main
@@ -20,6 +22,7 @@ LIST = list_of(people(20))
 SIZE_MAX = 64 << 20
 LONG_AGO = "Sat, 01 Jan 2022 00:00:00 GMT"
 OWNER = 2001
+FETCH = BIN + "/../libexec/chapterd/chapterd-fetch"
 
 
 def write(f, name, data):
@@ -67,6 +70,8 @@ def test_limits_and_cut_downloads():
         for detail, body, answer in (
                 ("cut short", LIST, {"Content_Length": len(LIST) + 50}),
                 ("cut short", LIST[:-3], {"Content_Length": None}),
+                ("cut short", LIST[:-3], {"Content_Length": "9" * 20}),
+                ("with br", LIST, {"Content_Encoding": "BR"}),
                 ("cut short", b"%x\r\n%s\r\n" % (len(LIST), LIST),
                  {"Content_Length": None, "Transfer_Encoding": "chunked"}),
                 ("cut short", packed[:-10], {"Content_Encoding": "gzip"}),
@@ -85,6 +90,47 @@ def test_limits_and_cut_downloads():
         server.open.clear()
         f.hq.ctl("source", "set", server.link, "--timeout", "1s")
         stops(f.hq, "unreadable", detail="time limit")
+
+
+def fetch(location, options=(), **settings):
+    """Run chapterd-fetch by itself, check that it delivers LIST, and return its result."""
+    job = {"location": location, "directory": "/", "uid": os.geteuid(), "settings": settings,
+           "options": {"timeout_seconds": 60, **dict(options)}}
+    with tempfile.NamedTemporaryFile() as copy:
+        done = subprocess.run(
+            ["sh", "-c", 'exec "$0" 3>"$1"', FETCH, copy.name],
+            input=json.dumps(job), capture_output=True, text=True)
+        check(done.returncode == 0 and copy.read() == LIST, done)
+    return json.loads(done.stdout)
+
+
+def test_what_servers_send():
+    with ListServer() as server:
+        for body, answer in ((gzip.compress(LIST), {"Content_Encoding": "X-Gzip"}),
+                             (LIST, {"Content_Encoding": "UTF-8"}), (LIST, {"status": 203})):
+            server.serve(body, **answer)
+            check("saved" not in fetch(server.link), "a date that the server did not give")
+        for value, charset in (("text/csv; charset=windows-1254", "windows-1254"),
+                               ('text/csv;header=present; Charset="KOI8-R"; a=b', "KOI8-R"),
+                               ("text/csv; x-charset=a", None), ("text/csv; charset=", None),
+                               ("text/csv; charset=a//IGNORE", None), (None, None),
+                               ("text/csv; charset=" + "a" * 41, None)):
+            server.serve(LIST, Content_Type=value)
+            check(fetch(server.link).get("charset") == charset, value)
+        server.serve(status=302, Location=server.link + "/a b%2Fc.csv?d=e f&g=%2B",
+                     Last_Modified="Mon, 01 Jan 2024 00:00:00 GMT")
+        server.serve(LIST, path=PATH + "/a%20b%2Fc.csv?d=e+f&g=%2B", Last_Modified=LONG_AGO)
+        check(fetch(server.link)["saved"] == 1640995200, "the date is the list's")
+
+
+def test_no_proxy_applies_to_each_redirect():
+    with ListServer() as server, ListServer() as proxy:
+        inside = server.link.replace("127.0.0.1", "localhost")
+        proxy.serve(status=302, path=inside, Location=server.link)
+        proxy.serve(status=502, path=server.link)
+        for entry in "127.0.0.1", "[::ffff:127.0.0.1]", "::ffff:0:0/96":
+            fetch(inside, proxy="http://127.0.0.1:%d" % proxy.server_port, no_proxy=entry)
+        check(len(proxy.requests) == len(server.requests) == 3, "one request goes each way")
 
 
 def test_conditional_requests():
@@ -121,6 +167,9 @@ def test_credentials_stay_with_their_server():
         check(sent == [(basic, "k3y-canary", None, None), (basic, "k3y-canary", "guest=1", None),
                        (None,) * 4], sent)
         check(not f.files_contain("hq", "k3y-canary"), "the daemon has the credentials")
+        fetch(server.link, {"credentials": write(f, "login", b"Cookie: a=1\ncookie: b=2\n")})
+        sent = [r.get_all("Cookie") for r in server.requests[2:] + other.requests[1:]]
+        check(sent == [["a=1; b=2"], ["guest=1; a=1; b=2"], None], sent)
 
 
 def test_https_and_proxies():
@@ -139,7 +188,7 @@ def test_https_and_proxies():
             target = "127.0.0.1", server.server_port
             for scheme in "http", "socks5":
                 with ForwardProxy(scheme, {target: server.server_port}, "ann:1%41") as proxy:
-                    write(f, "hq/proxy-login", b"ann:1%41\n")
+                    write(f, "hq/proxy-login", b"\nann:1%41\n")
                     settings = 'proxy = "%s"\nproxy_credentials = proxy-login\n' % proxy.url
                     f.hq.options = ["--config", write(f, "chapterd.conf", settings.encode())]
                     f.hq.stop()
@@ -190,6 +239,20 @@ def test_files_that_the_timer_cannot_read():
         runs(f.hq, added=20)
 
 
+def test_a_mounted_file_is_replaced():
+    if os.geteuid() != 0:
+        return skip("mounting needs root")
+    with Federation() as f:
+        path, mounted = write(f, "list.csv", LIST), write(f, "mounted.csv", b"")
+        f.hq.ctl("source", "set", mounted)
+        shell = subprocess.run(
+            ["unshare", "--mount", "sh", "-ec", 'mount --bind "$2" "$3"; "$0" -s "$1" source run; '
+             'mv "$4" "$2"; "$0" -s "$1" source run', BIN + "/chapterctl", f.hq.socket, path,
+             mounted, write(f, "new.csv", list_of(people(21)))], capture_output=True, text=True)
+        check("20 added" in shell.stdout and "Mount its directory" in shell.stderr, shell)
+        check(shown(f.hq)["state"] == "stopped", "the old list counts as fresh")
+
+
 def test_the_guides_recipe():
     nginx = shutil.which("nginx", path=os.environ["PATH"] + ":/usr/sbin")
     if nginx is None or shutil.which("openssl") is None:
@@ -228,6 +291,7 @@ def test_the_guides_recipe():
 
 if __name__ == "__main__":
     main(test_mistakes_keep_the_old_source, test_limits_and_cut_downloads,
+         test_what_servers_send, test_no_proxy_applies_to_each_redirect,
          test_conditional_requests, test_credentials_stay_with_their_server,
          test_https_and_proxies, test_files, test_files_that_the_timer_cannot_read,
-         test_the_guides_recipe)
+         test_a_mounted_file_is_replaced, test_the_guides_recipe)

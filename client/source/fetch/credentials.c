@@ -4,12 +4,15 @@
 
 #include <sodium.h>
 #include <string.h>
+#include <strings.h>
 #include <unistd.h>
 
 #include "client/source/fetch/job.h"
+#include "proto/proxy_credentials.h"
 
 #define TEXT_SIZE 16384
 #define BASIC "Authorization: Basic "
+#define COOKIE "Cookie: "
 #define LINE_ENDS "\r\n"
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
@@ -33,8 +36,10 @@ static char *read_text(const char *path, char out[TEXT_SIZE])
 }
 
 /* A login becomes a header too, because libcurl would copy it into the links of redirects. */
-struct curl_slist *credentials_read(const char *path)
+struct credentials credentials_read(const char *path)
 {
+    static char cookies[TEXT_SIZE];
+    char *end = cookies;
     char basic[2 * TEXT_SIZE] = BASIC;
     char *const login = basic + strlen(BASIC);
     struct curl_slist *headers = NULL;
@@ -42,7 +47,7 @@ struct curl_slist *credentials_read(const char *path)
     char *rest;
 
     if (path[0] == '\0')
-        return NULL;
+        return (struct credentials){ 0 };
     for (char *line = strtok_r(read_text(path, text), LINE_ENDS, &rest); line != NULL;
          line = strtok_r(NULL, LINE_ENDS, &rest)) {
         const char *colon = strchr(line, ':');
@@ -52,28 +57,34 @@ struct curl_slist *credentials_read(const char *path)
         if (colon[1] != ' ')
             (void)sodium_bin2base64(login, sizeof basic - strlen(BASIC), (const uint8_t *)line,
                                     strlen(line), sodium_base64_VARIANT_ORIGINAL);
-        if ((headers = curl_slist_append(headers, colon[1] == ' ' ? line : basic)) == NULL)
+        if (strncasecmp(line, COOKIE, strlen(COOKIE)) == 0)
+            end = stpcpy(stpcpy(end, end == cookies ? "" : "; "), line + strlen(COOKIE));
+        else if ((headers = curl_slist_append(headers, colon[1] == ' ' ? line : basic)) == NULL)
             job_fail("out of memory");
     }
-    if (headers == NULL)
+    if (headers == NULL && end == cookies)
         fail_format(path);
-    return headers;
+    return (struct credentials){ headers, end == cookies ? NULL : cookies };
 }
 
 /* libcurl URL-decodes this login. */
 void credentials_use_for_proxy(CURL *curl, const char *path)
 {
-    char escaped[3 * TEXT_SIZE];
-    char text[TEXT_SIZE];
+    struct proxy_credentials login;
+    const char *wrong = proxy_credentials_read(path, &login);
+    char text[2 * PROXY_SECRET_SIZE];
+    char escaped[3 * sizeof text];
     char *end = escaped;
 
-    for (const char *at = read_text(path, text); strchr(LINE_ENDS, *at) == NULL; at++) {
+    if (wrong != NULL)
+        job_fail("the proxy's credentials in %s cannot be used: %s", path, wrong);
+    (void)snprintf(text, sizeof text, "%s:%s", login.user, login.password);
+    for (const char *at = text; *at != '\0'; at++) {
         *end++ = *at;
         if (*at == '%')
             end = stpcpy(end, "25");
     }
     *end = '\0';
-    if (strchr(escaped, ':') == NULL ||
-        curl_easy_setopt(curl, CURLOPT_PROXYUSERPWD, escaped) != CURLE_OK)
-        job_fail("%s must have one line USER:PASSWORD", path);
+    if (curl_easy_setopt(curl, CURLOPT_PROXYUSERPWD, escaped) != CURLE_OK)
+        job_fail("out of memory");
 }

@@ -5,9 +5,13 @@
 
 #include <curl/curl.h>
 
-/* Read a server's credentials as HTTP headers, or fail the job.  Return NULL if path is
- * empty. */
-struct curl_slist *credentials_read(const char *path);
+struct credentials {
+    struct curl_slist *headers;
+    const char *cookies; /* or NULL; they share a header with those from the server */
+};
+
+/* Read a server's credentials, or fail the job.  There are none if path is empty. */
+struct credentials credentials_read(const char *path);
 /* Read the line USER:PASSWORD from the daemon's file for the proxy, and use it. */
 void credentials_use_for_proxy(CURL *curl, const char *path);
 

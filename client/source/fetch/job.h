@@ -7,11 +7,16 @@
  * see them:
  *
  *   standard input   {location, directory, uid, gid, check, options, settings, version}
- *   standard output  {error}, or {unchanged, saved, version}
+ *   standard output  {error}, or {unchanged, saved, charset, version}
  *   descriptor 3     receives the list
  *
  * `options` are the source's and `settings` the daemon's.  With `check`, the program only tests
- * what needs no network.  `version` identifies the list for the next conditional request. */
+ * what needs no network.  `version` identifies the list for the next conditional request.
+ *
+ * `saved` is the list's own date in Unix seconds: the file's modification time, or the header
+ * Last-Modified.  `charset` is that parameter of Content-Type.  It has at most 40 ASCII
+ * letters, digits or "-_.:", and need not name a known encoding.  Both are absent if the server
+ * gives none, and with `unchanged`. */
 #ifndef CHAPTERCTL_SOURCE_FETCH_JOB_H
 #define CHAPTERCTL_SOURCE_FETCH_JOB_H
 

@@ -15,15 +15,24 @@
 #include "chapterd/version.h"
 #include "client/output/json.h"
 #include "client/source/fetch/credentials.h"
+#include "proto/proxy_bypass.h"
 
 #define REDIRECTS_MAX 5
 #define CONNECT_S 30L
 #define VERSION_S 86400 /* a server's "not modified" is believed for this long */
 #define VALIDATOR_SIZE_MAX 256
+#define CHARSET_SIZE_MAX 40
+#define CHARSET_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.:"
 #define ORIGIN_SIZE 512
 #define LINK_HASH_SIZE (2 * crypto_generichash_BYTES_MIN + 1)
 
 #define SET(curl, option, value) check_option(curl_easy_setopt(curl, option, value))
+
+struct address {
+    char *link;
+    char origin[ORIGIN_SIZE]; /* scheme://host:port */
+    char host[ORIGIN_SIZE];   /* an IPv6 address has no brackets */
+};
 
 struct transfer {
     CURL *curl;
@@ -41,22 +50,28 @@ static void check_option(CURLcode code)
 
 /* --- requests ----------------------------------------------------------------------------- */
 
-/* Write "scheme://host:port".  Return false unless the link is HTTP or HTTPS, without a
- * login. */
-static bool find_origin(const char *link, char out_origin[ORIGIN_SIZE])
+/* Replace the address.  Return false unless the link is HTTP or HTTPS, without a login. */
+static bool parse_link(const char *link, unsigned flags, struct address *address)
 {
     CURLU *url = curl_url();
     char *scheme = NULL;
     char *host = NULL;
     char *port = NULL;
-    const bool valid =
-        curl_url_set(url, CURLUPART_URL, link, CURLU_DISALLOW_USER) == CURLUE_OK &&
+    bool valid;
+
+    curl_free(address->link);
+    address->link = NULL;
+    valid =
+        curl_url_set(url, CURLUPART_URL, link, flags | CURLU_DISALLOW_USER) == CURLUE_OK &&
+        curl_url_get(url, CURLUPART_URL, &address->link, 0) == CURLUE_OK &&
         curl_url_get(url, CURLUPART_SCHEME, &scheme, 0) == CURLUE_OK &&
         curl_url_get(url, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
         curl_url_get(url, CURLUPART_PORT, &port, CURLU_DEFAULT_PORT) == CURLUE_OK &&
         (strcmp(scheme, "http") == 0 || strcmp(scheme, "https") == 0) &&
-        snprintf(out_origin, ORIGIN_SIZE, "%s://%s:%s", scheme, host, port) < ORIGIN_SIZE;
-
+        snprintf(address->origin, ORIGIN_SIZE, "%s://%s:%s", scheme, host, port) < ORIGIN_SIZE;
+    if (valid)
+        (void)snprintf(address->host, ORIGIN_SIZE, "%.*s",
+                       (int)strcspn(host + (host[0] == '['), "]"), host + (host[0] == '['));
     curl_free(scheme);
     curl_free(host);
     curl_free(port);
@@ -93,7 +108,6 @@ static void use_proxy(CURL *curl, const json_t *settings)
         SET(curl, CURLOPT_PROXYTYPE, (long)CURLPROXY_SOCKS5_HOSTNAME);
     }
     SET(curl, CURLOPT_PROXY, proxy);
-    SET(curl, CURLOPT_NOPROXY, json_text(settings, "no_proxy"));
     if (proxy[0] != '\0' && json_text(settings, "proxy_credentials")[0] != '\0')
         credentials_use_for_proxy(curl, json_text(settings, "proxy_credentials"));
 }
@@ -137,7 +151,7 @@ static bool may_use(const json_t *version, const char *link_hash)
 
 /* Make one request, and return the HTTP status. */
 static long get(struct transfer *transfer, const char *link,
-                const struct curl_slist *credentials, const json_t *version)
+                const struct credentials *credentials, const json_t *version)
 {
     uint8_t hash[crypto_generichash_BYTES_MIN];
     struct curl_slist *headers = NULL;
@@ -151,8 +165,9 @@ static long get(struct transfer *transfer, const char *link,
     if (transfer->conditional)
         add_header(&headers, json_text(version, "condition"));
     add_header(&headers, "Cache-Control: max-age=0");
-    for (const struct curl_slist *line = credentials; line != NULL; line = line->next)
+    for (const struct curl_slist *line = credentials->headers; line != NULL; line = line->next)
         add_header(&headers, line->data);
+    SET(transfer->curl, CURLOPT_COOKIE, credentials->cookies);
     SET(transfer->curl, CURLOPT_URL, link);
     SET(transfer->curl, CURLOPT_HTTPHEADER, headers);
     code = curl_easy_perform(transfer->curl);
@@ -204,11 +219,12 @@ static void write_gzip(const struct transfer *transfer)
 static bool seems_whole(const struct transfer *transfer)
 {
     const size_t size = transfer->size;
+    curl_off_t length = -1; /* libcurl ignores some lengths, such as one that overflows */
     long protocol = 0;
 
+    (void)curl_easy_getinfo(transfer->curl, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
     (void)curl_easy_getinfo(transfer->curl, CURLINFO_HTTP_VERSION, &protocol);
-    return protocol > CURL_HTTP_VERSION_1_1 ||
-           header_of(transfer, "Content-Length")[0] != '\0' ||
+    return protocol > CURL_HTTP_VERSION_1_1 || length >= 0 ||
            strcasecmp(header_of(transfer, "Transfer-Encoding"), "chunked") == 0 || size < 4 ||
            memcmp(transfer->body, "PK\3\4", 4) == 0 || transfer->body[size - 1] == '\n' ||
            memcmp(transfer->body + size - 2, "\n\0", 2) == 0;
@@ -216,9 +232,15 @@ static bool seems_whole(const struct transfer *transfer)
 
 static void write_list(const struct transfer *transfer)
 {
+    static const char *const unsupported[] = { "br", "compress", "deflate", "zstd" };
     const char *encoding = header_of(transfer, "Content-Encoding");
 
-    if (strcasecmp(encoding, "gzip") == 0)
+    /* Other values are ignored, because some servers put a character set in this header. */
+    for (size_t i = 0; i < sizeof unsupported / sizeof unsupported[0]; i++)
+        if (strcasecmp(encoding, unsupported[i]) == 0)
+            job_fail("the server compresses the list with %s, but only gzip is supported",
+                     unsupported[i]);
+    if (strcasecmp(encoding, "gzip") == 0 || strcasecmp(encoding, "x-gzip") == 0)
         write_gzip(transfer);
     else if (seems_whole(transfer))
         job_write(transfer->body, transfer->size);
@@ -248,6 +270,23 @@ static void note_version(const struct transfer *transfer, json_t *result)
                   transfer->link_hash, "time", (json_int_t)time(NULL)));
 }
 
+static void note_charset(const struct transfer *transfer, json_t *result)
+{
+    for (const char *at = header_of(transfer, "Content-Type");
+         (at = strchr(at, ';')) != NULL;) {
+        size_t size;
+
+        at += strspn(at, "; \t");
+        if (strncasecmp(at, "charset=", 8) != 0)
+            continue;
+        at += 8 + (at[8] == '"');
+        size = strspn(at, CHARSET_CHARACTERS);
+        if (size > 0 && size <= CHARSET_SIZE_MAX && strchr("\"; \t", at[size]) != NULL)
+            (void)json_object_set_new(result, "charset", json_stringn(at, size));
+        return;
+    }
+}
+
 static void take_response(const struct transfer *transfer, long status, json_t *result)
 {
     if (status == 304 && transfer->conditional) {
@@ -258,44 +297,50 @@ static void take_response(const struct transfer *transfer, long status, json_t *
         job_fail("the server refuses access (HTTP status %ld)", status);
     if (status == 404 || status == 410)
         job_fail("the server does not know this link (HTTP status %ld)", status);
-    if (status != 200)
+    if (status != 200 && status != 203) /* 203 comes through a proxy that may transform */
         job_fail("the server answered with HTTP status %ld", status);
     write_list(transfer);
     note_version(transfer, result);
+    note_charset(transfer, result);
 }
 
 void link_fetch(struct job *job, const char *link)
 {
+    static const struct credentials none;
     static struct transfer transfer;
-    const struct curl_slist *credentials =
+    static struct address address;
+    const struct credentials credentials =
         credentials_read(json_text(job->options, "credentials"));
-    char origin[ORIGIN_SIZE];
+    const char *bypass = json_text(json_object_get(job->request, "settings"), "no_proxy");
     char first[ORIGIN_SIZE];
 
-    if (!find_origin(link, first))
+    if (!parse_link(link, 0, &address))
         job_fail("the link must begin with https:// or http://, and contain no spaces, user "
                  "name or password");
     prepare(&transfer, job);
     if (job->check)
         return;
-    memcpy(origin, first, sizeof origin);
+    memcpy(first, address.origin, sizeof first);
     for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
-        const bool was_encrypted = is_encrypted(origin);
-        const long status =
-            get(&transfer, link, strcasecmp(origin, first) == 0 ? credentials : NULL,
-                json_object_get(job->request, "version"));
+        const bool was_encrypted = is_encrypted(address.origin);
         char *next = NULL;
+        long status;
 
+        /* libcurl would read the list differently from the daemon. */
+        SET(transfer.curl, CURLOPT_NOPROXY,
+            proxy_bypass_matches(bypass, address.host) ? "*" : "");
+        status = get(&transfer, address.link,
+                     strcasecmp(address.origin, first) == 0 ? &credentials : &none,
+                     json_object_get(job->request, "version"));
         (void)curl_easy_getinfo(transfer.curl, CURLINFO_REDIRECT_URL, &next);
         if (next == NULL || status == 304) {
             take_response(&transfer, status, job->result);
             return;
         }
-        if (!find_origin(next, origin))
+        if (!parse_link(next, CURLU_ALLOW_SPACE | CURLU_URLENCODE, &address))
             job_fail("the server redirects to an address that is not a plain HTTP link");
-        if (was_encrypted && !is_encrypted(origin))
+        if (was_encrypted && !is_encrypted(address.origin))
             job_fail("the server redirects from HTTPS to unencrypted HTTP");
-        link = next;
     }
     job_fail("the server redirects more than %d times", REDIRECTS_MAX);
 }

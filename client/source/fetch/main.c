@@ -2,6 +2,7 @@
 /* main.c - Run chapterd-fetch, which copies a source's list as the daemon's user.  See
  * job.h. */
 #include <errno.h>
+#include <fcntl.h>
 #include <grp.h>
 #include <pwd.h>
 #include <signal.h>
@@ -31,6 +32,16 @@ static void become_owner(const json_t *request)
         job_fail("cannot become the daemon's user: %s", strerror(errno));
 }
 
+/* A mount of a single file keeps showing the old file after a rename has replaced it.  Some
+ * network file systems never count links, so check for the mount too if the kernel can tell. */
+static bool is_replaced(int fd)
+{
+    struct statx state;
+
+    return statx(fd, "", AT_EMPTY_PATH, STATX_NLINK, &state) == 0 && state.stx_nlink == 0 &&
+           ((state.stx_attributes | ~state.stx_attributes_mask) & STATX_ATTR_MOUNT_ROOT) != 0;
+}
+
 /* A file that is still being written would look like a list without its last members. */
 static void copy_file(struct job *job, const char *path)
 {
@@ -40,6 +51,10 @@ static void copy_file(struct job *job, const char *path)
     struct stat after;
     ssize_t size;
 
+    if (is_replaced(fd))
+        job_fail("%s is mounted as a single file, and still shows a list that was replaced or "
+                 "deleted. Mount its directory instead",
+                 path);
     if (job->check)
         return;
     if (fstat(fd, &before) != 0)
