@@ -12,7 +12,8 @@ services:
       context: ./chapterd
       dockerfile: daemon/package/Containerfile
     ports:
-      # Only this machine can connect.  Other machines need a reverse proxy with HTTPS.
+      # With Docker 28 or later, only this machine can connect.
+      # Other machines need a reverse proxy with HTTPS.
       - "127.0.0.1:7450:7450"
     environment:
       # The address that users open, such as https://members.example.org behind a reverse proxy.
@@ -20,7 +21,8 @@ services:
     volumes:
       - data:/data
       - ./setup:/setup:ro,z
-    restart: unless-stopped
+    # After a reboot, older versions of Podman start only containers with this policy.
+    restart: always
     stop_grace_period: 1m
     read_only: true
     cap_drop:

@@ -103,6 +103,15 @@ if [ -n "$found" ]; then
     echo "$found"
     bad=1
 fi
+# The nightly backup also runs on the day when summer time begins.
+nightly=$(sed -n 's/^OnCalendar=//p' "$here/../../daemon/package/host/chapterd-backup@.timer.in")
+for zone in Europe/London Europe/Paris Europe/Athens; do
+    if ! TZ=$zone systemd-analyze calendar --base-time='2027-03-27 12:00' "$nightly" |
+        grep -q 'Next elapse: Sun 2027-03-28'; then
+        echo "the backup at $nightly skips a night in $zone"
+        bad=1
+    fi
+done
 # The threshold is systemd's exposure score, in tenths.  Older versions cannot score a unit file.
 if systemd-analyze --help | grep -q -- --offline &&
     ! systemd-analyze security --offline=true --threshold=20 --no-pager "$copy/chapterd.service" >"$copy/exposed"; then
