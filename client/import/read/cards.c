@@ -73,10 +73,9 @@ enum exit_code cards_read(struct import *import, bool is_utf16)
     if ((status = write_rows(import, &file, &fallback)) != OK)
         return report(import, &file, status);
     if (file.groups > 0)
-        notices_add(
-            &import->notices, 0, NULL, "groups-skipped",
-            "cards that describe a group of contacts are not imported. The file has %llu",
-            (unsigned long long)file.groups);
+        notices_add(&import->notices, 0, NULL, "groups-skipped",
+                    "cards for groups, places or things are not imported. The file has %llu",
+                    (unsigned long long)file.groups);
     csv_encoding_close(&import->input.encoding);
     return csv_encoding_open("UTF-8", true, &import->input.encoding) == OK
                ? EXIT_OK
