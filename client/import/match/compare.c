@@ -147,6 +147,8 @@ bool compare_is_likely(const struct row_keys *keys, const struct candidate *one)
 
     if (one->line != 0 || one->identified || (one->claimed && !same_number))
         return false;
+    if (same_number && keys->number_is_id) /* no tool reuses a UUID */
+        return true;
     /* A relative's row must not overwrite somebody who came another way. */
     if (one->names < NAMES_CLOSE && !one->mirrored)
         return one->names == NAMES_RENAMED && one->same_email && !one->family_first;
