@@ -128,6 +128,31 @@ def test_a_question_about_few_rows():
     check(code == REJECTS and member("Bob few") and not member("Ann few"), shown)
 
 
+def test_categories_are_asked_about_once():
+    def sorted_into(*groups):
+        return write("sorted.csv", "Name,Email,Group", *(
+            "%s Sorted,%s@example.org,%s" % (name, name, group)
+            for name, group in zip(("Ann", "Bob", "Eve", "Ian"), groups)))
+
+    def stored():
+        return [m and m["status"] for m in (member(n + " Sorted") for n in ("Ann", "Bob", "Ian"))]
+
+    path = sorted_into("Oaks", "Ashes", "Oaks", "Applicant")
+    [question] = questions("import", path, "--apply")
+    check([(v["value"], v["rows"], v["member"], v["if_not"]) for v in question["values"]] == [
+        ("Oaks", 2, True, "left = Oaks in Group"), ("Ashes", 1, True, "left = Ashes in Group"),
+        ("Applicant", 1, False, "pending = Applicant in Group")], question)
+    err = ctl("import", path)[2]
+    check("Oaks (2 rows)" in err and "--answer 'left = Ashes in Group'" in err, err)
+    code, shown = on_terminal(["import", path, "--apply"], "\n", "1 9\n", "1, 2\n")
+    check(code == OK and stored() == ["active", "active", "pending"], shown)
+    check(member("Ann Sorted")["Group"] == "Oaks", "the column is still a custom field")
+    path = sorted_into("Elms", "Ashes", "Oaks", "Oaks")
+    code, out, _ = ctl("--json", "import", path, "--apply", "--answer", "left = Ashes in Group")
+    check(code == REJECTS and json.loads(out)["rejected"] == 1, "a new value costs its rows: " + out)
+    check(stored() == ["active", "left", "active"], stored())
+
+
 def test_a_sheet_is_remembered_for_the_same_sheets():
     def book(count, status="active"):
         path = os.path.join(shared[0].dir, "book.xlsx")
@@ -279,7 +304,7 @@ if __name__ == "__main__":
         try:
             main(test_a_script_pastes_an_option, test_a_person_is_prompted,
                  test_a_question_about_few_rows, test_a_sheet_is_remembered_for_the_same_sheets,
-                 test_a_file_without_a_header_is_its_own_kind,
+                 test_categories_are_asked_about_once, test_a_file_without_a_header_is_its_own_kind,
                  test_an_encoding_answers_only_its_question,
                  test_an_unreadable_map_is_accepted_for_one_file,
                  test_an_answer_stays_with_its_column, test_a_column_without_a_name_can_be_kept,

@@ -131,6 +131,17 @@ def check_questions(node, browser):
     check(stored == [("CD", "lapsed"), ("CH", "lapsed"), ("FR", "active")], stored)
     undo(browser)
 
+    browser.drop("groups.csv", b"Name,Group\nAl Ng,Oaks\nBo Li,<i>Elms</i>\nCy Fox,Oaks\n")
+    browser.sees(".question label", "Oaks (2 rows)")
+    browser.press("<i>Elms</i>", "label")
+    browser.fits("import-categories")
+    browser.press("The ticked values are members")
+    browser.press("Import 3 members")
+    browser.sees(".receipt h2", "groups.csv was imported")
+    stored = [x["status"] for x in node.json("members", "list")]
+    check(stored == ["active", "left", "active"], stored)
+    undo(browser)
+
 
 def check_other_programs(node, browser):
     for name, text in EXPORTS.items():

@@ -62,10 +62,43 @@ static void print_choices(const json_t *choices)
     }
 }
 
+static void print_numbered(size_t number, const char *label)
+{
+    char lead[32];
+
+    (void)snprintf(lead, sizeof lead, "%3zu) ", number);
+    print_wrapped_error(lead, label);
+}
+
+/* List the values of a question about categories. */
+static void print_values(const json_t *values)
+{
+    for (size_t i = 0; i < json_array_size(values); i++) {
+        const json_t *value = json_array_get(values, i);
+        const char *text = json_text(value, "value");
+        const uint64_t rows = json_count(value, "rows");
+        char label[TYPED_SIZE];
+
+        (void)snprintf(
+            label, sizeof label, ngettext("%s (%llu row)%s", "%s (%llu rows)%s", rows),
+            text[0] == '\0' ? _("(empty)") : text, (unsigned long long)rows,
+            json_is_true(json_object_get(value, "open"))     ? ""
+            : json_is_true(json_object_get(value, "member")) ? _(", taken as members")
+                                                             : _(", not members"));
+        print_numbered(i + 1, label);
+    }
+}
+
 static void print_with_options(const json_t *questions)
 {
     for (size_t i = 0; i < json_array_size(questions); i++) {
+        const json_t *values = json_object_get(json_array_get(questions, i), "values");
+
         print_question(json_array_get(questions, i));
+        print_values(values);
+        if (values != NULL)
+            print_wrapped_error(
+                "  ", _("Give one answer for each value below, or the last answer alone:"));
         print_choices(json_object_get(json_array_get(questions, i), "choices"));
     }
     fputc('\n', stderr);
@@ -238,23 +271,43 @@ static size_t number_of(struct slice text)
     return strtoul(digits, NULL, 10);
 }
 
-static void print_numbered(size_t number, const char *label)
+/* Take the numbers of the values that are members, as in "1 3" or "1, 3".  0 stands for none. */
+static bool take_values(struct dialog *dialog, const json_t *values, const char *text)
 {
-    char lead[32];
+    const size_t count = json_array_size(values);
+    uint64_t members = 0;
+    bool any = false;
 
-    (void)snprintf(lead, sizeof lead, "%3zu) ", number);
-    print_wrapped_error(lead, label);
+    ASSERT(count < 64);
+    while (*(text += strspn(text, ", \t\r\n")) != '\0') {
+        char *end;
+        const unsigned long number = strtoul(text, &end, 10);
+
+        if (!text_is_digit((uint8_t)*text) || number > count)
+            return false;
+        members |= UINT64_C(1) << number;
+        any = true;
+        text = end;
+    }
+    for (size_t i = 0; i < count && any; i++)
+        (void)json_array_append(
+            dialog->typed,
+            json_object_get(json_array_get(values, i),
+                            (members >> (i + 1) & 1) != 0 ? "if_member" : "if_not"));
+    return any;
 }
 
 static enum reply prompt(struct dialog *dialog, const json_t *question)
 {
     const json_t *choices = json_object_get(question, "choices");
-    const size_t count = json_array_size(choices);
+    const json_t *values = json_object_get(question, "values");
+    const size_t count = json_array_size(values != NULL ? values : choices);
     const size_t last = count + !is_blocking(question);
     char text[TYPED_SIZE];
 
     print_question(question);
-    for (size_t i = 0; i < count; i++)
+    print_values(values);
+    for (size_t i = 0; i < count && values == NULL; i++)
         print_numbered(i + 1, json_text(json_array_get(choices, i), "label"));
     if (last > count)
         print_numbered(last, _("Leave these rows out"));
@@ -262,7 +315,10 @@ static enum reply prompt(struct dialog *dialog, const json_t *question)
         struct slice typed;
         size_t number;
 
-        if (last == 1)
+        if (values != NULL)
+            fputs(_("Type the numbers of all that are members, 0 for none, or q to stop: "),
+                  stderr);
+        else if (last == 1)
             fputs(_("Type 1, or q to stop: "), stderr);
         else
             fprintf(stderr, _("Type a number from 1 to %zu, or q to stop: "), last);
@@ -276,7 +332,9 @@ static enum reply prompt(struct dialog *dialog, const json_t *question)
             return REPLY_NONE;
         if (number > count && number == last)
             return REPLY_SKIP;
-        if (number >= 1 && number <= count &&
+        if (values != NULL && take_values(dialog, values, text))
+            return REPLY_CHOICE;
+        if (values == NULL && number >= 1 && number <= count &&
             json_array_append(dialog->typed,
                               json_object_get(json_array_get(choices, number - 1), "answer")) ==
                 0)

@@ -21,6 +21,7 @@ static const char *const labels[HOLDS_COUNT] = {
     [HOLDS_EMAIL] = N_("The member's own e-mail address"),
     [HOLDS_PHONE] = N_("The phone number"),
     [HOLDS_STATUS] = N_("The status of the membership"),
+    [HOLDS_CATEGORY] = N_("A category, which may set former members apart"),
     [HOLDS_ENROLLED] = N_("Whether the person is a member"),
     [HOLDS_GONE] = N_("Whether the member has left"),
     [HOLDS_PAUSED] = N_("Whether the membership is suspended"),
@@ -222,24 +223,6 @@ static bool is_from_program(const struct survey *survey)
 
 /* --- unknown columns ---------------------------------------------------------------------- */
 
-static bool has_status_words(const struct survey *survey, size_t at)
-{
-    const struct profile *profile = &survey->column[at].profile;
-
-    if (!profile_has_few(profile) || claims_mention(survey, at, "other_person"))
-        return false;
-    if (profile->shapes[SHAPE_UNSUBSCRIBED] > 0)
-        return true;
-    if (profile->shapes[SHAPE_INACTIVE] == 0 || profile_only(profile, SHAPE_ANSWER))
-        return false;
-    if (claims_mention(survey, at, "about_member"))
-        return true;
-    return survey_find(survey, HOLDS_STATUS) == COLUMN_NONE &&
-           (claims_mention(survey, at, "other_subject")
-                ? profile->shapes[SHAPE_INACTIVE] < profile->shapes[SHAPE_STATUS]
-                : profile->shapes[SHAPE_STATUS] * 3 >= profile->values);
-}
-
 static bool has_column(const struct survey *survey, enum column_holds holds)
 {
     return survey_find(survey, holds) != COLUMN_NONE;
@@ -291,18 +274,6 @@ static bool is_field_name(struct slice header)
     return header.data[0] >= 'a' && header.data[0] <= 'z';
 }
 
-/* Check for a status other than the word "member", which is also a role. */
-static bool has_known_status(const struct profile *profile)
-{
-    for (size_t i = 0; i < QUESTION_SAMPLES_MAX; i++) {
-        const struct slice sample = slice_of_text(profile->samples[i]);
-
-        if (choice_status(sample) != MEMBER_NONE && !vocabulary_within("about_member", sample))
-            return true;
-    }
-    return false;
-}
-
 /* Unknown words may be statuses in another language.  Most members then have the same one, or
  * some are marked with a word in lower case, which no name of a place or a group is.  Only
  * English has so many harmless words that any other header is suspect. */
@@ -340,7 +311,7 @@ static bool could_decide(const struct survey *survey, size_t at)
                !(has_column(survey, HOLDS_OPT_IN) || has_column(survey, HOLDS_OPT_OUT) ||
                  has_column(survey, HOLDS_MAIL));
     return !status && profile_has_few(profile) && profile_only(profile, SHAPE_WORDS) &&
-           (has_known_status(profile) || has_unknown_statuses(survey, at));
+           has_unknown_statuses(survey, at);
 }
 
 /* Check for fees such as 20 or 12.50, but not for codes such as 1, 2, 3. */
@@ -354,8 +325,8 @@ static bool has_amounts(const struct profile *profile)
 static const enum column_holds *suspect(const struct survey *survey, size_t at, bool foreign,
                                         bool program)
 {
-    static const enum column_holds words[] = { HOLDS_STATUS, HOLDS_OPT_IN, HOLDS_OPT_OUT,
-                                               HOLDS_OWN };
+    static const enum column_holds words[] = { HOLDS_STATUS, HOLDS_CATEGORY, HOLDS_OPT_IN,
+                                               HOLDS_OPT_OUT, HOLDS_OWN };
     static const enum column_holds answers[] = { HOLDS_OPT_IN, HOLDS_OPT_OUT, HOLDS_ENROLLED,
                                                  HOLDS_GONE,   HOLDS_PAUSED,  HOLDS_STATUS,
                                                  HOLDS_OWN };
@@ -370,7 +341,8 @@ static const enum column_holds *suspect(const struct survey *survey, size_t at, 
                         claims_mention(survey, at, "about_mail");
     const bool of_members = !harmless && claims_mention(survey, at, "about_member");
 
-    if (has_status_words(survey, at))
+    if (profile_has_few(profile) && !claims_mention(survey, at, "other_person") &&
+        profile->shapes[SHAPE_UNSUBSCRIBED] > 0)
         return words;
     if (is_alarming(survey, at))
         return has_answers(profile) ? answers : dates;
@@ -423,18 +395,6 @@ static bool may_refuse_email(const struct survey *survey, size_t at)
            !is_from_civicrm(survey);
 }
 
-/* Check for a status where the header suggests something else, as in "Type: inactive".  An end
- * date settles who has lapsed, but not who has left. */
-static bool hides_status(const struct survey *survey, size_t at)
-{
-    const struct profile *profile = &survey->column[at].profile;
-
-    if (profile_only(profile, SHAPE_ANSWER) || has_column(survey, HOLDS_STATUS) ||
-        claims_mention(survey, at, "own_states"))
-        return false;
-    return profile->shapes[has_column(survey, HOLDS_EXPIRES) ? SHAPE_GONE : SHAPE_INACTIVE] > 0;
-}
-
 /* Check for a column of fees that says who has paid, in a list that has no other status. */
 static bool hides_arrears(const struct survey *survey, size_t at)
 {
@@ -451,7 +411,6 @@ static bool hides_arrears(const struct survey *survey, size_t at)
 static void check_harmless(struct survey *survey, size_t at)
 {
     static const enum column_holds refusals[] = { HOLDS_OPT_OUT, HOLDS_OWN };
-    static const enum column_holds statuses[] = { HOLDS_STATUS, HOLDS_OWN };
     static const enum column_holds wishes[] = { HOLDS_OPT_IN, HOLDS_OWN };
     static const enum column_holds payments[] = { HOLDS_PAID, HOLDS_OWN };
     const struct survey_column *column = &survey->column[at];
@@ -463,13 +422,49 @@ static void check_harmless(struct survey *survey, size_t at)
         return;
     if (may_refuse_email(survey, at))
         doubts_ask(survey, at, DOUBT_LETTERS, refusals);
-    else if (hides_status(survey, at))
-        doubts_ask(survey, at, DOUBT_MISMATCH, statuses);
     else if (profile->shapes[SHAPE_UNSUBSCRIBED] > 0 && !has_column(survey, HOLDS_OPT_OUT) &&
              !has_column(survey, HOLDS_UNSUBSCRIBED))
         doubts_ask(survey, at, DOUBT_MISMATCH, wishes);
     else if (hides_arrears(survey, at))
         doubts_ask(survey, at, DOUBT_MISMATCH, payments);
+}
+
+/* --- categories --------------------------------------------------------------------------- */
+
+static bool is_named_category(const struct survey *survey, size_t at)
+{
+    return vocabulary_has("category", columns_cell(survey->header, at)) ||
+           (!survey->column[at].known && claims_mention(survey, at, "category") &&
+            claims_mention(survey, at, "about_member"));
+}
+
+/* Check for a column that sorts people, and may so set former members apart.  Its header says
+ * so, or some of its cells are statuses or speak of members. */
+static bool is_category(const struct survey *survey, size_t at)
+{
+    const struct survey_column *column = &survey->column[at];
+    const struct profile *profile = &column->profile;
+    const bool harmless = column->known || doubts_is_elsewhere(survey, at) ||
+                          claims_mention(survey, at, "harmless");
+
+    if (column->holds != HOLDS_OWN || column->spare != HOLDS_OWN || column->chosen ||
+        column->asked || column->reasons || columns_cell(survey->header, at).size == 0 ||
+        profile->shapes[SHAPE_WORDS] == 0 || profile_only(profile, SHAPE_ANSWER) ||
+        profile->shapes[SHAPE_UNSUBSCRIBED] > 0 || claims_mention(survey, at, "other_person") ||
+        claims_mention(survey, at, "own_states"))
+        return false;
+    if (is_named_category(survey, at))
+        return true;
+    if (!profile_has_few(profile) || hides_arrears(survey, at) ||
+        claims_mention(survey, at, "about_mail") ||
+        (has_column(survey, HOLDS_STATUS) && !claims_mention(survey, at, "about_member")))
+        return false;
+    /* An end date settles who has lapsed, but not who has left. */
+    if (has_column(survey, HOLDS_EXPIRES))
+        return profile->shapes[SHAPE_MEMBERS] + profile->shapes[SHAPE_GONE] > 0;
+    return profile->shapes[SHAPE_MEMBERS] +
+               profile->shapes[harmless ? SHAPE_INACTIVE : SHAPE_STATUS] >
+           0;
 }
 
 /* --- all ---------------------------------------------------------------------------------- */
@@ -486,6 +481,8 @@ void doubts_raise(struct survey *survey)
         const struct slice header = columns_cell(survey->header, i);
         const enum column_holds *choices;
 
+        if (is_category(survey, i))
+            survey->column[i].holds = HOLDS_CATEGORY;
         if (!doubts_is_open(survey, i) || survey->column[i].asked)
             continue;
         choices = suspect(survey, i,

@@ -251,6 +251,23 @@ static struct meaning in_flag_column(const struct meaning_column *column, struct
     return of_answer(column, opts_out ? ANSWER_UNKNOWN : answer_of_phrase(text));
 }
 
+/* A category is plainly one of members if none of its words could say otherwise.  It renews a
+ * membership only once the user has said that the column is about that. */
+static struct meaning in_category_column(const struct meaning_column *column, struct slice text)
+{
+    bool known = choice_status(text) == MEMBER_ACTIVE || vocabulary_has("member_class", text);
+    bool pause;
+
+    while (!known && text.size > 0) {
+        const struct slice word = take_word(&text, &pause);
+
+        if (word.size > 0 && !vocabulary_has("member_class", word) &&
+            !vocabulary_has("about_member", word) && choice_status(word) != MEMBER_ACTIVE)
+            return unknown;
+    }
+    return column->answered ? of_status(MEMBER_ACTIVE) : nothing;
+}
+
 struct slice meaning_phrase(const struct meaning_column *column, struct slice value,
                             char buffer[MEANING_PHRASE_SIZE])
 {
@@ -268,7 +285,7 @@ static const char *find_line(const struct meaning_column *column, struct slice t
 {
     const char *word = statuses ? map_meaning_in(column->map, text, MAP_STATUS) : NULL;
 
-    return word != NULL || column->holds == HOLDS_STATUS
+    return word != NULL || column->holds == HOLDS_STATUS || column->holds == HOLDS_CATEGORY
                ? word
                : map_meaning_in(column->map, text, MAP_YES_NO);
 }
@@ -308,6 +325,8 @@ struct meaning meaning_of(const struct meaning_column *column, struct slice text
         return nothing;
     if (cell_loss(text) != CELL_WHOLE)
         return unknown;
+    if (column->holds == HOLDS_CATEGORY)
+        return in_category_column(column, text);
     if (column->holds != HOLDS_STATUS)
         return in_flag_column(column, text);
     return is_doubted(text) ? unknown : in_status_column(column, text);
@@ -322,6 +341,7 @@ struct meaning_column meaning_column_of(enum column_holds holds, struct slice na
     };
     bool of_membership = false;
 
+    column.answered = holds == HOLDS_CATEGORY && map_explains(map, name);
     for (size_t i = 0; i < values->count; i++) {
         uint8_t buffer[DISTINCT_TEXT_MAX];
         const struct slice text = plain_code(distinct_text(values, i), PLAIN_DIGITS, buffer);

@@ -21,6 +21,7 @@ struct meaning_column {
     bool has_mail_state;          /* so "confirmed" is about mail too */
     bool has_subscribed;
     bool any_text;      /* any remark counts as yes, as in a reason for unsubscribing */
+    bool answered;      /* the map says of some categories whether they are members */
     bool of_newsletter; /* a status column that describes subscriptions */
 };
 struct meaning_column meaning_column_of(enum column_holds holds, struct slice name,

@@ -101,6 +101,7 @@ static void add_shapes(uint32_t shapes[SHAPE_COUNT], struct slice text)
     shapes[SHAPE_STATUS] += status != MEMBER_NONE;
     shapes[SHAPE_INACTIVE] += status != MEMBER_NONE && status != MEMBER_ACTIVE;
     shapes[SHAPE_GONE] += status == MEMBER_LEFT || status == MEMBER_SUSPENDED;
+    shapes[SHAPE_MEMBERS] += words && has.spaces < 3 && vocabulary_within("about_member", text);
     shapes[SHAPE_ARREARS] += words && vocabulary_within("arrears", text);
     shapes[SHAPE_MAIL] += choice_mail(text) != MAIL_UNKNOWN;
     shapes[SHAPE_UNSUBSCRIBED] += choice_mail(text) == MAIL_UNSUBSCRIBED;

@@ -30,6 +30,7 @@ enum shape {
     SHAPE_STATUS,
     SHAPE_INACTIVE, /* a status other than active */
     SHAPE_GONE,     /* left or suspended */
+    SHAPE_MEMBERS,  /* Former members */
     SHAPE_ARREARS,  /* owes 20 */
     SHAPE_MAIL,     /* subscribed, bounced */
     SHAPE_UNSUBSCRIBED,

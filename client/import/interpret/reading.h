@@ -20,7 +20,8 @@ struct reading {
     struct questions *questions;
     const char *path; /* may be NULL */
     int32_t today;
-    bool exported; /* chapterctl exported the file; known once all rows were seen */
+    bool scheduled; /* a program sends the list, so nobody is there to answer */
+    bool exported;  /* chapterctl exported the file; known once all rows were seen */
 };
 
 /* The arguments of "%.*s" for a column's name or a cell, shortened for a message. */

@@ -92,8 +92,9 @@ static bool is_name(enum column_holds holds)
 /* Check for a column that takes any text, so that a remark in it would pass unnoticed. */
 static bool is_unchecked(enum column_holds holds)
 {
-    return holds == HOLDS_OWN || holds == HOLDS_CITY || holds == HOLDS_PHONE ||
-           holds == HOLDS_NICKNAME || holds == HOLDS_BIRTH_DATE || holds == HOLDS_YEAR;
+    return holds == HOLDS_OWN || holds == HOLDS_CATEGORY || holds == HOLDS_CITY ||
+           holds == HOLDS_PHONE || holds == HOLDS_NICKNAME || holds == HOLDS_BIRTH_DATE ||
+           holds == HOLDS_YEAR;
 }
 
 static bool is_text(const struct survey_column *column)
@@ -251,9 +252,12 @@ void remarks_read(struct remarks *remarks, const struct date_columns *dates,
         if (!remarks->column[i].found || !is_text(column) || column->reasons ||
             (suggested = read_cell(remarks, i, columns_cell(row, i))) == 0)
             continue;
+        if (column->holds == HOLDS_CATEGORY)
+            suggested &= REMARK_NO_MAIL; /* row_status.c reads the status */
         meaning = explained(reading, i, columns_cell(row, i));
         status->no_mail |= meaning.no_mail;
-        if (meaning.status != MEMBER_NONE && status->status != MEMBER_LEFT)
+        if (meaning.status != MEMBER_NONE && column->holds != HOLDS_CATEGORY &&
+            status->status != MEMBER_LEFT)
             status->status = meaning.status;
         if (ask && !meaning.understood && status->status != MEMBER_LEFT &&
             (((suggested & REMARK_LEFT) != 0 && is_counted(reading, dates, row, status)) ||

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* row_status.c - Ask about unclear values, and combine the columns of a row.
  *
- * Any column can end the mail.  For the status, having left outweighs being suspended, which
- * outweighs the status column, which outweighs "Active" and "Paid". */
+ * Any column can end the mail.  For the status, having left outweighs being suspended or in a
+ * category of non-members, which outweighs the status column, which outweighs the others. */
 #include "client/import/interpret/row_status.h"
 
 #include <string.h>
 
 #include "client/base/language.h"
+#include "client/import/interpret/categories.h"
 #include "client/import/interpret/columns.h"
 #include "client/import/interpret/date_years.h"
 #include "client/import/languages/vocabulary.h"
@@ -234,6 +235,7 @@ static bool is_decisive(const struct status_columns *columns, size_t at)
         return column->chosen || (counts && !has_column(columns, HOLDS_STATUS) &&
                                   !has_column(columns, HOLDS_EXPIRES));
     case HOLDS_LEFT_ON:
+    case HOLDS_CATEGORY:
     case HOLDS_CLEANED:
     case HOLDS_MAIL:
         return counts;
@@ -252,6 +254,8 @@ static bool is_decisive(const struct status_columns *columns, size_t at)
 
 static bool may_ask(const struct status_columns *columns, const struct status_column *column)
 {
+    if (column->kind.holds == HOLDS_CATEGORY)
+        return false; /* categories.c asks */
     if (column->second && !column->kind.of_newsletter)
         return false; /* it may hold anything, such as a marital status */
     return !columns->reading->exported || column->kind.holds == HOLDS_STATUS;
@@ -324,9 +328,11 @@ static bool note_effects(struct status_columns *columns, const struct status_col
     const enum column_holds holds = column->kind.holds;
     bool no_mail = column->of_blank.no_mail || (holds == HOLDS_STATUS && values->incomplete);
     bool status = column->of_blank.status != MEMBER_NONE;
+    bool open = values->incomplete;
     bool removed = false;
 
     for (size_t i = 0; i < values->count; i++) {
+        open |= !column->meanings[i].understood;
         no_mail |= column->meanings[i].no_mail;
         removed |= column->meanings[i].removed;
         status |= column->meanings[i].status != MEMBER_NONE;
@@ -338,9 +344,11 @@ static bool note_effects(struct status_columns *columns, const struct status_col
     columns->sets_expires |=
         holds == HOLDS_LEFT_ON && date_years_reach_today(columns->dates, column->at);
     columns->status_for_new |= holds == HOLDS_CLEANED ? removed : column->kind.of_newsletter;
+    columns->sets_status |= holds == HOLDS_CATEGORY && open; /* to reject a row */
     if (column->second || meaning_is_consent(holds))
         return false;
-    return status || (holds != HOLDS_PAID && !column->kind.of_newsletter);
+    return status ||
+           (holds != HOLDS_PAID && holds != HOLDS_CATEGORY && !column->kind.of_newsletter);
 }
 
 void row_status_decide(struct status_columns *columns, const struct reading *reading,
@@ -377,7 +385,7 @@ void row_status_decide(struct status_columns *columns, const struct reading *rea
         states_status |= note_effects(columns, &columns->column[i]);
     }
     columns->status_for_new &= !states_status;
-    columns->sets_status =
+    columns->sets_status |=
         states_status || columns->status_for_new || has_column(columns, HOLDS_EXPIRES);
     if (reading->path != NULL && !reading->exported)
         check_file_name(columns);
@@ -403,7 +411,8 @@ static bool is_never(int32_t days)
     return date_month(days) / 12 >= 2200;
 }
 
-static bool says_never(const struct status_columns *columns, const struct csv_row *row, size_t at)
+static bool says_never(const struct status_columns *columns, const struct csv_row *row,
+                       size_t at)
 {
     int32_t days;
 
@@ -468,7 +477,7 @@ static struct meaning read_cell(const struct status_columns *columns,
     size_t index;
 
     if (text.size == 0) {
-        if (is_stated_elsewhere(columns, column, row))
+        if (column->kind.holds != HOLDS_CATEGORY && is_stated_elsewhere(columns, column, row))
             return (struct meaning){ .understood = true };
         if (!column->of_blank.understood)
             ask_blank(columns, column);
@@ -487,19 +496,22 @@ static struct meaning read_cell(const struct status_columns *columns,
     return meaning;
 }
 
+static bool has_expired(const struct status_columns *columns, const struct csv_row *row)
+{
+    int32_t expires;
+
+    return read_day(columns, row, survey_find(columns->reading->survey, HOLDS_EXPIRES),
+                    &expires) &&
+           expires < columns->reading->today;
+}
+
 /* A "no" under "Active" may only repeat what the status or the end date says. */
 static enum member_status weaken(const struct status_columns *columns,
                                  const struct status_column *column, const struct csv_row *row,
                                  enum member_status status)
 {
-    int32_t expires;
-
-    return column->weak && status == MEMBER_LEFT &&
-                   read_day(columns, row, survey_find(columns->reading->survey, HOLDS_EXPIRES),
-                            &expires) &&
-                   expires < columns->reading->today
-               ? MEMBER_LAPSED
-               : status;
+    return column->weak && status == MEMBER_LEFT && has_expired(columns, row) ? MEMBER_LAPSED
+                                                                              : status;
 }
 
 static int weight_of(const struct status_column *column, enum member_status status)
@@ -508,7 +520,8 @@ static int weight_of(const struct status_column *column, enum member_status stat
         return 0;
     if (status == MEMBER_LEFT && !column->weak)
         return 5;
-    if (column->kind.holds == HOLDS_PAUSED && status == MEMBER_SUSPENDED)
+    if ((column->kind.holds == HOLDS_PAUSED && status == MEMBER_SUSPENDED) ||
+        (column->kind.holds == HOLDS_CATEGORY && status != MEMBER_ACTIVE))
         return 4;
     if (column->kind.holds == HOLDS_STATUS)
         return 3;
@@ -549,6 +562,27 @@ static void note_blank(struct status_columns *columns, const struct status_colum
                 READING_TEXT(column->kind.name), (unsigned long long)row->line);
 }
 
+/* Return a category of the row that must be explained before the person can be counted. */
+static struct slice find_open_category(struct status_columns *columns,
+                                       const struct csv_row *row, struct row_status *result)
+{
+    struct slice open = SLICE_NONE;
+
+    for (size_t i = 0; i < columns->count && result->status <= MEMBER_ACTIVE; i++) {
+        struct status_column *column = &columns->column[i];
+
+        if (column->kind.holds == HOLDS_CATEGORY &&
+            !read_cell(columns, column, row, result).understood && !has_expired(columns, row) &&
+            categories_hold_back(columns->reading, column, columns_cell(row, column->at),
+                                 is_stated_elsewhere(columns, column, row) ||
+                                     has_column(columns, HOLDS_ENROLLED) ||
+                                     has_column(columns, HOLDS_GONE) ||
+                                     has_column(columns, HOLDS_LEFT_ON)))
+            open = columns_cell(row, column->at);
+    }
+    return open;
+}
+
 struct row_status row_status_read(struct status_columns *columns, const struct csv_row *row)
 {
     struct row_status result = { .no_mail = columns->no_mail_for_all,
@@ -584,6 +618,7 @@ struct row_status row_status_read(struct status_columns *columns, const struct c
     }
     if (columns->status_for_new && removed)
         result.status = MEMBER_LAPSED;
+    result.open_category = find_open_category(columns, row, &result);
     return result;
 }
 

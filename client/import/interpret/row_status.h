@@ -44,8 +44,9 @@ void row_status_decide(struct status_columns *columns, const struct reading *rea
                        const struct date_columns *dates);
 
 struct row_status {
-    enum member_status status; /* MEMBER_NONE: the row does not set one */
-    bool status_unknown;       /* the status column has a value that is not understood */
+    enum member_status status;  /* MEMBER_NONE: the row does not set one */
+    bool status_unknown;        /* the status column has a value that is not understood */
+    struct slice open_category; /* the row waits for an answer about this cell; may be empty */
     bool no_mail;
     bool leaves; /* on a day that is still to come */
     int32_t last_day;

@@ -57,6 +57,11 @@ void values_set_path(struct values *values, const char *path)
     values->reading.path = path;
 }
 
+void values_set_scheduled(struct values *values)
+{
+    values->reading.scheduled = true;
+}
+
 void values_set_marks_left(struct values *values)
 {
     values->survey.marks_left = true;

@@ -29,6 +29,8 @@ void values_free(struct values **values);
 /* Give the name of the file, which can say that its people are unsubscribed.  path must stay
  * valid. */
 void values_set_path(struct values *values, const char *path);
+/* Say that a program sends the list, so that a new category costs only its own rows. */
+void values_set_scheduled(struct values *values);
 /* Say that the last column is not from the file.  It sets the status and becomes no field. */
 void values_set_marks_left(struct values *values);
 /* Give the canonical rows a status column, even if the file says nothing about a status. */

@@ -355,6 +355,8 @@ static struct slice make_status(struct values *values, const struct csv_row *row
         return slice_of_text(member_status_name(section));
     if (row_status->status_unknown)
         return row->cells[from]; /* so that the row is rejected */
+    if (row_status->open_category.size > 0)
+        return slice_of_text("?"); /* the same */
     if (row_status->status != MEMBER_NONE)
         return slice_of_text(member_status_name(row_status->status));
     if (cell_loss(columns_cell(row, from)) != CELL_WHOLE)

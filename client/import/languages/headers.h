@@ -43,6 +43,7 @@
     X(HOLDS_PAUSED, "paused")               /* yes: the membership is suspended */             \
     X(HOLDS_PAID, "paid")                   /* no: the fee is unpaid */                        \
     X(HOLDS_LEFT_ON, "left_on")             /* the date on which the member left */            \
+    X(HOLDS_CATEGORY, "category")           /* some of its values may not be members */        \
     X(HOLDS_TERM_START, "term_start")       /* start of a term, or a sign-up date */           \
     X(HOLDS_COUNTRY_GUESS, "country_guess") /* a newsletter program's guess */                 \
     X(HOLDS_RECORDED, "recorded")           /* when the row was written or changed */          \

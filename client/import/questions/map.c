@@ -415,6 +415,23 @@ const char *map_meaning(const struct column_map *map, struct slice cell)
     return map_meaning_in(map, cell, MAP_VALUES);
 }
 
+bool map_explains(const struct column_map *map, struct slice column)
+{
+    const uint64_t key = spelling_exact_key(column);
+
+    for (size_t i = 0; has_topic(map, MAP_STATUS) && i < map->count; i++) {
+        const struct map_line *line = &map->lines[i];
+        const uint8_t *cell = map->cells + line->at;
+
+        for (size_t at = 4;
+             line->topic == MAP_STATUS && !line->replaced && at < line->cell_size; at++)
+            if (memcmp(cell + at - 4, " in ", 4) == 0 &&
+                spelling_exact_key(slice_of(cell + at, line->cell_size - at)) == key)
+                return true;
+    }
+    return false;
+}
+
 struct slice map_setting(const struct column_map *map, const char *key)
 {
     for (size_t at = map == NULL ? 0 : map->count; at > 0; at--) {

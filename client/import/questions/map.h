@@ -99,6 +99,9 @@ const char *map_meaning(const struct column_map *map, struct slice cell);
 /* Like map_meaning(), but consider only some topics, and MAP_ANY_COLUMN.  The same text can
  * then be a status in one column and a yes in another. */
 const char *map_meaning_in(const struct column_map *map, struct slice cell, unsigned topics);
+/* Check whether a line gives a status to a value of this column, as "left = Old in Group"
+ * does. */
+bool map_explains(const struct column_map *map, struct slice column);
 /* Return the right side of a setting, such as "buddhist" for the key "calendar".  The result is
  * empty if there is none. */
 struct slice map_setting(const struct column_map *map, const char *key);

@@ -133,6 +133,29 @@ void questions_choice_person(struct questions *questions, const char *key, struc
         offer(questions, json_string(_(label)), key, right);
 }
 
+void questions_value(struct questions *questions, const struct question_value *value)
+{
+    const int size = (int)value->text.size;
+    char right[SPELLING_SIZE];
+
+    if (questions->last == NULL)
+        return;
+    if (json_object_get(questions->last, "values") == NULL)
+        (void)json_object_set_new(questions->last, "values", json_array());
+    spelling_write(value->right, right);
+    append(questions, "values",
+           json_pack("{s:o, s:I, s:b, s:b, s:s+, s:s++}", "value",
+                     text_of(value->text, CELL_SIZE_MAX), "rows", (json_int_t)value->rows,
+                     "open", value->open, "member", value->member, "if_member",
+                     "active = ", right, "if_not", value->otherwise, " = ", right));
+    if (!value->open)
+        return;
+    questions_choice(questions, "active", value->right, "\"%.*s\" are members", size,
+                     (const char *)value->text.data);
+    questions_choice(questions, value->otherwise, value->right, "\"%.*s\" are not members",
+                     size, (const char *)value->text.data);
+}
+
 void questions_only_rejects(struct questions *questions)
 {
     if (questions->last == NULL)

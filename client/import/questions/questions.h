@@ -17,7 +17,7 @@
 
 /* A zeroed struct is empty. */
 struct questions {
-    /* [{code, column, text, samples: [text], choices: [{label, answer}], blocking}], or NULL */
+    /* as client/doc/json.md describes them, or NULL */
     json_t *list;
     json_t *last;  /* the question added last; NULL if it was dropped */
     bool failed;   /* memory ran out */
@@ -44,6 +44,17 @@ void questions_choice(struct questions *questions, const char *key, struct slice
  * erasing the person does not change remembered maps. */
 void questions_choice_person(struct questions *questions, const char *key, struct slice name,
                              const char *label);
+/* A value of a column, in a question that asks which values are members. */
+struct question_value {
+    struct slice text;
+    uint64_t rows;
+    bool open;             /* the import waits for an answer about it */
+    bool member;           /* known, or likely if the value is open */
+    struct slice right;    /* of the map lines about it */
+    const char *otherwise; /* the status of its rows if they are not members */
+};
+/* List a value.  An open one also gets two choices, for programs that know only those. */
+void questions_value(struct questions *questions, const struct question_value *value);
 /* Offer to go on although the result is implausible.  The answer holds only for this file. */
 void questions_choice_accept(struct questions *questions, const char *label);
 /* Let the import go on without an answer.  The caller must reject the rows concerned. */

@@ -10,6 +10,7 @@
 #include "client/csv/ahead.h"
 #include "client/import/interpret/sections.h"
 #include "client/import/read/input.h"
+#include "client/import/settings.h"
 #include "client/output/report.h"
 
 enum exit_code rows_report_columns(struct import *import, const char *reason)
@@ -154,6 +155,8 @@ enum exit_code rows_decide(struct import *import)
     enum status status;
 
     values_set_path(import->row_values, import->path);
+    if (import->settings->undated)
+        values_set_scheduled(import->row_values);
     if (import->sheet.marks_left)
         values_set_marks_left(import->row_values);
     if (import->lapse)

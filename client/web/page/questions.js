@@ -3,27 +3,42 @@
  *
  * The server supplies each question's text, samples and choices.  Every answer is a line of the
  * import's map, and import.js sends the list again with that line. */
-import { meanings } from "./columns.js";
+import { drawRowCount, meanings } from "./columns.js";
 import { busy, button, el, fillText } from "./dom.js";
 import { kinds, statuses } from "./fields.js";
 import { _, country } from "./language.js";
 
 const capitalized = (text) => text.replace(/^\p{Ll}/u, (letter) => letter.toUpperCase());
 
-function drawQuestion(list, { text, samples, choices, blocking }, at) {
+/* Let the user tick the categories that are members.  Each value gets a line of the map. */
+function drawValues(list, values) {
+    const boxes = values.map(({ member }) => el("input", { type: "checkbox", checked: member }));
+    const lines = () => values.map((value, at) => boxes[at].checked ? value.if_member : value.if_not);
+
+    return [
+        values.map(({ value, rows }, at) => el("label", { class: "choice" }, boxes[at],
+            el("span", {}, el("bdi", {}, value || _("(empty)")), drawRowCount(rows)))),
+        button(_("The ticked values are members"), (event) =>
+            busy(event.currentTarget, () => list.choose({ answers: [...list.choices.answers, ...lines()] }))),
+    ];
+}
+
+function drawQuestion(list, { text, samples, choices, values, blocking }, at) {
     const id = `question-${at}`;
     const saysMore = samples.length > 1 || samples.some((sample) => !text.includes(sample));
     const drawChoice = ({ label, answer }) => button(capitalized(label), (event) => {
         list.draft.labels.set(answer, capitalized(label));
         return busy(event.currentTarget, () => list.answer(answer));
     });
+    const [boxes, confirm] = values ? drawValues(list, values) : [];
 
     return el("div", { class: "card question", role: "group", "aria-labelledby": id },
               el("p", { id }, capitalized(text)),
               saysMore && el("ul", { class: "samples", "aria-label": _("For example") },
                   samples.map((sample) => el("li", {}, el("bdi", {}, sample)))),
+              boxes,
               !blocking && el("p", { class: "hint" }, _("Some rows are left out unless you answer.")),
-              el("div", { class: "tools" }, choices.map(drawChoice)));
+              el("div", { class: "tools" }, confirm, (values ? choices.slice(-1) : choices).map(drawChoice)));
 }
 
 export function drawQuestions(list, picture) {

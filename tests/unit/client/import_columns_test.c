@@ -267,7 +267,7 @@ static void test_unknown_columns(void **state)
           "Ian Cole,1980-05-06,L,M,20,no,Oboe,2020-03-04,Utah,yes,42",
           "Eva Berg/Ian Cole/", NULL },
         { "Nom;Prénom;Pupitre;Covoiturage;Tonalité\nRoux;Eva;Alto;oui;Ré", "Eva Roux/", NULL },
-        { "Name,Where\nEva Berg,current\nIan Cole,resigned", "unknown-column(Where)", NULL },
+        { "Name,Where\nEva Berg,current\nIan Cole,resigned", "which-members(Where)", NULL },
         { "Name,List\nEva Berg,\nIan Cole,unsubscribed", "unknown-column(List)", NULL },
         { "Name,Club standing\nEva Berg,Green\nIan Cole,Red", "unknown-column(Club standing)",
           NULL },
@@ -286,7 +286,7 @@ static void test_unknown_columns(void **state)
         { "Name,Tila\nEva Berg,eronnut", "unknown-column(Tila)", NULL },
         { "Name,Stav\nEva Berg,Platny\nIan Cole,Ukonceny\nAnn Dahl,Platny",
           "unknown-column(Stav)", NULL },
-        { "Vorname;Nachname;Kz\nEva;Berg;aktiv\nIan;Cole;pausiert gerade", "unknown-column(Kz)",
+        { "Vorname;Nachname;Kz\nEva;Berg;aktiv\nIan;Cole;pausiert gerade", "which-members(Kz)",
           NULL },
         { "Name,Event emails,Fee overdue\nEva Berg,no,yes",
           "unknown-column(Event emails)unknown-column(Fee overdue)", NULL },
@@ -348,18 +348,18 @@ static void test_harmless_headers(void **state)
         { "Name,Fee\nEva Berg,20\nIan Cole,owes 20", "column-mismatch(Fee)", NULL },
         { "Name,Fee\nEva Berg,yes\nIan Cole,no", "column-mismatch(Fee)", NULL },
         { "नाम,शुल्क\nEva Berg,जमा\nIan Cole,बकाया", "column-mismatch(शुल्क)", NULL },
-        { "Nom,Montant\nEva Berg,20\nIan Cole,impayé", "column-mismatch(Montant)", NULL },
+        { "Nom,Montant\nEva Berg,20\nIan Cole,impayé", "which-members(Montant)", NULL },
         { "Nom,Cotisation\nEva Berg,oui\nIan Cole,non", "column-mismatch(Cotisation)", NULL },
-        { "Nom,Catégorie\nEva Berg,Adulte\nIan Cole,Ancien membre",
-          "column-mismatch(Catégorie)", NULL },
-        { "Nombre,Tipo\nEva Berg,Juvenil\nIan Cole,Baja", "column-mismatch(Tipo)", NULL },
-        { "Nombre,Cuota\nEva Berg,20\nIan Cole,impagada", "column-mismatch(Cuota)", NULL },
-        { "Name,Category\nEva Berg,member\nIan Cole,former member", "unknown-column(Category)",
+        { "Nom,Catégorie\nEva Berg,Adulte\nIan Cole,Ancien membre", "which-members(Catégorie)",
           NULL },
-        { "Name,Type\nEva Berg,Student\nIan Cole,Resigned", "column-mismatch(Type)", NULL },
-        { "Name,State\nEva Berg,active\nIan Cole,suspended", "column-mismatch(State)", NULL },
+        { "Nombre,Tipo\nEva Berg,Juvenil\nIan Cole,Baja", "which-members(Tipo)", NULL },
+        { "Nombre,Cuota\nEva Berg,20\nIan Cole,impagada", "column-mismatch(Cuota)", NULL },
+        { "Name,Category\nEva Berg,member\nIan Cole,former member", "which-members(Category)",
+          NULL },
+        { "Name,Type\nEva Berg,Student\nIan Cole,Resigned", "which-members(Type)", NULL },
+        { "Name,State\nEva Berg,active\nIan Cole,suspended", "which-members(State)", NULL },
         { "Name,Expires,Club\nEva Berg,2199-01-02,North\nIan Cole,2199-01-02,Left",
-          "column-mismatch(Club)", NULL },
+          "which-members(Club)", NULL },
         { "Name,Tags\nEva Berg,donor\nIan Cole,unsubscribed", "column-mismatch(Tags)", NULL },
         { "Name,Tags\nEva Berg,active\nIan Cole,lapsed", "Eva Berg/Ian Cole/", NULL },
         { "Name,Fee\nEva Berg,\nIan Cole,no", "column-mismatch(Fee)", NULL },
@@ -373,6 +373,49 @@ static void test_harmless_headers(void **state)
         { "姓名,是否订阅邮件\nEva Berg,是\nIan Cole,否", "Eva Berg/Ian Cole,mail=no/", NULL },
         { "이름,뉴스레터 수신 여부\nEva Berg,Y\nIan Cole,N", "Eva Berg/Ian Cole,mail=no/",
           NULL },
+    };
+
+    (void)state;
+    CHECK_LISTS(cases);
+}
+
+#define SORTED(header, one, other) "Name," header "\nEva Berg," one "\nIan Cole," other
+
+static void test_categories(void **state)
+{
+    static const struct list_case cases[] = {
+        { SORTED("Catégorie", "Membres actifs", "Sortis du club"), "which-members(Catégorie)",
+          NULL },
+        { SORTED("Gruppe", "Mitglieder", "Karteileichen"), "which-members(Gruppe)", NULL },
+        { SORTED("Role", "Treasurer", "Former treasurer"), "which-members(Role)", NULL },
+        { SORTED("Tipo de socio", "Adulto", "Amigo"), "which-members(Tipo de socio)", NULL },
+        { SORTED("会員区分", "正会員", "非会員"), "which-members(会員区分)", NULL },
+        { SORTED("List", "Members", "Friends"), "which-members(List)", NULL },
+        { SORTED("Group", "Non-members", "Non-members"), "which-members(Group)", NULL },
+        { SORTED("Group,Status", "Red,active", "Past members,active"), "which-members(Group)",
+          NULL },
+        /* no question */
+        { SORTED("Catégorie", "Membres actifs", "Administrateurs"), "Eva Berg/Ian Cole/",
+          NULL },
+        { SORTED("Membership type", "Gold", "Student member"), "Eva Berg/Ian Cole/", NULL },
+        { SORTED("Group", "Red", "Red"), "Eva Berg/Ian Cole/", NULL },
+        { SORTED("Group", "1", "2"), "Eva Berg/Ian Cole/", NULL },
+        { SORTED("Blood group", "A", "B"), "Eva Berg/Ian Cole/", NULL },
+        { SORTED("Group,Status", "Red,active", "Past members,left"),
+          "Eva Berg,status=active/Ian Cole,status=left/", NULL },
+        { SORTED("Level,Expires", "Oak,2199-01-02", "Elm,2199-01-02"),
+          "Eva Berg,expires=2199-01-02/Ian Cole,expires=2199-01-02/", NULL },
+        /* answers */
+        { SORTED("Group", "Red", "Blue"), "Eva Berg/Ian Cole/", "own = Group" },
+        { SORTED("Group", "Red", "Blue"), "Eva Berg,status=active/Ian Cole,status=left/",
+          "active = Red in Group\nleft = Blue in Group" },
+        { SORTED("Group", "Adults", ""), "Eva Berg,status=active/Ian Cole,status=left/",
+          "left = empty cells in Group" },
+        { SORTED("Group", "Adults", "Adults"), "Eva Berg,status=active/Ian Cole,status=active/",
+          "left = Blue in Group" },
+        { SORTED("Group", "Green", "Green"), "which-members(Group)", "left = Blue in Group" },
+        { SORTED("Group", "Red", "Blue"), "Eva Berg,status=active/Ian Cole,status=left/",
+          "status = Group\nactive = Red\nleft = Blue" },
     };
 
     (void)state;
@@ -526,6 +569,7 @@ int main(void)
         cmocka_unit_test(test_remarks),
         cmocka_unit_test(test_exports_of_programs),
         cmocka_unit_test(test_harmless_headers),
+        cmocka_unit_test(test_categories),
         cmocka_unit_test(test_vertical_bars),
     };
 

@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* categories.c - Decide whether an unknown category matters, and list the values to choose. */
+#include "client/import/interpret/categories.h"
+
+#include "client/import/interpret/columns.h"
+#include "client/import/languages/vocabulary.h"
+
+static bool seems_no_member(struct slice value)
+{
+    return choice_status(value) > MEMBER_ACTIVE || vocabulary_within("former", value) ||
+           vocabulary_within("remark_left", value) || vocabulary_within("outsider", value);
+}
+
+/* Check whether a value is taken for members without an answer.  A value that every row has
+ * tells nobody apart, and dozens of values are teams or places.  A scheduled list that had one
+ * value must not stop when a second one appears. */
+static bool is_presumed(const struct reading *reading, const struct status_column *column,
+                        struct slice value)
+{
+    const struct distinct *values = &reading->values[column->at];
+    const size_t index = distinct_find(values, value);
+    const uint64_t rows = index < DISTINCT_MAX ? values->rows[index] : 0;
+
+    if (column->kind.answered)
+        return false;
+    if (!profile_has_few(&reading->survey->column[column->at].profile))
+        return true;
+    for (size_t i = 0; i < values->count; i++)
+        if (column->meanings[i].understood)
+            return false;
+    return rows == reading->survey->rows ||
+           (reading->scheduled && rows * 2 > reading->survey->rows);
+}
+
+/* Choose the status for a value's rows if they are not members.  An end date in the future would
+ * renew a lapsed one. */
+static enum member_status status_otherwise(const struct reading *reading, struct slice value)
+{
+    const enum member_status status = choice_status(value);
+
+    return status <= MEMBER_ACTIVE ||
+                   (status == MEMBER_LAPSED &&
+                    survey_find(reading->survey, HOLDS_EXPIRES) != COLUMN_NONE)
+               ? MEMBER_LEFT
+               : status;
+}
+
+static void offer(const struct reading *reading, const struct status_column *column,
+                  struct slice value, uint64_t rows, const struct meaning *meaning)
+{
+    const enum member_status status =
+        meaning->status > MEMBER_ACTIVE ? meaning->status : status_otherwise(reading, value);
+    char phrase[MEANING_PHRASE_SIZE];
+
+    questions_value(reading->questions,
+                    &(struct question_value){
+                        .text = value,
+                        .rows = rows,
+                        .open = !meaning->understood,
+                        .member = meaning->understood ? meaning->status <= MEMBER_ACTIVE
+                                                      : !seems_no_member(value),
+                        .right = meaning_phrase(&column->kind, value, phrase),
+                        .otherwise = member_status_name(status) });
+}
+
+/* A scheduled import shows its notices, but no question that lets it go on. */
+static void note_open(const struct reading *reading, const struct status_column *column,
+                      struct slice value)
+{
+    char phrase[MEANING_PHRASE_SIZE];
+    char right[SPELLING_SIZE];
+
+    spelling_write(meaning_phrase(&column->kind, value, phrase), right);
+    notices_add(
+        reading->notices, 0, "status", "category-unknown",
+        "it is not known whether \"%.*s\" are members. Give the answer \"active = %s\" or "
+        "\"left = %s\"",
+        READING_TEXT(value), right, right);
+}
+
+static void ask(const struct reading *reading, const struct status_column *column,
+                struct slice value)
+{
+    const struct distinct *values = &reading->values[column->at];
+    const uint64_t rows = reading->survey->rows;
+    const uint64_t blank = rows - reading->survey->column[column->at].filled;
+    uint64_t open = 0;
+
+    questions_add(
+        reading->questions, "which-members", column->kind.name,
+        "Column \"%.*s\" may say who is not a member. Which of its values are members?",
+        READING_TEXT(column->kind.name));
+    for (size_t i = 0; i < values->count; i++) {
+        const struct slice text = distinct_text(values, i);
+
+        offer(reading, column, text, values->rows[i], &column->meanings[i]);
+        if (!column->meanings[i].understood &&
+            (seems_no_member(text) || !is_presumed(reading, column, text)))
+            open += values->rows[i];
+    }
+    if (distinct_find(values, value) == DISTINCT_MAX)
+        offer(reading, column, value, 1, &(struct meaning){ .understood = false });
+    if (blank > 0)
+        offer(reading, column, SLICE_NONE, blank, &column->of_blank);
+    questions_choice(reading->questions, "own", slice_of_text(column->label),
+                     "The column does not say who is a member");
+    if (!column->kind.answered && (!reading->scheduled || open * 2 > rows))
+        return;
+    questions_only_rejects(reading->questions);
+    for (size_t i = 0; i < values->count; i++)
+        if (!column->meanings[i].understood)
+            note_open(reading, column, distinct_text(values, i));
+}
+
+bool categories_hold_back(const struct reading *reading, struct status_column *column,
+                          struct slice value, bool stated)
+{
+    if (!seems_no_member(value) &&
+        ((stated && !column->kind.answered && !reading->survey->column[column->at].chosen) ||
+         is_presumed(reading, column, value)))
+        return false;
+    if (!column->asked)
+        ask(reading, column, value);
+    column->asked = true;
+    return true;
+}

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* categories.h - Ask which values of a category, group or role column are members.
+ *
+ * Chapters name their categories freely, so no word list can tell all those of former members.
+ * The lists only know some that are plainly members, such as "Students".  row_status.c calls
+ * this module for a row whose category is neither one of those nor explained by the map. */
+#ifndef CHAPTERCTL_CATEGORIES_H
+#define CHAPTERCTL_CATEGORIES_H
+
+#include "client/import/interpret/row_status.h"
+
+/* Check whether the row must wait for an answer.  If so, ask about the column, once.  `stated`
+ * is true if another column of the row says whether the person is a member. */
+bool categories_hold_back(const struct reading *reading, struct status_column *column,
+                          struct slice value, bool stated);
+
+#endif
