@@ -55,6 +55,7 @@ static const struct {
     [HOLDS_PAUSED] = { N_("is suspended"), true },
     [HOLDS_PAID] = { N_("has paid"), true },
     [HOLDS_LEFT_ON] = { N_("date of leaving"), true },
+    [HOLDS_CATEGORY] = { N_("category"), true },
     [HOLDS_TERM_START] = { N_("start of a term, or sign-up date"), false },
     [HOLDS_COUNTRY_GUESS] = { N_("guessed country"), true },
     [HOLDS_RECORDED] = { N_("date of the row"), false },

@@ -21,7 +21,7 @@ const groups = [
                         term_start: _("Start of the current term"), year: _("Membership year"),
                         left_on: _("Date of resignation"), enrolled: _("Is a member (yes or no)"),
                         paid: _("Has paid (yes or no)"), paused: _("Is suspended (yes or no)"),
-                        gone: _("Has resigned (yes or no)"), chapter: _("Chapter") }],
+                        gone: _("Has resigned (yes or no)"), category: _("Category"), chapter: _("Chapter") }],
     [_("Mailings"), { ...standard("mail"), opt_in: _("Subscribed (yes or no)"), opt_out: _("Unsubscribed (yes or no)"),
                       unsubscribed: _("Unsubscribed, if filled in"), cleaned: _("E-mail bounces, if filled in") }],
     [_("Other details"), { ...standard("notes"), birth_date: _("Date of birth"), recorded: _("Date of the entry"),
@@ -43,8 +43,8 @@ const drawSelect = (id, label, options, choose) =>
 /* Write a line of the import's map, which has no line breaks and reads \uXXXX as an escape. */
 const mapLine = (left, name) => `${left} = ${name.replaceAll("\\", "\\u005c").replace(/[\r\n]+/g, " ")}`;
 
-const drawRowCount = (rows) => el("span", { class: "small" }, " ",
-                                  fill(n_("({count} row)", "({count} rows)", rows), { count: number(rows) }));
+export const drawRowCount = (rows) => el("span", { class: "small" }, " ",
+                                         fill(n_("({count} row)", "({count} rows)", rows), { count: number(rows) }));
 
 /* Dates are spelled out, so that a swapped day and month can be seen. */
 function storedText({ field }, stored) {
