@@ -3,9 +3,11 @@
 #include "client/source/pass.h"
 
 #include <sodium.h>
+#include <string.h>
 
 #include "client/csv/reader.h"
 #include "client/import/questions/remember.h"
+#include "client/output/json.h"
 
 static void list(struct pass *pass, const char *key, json_t *entry)
 {
@@ -97,6 +99,13 @@ static void note_result(void *context, struct import *import)
                        "text", notice.text));
 }
 
+/* A new category costs only its own rows, and a notice gives the answers. */
+static bool stops_run(const json_t *question)
+{
+    return json_is_true(json_object_get(question, "blocking")) ||
+           strcmp(json_text(question, "code"), "which-members") != 0;
+}
+
 void pass_run(struct pass *pass, struct session *session, struct import_settings settings)
 {
     struct import_outcome outcome;
@@ -110,7 +119,8 @@ void pass_run(struct pass *pass, struct session *session, struct import_settings
                                           .absent = note_absent,
                                           .finished = note_result };
     (void)import_run(session, &settings, &outcome);
-    pass->asks = json_array_size(outcome.questions) > 0;
+    for (size_t i = 0; i < json_array_size(outcome.questions); i++)
+        pass->asks |= stops_run(json_array_get(outcome.questions, i));
     json_decref(outcome.questions);
 }
 

@@ -88,6 +88,21 @@ def test_a_doubtful_list_stops():
         runs(node, changed=14)
 
 
+def test_a_new_category_costs_only_its_rows():
+    def serve(*groups):
+        server.serve(list_of(people(len(groups), "%s"), HEADER.replace("city", "Group")) % groups)
+
+    with Federation() as f, ListServer() as server:
+        serve(b"Oaks", b"Oaks", b"Oaks")
+        f.hq.ctl("source", "set", server.link)
+        runs(f.hq, added=3)
+        serve(b"Oaks", b"Oaks", b"Elms", b"Oaks")
+        told = runs(f.hq, status=4, added=1, rejected=1)["notices"]
+        check("left = Elms in Group" in str(told) and alarms(f.hq), told)
+        runs(f.hq, "--answer", "left = Elms in Group", "--answer", "active = Oaks in Group")
+        check(f.hq.ask("counts")["memberships"] == 3, "the answers")
+
+
 def test_questions():
     def serve(*statuses):
         server.serve(list_of(people(len(statuses), "%s"), HEADER.replace("city", "status"))
@@ -303,6 +318,7 @@ def test_the_source_is_in_the_backup():
 
 if __name__ == "__main__":
     main(test_an_unchanged_list_writes_nothing, test_a_doubtful_list_stops, test_questions,
+         test_a_new_category_costs_only_its_rows,
          test_rejected_rows_and_missing_members, test_an_undone_import_is_not_repeated,
          test_two_runs_and_a_killed_one, test_the_schedule_and_what_hq_sees,
          test_only_the_operator_knows_the_link, test_the_source_is_in_the_backup)
