@@ -131,7 +131,7 @@ def test_a_question_about_few_rows():
 def test_categories_are_asked_about_once():
     def sorted_into(*groups):
         return write("sorted.csv", "Name,Email,Group", *(
-            "%s Sorted,%s@example.org,%s" % (name, name, group)
+            "%s Sorted,%s.sorted@example.org,%s" % (name, name, group)
             for name, group in zip(("Ann", "Bob", "Eve", "Ian"), groups)))
 
     def stored():
@@ -151,6 +151,24 @@ def test_categories_are_asked_about_once():
     code, out, _ = ctl("--json", "import", path, "--apply", "--answer", "left = Ashes in Group")
     check(code == REJECTS and json.loads(out)["rejected"] == 1, "a new value costs its rows: " + out)
     check(stored() == ["active", "left", "active"], stored())
+
+
+def test_secrets_are_neither_stored_nor_shown():
+    path = write("secrets.csv", "Name,Email,Mot de passe,apiToken,Zork,Bus pass",
+                 "Ann Secret,as@example.org,hush1,hush2,$2y$10$hush3aaaaaaaaaaaaaa,North",
+                 "Bob Secret,nowhere,hush4,hush5,$2y$10$hush6aaaaaaaaaaaaaa,South")
+    code, out, err = ctl("import", path, "-v", "--answer", "own = Mot de passe")
+    check(code == REJECTS and "hush" not in out + err and "passwords" in out + err, out + err)
+    ctl("import", path, "--apply")
+    stored = member("Ann Secret")
+    check("hush" not in str(stored) and stored["Bus pass"] == "North", stored)
+    with open(path.replace(".csv", ".rejects.csv"), encoding="utf-8") as rejects:
+        text = rejects.read()
+    check("South" in text and "hush" not in text, text)
+    with page_of(shared[0].hq) as page, open(path, "rb") as file:
+        page.enter()
+        picture = str(page.send_list(file.read()))
+        check("North" in picture and "hush" not in picture, picture)
 
 
 def test_a_sheet_is_remembered_for_the_same_sheets():
@@ -305,6 +323,7 @@ if __name__ == "__main__":
             main(test_a_script_pastes_an_option, test_a_person_is_prompted,
                  test_a_question_about_few_rows, test_a_sheet_is_remembered_for_the_same_sheets,
                  test_categories_are_asked_about_once, test_a_file_without_a_header_is_its_own_kind,
+                 test_secrets_are_neither_stored_nor_shown,
                  test_an_encoding_answers_only_its_question,
                  test_an_unreadable_map_is_accepted_for_one_file,
                  test_an_answer_stays_with_its_column, test_a_column_without_a_name_can_be_kept,

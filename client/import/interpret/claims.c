@@ -41,7 +41,7 @@ bool claims_may_mean(const struct survey *survey, size_t at, enum column_holds h
 
 bool claims_mention(const struct survey *survey, size_t at, const char *list)
 {
-    return vocabulary_within(list, columns_cell(survey->header, at));
+    return header_mentions(columns_cell(survey->header, at), list);
 }
 
 struct slice claims_label(const struct survey *survey, size_t at, char out[CLAIMS_LABEL_SIZE])

@@ -67,7 +67,7 @@ static void choose_meaning(struct survey *survey, size_t at)
     struct survey_column *column = &survey->column[at];
     const size_t count = header_meanings(columns_cell(survey->header, at), meanings);
 
-    if (column->canonical || count < 2 ||
+    if (column->canonical || column->secret || count < 2 ||
         is_typical(&column->profile,
                    column->holds == HOLDS_OWN ? column->spare : column->holds))
         return;

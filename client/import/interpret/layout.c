@@ -11,6 +11,7 @@
 #include "client/import/interpret/claims.h"
 #include "client/import/interpret/doubts.h"
 #include "client/import/interpret/evidence.h"
+#include "client/import/interpret/secrets.h"
 #include "client/import/interpret/sections.h"
 #include "client/import/text.h"
 
@@ -209,6 +210,7 @@ void layout_begin(const struct csv_row *header, const struct column_map *map,
     out_survey->map = map;
     out_survey->count = header->count;
     claims_read(out_survey);
+    secrets_find(out_survey);
 }
 
 enum status layout_finish(const struct csv_row *header, struct survey *survey,
@@ -222,6 +224,7 @@ enum status layout_finish(const struct csv_row *header, struct survey *survey,
 
     memset(layout, 0, sizeof *layout);
     survey->questions = questions;
+    secrets_find(survey);
     evidence_weigh(survey);
     if (name_columns_choose(survey, &names))
         doubts_raise(survey);
@@ -232,6 +235,13 @@ enum status layout_finish(const struct csv_row *header, struct survey *survey,
     for (size_t i = 0; i < survey->count && fits; i++) {
         const enum column_holds holds = survey->column[i].holds;
 
+        if (survey->column[i].secret) {
+            copy_header(columns_cell(header, i), own);
+            notices_add(
+                notices, 0, own, "column-secret",
+                "column %s is left out because it seems to hold passwords or other secrets",
+                own);
+        }
         if (holds == HOLDS_NOTHING ||
             (holds == HOLDS_GONE && survey->marks_left && i + 1 == survey->count))
             continue;

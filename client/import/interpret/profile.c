@@ -9,6 +9,7 @@
 #include <unistr.h>
 
 #include "client/import/interpret/dates.h"
+#include "client/import/interpret/secrets.h"
 #include "client/import/languages/choices.h"
 #include "client/import/languages/vocabulary.h"
 
@@ -91,6 +92,8 @@ static void add_shapes(uint32_t shapes[SHAPE_COUNT], struct slice text)
                           (memcmp(text.data, "19", 2) == 0 || memcmp(text.data, "20", 2) == 0);
     shapes[SHAPE_CODE] += !date && at == NULL && has.spaces == 0 && has.digits > 0 &&
                           has.digits < 9 && text.size <= 16;
+    shapes[SHAPE_UUID] += uuid_parse(text, (uint8_t[ID_SIZE]){ 0 });
+    shapes[SHAPE_HASH] += secrets_is_hash(text);
     shapes[SHAPE_NO_LETTERS] += has.letters == 0 && has.digits > 0;
     shapes[SHAPE_WORDS] += words;
     shapes[SHAPE_FULL_NAME] += words && (has.spaces > 0 || profile_east_asian(text) > 1);

@@ -20,7 +20,9 @@ enum shape {
     SHAPE_FUTURE,   /* a date after today */
     SHAPE_LONG_AGO, /* a date as early as most dates of birth */
     SHAPE_YEAR,
-    SHAPE_CODE,       /* 1042, M-17 */
+    SHAPE_CODE, /* 1042, M-17 */
+    SHAPE_UUID,
+    SHAPE_HASH,       /* of a password */
     SHAPE_NO_LETTERS, /* 1042, 12.50 */
     SHAPE_WORDS,      /* a short text, which could be a name */
     SHAPE_FULL_NAME,  /* several words, or a Chinese or Korean name without a space */

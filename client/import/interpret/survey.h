@@ -67,6 +67,7 @@ struct survey_column {
     int rank;                /* of its claim to the field; a lower rank wins */
     bool weak;               /* stands in for a missing column, and only fills empty fields */
     bool reasons;            /* says why a row of a rejects file was rejected */
+    bool secret;             /* see secrets.h */
     bool asked;              /* a question about it is open */
     struct profile profile;
     uint64_t steps;       /* cells that continue the count 1, 2, 3 */
@@ -95,6 +96,7 @@ struct survey {
     bool family_first; /* the language of the headers puts the family name first */
     bool contacts;     /* an address book's export, with alternative columns for most fields */
     bool marks_left;   /* the last column was added to give struck-out rows their status */
+    bool has_secrets;
     uint64_t rows;
     struct sections sections;
     size_t count;

@@ -9,6 +9,7 @@
 #include "client/base/language.h"
 #include "client/import/interpret/countries.h"
 #include "client/import/interpret/look.h"
+#include "client/import/interpret/secrets.h"
 #include "client/import/interpret/values_state.h"
 #include "client/import/languages/vocabulary.h"
 #include "proto/date.h"
@@ -88,6 +89,11 @@ static void count_values(struct values *values, const struct csv_row *row)
                  stray_row(&values->rows, &values->survey, values->header, row) == STRAY_NONE)
             distinct_add(set, text);
     }
+}
+
+const struct csv_row *values_hide_secrets(struct values *values, const struct csv_row *row)
+{
+    return secrets_hide(&values->survey, row, &values->without_secrets);
 }
 
 void values_look(struct values *values, const struct csv_row *row)

@@ -36,6 +36,8 @@ void values_set_marks_left(struct values *values);
 /* Give the canonical rows a status column, even if the file says nothing about a status. */
 void values_want_status(struct values *values);
 
+/* Return a row of the file without its passwords.  The result is valid until the next call. */
+const struct csv_row *values_hide_secrets(struct values *values, const struct csv_row *row);
 void values_look(struct values *values, const struct csv_row *row);
 
 struct values_question {

@@ -49,6 +49,7 @@ struct values {
     struct kept kept[1 << KEPT_BITS];
     struct distinct distinct[CSV_COLUMNS_MAX];
     struct csv_row canonical_header;
+    struct csv_row without_secrets;
     struct csv_row row;
     size_t texts_size;
     uint8_t texts[2 * CSV_ROW_SIZE_MAX]; /* a value may be slightly longer than its cell */

@@ -277,6 +277,20 @@ struct header_meaning header_meaning(struct slice header)
                : (struct header_meaning){ .holds = HOLDS_OWN };
 }
 
+bool header_mentions(struct slice header, const char *list)
+{
+    uint8_t spaced[2 * HEADER_SIZE_MAX];
+    size_t size = 0;
+
+    for (size_t i = 0; i < header.size && header.size <= HEADER_SIZE_MAX; i++) {
+        if (i > 0 && header.data[i - 1] >= 'a' && header.data[i - 1] <= 'z' &&
+            header.data[i] >= 'A' && header.data[i] <= 'Z')
+            spaced[size++] = ' ';
+        spaced[size++] = header.data[i];
+    }
+    return vocabulary_within(list, size > header.size ? slice_of(spaced, size) : header);
+}
+
 uint64_t header_languages(const struct slice *names, size_t count)
 {
     const uint64_t english = vocabulary_language("en");

@@ -79,6 +79,9 @@ size_t header_meanings(struct slice header,
                        struct header_meaning out_meanings[VOCABULARY_MEANINGS_MAX]);
 /* Return the usual meaning. */
 struct header_meaning header_meaning(struct slice header);
+/* Check whether a word of a name is in a list of the section [words].  "paymentMethod" has two
+ * words. */
+bool header_mentions(struct slice header, const char *list);
 /* Return the languages of a header row: those in which two or more of its names are listed, not
  * counting names that English has too. */
 uint64_t header_languages(const struct slice *names, size_t count);

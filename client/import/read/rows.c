@@ -69,7 +69,7 @@ static enum exit_code visit_rows(struct import *import, rows_visit *visit, void 
     if (status == OK)
         status = csv_ahead_open(import->reader, &ahead);
     while (status == OK && (status = csv_ahead_next(ahead, &next)) == OK) {
-        const struct csv_row *row = next.row;
+        const struct csv_row *row = values_hide_secrets(import->row_values, next.row);
 
         import->file_row = row;
         if (!next.ascii)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sheet_head.c - Combine a tall header into one row, and let the CSV reader find the header. */
 #include "client/import/read/sheet_head.h"
+#include "client/import/interpret/secrets.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -130,6 +131,8 @@ static enum column_holds holds_of(const struct import *import, struct slice labe
 
     if (label.size == 0)
         return HOLDS_OWN;
+    if (secrets_named(label))
+        return HOLDS_NOTHING;
     return import->map != NULL && map_find(import->map, label, &holds)
                ? holds
                : header_meaning(label).holds;
