@@ -106,7 +106,7 @@ static void draw_columns(struct import_preview *preview, struct import *import)
     if (csv_reader_rewind(import->reader) == OK)
         for (int i = 0; i < EXAMPLE_ROWS && csv_reader_next(import->reader, &row) == OK; i++)
             if (row->broken[0] == '\0')
-                add_examples(row, columns);
+                add_examples(values_hide_secrets(import->row_values, row), columns);
     (void)json_object_set_new(preview->object, "columns", columns);
     (void)json_object_set_new(preview->object, "map", map_lines(import->map));
 }
