@@ -95,12 +95,26 @@ static struct slice without_guard(struct slice text, enum column_holds holds)
     return text.size == before.size ? text : without_guard(text, holds);
 }
 
+/* Drop the .0 that a program writes after a whole number. */
+static struct slice without_fraction(struct slice text)
+{
+    size_t at = text.size > 0 && text.data[0] == '+';
+
+    while (at < text.size && text_is_digit(text.data[at]))
+        at++;
+    return at > 0 && at + 2 == text.size && memcmp(text.data + at, ".0", 2) == 0
+               ? slice_of(text.data, at)
+               : text;
+}
+
 /* Reduce a cell to one line without invisible characters.  Names keep their wide letters. */
 static struct slice one_line(struct slice text, enum column_holds holds, uint8_t *buffer)
 {
+    uint8_t decoded[CELL_SIZE];
     uint8_t narrow[CELL_SIZE];
 
-    if (plain_already(text))
+    text = plain_unescape(text, decoded);
+    if (text.data != decoded && plain_already(text))
         return text;
     if (holds != HOLDS_NAME && holds != HOLDS_CITY)
         text = plain_code(text, holds == HOLDS_PHONE ? PLAIN_DIGITS : PLAIN_LETTERS, narrow);
@@ -215,6 +229,8 @@ struct slice cell_value(const struct cell_rules *rules, struct slice text,
     value = without_guard(one_line(text, rules->holds, line), rules->holds);
     if (rules->holds == HOLDS_EMAIL)
         value = email_find(value);
+    else if (rules->holds == HOLDS_PHONE || rules->holds == HOLDS_EXTERNAL_ID)
+        value = without_fraction(value);
     else if (value.size > 0)
         value = read_code(rules, value, buffer);
     if (slice_equal(value, text))

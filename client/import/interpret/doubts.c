@@ -363,9 +363,11 @@ static const enum column_holds *suspect(const struct survey *survey, size_t at, 
                    : NULL;
     if (profile_mostly(profile, SHAPE_ANSWER))
         return hinted || of_members ? answers : NULL;
-    if (profile_only(profile, SHAPE_CODE) && profile->values == profile->cells &&
-        survey_find(survey, HOLDS_EXTERNAL_ID) == COLUMN_NONE &&
-        (foreign || claims_mention(survey, at, "about_member")))
+    if (profile->values == profile->cells && !has_column(survey, HOLDS_EXTERNAL_ID) &&
+        (profile_only(profile, SHAPE_UUID)
+             ? !harmless && !program
+             : profile_only(profile, SHAPE_CODE) &&
+                   (foreign || claims_mention(survey, at, "about_member"))))
         return numbers;
     return hinted && profile_has_few(profile) && !has_amounts(profile) &&
                    !profile_mostly(profile, SHAPE_ADDRESS) &&
@@ -434,6 +436,7 @@ static void check_harmless(struct survey *survey, size_t at)
 static bool is_named_category(const struct survey *survey, size_t at)
 {
     return vocabulary_has("category", columns_cell(survey->header, at)) ||
+           vocabulary_has("about_member", columns_cell(survey->header, at)) ||
            (!survey->column[at].known && claims_mention(survey, at, "category") &&
             claims_mention(survey, at, "about_member"));
 }

@@ -2,6 +2,7 @@
 /* evidence.c - Check the columns for numbers, addresses, statuses and dates in turn. */
 #include "client/import/interpret/evidence.h"
 
+#include <limits.h>
 #include <string.h>
 
 #include "client/import/interpret/claims.h"
@@ -157,6 +158,67 @@ static void check_number(struct survey *survey)
     else if (profile_mostly(profile, SHAPE_PHONE) ||
              (at > 0 && (is_street(survey, at - 1) || is_street(survey, at + 1))))
         mismatch(survey, at, choices);
+}
+
+/* "Membership ID" is the level in some programs, so many people share a few numbers. */
+static void check_level(struct survey *survey)
+{
+    const size_t at = find_checked(survey, HOLDS_EXTERNAL_ID);
+
+    if (at != COLUMN_NONE && survey->email != COLUMN_NONE &&
+        claims_may_mean(survey, at, HOLDS_OWN) &&
+        survey->column[at].profile.values * 3 <=
+            survey->column[survey->email].profile.values * 2 &&
+        !profile_is_varied(&survey->column[at].profile))
+        claims_withdraw(survey, at);
+}
+
+/* Let the id that another program gives each person identify the members, if the list has no
+ * member numbers.  Those come first, since earlier imports have stored them.  A newsletter
+ * program's id must not replace them either. */
+static void find_own_id(struct survey *survey)
+{
+    const size_t number = survey_find(survey, HOLDS_EXTERNAL_ID);
+    bool newsletter = false;
+
+    if (number != COLUMN_NONE &&
+        (survey->column[number].chosen || survey->column[number].filled > 0))
+        return;
+    for (size_t i = 0; i < survey->count; i++)
+        newsletter |= vocabulary_has("listmonk", columns_cell(survey->header, i));
+    for (size_t i = 0; i < survey->count; i++) {
+        struct survey_column *column = &survey->column[i];
+
+        if (doubts_is_open(survey, i) && profile_is_varied(&column->profile) &&
+            (vocabulary_has("own_id", columns_cell(survey->header, i)) ||
+             (profile_only(&column->profile, SHAPE_UUID) && !doubts_is_elsewhere(survey, i) &&
+              (claims_mention(survey, i, "own_id") ||
+               claims_mention(survey, i, "about_member"))))) {
+            column->known = true;
+            if (newsletter)
+                return;
+            if (number != COLUMN_NONE)
+                survey->column[number].holds = HOLDS_OWN;
+            column->holds = HOLDS_EXTERNAL_ID;
+            return;
+        }
+    }
+}
+
+/* Take "home_tel" or "Telefonnummer Privat" for a phone number, after the known columns. */
+static void find_phones(struct survey *survey)
+{
+    for (size_t i = 0; i < survey->count; i++)
+        if (doubts_is_open(survey, i) && claims_mention(survey, i, "column.phone") &&
+            !claims_mention(survey, i, "other_person") &&
+            !claims_mention(survey, i, "other_phone") &&
+            profile_mostly(&survey->column[i].profile, SHAPE_NO_LETTERS) &&
+            !profile_mostly(&survey->column[i].profile, SHAPE_DATE) &&
+            strlen(survey->column[i].profile.samples[0]) > 6) {
+            survey->column[i].rank = INT_MAX;
+            survey->column[i].known = true;
+            claims_make(survey, i, HOLDS_PHONE);
+        }
 }
 
 /* "WhatsApp" may say whether the member uses it. */
@@ -322,7 +384,20 @@ static void check_doubtful_dates(struct survey *survey, enum column_holds holds)
 
 /* --- all ---------------------------------------------------------------------------------- */
 
-/* Ask about two columns that both have a field's standard name. */
+/* Check whether a column lost its field to one that only stands further left.  Both have the
+ * field's standard name, or they are dates under the same name. */
+static bool is_twin(const struct survey *survey, size_t at, size_t first)
+{
+    const struct survey_column *column = &survey->column[at];
+
+    return column->spare == survey->column[first].holds &&
+           ((column->canonical && survey->column[first].canonical) ||
+            ((column->spare == HOLDS_JOINED || column->spare == HOLDS_EXPIRES) &&
+             column->filled > 0 &&
+             slice_equal(columns_cell(survey->header, at),
+                         columns_cell(survey->header, first))));
+}
+
 static void check_twins(struct survey *survey)
 {
     for (size_t i = 0; i < survey->count; i++) {
@@ -330,16 +405,15 @@ static void check_twins(struct survey *survey)
         const size_t first = survey_find(survey, column->spare);
         const struct slice header = columns_cell(survey->header, i);
 
-        if (column->spare == HOLDS_OWN || !column->canonical || first == COLUMN_NONE ||
+        if (column->spare == HOLDS_OWN || first == COLUMN_NONE ||
             survey->column[first].chosen || survey->column[first].asked ||
-            !survey->column[first].canonical)
+            !is_twin(survey, i, first))
             continue;
         questions_add(survey->questions, "same-header", header,
                       "Several columns are named \"%.*s\". Which one is the member's?",
                       (int)header.size, (const char *)header.data);
         for (size_t k = 0; k < survey->count; k++)
-            if (k == first ||
-                (survey->column[k].spare == column->spare && survey->column[k].canonical))
+            if (k == first || is_twin(survey, k, first))
                 doubts_offer(survey, k, column->spare);
     }
 }
@@ -357,12 +431,16 @@ void evidence_weigh(struct survey *survey)
     survey->verbatim = survey_has_ids(survey);
     for (size_t i = 0; i < survey->count && !survey->verbatim; i++)
         choose_meaning(survey, i);
+    if (!survey->verbatim)
+        check_level(survey);
     check_short_names(survey);
     if (survey->verbatim)
         return;
     skip_reasons(survey);
     check_twins(survey);
     check_number(survey);
+    find_own_id(survey);
+    find_phones(survey);
     check_phone(survey);
     check_addresses(survey);
     check_status(survey);

@@ -101,6 +101,10 @@ static void place_name(struct survey *survey, size_t at)
     }
     if (name->repeated * 2 >= name->beside)
         return;
+    /* Beside "Full Name", a first name that is not a part of it is a short form. */
+    if (part == first && several && !survey->column[part].chosen &&
+        claims_mention(survey, at, "whole_name"))
+        return;
     if (!survey->column[part].chosen && profile_only(&name->profile, SHAPE_FULL_NAME) &&
         strchr(name->profile.samples[0], ' ') != NULL) {
         /* In Brazil, "Apelido" beside "Nome completo" is a nickname. */

@@ -166,3 +166,68 @@ bool plain_lost_letters(struct slice text)
         return true;
     return !(mark[-1] == ' ' && rest == 1) && !(mark[-1] == '(' && rest > 1 && mark[1] == ')');
 }
+
+/* --- escapes ------------------------------------------------------------------------------ */
+
+/* Return the character that HTML writes as &name;, or 0. */
+static ucs4_t entity_of(const char *name)
+{
+    static const struct {
+        const char *name;
+        ucs4_t character; /* an accent follows the name of its letter */
+    } entities[] = { { "amp", '&' },      { "apos", '\'' },    { "quot", '"' },
+                     { "lt", '<' },       { "gt", '>' },       { "nbsp", ' ' },
+                     { "lsquo", 0x2018 }, { "rsquo", 0x2019 }, { "ndash", 0x2013 },
+                     { "szlig", 0xdf },   { "aelig", 0xe6 },   { "AElig", 0xc6 },
+                     { "oelig", 0x153 },  { "OElig", 0x152 },  { "oslash", 0xf8 },
+                     { "Oslash", 0xd8 },  { "eth", 0xf0 },     { "thorn", 0xfe },
+                     { "THORN", 0xde },   { "grave", 0x300 },  { "acute", 0x301 },
+                     { "circ", 0x302 },   { "tilde", 0x303 },  { "uml", 0x308 },
+                     { "ring", 0x30a },   { "caron", 0x30c },  { "cedil", 0x327 } };
+
+    if (name[0] == '#') {
+        const bool hex = name[1] == 'x' || name[1] == 'X';
+        char *end;
+        const unsigned long number = strtoul(name + 1 + hex, &end, hex ? 16 : 10);
+
+        return *end == '\0' && number < 0x110000 && uc_is_print((ucs4_t)number) ? (ucs4_t)number
+                                                                                : 0;
+    }
+    for (size_t i = 0; i < sizeof entities / sizeof entities[0] && name[0] != '\0'; i++) {
+        const ucs4_t character = entities[i].character;
+        const bool accent = character >= 0x300 && character < 0x370;
+
+        if (strcmp(name + accent, entities[i].name) == 0)
+            return accent ? uc_composition((uint8_t)name[0], character) : character;
+    }
+    return 0;
+}
+
+struct slice plain_unescape(struct slice text, uint8_t buffer[PLAIN_SIZE])
+{
+    size_t start = SIZE_MAX; /* of the last & in buffer, which may itself come from &amp; */
+    size_t size = 0;
+
+    if (text.size == 0 || (memchr(text.data, ';', text.size) == NULL &&
+                           memchr(text.data, '\\', text.size) == NULL))
+        return text;
+    for (size_t i = 0; i < text.size; i++) {
+        char name[12];
+        ucs4_t character;
+
+        if (text.data[i] == '\'' && size > 0 && buffer[size - 1] == '\\')
+            size--;
+        if (text.data[i] == '&')
+            start = size;
+        if (text.data[i] != ';' || start >= size ||
+            !slice_copy_text(slice_of(buffer + start + 1, size - start - 1), name,
+                             sizeof name) ||
+            (character = entity_of(name)) == 0) {
+            buffer[size++] = text.data[i];
+            continue;
+        }
+        size = start + (size_t)u8_uctomb(buffer + start, character, 4);
+        start = character == '&' ? start : SIZE_MAX;
+    }
+    return size == text.size ? text : slice_of(buffer, size);
+}

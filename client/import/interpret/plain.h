@@ -19,6 +19,10 @@ bool plain_already(struct slice text);
  * variation selectors that belong to a letter.  text must be shorter than PLAIN_SIZE. */
 struct slice plain_name(struct slice text, uint8_t buffer[PLAIN_SIZE]);
 
+/* Undo the escapes of web programs, such as &amp;, &#39;, &eacute; and \'.  The result is text
+ * itself if it has none.  text must be shorter than PLAIN_SIZE. */
+struct slice plain_unescape(struct slice text, uint8_t buffer[PLAIN_SIZE]);
+
 enum plain_kind {
     PLAIN_LETTERS,
     PLAIN_DIGITS /* also convert the digits of other scripts, and special hyphens */

@@ -284,6 +284,9 @@ static void judge_blank(const struct status_columns *columns, struct status_colu
     bool only_yes = values->count > 0 && (status || meaning_expects_yes(column->kind.holds));
 
     column->of_blank = meaning_in_map(&column->kind, SLICE_NONE);
+    if (!column->of_blank.understood && column->kind.holds == HOLDS_OPT_IN &&
+        !columns->reading->exported && vocabulary_has("checkbox", column->kind.name))
+        column->of_blank = meaning_of(&column->kind, slice_of_text("no"));
     for (size_t i = 0; i < values->count; i++) {
         const struct meaning *meaning = &column->meanings[i];
 

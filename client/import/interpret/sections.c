@@ -254,6 +254,20 @@ static bool look_at_single(struct survey *survey, const struct csv_row *row, siz
     return found.heading;
 }
 
+/* Check for a line that is printed below a table, and that no name looks like. */
+static bool is_footer(struct slice text, bool apart)
+{
+    size_t spaces = 0;
+    bool digits = false;
+
+    for (size_t i = 0; i < text.size; i++) {
+        spaces += text.data[i] == ' ';
+        digits |= text.data[i] >= '0' && text.data[i] <= '9';
+    }
+    return vocabulary_within("footer", text) ||
+           (apart && (spaces > 5 || (digits && spaces > 1)));
+}
+
 /* A cell may have several lines, which are no empty lines between the rows. */
 static uint64_t last_line_of(const struct csv_row *row)
 {
@@ -278,12 +292,14 @@ bool sections_look(struct survey *survey, const struct csv_row *row)
     const struct slice text = columns_cell(row, first);
     enum stray stray = STRAY_NONE;
     uint8_t id[ID_SIZE];
+    const uint64_t footer = sections->footer;
     bool data;
 
     sections->last_line = last_line_of(row);
     sections->after_single = false;
     if (sections->end_line != 0 || filled == 0 || stray_repeats(survey->header, row))
         return false;
+    sections->footer = 0;
     if (uuid_parse(text, id))
         return true;
     if (filled == 1) {
@@ -292,6 +308,8 @@ bool sections_look(struct survey *survey, const struct csv_row *row)
                                : ++sections->singles > survey->rows / 2 + PLAIN_MAX)
             return true;
         sections->after_single = true;
+        if (survey->rows > 0 && is_footer(text, apart || footer != 0))
+            sections->footer = footer != 0 ? footer : row->line;
         return !stray_is_total(survey, row) && !look_at_single(survey, row, first, apart);
     }
     if (stray_is_total(survey, row)) {
@@ -391,6 +409,8 @@ static void decide_headings(struct survey *survey)
         if (take_answer(survey, section))
             inactive =
                 section->stray == STRAY_NONE ? inactive : section->status > MEMBER_ACTIVE;
+        else if (sections->footer != 0 && section->line >= sections->footer)
+            continue; /* stray.c skips it */
         else if (above && ((section->former && (rare || section->heading)) ||
                            (inactive && (section->heading || section->apart || one_word)) ||
                            (rare && survey->count > 1 &&

@@ -194,6 +194,8 @@ enum stray stray_row(const struct stray_rows *rows, const struct survey *survey,
         return STRAY_NONE;
     if (stray_repeats(header, row))
         return STRAY_HEADER;
+    if (survey->sections.footer != 0 && row->line >= survey->sections.footer)
+        return STRAY_OTHER;
     if ((filled > 1 ? first_total != 0 && row->line >= first_total
                     : rows->fuller * 2 >= rows->rows) &&
         stray_is_total(survey, row))

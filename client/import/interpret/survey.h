@@ -40,6 +40,7 @@ struct section {
 struct sections {
     uint64_t last_line;
     uint64_t last_undated; /* the line of the last member without an end date */
+    uint64_t footer;       /* the first of the printed lines that end the file so far, or 0 */
     uint64_t gaps;         /* rows that follow an empty line */
     uint64_t singles;      /* rows with one filled cell */
     bool after_single;     /* the previous row has one filled cell */

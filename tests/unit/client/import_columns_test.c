@@ -422,6 +422,48 @@ static void test_categories(void **state)
     CHECK_LISTS(cases);
 }
 
+#define UUID_1 "5a3c91e7-b211-4205-b9a1-9f1682388c19"
+#define UUID_2 "b47923ce-b211-4205-b9a1-9f1682386d2a"
+
+static void test_membership_programs(void **state)
+{
+    static const struct list_case cases[] = {
+        { SORTED("Beginn,Ende,Eindeutige Admidio-ID", "13.03.2015,31.12.9999," UUID_1,
+                 "14.03.2015,31.05.2020," UUID_2),
+          "Eva Berg,joined~2015-03-13,expires=9999-12-31,external_id=" UUID_1
+          "/Ian Cole,joined~2015-03-14,expires=2020-05-31,external_id=" UUID_2 "/",
+          NULL },
+        { SORTED("Member No,GUID", "7," UUID_1, "3," UUID_2),
+          "Eva Berg,external_id=7/Ian Cole,external_id=3/", NULL },
+        { SORTED("Person ID", "7", "3"), "Eva Berg,external_id=7/Ian Cole,external_id=3/",
+          NULL },
+        { SORTED("Order UUID", UUID_1, UUID_2), "Eva Berg/Ian Cole/", NULL },
+        { SORTED("uuid,attributes", UUID_1 ",{}", UUID_2 ",{}"), "Eva Berg/Ian Cole/", NULL },
+        { SORTED("Tunniste", UUID_1, UUID_2), "unknown-column(Tunniste)", NULL },
+        { "Name,Email,membership_id\nEva Berg,e@x.org,1\nIan Cole,i@x.org,1",
+          "Eva Berg,email=e@x.org/Ian Cole,email=i@x.org/", NULL },
+        { SORTED("Inscription à la lettre d'information", "Oui", ""),
+          "Eva Berg/Ian Cole,mail=no/", NULL },
+        { "Nom,Date d'inscription,Date d'inscription\nEva Berg,2025-01-02,2013-01-02",
+          "same-header(Date d'inscription)", NULL },
+        { "Name,paymentMethod\nEva Berg,cash\nIan Cole,cash\nAnn Dahl,card",
+          "Eva Berg/Ian Cole/Ann Dahl/", NULL },
+        { SORTED("Telefonnummer Privat,Emergency phone", "01715550101,", ",01715550102"),
+          "Eva Berg,phone=01715550101/Ian Cole/", NULL },
+        { SORTED("Phone,Member No", "33639980001.0,7.0", "555.0100,7.01"),
+          "Eva Berg,phone=33639980001,external_id=7/Ian Cole,phone=555.0100,external_id=7.01/",
+          NULL },
+        { "Name,City\nRen&eacute; O&amp;#039;Neil,L\\'Aquila\nA&B; &x; &#0;,K&#xF6;ln",
+          "René O'Neil,city=L'Aquila/A&B; &x; &#0;,city=Köln/", NULL },
+        { "Prénom,Nom complet\nBabette,Elisabeth Roux", "Elisabeth Roux/", NULL },
+        { SORTED("Ort", "Ulm", "Jena") "\n\nNur für den internen Gebrauch\nSeite 1 von 1",
+          "Eva Berg,city=Ulm/Ian Cole,city=Jena/", NULL },
+    };
+
+    (void)state;
+    CHECK_LISTS(cases);
+}
+
 static void test_vertical_bars(void **state)
 {
     static const struct list_case cases[] = {
@@ -570,6 +612,7 @@ int main(void)
         cmocka_unit_test(test_exports_of_programs),
         cmocka_unit_test(test_harmless_headers),
         cmocka_unit_test(test_categories),
+        cmocka_unit_test(test_membership_programs),
         cmocka_unit_test(test_vertical_bars),
     };
 
