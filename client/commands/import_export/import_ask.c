@@ -271,7 +271,7 @@ static size_t number_of(struct slice text)
     return strtoul(digits, NULL, 10);
 }
 
-/* Take the numbers of the values that are members, as in "1 3" or "1, 3".  0 stands for none. */
+/* Take the numbers of the values that are members, as in "1, 3".  0 stands for none. */
 static bool take_values(struct dialog *dialog, const json_t *values, const char *text)
 {
     const size_t count = json_array_size(values);

@@ -32,8 +32,8 @@ static bool is_presumed(const struct reading *reading, const struct status_colum
            (reading->scheduled && rows * 2 > reading->survey->rows);
 }
 
-/* Choose the status for a value's rows if they are not members.  An end date in the future would
- * renew a lapsed one. */
+/* Choose the status for a value's rows if they are not members.  An end date in the future
+ * would renew a lapsed one. */
 static enum member_status status_otherwise(const struct reading *reading, struct slice value)
 {
     const enum member_status status = choice_status(value);

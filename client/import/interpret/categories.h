@@ -7,7 +7,8 @@
 #ifndef CHAPTERCTL_CATEGORIES_H
 #define CHAPTERCTL_CATEGORIES_H
 
-#include "client/import/interpret/row_status.h"
+#include "client/import/interpret/reading.h"
+#include "client/import/interpret/status_column.h"
 
 /* Check whether the row must wait for an answer.  If so, ask about the column, once.  `stated`
  * is true if another column of the row says whether the person is a member. */

@@ -9,7 +9,6 @@
 #include <unistr.h>
 
 #include "client/import/interpret/dates.h"
-#include "client/import/interpret/secrets.h"
 #include "client/import/languages/choices.h"
 #include "client/import/languages/vocabulary.h"
 
@@ -72,6 +71,20 @@ static void add_date_shapes(uint32_t shapes[SHAPE_COUNT], struct slice text)
     shapes[SHAPE_LONG_AGO] += strtol(date, NULL, 10) < today.tm_year + 1900 - GENERATION;
 }
 
+/* Recognize a password hash, such as $2y$10$... */
+static bool is_hash(struct slice cell)
+{
+    static const char *const starts[] = { "{SSHA",   "{SHA",   "{CRYPT}", "{bcrypt}", "pbkdf2",
+                                          "argon2$", "bcrypt", "scrypt:", "sha1$" };
+
+    if (cell.size < 20 || memchr(cell.data, ' ', cell.size) != NULL)
+        return false;
+    for (size_t i = 0; i < sizeof starts / sizeof starts[0]; i++)
+        if (memcmp(cell.data, starts[i], strlen(starts[i])) == 0)
+            return true;
+    return cell.data[0] == '$' && memchr(cell.data + 2, '$', 14) != NULL; /* as of crypt(3) */
+}
+
 static void add_shapes(uint32_t shapes[SHAPE_COUNT], struct slice text)
 {
     const struct characters has = count_characters(text);
@@ -93,7 +106,7 @@ static void add_shapes(uint32_t shapes[SHAPE_COUNT], struct slice text)
     shapes[SHAPE_CODE] += !date && at == NULL && has.spaces == 0 && has.digits > 0 &&
                           has.digits < 9 && text.size <= 16;
     shapes[SHAPE_UUID] += uuid_parse(text, (uint8_t[ID_SIZE]){ 0 });
-    shapes[SHAPE_HASH] += secrets_is_hash(text);
+    shapes[SHAPE_HASH] += is_hash(text);
     shapes[SHAPE_NO_LETTERS] += has.letters == 0 && has.digits > 0;
     shapes[SHAPE_WORDS] += words;
     shapes[SHAPE_FULL_NAME] += words && (has.spaces > 0 || profile_east_asian(text) > 1);

@@ -7,20 +7,8 @@
 #ifndef CHAPTERCTL_ROW_STATUS_H
 #define CHAPTERCTL_ROW_STATUS_H
 
-#include "client/import/interpret/claims.h"
 #include "client/import/interpret/date_columns.h"
-#include "client/import/interpret/meaning.h"
-
-struct status_column {
-    size_t at;
-    char label[CLAIMS_LABEL_SIZE]; /* the column's name in a map line */
-    struct meaning_column kind;
-    struct meaning meanings[DISTINCT_MAX]; /* of the column's distinct values */
-    struct meaning of_blank;
-    bool second; /* a status column that lost to another one */
-    bool weak;   /* a yes or no such as "Active", which the status column outweighs */
-    bool asked;  /* a question was raised while the rows were converted */
-};
+#include "client/import/interpret/status_column.h"
 
 /* A zeroed struct is ready for row_status_decide(). */
 struct status_columns {

@@ -11,19 +11,6 @@ bool secrets_named(struct slice header)
     return vocabulary_has("secret_alone", header) || header_mentions(header, "secret");
 }
 
-bool secrets_is_hash(struct slice cell)
-{
-    static const char *const starts[] = { "{SSHA",   "{SHA",   "{CRYPT}", "{bcrypt}", "pbkdf2",
-                                          "argon2$", "bcrypt", "scrypt:", "sha1$" };
-
-    if (cell.size < 20 || memchr(cell.data, ' ', cell.size) != NULL)
-        return false;
-    for (size_t i = 0; i < sizeof starts / sizeof starts[0]; i++)
-        if (memcmp(cell.data, starts[i], strlen(starts[i])) == 0)
-            return true;
-    return cell.data[0] == '$' && memchr(cell.data + 2, '$', 14) != NULL; /* as of crypt(3) */
-}
-
 void secrets_find(struct survey *survey)
 {
     for (size_t i = 0; i < survey->count; i++) {

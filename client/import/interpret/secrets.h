@@ -10,8 +10,6 @@
 
 /* Check whether a header names a secret. */
 bool secrets_named(struct slice header);
-/* Check whether a cell is a password hash, such as $2y$10$... */
-bool secrets_is_hash(struct slice cell);
 /* Leave out the columns whose header, or whose cells so far, show that they are secret. */
 void secrets_find(struct survey *survey);
 /* Return the row without its secrets, which is either row itself or out_copy. */

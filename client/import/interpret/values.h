@@ -57,8 +57,8 @@ const struct csv_row *values_header(const struct values *values);
  * first time. */
 const struct csv_row *values_row(struct values *values, const struct csv_row *row);
 /* Check whether the row that was converted last, which must still be valid, says that the
- * membership has no end.  "Lifetime" and 31.12.9999 do, as an end date or a date of leaving.  An
- * empty cell does not, and neither does any row of an export. */
+ * membership has no end.  "Lifetime" and 31.12.9999 do, as an end date or a date of leaving.
+ * An empty cell does not, and neither does any row of an export. */
 bool values_never_expires(const struct values *values);
 /* Note that values_row() has seen every row, which makes later passes faster. */
 void values_end_pass(struct values *values);

@@ -58,5 +58,6 @@ bool choice_is_nothing(struct slice text)
     if (text.size > 40 || has_digit(text))
         return false;
     fold_text(text, folded); /* "" for "-" and "?" */
-    return folded[0] == '\0' || vocabulary_has("nothing", text) || vocabulary_has("no_end", text);
+    return folded[0] == '\0' || vocabulary_has("nothing", text) ||
+           vocabulary_has("no_end", text);
 }

@@ -253,9 +253,11 @@ static void test_status(void **state)
           PLAIN("Paid;x;;x", "?empty-cells"), PLAIN("Paid|expires;no|2030-01-01", ""),
           PLAIN("id|status|Date left;" EXPORT_ID "|active|2019-01-01", "active"));
     CHECK("expires", PLAIN("Date left;2026-12-31;9999-12-31;2019-01-01", "2026-12-31,,"));
-    CHECK("never", PLAIN("End date;Lifetime;à vie;31.12.9999;;unknown;2030-01-01", "yes,yes,yes,no,no,no"),
-          PLAIN("Date left;never;unbefristet;9999-12-31;;2026-12-31", "yes,yes,yes,no,no"),
-          PLAIN("End date|Date left;2030-01-01|never;life|2026-12-31;life|", "no,no,yes"));
+    CHECK(
+        "never",
+        PLAIN("End date;Lifetime;à vie;31.12.9999;;unknown;2030-01-01", "yes,yes,yes,no,no,no"),
+        PLAIN("Date left;never;unbefristet;9999-12-31;;2026-12-31", "yes,yes,yes,no,no"),
+        PLAIN("End date|Date left;2030-01-01|never;life|2026-12-31;life|", "no,no,yes"));
 }
 
 /* A value beyond the set of distinct values is judged too. */
