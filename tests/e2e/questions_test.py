@@ -149,7 +149,7 @@ def test_categories_are_asked_about_once():
     check(member("Ann Sorted")["Group"] == "Oaks", "the column is still a custom field")
     path = sorted_into("Elms", "Ashes", "Oaks", "Oaks")
     code, out, _ = ctl("--json", "import", path, "--apply", "--answer", "left = Ashes in Group")
-    check(code == REJECTS and json.loads(out)["rejected"] == 1, "a new value costs its rows: " + out)
+    check(code == REJECTS and json.loads(out)["rejected"] == 1, "a new value: " + out)
     check(stored() == ["active", "left", "active"], stored())
 
 
