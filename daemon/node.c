@@ -292,7 +292,7 @@ static void set_limits(struct node_config *config)
     X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(fetch_progress)    \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) X(audit)      \
     X(dissolution) X(list_source) X(list_reports) X(lapse_survey) X(history_index)             \
-    X(member_index) X(import_lock) X(remind) X(tag_example) X(transfers)
+    X(member_index) X(import_lock) X(remind) X(tag_example) X(transfers) X(list_exchange)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;

@@ -12,6 +12,9 @@
 /* The author of a scheduled import, and the name of its file. */
 #define SOURCE_AUTHOR "source"
 
+/* The largest report or reply about a stop, as MessagePack. */
+#define SOURCE_REPORT_SIZE_MAX (64 * 1024)
+
 /* X(constant, name, text, remedy).  The names are stored. */
 #define SOURCE_STOPS(X)                                                                        \
     X(STOP_NONE, "ok", "", "")                                                                 \
@@ -22,6 +25,8 @@
       "chapterctl source set URL   (with a link that downloads the file itself)")              \
     X(STOP_EMPTY, "empty", "the list has no usable row",                                       \
       "chapterctl source run   (after you have restored the list)")                            \
+    X(STOP_OLDER, "older", "the list is dated earlier than the last one",                      \
+      "chapterctl source run --dry-run   (if all is right: source run --accept older)")        \
     X(STOP_HEADER, "header", "the list's columns have changed",                                \
       "chapterctl source run --dry-run   (if all is right: source run --accept header)")       \
     X(STOP_QUESTION, "question", "a question about the list needs an answer",                  \
@@ -52,6 +57,8 @@ struct source_stop_words {
 };
 
 const struct source_stop_words *source_stop_words(enum source_stop stop);
+/* Check whether a person may let a run go on despite this reason. */
+bool source_stop_is_acceptable(enum source_stop stop);
 /* Find a reason by its name.  Return false if there is none. */
 bool source_stop_find(struct slice name, enum source_stop *out_stop);
 

@@ -71,6 +71,11 @@ void language_use(const char *names)
     current = catalog;
 }
 
+const char *language_code(size_t index)
+{
+    return index < sizeof catalogs / sizeof catalogs[0] ? catalogs[index].code : NULL;
+}
+
 const struct catalog *language_get(void)
 {
     return current;

@@ -10,6 +10,7 @@
 
 #include <stdarg.h>
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 /* client/po/update finds the texts by these names, which are those of GNU gettext. */
@@ -26,6 +27,8 @@ void language_begin(void);
  * English.  Only the order matters.  names may be NULL.  The web UI uses this to serve each
  * visitor in their own language. */
 void language_use(const char *names);
+/* Return the code of the catalog with this index, or NULL after the last one. */
+const char *language_code(size_t index);
 /* Each thread has its own language, and starts in English.  Use these to pass one on. */
 const struct catalog *language_get(void);
 void language_set(const struct catalog *language);

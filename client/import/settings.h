@@ -11,6 +11,14 @@
 #include "client/import/questions/map.h"
 #include "client/import/view.h"
 
+/* What is known of a source's last list (questions/earlier.h).  It may be zeroed. */
+struct earlier_list {
+    const char *keys;      /* see struct earlier_match */
+    const json_t *answers; /* the lines that are remembered for its header */
+    bool ended_line;       /* it ended with a line break */
+    bool takes_new;        /* import new columns too */
+};
+
 struct import_settings {
     const char *path;
     int fd; /* 0, or an open file, in which case path is only its name in messages */
@@ -32,9 +40,10 @@ struct import_settings {
     bool asks_all;     /* stop even for questions that only cost some rows */
     struct lock *lock; /* NULL, or the import lock if the caller holds it for several runs */
     struct import_view view;
-    const char *remedy; /* for open questions; NULL: name the options of `import` */
     /* NULL, or the charset that the sender names; it decides if the bytes leave a doubt */
     const char *declared_encoding;
+    struct earlier_list earlier; /* only for a source */
+    const char *remedy;          /* for open questions; NULL: name the options of `import` */
 };
 
 /* Read the options mode, absent, dates, apply, force, encoding and answer from args, which must

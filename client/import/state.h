@@ -44,6 +44,26 @@ struct import_rejects {
     char *path;               /* the final path of the rejects file */
 };
 
+#define EARLIER_COLUMNS_MAX 256
+#define EARLIER_KEY_SIZE 9 /* a column's hash in hexadecimal digits, and a space */
+#define EARLIER_KEYS_SIZE (EARLIER_COLUMNS_MAX * EARLIER_KEY_SIZE + 1)
+
+/* See questions/earlier.h. */
+struct earlier_match {
+    char keys[EARLIER_KEYS_SIZE]; /* of the columns that are read; "" if they have no names */
+    bool fits;                    /* every column of the last list is still there */
+    bool left_out[EARLIER_COLUMNS_MAX];
+};
+
+/* See read/ending.h. */
+struct ending {
+    uint64_t last_line;
+    uint64_t error_line; /* of an error message that no member follows, or 0 */
+    uint64_t full_rows;  /* with a cell for each column */
+    uint64_t short_rows;
+    bool mid_line; /* the file is a text that does not end with a line break */
+};
+
 struct import {
     const struct import_settings *settings;
     struct session *session;
@@ -68,6 +88,8 @@ struct import {
     struct csv_reader *reader;
     struct garbled garbled_header;
     struct garbled garbled;
+    struct earlier_match earlier;
+    struct ending ending;
     struct values *row_values;
     const struct csv_row *file_row; /* the current row, as written in the file */
     struct import_columns columns;

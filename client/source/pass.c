@@ -3,10 +3,12 @@
 #include "client/source/pass.h"
 
 #include <sodium.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "client/csv/reader.h"
 #include "client/import/questions/remember.h"
+#include "client/import/text.h"
 #include "client/output/json.h"
 
 static void list(struct pass *pass, const char *key, json_t *entry)
@@ -18,6 +20,19 @@ static void list(struct pass *pass, const char *key, json_t *entry)
     json_decref(entry);
 }
 
+static void note_columns(struct pass *pass, const struct csv_row *header)
+{
+    pass->columns = json_array();
+    for (size_t i = 0; i < header->count && i < EARLIER_COLUMNS_MAX; i++) {
+        char *name = text_whole(columns_cell(header, i));
+
+        (void)json_array_append_new(pass->columns, json_string(name));
+        if (pass->earlier.left_out[i])
+            list(pass, "left_out", json_string(name));
+        free(name);
+    }
+}
+
 static void note_header(void *context, struct import *import)
 {
     struct pass *pass = context;
@@ -27,6 +42,11 @@ static void note_header(void *context, struct import *import)
         memcpy(pass->header, import->sheet.kind, sizeof pass->header);
     else if (import->reader != NULL)
         remember_kind(csv_reader_header(import->reader), pass->header);
+    pass->earlier = import->earlier;
+    pass->ended_line = !import->ending.mid_line;
+    pass->remembered = json_incref(import->remembered);
+    if (import->reader != NULL)
+        note_columns(pass, csv_reader_header(import->reader));
 }
 
 static void note_reject(void *context, struct import *import, const struct csv_row *row,
@@ -111,7 +131,8 @@ void pass_run(struct pass *pass, struct session *session, struct import_settings
     struct import_outcome outcome;
 
     pass_done(pass);
-    pass->details = json_pack("{s:[], s:[], s:[]}", "rejects", "missing_members", "notices");
+    pass->details = json_pack("{s:[], s:[], s:[], s:[]}", "rejects", "missing_members",
+                              "notices", "left_out");
     settings.view = (struct import_view){ .context = pass,
                                           .asked = note_header,
                                           .planned = note_row,
@@ -121,11 +142,14 @@ void pass_run(struct pass *pass, struct session *session, struct import_settings
     (void)import_run(session, &settings, &outcome);
     for (size_t i = 0; i < json_array_size(outcome.questions); i++)
         pass->asks |= stops_run(json_array_get(outcome.questions, i));
-    json_decref(outcome.questions);
+    pass->questions = outcome.questions;
 }
 
 void pass_done(struct pass *pass)
 {
     json_decref(pass->details);
+    json_decref(pass->columns);
+    json_decref(pass->remembered);
+    json_decref(pass->questions);
     memset(pass, 0, sizeof *pass);
 }

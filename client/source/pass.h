@@ -18,6 +18,11 @@ struct pass {
     bool empty;                   /* the list has a header and nothing else */
     bool asks;                    /* a question is open, even if it concerns only some rows */
     char header[SHEET_KIND_SIZE]; /* identifies the column names; "" if they were not found */
+    struct earlier_match earlier;
+    bool ended_line;    /* the list ends with a line break, or is a workbook */
+    json_t *columns;    /* their names, or NULL */
+    json_t *remembered; /* the answers that applied, or NULL */
+    json_t *questions;  /* or NULL */
     /* Identifies the values that the rows give, whatever their order and the file's format. */
     uint8_t content[PASS_HASH_SIZE];
     uint64_t active;  /* members before the import */
@@ -27,7 +32,7 @@ struct pass {
     struct import_counts counts;
     uint64_t number; /* of the import; 0 if there is none */
     /* {rejects: [{line, reason}], missing_members: [{id, name}], notices: [{line, code,
-     * text}]} */
+     * text}], left_out: [name of a new column]} */
     json_t *details;
 };
 

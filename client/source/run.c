@@ -6,6 +6,8 @@
  *   version           for a conditional request; only if the last run succeeded
  *   content           identifies the list that was imported completely, and its options
  *   header            identifies that list's columns
+ *   columns, left_out the keys of those that are read (earlier.h), and the number of the others
+ *   saved, ended_line that list's date, and whether it ended with a line break
  *   rows, rejected, missing    that list's figures
  *   missing_accepted  how many members may be missing without an alarm
  *   import_id, warnings        the newest import, and the number of its warnings
@@ -16,6 +18,7 @@
 #include "client/source/run.h"
 
 #include <sodium.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "client/import/apply/lock.h"
@@ -23,9 +26,11 @@
 #include "client/import/read/kind.h"
 #include "client/output/json.h"
 #include "client/source/download.h"
+#include "client/source/exchange.h"
 
 #define CONTENT_SIZE (2 * PASS_HASH_SIZE + 32)
 #define DETAIL_SIZE_MAX 1024
+#define SKEW_MAX_S 3600 /* of a server's clock */
 
 static uint64_t noted(const struct source_run *run, const char *key)
 {
@@ -45,6 +50,11 @@ static bool is_undone(const json_t *source)
 bool source_run_mirrors(const struct source_run *run)
 {
     return strcmp(json_text(json_object_get(run->source, "options"), "mode"), "mirror") == 0;
+}
+
+static json_t *reply_of(const struct source_run *run)
+{
+    return json_object_get(run->exchange, "reply");
 }
 
 /* --- judging ------------------------------------------------------------------------------ */
@@ -81,8 +91,10 @@ static bool is_unchanged(const struct source_run *run)
 {
     char content[CONTENT_SIZE];
 
-    return !run->again && run->answers == NULL && !is_undone(run->source) &&
-           run->pass.finished && !(source_run_mirrors(run) && has_changes(&run->pass.counts)) &&
+    return !run->again && run->answers == NULL &&
+           json_array_size(json_object_get(reply_of(run), "answers")) == 0 &&
+           !is_undone(run->source) && run->pass.finished &&
+           !(source_run_mirrors(run) && has_changes(&run->pass.counts)) &&
            strcmp(json_text(run->notes, "content"), content_of(run, content)) == 0 &&
            run->pass.counts.rejected >= noted(run, "rejected");
 }
@@ -98,15 +110,24 @@ static bool lacks_many(const struct source_run *run, bool lapse)
                        absent_are_many(absent - accepted, run->pass.active - accepted);
 }
 
-static enum source_stop judge(const struct source_run *run, bool lapse)
+static bool has_other_header(const struct source_run *run)
 {
     const char *header = json_text(run->notes, "header");
+
+    return header[0] != '\0' && run->pass.header[0] != '\0' &&
+           strcmp(header, run->pass.header) != 0;
+}
+
+static enum source_stop judge(const struct source_run *run, bool lapse)
+{
     const struct pass *pass = &run->pass;
 
     if (pass->empty)
         return STOP_EMPTY;
-    if (header[0] != '\0' && pass->header[0] != '\0' && strcmp(header, pass->header) != 0 &&
-        !run->accepts[STOP_HEADER])
+    if (run->saved > 0 && run->saved < json_count(run->notes, "saved") && !is_unchanged(run) &&
+        !run->accepts[STOP_OLDER])
+        return STOP_OLDER;
+    if (has_other_header(run) && !pass->earlier.fits && !run->accepts[STOP_HEADER])
         return STOP_HEADER;
     if (!pass->finished)
         return pass->asks ? STOP_QUESTION : STOP_FAILED;
@@ -141,13 +162,29 @@ static enum source_stop begin(struct source_run *run, bool writes)
     return writes && is_undone(json_object_get(result, "source")) ? STOP_UNDONE : STOP_NONE;
 }
 
+/* Note the list's columns, and remember the earlier answers under its header too. */
+static enum source_stop note_header(struct source_run *run)
+{
+    const struct pass *pass = &run->pass;
+    json_auto_t *args =
+        json_pack("{s:s, s:O*}", "header", pass->header, "map", pass->remembered);
+    json_auto_t *result = NULL;
+
+    if (has_other_header(run) && pass->earlier.fits && json_array_size(pass->remembered) > 0 &&
+        session_request(run->session, "map.put", args, &result) != EXIT_OK)
+        return STOP_FAILED;
+    (void)json_object_set_new(run->notes, "header", json_string(pass->header));
+    (void)json_object_set_new(run->notes, "columns", json_string(pass->earlier.keys));
+    note_count(run, "left_out", json_array_size(json_object_get(pass->details, "left_out")));
+    return STOP_NONE;
+}
+
 static enum source_stop apply(struct source_run *run, struct session *session,
                               struct import_settings settings)
 {
     enum source_stop stop;
 
     (void)json_object_del(run->notes, "content");
-    (void)json_object_set_new(run->notes, "header", json_string(run->pass.header));
     if ((stop = begin(run, true)) != STOP_NONE)
         return stop;
     settings.apply = true;
@@ -170,7 +207,11 @@ static void note_success(struct source_run *run)
     char content[CONTENT_SIZE];
 
     (void)json_object_set_new(run->notes, "content", json_string(content_of(run, content)));
-    (void)json_object_set_new(run->notes, "header", json_string(run->pass.header));
+    note_count(run, "ended_line", run->pass.ended_line);
+    /* A date in the future would stop every list until then. */
+    if (!run->unchanged || run->saved > json_count(run->notes, "saved"))
+        note_count(run, "saved",
+                   run->saved < time(NULL) + SKEW_MAX_S ? (uint64_t)run->saved : 0);
     note_count(run, "rows", counts->rows);
     note_count(run, "rejected", counts->rejected);
     note_count(run, "missing", missing);
@@ -179,13 +220,35 @@ static void note_success(struct source_run *run)
         note_count(run, "missing_accepted", missing);
 }
 
+/* Judge the list, and go on past each stop that the secretary has accepted for it. */
+static enum source_stop check(struct source_run *run, struct session *session,
+                              struct import_settings *settings)
+{
+    for (;;) {
+        settings->earlier.takes_new = run->accepts[STOP_HEADER];
+        pass_run(&run->pass, session, *settings);
+        if (settings->earlier.answers != NULL && has_other_header(run) &&
+            run->pass.columns != NULL && !run->pass.earlier.fits) {
+            settings->earlier.answers = NULL; /* they may not suit other columns */
+            continue;
+        }
+        const enum source_stop stop = judge(run, settings->lapse);
+        const enum source_stop accepted = exchange_accepted(reply_of(run), &run->pass, stop);
+
+        if (accepted == STOP_NONE || run->accepts[accepted])
+            return stop;
+        run->accepts[accepted] = true;
+    }
+}
+
 static enum source_stop check_and_apply(struct source_run *run, struct session *session,
                                         struct import_settings settings)
 {
-    enum source_stop stop;
+    enum source_stop stop = check(run, session, &settings);
 
-    pass_run(&run->pass, session, settings);
-    stop = judge(run, settings.lapse);
+    if (!run->dry)
+        run->report = exchange_report(&run->pass, stop, json_text(run->source, "location"),
+                                      session, settings);
     run->explained = stop == STOP_FAILED && !run->unattended;
     /* A dry run cannot show what new columns would do until their questions are answered. */
     if (run->ask != NULL &&
@@ -195,13 +258,12 @@ static enum source_stop check_and_apply(struct source_run *run, struct session *
             return stop;
         }
         run->accepts[STOP_QUESTION] = true; /* the user has seen any that remain */
-        pass_run(&run->pass, session, settings);
-        stop = judge(run, settings.lapse);
+        stop = check(run, session, &settings);
     }
     run->unchanged = stop == STOP_NONE && is_unchanged(run);
     if (run->dry && run->preview != NULL && run->pass.finished)
         run->preview(session, settings);
-    if (run->dry || stop != STOP_NONE)
+    if (run->dry || stop != STOP_NONE || (stop = note_header(run)) != STOP_NONE)
         return stop;
     if (run->unchanged || (stop = apply(run, session, settings)) == STOP_NONE)
         note_success(run);
@@ -213,10 +275,12 @@ static enum source_stop check_and_apply(struct source_run *run, struct session *
 static enum source_stop import_list(struct source_run *run, int fd)
 {
     const json_t *stored = json_object_get(run->source, "options");
+    const json_t *last = json_object_get(run->source, "notes");
     struct options options = *session_options(run->session);
     CLEANUP(session_close) struct session *session = NULL;
     CLEANUP(lock_done) struct lock lock = { 0 };
     json_auto_t *answers = json_array();
+    json_auto_t *earlier = NULL;
     struct import_settings settings = { .path = SOURCE_AUTHOR, .fd = fd };
     enum source_stop stop = judge_file(fd);
 
@@ -225,7 +289,10 @@ static enum source_stop import_list(struct source_run *run, int fd)
     options.silent |= run->unattended;
     options.quiet |= run->unattended;
     (void)json_array_extend(answers, json_object_get(stored, "answer"));
+    (void)json_array_extend(answers, json_object_get(reply_of(run), "answers"));
     (void)json_array_extend(answers, run->answers);
+    if (json_text(last, "header")[0] != '\0')
+        earlier = session_look_up(run->session, "map.get", "header", json_text(last, "header"));
     /* No other import may come between the check of the list and its changes. */
     if ((!run->dry && lock_take(&lock, &options) != EXIT_OK) ||
         !import_settings_read(&options, stored, &settings) ||
@@ -237,6 +304,10 @@ static enum source_stop import_list(struct source_run *run, int fd)
     settings.undated = true;
     settings.lock = &lock;
     settings.answers = answers;
+    settings.earlier =
+        (struct earlier_list){ .keys = json_text(last, "columns"),
+                               .answers = json_object_get(earlier, "map"),
+                               .ended_line = json_count(last, "ended_line") != 0 };
     session_act_for(session, SOURCE_AUTHOR);
     stop = check_and_apply(run, session, settings);
     (void)fclose(settings.rejects);
@@ -252,7 +323,8 @@ static bool may_skip_download(const struct source_run *run)
 {
     return strcmp(json_text(run->source, "cause"), "") == 0 &&
            json_text(run->source, "last_run")[0] != '\0' && !run->dry && !run->again &&
-           (run->unattended || !source_run_mirrors(run)) && run->answers == NULL &&
+           (run->unattended || !source_run_mirrors(run)) && !run->accepts[STOP_HEADER] &&
+           !json_is_object(reply_of(run)) && run->answers == NULL &&
            noted(run, "rejected") == 0 &&
            noted(run, "missing") <= (run->unattended ? noted(run, "missing_accepted") : 0);
 }
@@ -275,6 +347,7 @@ static enum source_stop fetch_and_import(struct source_run *run)
                                   json_sprintf("%.*s", DETAIL_SIZE_MAX, error));
         return STOP_UNREADABLE;
     }
+    run->saved = json_count(download.result, "saved");
     if ((stop = import_list(run, download.fd)) == STOP_NONE)
         (void)json_object_set(run->notes, "version",
                               json_object_get(download.result, "version"));
@@ -287,11 +360,16 @@ enum exit_code source_run(struct source_run *run)
     json_auto_t *args = NULL;
 
     run->notes = json_deep_copy(json_object_get(run->source, "notes"));
+    run->exchange = session_look_up(run->session, "source.report", NULL, NULL);
     run->stop = fetch_and_import(run);
     if (run->dry)
         return EXIT_OK;
     args = json_pack("{s:O, s:s}", "notes", run->notes, "outcome",
                      source_stop_words(run->stop)->name);
+    if (run->exchange != NULL) /* an older daemon has no reports */
+        (void)json_object_update_new(args, json_pack("{s:I, s:O*}", "count",
+                                                     json_count(run->exchange, "replies"),
+                                                     "fields", run->report));
     session_finish_when_interrupted(run->session);
     return session_request(run->session, "source.end", args, &result);
 }
@@ -300,4 +378,6 @@ void source_run_done(struct source_run *run)
 {
     pass_done(&run->pass);
     json_decref(run->notes);
+    json_decref(run->exchange);
+    json_decref(run->report);
 }

@@ -30,6 +30,9 @@ struct source_run {
     bool unchanged;   /* the list is the one that was imported last */
     struct pass pass; /* the last one */
     json_t *notes;    /* see run.c */
+    json_int_t saved; /* the list's date, or 0 */
+    json_t *exchange; /* from "source.report" */
+    json_t *report;   /* see exchange.h */
 };
 
 /* Return EXIT_OK if the outcome is known and recorded, even if the run has stopped. */

@@ -70,6 +70,8 @@
     X("offices.remove", "id", true)                                                            \
     X("review.answer", "id answer", true)                                                      \
     X("review.list", "cursor", false)                                                          \
+    X("source.answer", "fields", true)                                                         \
+    X("source.report", "", true) /* only for those who may answer it */                        \
     X("status", "chapter", false)                                                              \
     X("transfers.answer", "id answer confirm", true)                                           \
     X("transfers.answer_all", "answer chapter cursor", true)                                   \

@@ -196,11 +196,14 @@
     X("review.answer", control_review_answer, TAKES(answer) | TAKES(id),                       \
       TAKES(answer) | TAKES(id), WRITES)                                                       \
     X("review.list", control_review_list, TAKES(cursor), 0, READS)                             \
+    X("source.answer", control_source_answer, TAKES(fields), TAKES(fields), ACTS)              \
     X("source.begin", control_source_begin, TAKES(confirm) | TAKES(notes), TAKES(notes),       \
       WRITES)                                                                                  \
-    X("source.end", control_source_end, TAKES(notes) | TAKES(outcome),                         \
+    X("source.end", control_source_end,                                                        \
+      TAKES(count) | TAKES(fields) | TAKES(notes) | TAKES(outcome),                            \
       TAKES(notes) | TAKES(outcome), ACTS)                                                     \
     X("source.remove", control_source_remove, 0, 0, ACTS)                                      \
+    X("source.report", control_source_report, 0, 0, READS)                                     \
     X("source.set", control_source_set, TAKES(every_s) | TAKES(location) | TAKES(options),     \
       TAKES(every_s) | TAKES(location) | TAKES(options), ACTS)                                 \
     X("source.show", control_source_show, 0, 0, READS)                                         \

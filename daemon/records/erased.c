@@ -2,6 +2,7 @@
 /* erased.c - Store and look up the keyed hashes of erased members. */
 #include "daemon/records/erased.h"
 #include "daemon/io/clock.h"
+#include "daemon/records/list_source.h"
 #include "daemon/records/persons.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
@@ -487,6 +488,7 @@ enum status erased_ask_pass(struct node *node, uint64_t seq)
 {
     struct erased *erased = node->erased;
 
+    list_source_forget(node);
     if (seq <= feeds_own_mark(node)->seq || seq < erased->pass.below_seq ||
         seq < erased->pass.done_below_seq) {
         erased->backdated++;

@@ -24,6 +24,21 @@ static void copy_map(struct list_map *map, struct slice bytes)
         memcpy(map->bytes, bytes.data, bytes.size);
 }
 
+void list_message_set(struct list_message *message, struct slice bytes)
+{
+    ASSERT(bytes.size <= sizeof message->bytes);
+    memset(message->bytes, 0, message->size);
+    message->size = bytes.size;
+    if (bytes.size != 0)
+        memcpy(message->bytes, bytes.data, bytes.size);
+}
+
+void list_source_forget(struct node *node)
+{
+    list_message_set(&node->list_exchange->report, SLICE_NONE);
+    list_message_set(&node->list_exchange->reply, SLICE_NONE);
+}
+
 enum status list_source_load(struct node *node, struct store_txn *txn)
 {
     struct list_source *source = node->list_source;
@@ -88,6 +103,7 @@ enum status list_source_set(struct node *node, struct slice location, uint64_t e
         memcpy(source->location, location.data, location.size);
         copy_map(&source->notes, slice_of(empty_map, sizeof empty_map));
     }
+    list_source_forget(node);
     source->every_s = every_s;
     source->tried_s = 0;
     copy_map(&source->options, options);
@@ -97,6 +113,7 @@ enum status list_source_set(struct node *node, struct slice location, uint64_t e
 enum status list_source_remove(struct node *node)
 {
     memset(node->list_source, 0, sizeof *node->list_source);
+    list_source_forget(node);
     return save(node);
 }
 
@@ -147,6 +164,7 @@ bool list_source_is_due(struct node *node)
     const bool retries = source->stop != STOP_NONE && source->every_s > RETRY_S;
 
     return source->begun_s != 0 || source->stop == STOP_UNFINISHED ||
+           node->list_exchange->waiting ||
            has_passed(node, source->tried_s, (retries ? RETRY_S : source->every_s) - EARLY_S);
 }
 

@@ -38,6 +38,17 @@ struct list_source {
     struct list_map notes; /* what one run leaves for the next */
 };
 
+/* What passes between the runs and the web UI, as maps that chapterctl defines.  They can quote
+ * members, so they are only in memory, and every erasure deletes them. */
+struct list_exchange {
+    struct list_message {
+        size_t size; /* 0: there is none */
+        uint8_t bytes[SOURCE_REPORT_SIZE_MAX];
+    } report, reply;
+    uint64_t replies; /* how many have arrived */
+    bool waiting;     /* no run has seen the last one, so the source is due */
+};
+
 /* The numbers are part of the protocol (R27.1). */
 enum list_state {
     LIST_NONE,
@@ -56,6 +67,10 @@ struct list_report {
 
 enum status list_source_load(struct node *node, struct store_txn *txn) MUST_CHECK;
 
+void list_message_set(struct list_message *message, struct slice bytes);
+/* Delete the report and the reply. */
+void list_source_forget(struct node *node);
+
 /* The following functions write to the store, and fail the turn if they cannot. */
 
 /* Set the source and make it due.  The past runs still count if the location is the same. */
@@ -72,7 +87,7 @@ enum status list_source_note_undo(struct node *node) MUST_CHECK;
 
 bool list_source_is_due(struct node *node);
 enum source_stop list_source_stop(struct node *node);
-/* Return a count from the notes: "rejected", "missing" or "missing_accepted". */
+/* Return a count from the notes: "rejected", "missing", "missing_accepted" or "left_out". */
 uint64_t list_source_count(const struct node *node, const char *name);
 /* Check whether the list lacks more members than the operator has accepted. */
 bool list_source_lacks_members(const struct node *node);

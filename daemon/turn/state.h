@@ -89,6 +89,7 @@ struct node {
     struct expiry *expiry;
     struct day_start *day_start;
     struct list_source *list_source;
+    struct list_exchange *list_exchange;
     struct list_reports *list_reports;
     struct beats *beats;
     struct vector *vector;

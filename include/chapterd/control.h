@@ -140,9 +140,11 @@
     X("review.add", "queue imported rows that may match an existing member")                   \
     X("review.answer", "decide whether a queued row is an existing member or a new one")       \
     X("review.list", "list the imported rows that are waiting for a decision")                 \
+    X("source.answer", "answer the report of a scheduled import, and make it due")             \
     X("source.begin", "record that a scheduled import is under way")                           \
     X("source.end", "record the outcome of a scheduled import")                                \
     X("source.remove", "end the scheduled imports")                                            \
+    X("source.report", "show why a scheduled import has stopped, without its link")            \
     X("source.set", "set the link or file that is imported on a schedule")                     \
     X("source.show", "show the source of the scheduled imports and its last run")              \
     X("surplus.adopt", "re-apply changes that a recovery left out")                            \

@@ -20,6 +20,11 @@ def people(count, city="Lyon"):
         n, "".join(chr(97 + int(digit)) * 2 for digit in str(n)), n, city) for n in range(count)]
 
 
+def moved(count):
+    """Give the people different new cities, since one for all would raise a question."""
+    return [row.replace("Lyon", "Paris %d" % n) for n, row in enumerate(people(count))]
+
+
 def list_of(rows, header=HEADER):
     return (header + "".join(rows)).encode()
 

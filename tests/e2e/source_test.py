@@ -11,8 +11,8 @@ from api import Api, new_token
 from control import Refused
 from dated import Dated
 from federation import BIN, CLEARED, HEARD, Federation, Slowed, check, main, wait_until
-from list_server import (HEADER, SECRET, ListServer, alarms, feed_of, list_of, people, runs, shown,
-                         stops, written)
+from list_server import (HEADER, SECRET, ListServer, alarms, feed_of, list_of, moved, people, runs,
+                         shown, stops, written)
 from page_server import page_of
 
 LOGIN_PAGE = b"<!DOCTYPE html>\n<html><body><form>Name, email, password</form></body></html>\n"
@@ -64,7 +64,7 @@ def test_an_unchanged_list_writes_nothing():
 
 
 def test_a_doubtful_list_stops():
-    rows = people(20, "Paris")
+    rows = moved(20)
     renamed = HEADER.replace("city", "town")
     with Federation() as f, ListServer() as server:
         node = begin(f.hq, server, "--absent", "lapse")
@@ -85,7 +85,7 @@ def test_a_doubtful_list_stops():
         stops(node, "missing", "--accept", "header")
         runs(node, "--accept", "header", "--accept", "missing", lapsed=4)
         server.serve(list_of(people(14), renamed))
-        runs(node, changed=14)
+        runs(node, "--answer", "accept = same-value", changed=14)
 
 
 def test_a_new_category_costs_only_its_rows():
@@ -153,7 +153,7 @@ def test_rejected_rows_and_missing_members():
         server.serve(list_of(people(15)[1:]))
         stops(node, "missing")
         runs(node, "--accept", "missing", missing=5, lapsed=0)
-        server.serve(list_of(people(15, "Paris")[1:]))
+        server.serve(list_of(moved(15)[1:]))
         runs(node, changed=14)
         check((alarms(node), alarms(node, "notices")) == ([], ["source-missing"]), "only a notice")
         node.ctl("source", "set", server.link, "--absent", "lapse")
@@ -163,11 +163,11 @@ def test_rejected_rows_and_missing_members():
 def test_an_undone_import_is_not_repeated():
     with Federation() as f, ListServer() as server:
         node = begin(f.hq, server)
-        server.serve(list_of(people(20, "Paris")))
+        server.serve(list_of(moved(20)))
         node.ctl("import", "undo", str(runs(node, changed=20)["import_id"]))
         check(member(node, 1)["city"] == "Lyon" and alarms(node) == ["source-undone"], "undone")
         stops(node, "undone")
-        server.serve(list_of(people(21, "Paris")))
+        server.serve(list_of(moved(21)))
         stops(node, "undone")
         node.ctl("import", "undo", str(runs(node, "--accept", "undone", changed=20)["import_id"]))
         server.serve(list_of(people(20)))
@@ -190,7 +190,7 @@ def test_two_runs_and_a_killed_one():
         server.open.set()
         check(first.wait() == 0 and feed_of(node, "hq")["active"] == count, "one run imports")
 
-        server.serve(list_of(people(count, "Paris")))
+        server.serve(list_of(moved(count)))
         killed = start_run(node)
         with Slowed(killed.pid, run_ms=2, pause_s=0.003):
             wait_until(lambda: node.ask("import.list")["imports"][0]["changed"], HEARD,
@@ -200,7 +200,7 @@ def test_two_runs_and_a_killed_one():
         node.kill()
         node.start()
         server.serve(list_of(people(count)))  # the last list that was imported completely
-        runs(node, outcome="imported", added=0)
+        runs(node, "--answer", "accept = same-value", outcome="imported", added=0)
         check(node.json("members", "list", "--search", "Paris") == [], "half an import stays")
 
 

@@ -256,10 +256,6 @@ static void preview(struct session *session, struct import_settings settings)
 
 static bool read_run(const struct options *options, const json_t *args, struct source_run *run)
 {
-    static const bool acceptable[STOP_COUNT] = {
-        [STOP_HEADER] = true,  [STOP_MISSING] = true,  [STOP_QUESTION] = true,
-        [STOP_REJECTS] = true, [STOP_RESTORED] = true, [STOP_UNDONE] = true
-    };
     const json_t *accepted = json_object_get(args, "accept");
     struct import_settings settings;
 
@@ -278,11 +274,11 @@ static bool read_run(const struct options *options, const json_t *args, struct s
         const char *name = json_string_value(json_array_get(accepted, i));
         enum source_stop stop;
 
-        if (!source_stop_find(slice_of_text(name), &stop) || !acceptable[stop]) {
+        if (!source_stop_find(slice_of_text(name), &stop) || !source_stop_is_acceptable(stop)) {
             report_error(
                 options, "chapterctl help source run",
-                "--accept must be one of header, missing, question, rejects, restored, undone, "
-                "not \"%s\"",
+                "--accept must be one of header, missing, older, question, rejects, restored, "
+                "undone, not \"%s\"",
                 name);
             return false;
         }
@@ -297,7 +293,7 @@ static bool can_wait(const struct source_run *run, const json_t *source)
 }
 
 COMMAND(source_run, "source", "run",
-        "[--dry-run] [--accept header|missing|question|rejects|restored|undone] "
+        "[--dry-run] [--accept header|missing|older|question|rejects|restored|undone] "
         "[--answer LINE] [--again] [--due]",
         "import the source now", WORDS(0, 0),
         "Fetches the list, and imports it if it has changed. The import stops and raises\n"

@@ -132,7 +132,11 @@ static void print_entries(const struct options *options, const char *label,
 static void print_details(const struct options *options, const struct source_run *run)
 {
     const json_t *details = run->pass.details;
+    const json_t *left_out = json_object_get(details, "left_out");
 
+    for (size_t i = 0; i < json_array_size(left_out); i++)
+        print_line("the new column \"%s\" is left out. To import it, add --accept header",
+                   json_string_value(json_array_get(left_out, i)));
     if (!run->dry && !run->unchanged && (run->stop == STOP_NONE || run->stop == STOP_MISSING))
         print_entries(options, "notice", json_object_get(details, "notices"), "text");
     if (!run->dry)

@@ -9,6 +9,7 @@
 #include "client/csv/reader.h"
 #include "client/import/match/compare.h"
 #include "client/import/match/repeats.h"
+#include "client/import/read/ending.h"
 
 #define ROWS_MIN 5           /* fewer rows are easy to check in the preview */
 #define NUMBERS_SURE 10      /* so many wrong numbers are a question in a file of any length */
@@ -69,6 +70,7 @@ void implausible_count(struct symptoms *symptoms, const struct import *import,
     const enum member_status status =
         change == NULL ? MEMBER_NONE : member_status_of(change->text);
 
+    symptoms->cut |= ending_cuts_row(import);
     symptoms->agreeing += verdict->number_agrees;
     symptoms->at_stake |= verdict->number_decides || verdict->rival != 0;
     if (verdict->number_differs)
@@ -90,6 +92,7 @@ void implausible_count(struct symptoms *symptoms, const struct import *import,
              has_passed(plan, columns_cell(row, columns->expires)))
         count(symptoms, SYMPTOM_LAPSES, name, ": ", columns_cell(row, columns->expires));
     count_change(symptoms, import, name, verdict);
+    same_value_count(&symptoms->same, import);
 }
 
 /* --- asking ------------------------------------------------------------------------------- */
@@ -254,6 +257,8 @@ void implausible_ask(const struct symptoms *symptoms, struct import *import)
           members->count - members->outdated_count + symptoms->unlisted },
     };
 
+    if (symptoms->cut)
+        ending_ask_cut(import);
     ask_shared(symptoms, import);
     /* The other symptoms may follow from wrong numbers. */
     if (ask_numbers(symptoms, import))
@@ -271,5 +276,8 @@ void implausible_ask(const struct symptoms *symptoms, struct import *import)
                              "No: find the members without the file's numbers");
         questions_choice_accept(&import->questions, N_("Yes, import the file as it is"));
     }
+    if (!questions_block(&import->questions))
+        same_value_ask(&symptoms->same, import,
+                       matched / 2 < ROWS_MIN ? ROWS_MIN : matched / 2 + 1);
     ask_unclear(symptoms, import);
 }

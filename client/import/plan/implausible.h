@@ -7,7 +7,7 @@
 #define CHAPTERCTL_IMPLAUSIBLE_H
 
 #include "client/import/match/match.h"
-#include "client/import/state.h"
+#include "client/import/plan/same_value.h"
 
 /* Accepting this question also lets the rows shorten memberships (plan.h). */
 #define IMPLAUSIBLE_MOST_LAPSE "most-lapse"
@@ -31,6 +31,8 @@ struct symptoms {
     uint64_t unlisted; /* active members that the daemon did not send (wanted.h) */
     uint64_t agreeing; /* rows whose member number is right */
     bool at_stake;     /* a row may be misled by a wrong number */
+    bool cut;          /* the last row looks cut off */
+    struct same_values same;
     uint64_t count[SYMPTOM_COUNT];
     char samples[SYMPTOM_COUNT][QUESTION_SAMPLES_MAX][SYMPTOM_SAMPLE_SIZE];
 };

@@ -8,6 +8,7 @@
 
 #include "client/base/language.h"
 #include "client/csv/reader.h"
+#include "client/import/questions/earlier.h"
 #include "client/import/questions/recall.h"
 #include "client/output/report.h"
 #include "proto/fold.h"
@@ -210,6 +211,7 @@ static enum exit_code fetch(struct import *import)
 
     json_decref(import->remembered);
     import->remembered = json_incref(json_object_get(result, "map"));
+    earlier_inherit(import);
     return exit_code;
 }
 
@@ -251,6 +253,7 @@ enum exit_code remember_find(struct import *import)
         (exit_code = note_remembered(import)) != EXIT_OK)
         return exit_code;
     ask_about_unreadable(import);
+    earlier_compare(import);
     bind_columns(import);
     return EXIT_OK;
 }

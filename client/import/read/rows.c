@@ -9,6 +9,7 @@
 #include "client/base/interrupt.h"
 #include "client/csv/ahead.h"
 #include "client/import/interpret/sections.h"
+#include "client/import/read/ending.h"
 #include "client/import/read/input.h"
 #include "client/import/settings.h"
 #include "client/output/report.h"
@@ -116,6 +117,7 @@ enum exit_code rows_each(struct import *import, const char *label, rows_visit *v
 static enum exit_code look(struct import *import, const struct csv_row *row, void *context)
 {
     (void)context;
+    ending_look(import, row);
     values_look(import->row_values, row);
     return EXIT_OK;
 }
@@ -164,6 +166,8 @@ enum exit_code rows_decide(struct import *import)
     look_at_titles(import);
     if ((exit_code = rows_each(import, "analyzing columns", look, NULL)) != EXIT_OK)
         return exit_code;
+    if (ending_ask(import))
+        return state_check_questions(import);
     if (values_decide(import->row_values, &question) != OK) {
         report_error(import->options, question.remedy, "%s", question.text);
         return EXIT_FAILED;

@@ -19,6 +19,8 @@ const links = [
       "transfer-stuck"],
      "#/transfers", _("View transfers")],
     [["term-ended", "term-ending", "officers-lost"], "#/seats", _("Show officers")],
+    [["source-unreadable", "source-too-short", "source-header", "source-question", "source-undone", "source-stopped",
+      "source-columns"], "#/lists", _("Show the scheduled import")],
     [["amounts-lost"], "#/funding", _("Show funding")],
 ];
 

@@ -10,18 +10,21 @@ import { hush } from "./message.js";
 import { drawPastImports } from "./past_imports.js";
 import { heading } from "./pieces.js";
 import { drawReviews } from "./reviews.js";
+import { drawSource } from "./source.js";
 
 /* receipt tells what the last import did.  It goes as soon as an undo makes it untrue. */
 async function showStart(main, page, receipt) {
     const reviews = el("section", { tabindex: "-1" });
+    const source = el("section", {});
     const pasts = el("section", {});
     const redrawPasts = () => drawPastImports(pasts, page, () => {
         receipt?.remove();
         return redraw();
     });
-    const redraw = () => Promise.all([!page.readOnly && drawReviews(reviews, redrawPasts), redrawPasts()]);
+    const redraw = () => Promise.all([!page.readOnly && drawReviews(reviews, redrawPasts), redrawPasts(),
+                                      !page.readOnly && drawSource(source, page)]);
 
-    replace(main, heading(_("Import members")), receipt, reviews,
+    replace(main, heading(_("Import members")), receipt, source, reviews,
             drawDropZone(page.signal, () => showLists(main, page)), pasts);
     receipt?.querySelector("h2").focus();
     await redraw();

@@ -19,9 +19,9 @@ export function learnEffects(known) {
 /* Sends "change" after a request that may have changed data, and "outage" if the server is silent. */
 export const requests = new EventTarget();
 
-/* Assume the worst of a request that is not known yet.  "bulk.begin" only reserves a number, so its
- * failure must not suggest that members may have changed. */
-export const effectOf = (name) => name === "bulk.begin" ? "reads" : effects.get(name) ?? "steps";
+/* Assume the worst of a request that is not known yet.  "bulk.begin" and "source.report" need write
+ * access, but their failure must not suggest that members may have changed. */
+export const effectOf = (name) => ["bulk.begin", "source.report"].includes(name) ? "reads" : effects.get(name) ?? "steps";
 
 function describeStatus(status) {
     switch (status) {

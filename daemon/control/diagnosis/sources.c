@@ -188,7 +188,17 @@ size_t sources_write_alarms(struct node *node, struct mp_writer *writer)
 
 void sources_add_notices(const struct node *node, struct listing *notices)
 {
+    const uint64_t count = list_source_count(node, "left_out");
+    char text[TEXT_SIZE];
+
     notices->count += write_missing(node, false, &notices->items);
+    if (count == 0)
+        return;
+    (void)snprintf(text, sizeof text, "the scheduled import leaves out %" PRIu64 " new %s",
+                   count, words_plural(count, "column", "columns"));
+    alarm_code_write(&notices->items, ALARM("source-columns", .count = count), NULL, text,
+                     "chapterctl source run --accept header   (imports new columns too)");
+    notices->count++;
 }
 
 void sources_explain(struct node *node, uint32_t feed, struct finding *finding)

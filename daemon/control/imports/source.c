@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* source.c - Handle the "source.*" commands, which keep the settings and the outcome of the
- * scheduled import.  All of them answer with the source as it then is. */
+ * scheduled import.  Only "source.report" and "source.answer" are for the web UI. */
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/sources.h"
 #include "daemon/control/server.h"
@@ -10,6 +10,15 @@
 #include "daemon/turn/state.h"
 
 #define SET_REMEDY "chapterctl help source set"
+
+static enum status check_message(struct request *request)
+{
+    if (ARGUMENT(request, fields)->text.size <= SOURCE_REPORT_SIZE_MAX)
+        return OK;
+    return request_error(request, TOO_LARGE, SET_REMEDY,
+                         "a report or a reply can have at most %d bytes",
+                         SOURCE_REPORT_SIZE_MAX);
+}
 
 /* The web server does not forward these commands.  It also names its user in "who". */
 static enum status check_request(struct request *request)
@@ -22,7 +31,7 @@ static enum status check_request(struct request *request)
         return request_error(request, TOO_LARGE, SET_REMEDY,
                              "the options or notes of a source can have at most %d bytes",
                              LIST_MAP_SIZE_MAX);
-    return OK;
+    return check_message(request);
 }
 
 static enum status check_source(struct request *request)
@@ -121,6 +130,8 @@ enum status control_source_begin(struct request *request, struct mp_writer *writ
 
 enum status control_source_end(struct request *request, struct mp_writer *writer)
 {
+    struct list_exchange *exchange = request->node->list_exchange;
+    const struct argument *seen = ARGUMENT(request, count);
     const enum status status = check_source(request);
     enum source_stop stop;
 
@@ -129,7 +140,59 @@ enum status control_source_end(struct request *request, struct mp_writer *writer
     if (!source_stop_find(ARGUMENT(request, outcome)->text, &stop))
         return request_error(request, USAGE, "let chapterctl source run send this request",
                              "\"outcome\" must be \"ok\" or a cause");
+    /* A reply that arrived during the run is for the next one. */
+    exchange->waiting &= seen->given && seen->number != exchange->replies;
+    if (stop == STOP_NONE && !exchange->waiting)
+        list_message_set(&exchange->reply, SLICE_NONE);
+    if (ARGUMENT(request, fields)->given || stop != request->node->list_source->stop)
+        list_message_set(&exchange->report, ARGUMENT(request, fields)->text);
     list_reports_send(request->node);
     return answer(request->node, writer,
                   list_source_end(request->node, ARGUMENT(request, notes)->text, stop));
+}
+
+/* value_write() would cut off the questions, which are nested too deeply for it. */
+static void write_message(struct mp_writer *writer, const char *key,
+                          const struct list_message *message)
+{
+    mp_write_text(writer, key);
+    if (message->size == 0)
+        mp_write_nil(writer);
+    else
+        mp_write_raw(writer, slice_of(message->bytes, message->size));
+}
+
+enum status control_source_report(struct request *request, struct mp_writer *writer)
+{
+    struct node *node = request->node;
+    const struct list_exchange *exchange = node->list_exchange;
+    const enum source_stop stop = list_source_stop(node);
+
+    const size_t map = mp_map_begin(writer);
+    value_write_key_text(writer, "cause",
+                         slice_of_text(stop == STOP_NONE ? "" : source_stop_words(stop)->name));
+    value_write_key_time(writer, "last_read", node->list_source->read_s);
+    mp_write_key_uint(writer, "replies", exchange->replies);
+    write_message(writer, "reply", &exchange->reply);
+    write_message(writer, "report", &exchange->report);
+    mp_write_key_text(writer, "state", sources_state_name(list_source_report(node).state));
+    mp_write_key_bool(writer, "waiting", exchange->waiting);
+    mp_map_end(writer, map);
+    return OK;
+}
+
+enum status control_source_answer(struct request *request, struct mp_writer *writer)
+{
+    struct list_exchange *exchange = request->node->list_exchange;
+    const enum status status = check_message(request);
+
+    if (status != OK)
+        return status;
+    if (request->node->list_source->every_s == 0)
+        return request_error(request, NOT_FOUND, SET_REMEDY, "this node has no source");
+    log_event(LOG_NOTICE, "event=source_answered uid=%lld", (long long)request->uid);
+    list_message_set(&exchange->reply, ARGUMENT(request, fields)->text);
+    exchange->replies++;
+    exchange->waiting = true;
+    return control_source_report(request, writer);
 }

@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* exchange.c - Build a report that fits its limit and does not reveal the link. */
+#include "client/source/exchange.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+
+#include "client/output/json.h"
+
+#define TOKEN_SIZE (SHEET_KIND_SIZE + 2 * PASS_HASH_SIZE)
+#define MISSING_MAX 20
+#define PART_SIZE_MAX (SOURCE_REPORT_SIZE_MAX / 4) /* as JSON, which is the larger form */
+
+/* A run that has not stopped can still offer to take its new columns in. */
+static enum source_stop offered(const struct pass *pass, enum source_stop stop)
+{
+    if (stop == STOP_NONE && json_array_size(json_object_get(pass->details, "left_out")) > 0)
+        return STOP_HEADER;
+    return source_stop_is_acceptable(stop) && (stop != STOP_QUESTION || pass->finished)
+               ? stop
+               : STOP_NONE;
+}
+
+/* To accept a header is to accept only the columns.  The other checks still see the rows. */
+static const char *token_of(const struct pass *pass, enum source_stop stop,
+                            char out[TOKEN_SIZE])
+{
+    char hash[2 * PASS_HASH_SIZE + 1] = "";
+
+    if (stop != STOP_HEADER)
+        (void)sodium_bin2hex(hash, sizeof hash, pass->content, PASS_HASH_SIZE);
+    (void)snprintf(out, TOKEN_SIZE, "%s%s", pass->header, hash);
+    return out;
+}
+
+enum source_stop exchange_accepted(const json_t *reply, const struct pass *pass,
+                                   enum source_stop stop)
+{
+    const enum source_stop cause = offered(pass, stop);
+    const char *given =
+        json_text(json_object_get(reply, "accept"), source_stop_words(cause)->name);
+    char token[TOKEN_SIZE];
+
+    return given[0] != '\0' && strcmp(given, token_of(pass, cause, token)) == 0 ? cause
+                                                                                : STOP_NONE;
+}
+
+/* Copy the first entries of a list, as far as they fit. */
+static json_t *first_of(const json_t *list, size_t size_max)
+{
+    json_t *first = json_array();
+    size_t size = 0;
+
+    for (size_t i = 0; i < json_array_size(list); i++)
+        if ((size += json_dumpb(json_array_get(list, i), NULL, 0, JSON_ENCODE_ANY)) <= size_max)
+            (void)json_array_append(first, json_array_get(list, i));
+    return first;
+}
+
+static json_t *questions_of(struct session *session, struct import_settings settings)
+{
+    const struct catalog *own = language_get();
+    CLEANUP(pass_done) struct pass pass = { 0 };
+    json_t *questions = json_object();
+    const char *code = "en";
+
+    for (size_t i = 0; code != NULL; code = language_code(i++)) {
+        language_use(code);
+        pass_run(&pass, session, settings);
+        (void)json_object_set_new(questions, code, first_of(pass.questions, PART_SIZE_MAX));
+    }
+    language_set(own);
+    return questions;
+}
+
+/* A server's error message can repeat the path that it was asked for, and pass for a list. */
+static bool may_show(const json_t *report, const char *location)
+{
+    const char *host = strstr(location, "://");
+    const char *path = host == NULL ? location : strpbrk(host + strlen("://"), "/?");
+    char *text = json_dumps(report, 0);
+    const bool safe = text != NULL && strlen(text) <= SOURCE_REPORT_SIZE_MAX &&
+                      (path == NULL || path[1] == '\0' || strstr(text, path) == NULL);
+
+    free(text);
+    return safe;
+}
+
+json_t *exchange_report(const struct pass *pass, enum source_stop stop, const char *location,
+                        struct session *session, struct import_settings settings)
+{
+    const json_t *members = json_object_get(pass->details, "missing_members");
+    const enum source_stop cause = offered(pass, stop);
+    json_auto_t *missing = json_array();
+    json_auto_t *report = NULL;
+    char token[TOKEN_SIZE];
+
+    for (size_t i = 0; i < json_array_size(members) && i < MISSING_MAX; i++)
+        (void)json_array_append(missing, json_object_get(json_array_get(members, i), "id"));
+    report = json_pack(
+        "{s:s, s:o, s:o, s:I, s:I, s:I, s:O, s:o*}", "cause", source_stop_words(stop)->name,
+        "columns", first_of(stop == STOP_HEADER ? pass->columns : NULL, PART_SIZE_MAX / 4),
+        "left_out", first_of(json_object_get(pass->details, "left_out"), PART_SIZE_MAX / 4),
+        "added", (json_int_t)pass->counts.added, "changed", (json_int_t)pass->counts.changed,
+        "absent", (json_int_t)pass->counts.absent, "missing", missing, "questions",
+        stop == STOP_QUESTION ? questions_of(session, settings) : NULL);
+    if (cause != STOP_NONE)
+        (void)json_object_set_new(
+            report, "accept",
+            json_pack("{s:s}", source_stop_words(cause)->name, token_of(pass, cause, token)));
+    return may_show(report, location) ? json_incref(report) : NULL;
+}
