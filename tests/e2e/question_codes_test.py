@@ -87,6 +87,8 @@ LISTS = {
     "numbers-differ": [listed("Member number", *range(106, 100, -1), names=KNOWN)],
     "numbers-shared": [listed("Member number", 301, 301, 305, 305, 309, 309)],
     "several-rows": [listed("Status", "active", "left", names=NEW[:1] * 2)],
+    "cut-off": [listed("City", "Lyon")[:-10]],
+    "error-text": [listed("City", "Lyon") + "Fatal error: out of memory\n"],
     "most-lapse": [listed("Status", "lapsed", names=KNOWN)],
     "most-expired": [listed("Expires", "2020-12-31")],
     "most-renamed": ["Name,Email,Member number\n" + "".join(
@@ -96,7 +98,7 @@ LISTS = {
         "@", "2@")],
     "second-copy": [listed("Member number", *range(201, 207), names=KNOWN).replace("@", "2@")],
 }
-ELSEWHERE = {"unreadable-map"}  # see questions_test.py
+ELSEWHERE = {"unreadable-map", "same-value"}  # see questions_test.py and source_broken_test.py
 
 
 def save(federation, code):
