@@ -86,7 +86,8 @@ static bool has_changes(const struct import_counts *counts)
     return counts->added + counts->changed + counts->lapsed + counts->removed > 0;
 }
 
-/* A mirror also takes back edits that were made on this node.  Fewer rejected rows mean that a row can now be imported, as after HQ has raised a limit. */
+/* A mirror also takes back edits that were made on this node.  Fewer rejected rows mean that a
+ * row can now be imported, as after HQ has raised a limit. */
 static bool is_unchanged(const struct source_run *run)
 {
     char content[CONTENT_SIZE];
@@ -272,7 +273,7 @@ static enum source_stop check_and_apply(struct source_run *run, struct session *
 
 /* judge() replaces the importer's --force.  Rejected rows are fixed in the list, so no file
  * needs to keep them. */
-static enum source_stop import_list(struct source_run *run, int fd)
+static enum source_stop import_list(struct source_run *run, const struct download *download)
 {
     const json_t *stored = json_object_get(run->source, "options");
     const json_t *last = json_object_get(run->source, "notes");
@@ -281,8 +282,8 @@ static enum source_stop import_list(struct source_run *run, int fd)
     CLEANUP(lock_done) struct lock lock = { 0 };
     json_auto_t *answers = json_array();
     json_auto_t *earlier = NULL;
-    struct import_settings settings = { .path = SOURCE_AUTHOR, .fd = fd };
-    enum source_stop stop = judge_file(fd);
+    struct import_settings settings = { .path = SOURCE_AUTHOR, .fd = download->fd };
+    enum source_stop stop = judge_file(download->fd);
 
     if (stop != STOP_NONE || (!run->dry && (stop = begin(run, false)) != STOP_NONE))
         return stop;
@@ -302,6 +303,8 @@ static enum source_stop import_list(struct source_run *run, int fd)
     settings.apply = false;
     settings.force = true;
     settings.undated = true;
+    settings.declared_encoding =
+        json_string_value(json_object_get(download->result, "charset"));
     settings.lock = &lock;
     settings.answers = answers;
     settings.earlier =
@@ -348,7 +351,7 @@ static enum source_stop fetch_and_import(struct source_run *run)
         return STOP_UNREADABLE;
     }
     run->saved = json_count(download.result, "saved");
-    if ((stop = import_list(run, download.fd)) == STOP_NONE)
+    if ((stop = import_list(run, &download)) == STOP_NONE)
         (void)json_object_set(run->notes, "version",
                               json_object_get(download.result, "version"));
     return stop;
