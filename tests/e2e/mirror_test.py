@@ -271,6 +271,8 @@ def test_guards():
         invalid = [{**rows[5], "email": "no address"}, *rows[7:], {**rows[0], "email": "a@"}]
         done = mirror(node, invalid, status=(4,))
         check((done["rejected"], done["removed"]) == (2, 1) and named(node, rows[5]["name"]), done)
+        blank = mirror(node, [{**row, "city": ""} for row in rows[7:]], status=(1,))
+        check("same-value" in blank["stderr"], "a column that has become empty")
         node.ctl("source", "set", server.link, "--mode", "mirror")
         server.serve(text_of(rows[13:]).encode())
         stops(node, "missing")

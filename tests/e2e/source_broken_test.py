@@ -6,6 +6,7 @@ import json
 import os
 import time
 
+from api import Api, new_token
 from federation import Federation, check, main
 from list_server import HEADER, SECRET, ListServer, alarms, list_of, people, runs, stops
 from page_server import page_of
@@ -68,6 +69,10 @@ def test_the_same_value():
             serve(city, 2091)
             answer = asks(node, "same-value")
         runs(node, "--answer", answer, changed=20)
+        with page_of(node) as page:
+            answer = Api(page, new_token(node, "crm", "write")).send(
+                "POST", "/imports", list_of(people(20, "Loading...")), apply=True)
+        check("same-value" in str(answer.body) and member(node, 1)["city"] == "Paris", answer)
 
 
 def test_new_and_moved_columns():
