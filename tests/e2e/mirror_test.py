@@ -203,8 +203,7 @@ def test_only_the_lists_own_unsubscription_ends():
         unsubscribe_here(1)
         mirror(node, [{**row, "newsletter": "no"} for row in rows[:6]] + rows[6:])
         unsubscribe_here(2)
-        load(node, [{"email": rows[3]["email"], "name": "", "mail": "no"},
-                    {"email": rows[7]["email"], "name": rows[7]["name"], "mail": ""}], "--apply")
+        load(node, [{"email": rows[3]["email"], "mail": "no"}], "--apply")
         mirror(node, [rows[0], {**rows[2], "newsletter": "no"}, *rows[3:5], *rows[6:]])
         check("still-unsubscribed" in codes(mirror(node, rows)), "the notice")
         check(unsubscribed() == ["101", "102", "103", "104"], unsubscribed())

@@ -127,6 +127,17 @@ def test_a_reply_from_the_web_ui():
             check(reader.ask("source.answer", fields={})[0] == 403, "a reader replies")
 
 
+def test_a_declared_charset():
+    body = "name\nAda Yıldız\n".encode("cp1254")
+    with Federation() as f, ListServer() as server:
+        f.hq.ctl("source", "set", server.link)
+        server.serve(body)
+        asks(f.hq, "encoding")
+        server.serve(body, Content_Type="text/csv; charset=windows-1254")
+        runs(f.hq, added=1)
+        check(f.hq.json("members", "list")[0]["name"] == "Ada Yıldız", "the name")
+
+
 if __name__ == "__main__":
     main(test_a_broken_end, test_an_older_list, test_the_same_value, test_new_and_moved_columns,
-         test_a_reply_from_the_web_ui)
+         test_a_reply_from_the_web_ui, test_a_declared_charset)

@@ -146,7 +146,12 @@ enum status values_decide(struct values *values, struct values_question *out_que
     values->status_columns.sets_status |= values->remarks.sets_status;
     values->status_columns.status_for_new &= !values->remarks.sets_status;
     countries_check_states(&values->reading);
-    if (!derive(&values->layout, values->status_columns.sets_mail, HOLDS_MAIL) ||
+    /* A list of unsubscribed addresses needs no names. */
+    if (!derive(&values->layout,
+                values->status_columns.sets_mail &&
+                    survey_find(survey, HOLDS_EMAIL) != COLUMN_NONE,
+                HOLDS_NAME) ||
+        !derive(&values->layout, values->status_columns.sets_mail, HOLDS_MAIL) ||
         !derive(&values->layout,
                 values->status_columns.sets_status || survey->sections.set_status ||
                     values->wants_status,
