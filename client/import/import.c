@@ -92,7 +92,6 @@ static enum exit_code plan_again(struct import *import)
     import->replans++;
     import->counts.absent = 0;
     repeats_free(&import->repeats);
-    removed_done(&import->removed);
     requests_done(&import->requests);
     if (join_init(&import->join, SORTER_MEMORY) != OK)
         return state_no_memory(import);
@@ -251,7 +250,6 @@ static enum exit_code attempt(struct session *session, const struct import_setti
     join_done(&import->join);
     existing_done(&import->members);
     repeats_free(&import->repeats);
-    removed_done(&import->removed);
     requests_done(&import->requests);
     requests_done(&import->reviews);
     refusals_done(&import->stale);

@@ -13,7 +13,6 @@
 #include "client/import/interpret/values.h"
 #include "client/import/match/join.h"
 #include "client/import/notices.h"
-#include "client/import/plan/removed.h"
 #include "client/import/plan/requests.h"
 #include "client/import/questions/questions.h"
 #include "client/import/read/garbled.h"
@@ -110,7 +109,6 @@ struct import {
     struct notices notices;
     struct questions questions;
     struct import_counts counts;
-    struct removed removed;     /* the members whom a mirror can bring back */
     bool many_absent;           /* too many members would lapse or be removed */
     bool rejects_may_be_absent; /* a rejected row may belong to one of those members */
     uint64_t unknown_rejects;   /* rejected rows that could belong to any member */

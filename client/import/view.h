@@ -51,7 +51,8 @@ struct import_view {
     void (*differs)(void *context, struct import *import, const struct difference *difference);
     /* Called on success, when import->counts is final. */
     void (*finished)(void *context, struct import *import);
-    /* Called for each active member that no row matches. */
+    /* Called for each active member that no row matches.  A mirror adds applicants, and names
+     * the members that it removes only in a dry run. */
     void (*absent)(void *context, struct import *import, const struct import_member *member);
 };
 

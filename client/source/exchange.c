@@ -98,12 +98,13 @@ json_t *exchange_report(const struct pass *pass, enum source_stop stop, const ch
     for (size_t i = 0; i < json_array_size(members) && i < MISSING_MAX; i++)
         (void)json_array_append(missing, json_object_get(json_array_get(members, i), "id"));
     report = json_pack(
-        "{s:s, s:o, s:o, s:I, s:I, s:I, s:O, s:o*}", "cause", source_stop_words(stop)->name,
-        "columns", first_of(stop == STOP_HEADER ? pass->columns : NULL, PART_SIZE_MAX / 4),
-        "left_out", first_of(json_object_get(pass->details, "left_out"), PART_SIZE_MAX / 4),
-        "added", (json_int_t)pass->counts.added, "changed", (json_int_t)pass->counts.changed,
-        "absent", (json_int_t)pass->counts.absent, "missing", missing, "questions",
-        stop == STOP_QUESTION ? questions_of(session, settings) : NULL);
+        "{s:s, s:o, s:o, s:I, s:I, s:I, s:I, s:O, s:o*}", "cause",
+        source_stop_words(stop)->name, "columns",
+        first_of(stop == STOP_HEADER ? pass->columns : NULL, PART_SIZE_MAX / 4), "left_out",
+        first_of(json_object_get(pass->details, "left_out"), PART_SIZE_MAX / 4), "added",
+        (json_int_t)pass->counts.added, "changed", (json_int_t)pass->counts.changed, "absent",
+        (json_int_t)pass->counts.absent, "removed", (json_int_t)pass->counts.removed, "missing",
+        missing, "questions", stop == STOP_QUESTION ? questions_of(session, settings) : NULL);
     if (cause != STOP_NONE)
         (void)json_object_set_new(
             report, "accept",

@@ -6,7 +6,7 @@
  * other side.
  *
  *   report  {cause, accept?: {CAUSE: token}, columns, left_out, added, changed, absent,
- *            missing: [id], questions: {LANGUAGE: [question]}}
+ *            removed, missing: [id], questions: {LANGUAGE: [question]}}
  *   reply   {accept: {CAUSE: token}, answers: [line]}
  *
  * A token identifies the list that the secretary saw.  An acceptance holds for no other. */

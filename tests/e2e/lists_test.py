@@ -60,14 +60,15 @@ def test_half_a_year_later():
         path = write(f, "a.csv", "name,email,expires,No Bulk Emails", "Ann Bee,,2099-12-31,",
                      "Cid Dee,,,", "Eva Fuchs,e@x.org,,Yes", "UNESCO,,,", "PARIS,,,",
                      "Ida Jay,i@x.org,2099-12-31,", "Kim Low,k@x.org,2099-12-31,")
+        out = f.hq.ctl("--json", "import", path, check=False)[1]
+        check("still-lapsed" in out, "without --absent lapse, being listed renews nobody")
         code, out, _ = f.hq.ctl("--json", "import", path, "--apply", "--absent", "lapse", "--force",
                                 check=False)
         codes = {n["code"]: n["line"] for n in json.loads(out)["notices"]}
-        check(code == REJECTS and codes["still-lapsed"] == 0 and codes["row-is-no-member"] == 6 and
-              codes["unsubscribed"] == 4, out)
+        check(code == REJECTS and codes["row-is-no-member"] == 6 and codes["unsubscribed"] == 4, out)
         found = members(f.hq)
         check({n: m["status"] for n, m in found.items()} == {
-            "Ann Bee": "active", "Cid Dee": "lapsed", "Eve Fox": "active", "UNESCO": "active",
+            "Ann Bee": "active", "Cid Dee": "active", "Eve Fox": "active", "UNESCO": "active",
             "Gus Hay": "lapsed", "Ida Jay": "active", "Kim Low": "active"}, found)
         # whoever unsubscribed does not wait until somebody says whose name is right
         check(found["Eve Fox"]["mail"] == "no", found["Eve Fox"])

@@ -242,6 +242,10 @@ def test_who_stays_and_who_stays_out():
         runs(fr, outcome="imported", changed=1)
         server.serve(text_of(rows[3:]).encode())
         runs(fr, removed=2)
+        transfer = offer(fr, de, named(fr, rows[11]["name"])["id"])
+        server.serve(text_of(rows[3:11]).encode())
+        runs(fr, removed=0, missing=0)
+        answer(de, "accept", transfer)
 
 
 def test_a_second_record_from_a_join_form_changes_nothing():
@@ -274,8 +278,50 @@ def test_guards():
         check("same-value" in blank["stderr"], "a column that has become empty")
         node.ctl("source", "set", server.link, "--mode", "mirror")
         server.serve(text_of(rows[13:]).encode())
-        stops(node, "missing")
+        check(len(stops(node, "missing")["missing_members"]) == 7, "who would be removed")
+        check(node.ask("source.report")["report"]["removed"] == 7, "the figure for the web UI")
         runs(node, "--accept", "missing", removed=7)
+
+
+def test_broken_lists():
+    with Federation() as f, ListServer() as server:
+        node, rows = f.hq, roster(20, status="left", phone="")
+        rows[0]["status"] = "active"
+        node.ctl("source", "set", server.link, "--mode", "mirror")
+        server.serve(text_of(rows).encode())
+        runs(node, added=20)
+        most = text_of(rows[:17])
+        for code, text in (("cut-off", most + "118,Anne Ha\r\n"),
+                           ("error-text", most[:-2] + "PHP Fatal error: no memory\r\n"),
+                           ("error-text", most + "Service Unavailable\r\n"),
+                           ("same-value", text_of([{**row, "status": ""} for row in rows])),
+                           ("same-value", text_of([{**row, "phone": "Loading..."} for row in rows]))):
+            server.serve(text.encode())
+            check(code in stops(node, "question")["stderr"], text)
+        runs(node, "--answer", "accept = same-value", changed=20)
+        server.serve(text_of(rows).encode())
+        runs(node, changed=20)
+        done = mirror(node, rows[:19] + [{**rows[19], "external_id": "101"}], status=(4,))
+        check((done["rejected"], done["removed"]) == (1, 0), "a mistyped number removes its member")
+
+
+def test_the_last_notice_is_withdrawn():
+    with Federation() as f:
+        rows = roster(3, **{"Date of leaving": ""})
+        rows[1]["Date of leaving"] = "2020-06-30"
+        mirror(f.hq, [{**rows[0], "Date of leaving": day(90)}, *rows[1:]])
+        mirror(f.hq, rows)
+        check("expires" not in named(f.hq, rows[0]["name"]), members(f.hq))
+
+
+def test_a_new_property_of_a_vcard():
+    card = "BEGIN:VCARD\r\nVERSION:3.0\r\nFN:Ana Arnaud\r\nEMAIL:ana@example.org\r\n%sEND:VCARD\r\n"
+    with Federation() as f, ListServer() as server:
+        f.hq.ctl("source", "set", server.link, "--mode", "mirror")
+        server.serve((card % "").encode())
+        runs(f.hq, added=1)
+        server.serve((card % "TEL:+33 6 39 98 00 01\r\n").encode())
+        runs(f.hq, changed=1)
 
 
 def test_an_update_ends_outdated_facts():
@@ -313,4 +359,5 @@ if __name__ == "__main__":
     main(test_random_histories, test_who_keeps_a_record,
          test_only_the_lists_own_unsubscription_ends, test_who_stays_and_who_stays_out,
          test_a_second_record_from_a_join_form_changes_nothing, test_guards,
+         test_broken_lists, test_the_last_notice_is_withdrawn, test_a_new_property_of_a_vcard,
          test_an_update_ends_outdated_facts)

@@ -69,7 +69,7 @@ def test_a_doubtful_list_stops():
     with Federation() as f, ListServer() as server:
         node = begin(f.hq, server, "--absent", "lapse")
         for cause, body in (("not-a-list", LOGIN_PAGE), ("empty", b""), ("empty", list_of([])),
-                            ("header", list_of(rows, renamed)), ("missing", list_of(rows[:17])),
+                            ("header", list_of(rows, renamed)), ("missing", list_of(rows[:14])),
                             ("rejects", list_of(rows[:19] + [',"Zo\n'])), ("failed", b"PK\3\4cut")):
             server.serve(body)
             stops(node, cause)
@@ -79,13 +79,13 @@ def test_a_doubtful_list_stops():
         server.serve(list_of(people(20)))
         runs(node, outcome="unchanged")
         check(alarms(node) == [], "the alarm outlasts its cause")
-        server.serve(list_of(rows[:18]))
-        runs(node, lapsed=2)  # exactly 10 %
-        server.serve(list_of(rows[:14], renamed))
+        server.serve(list_of(rows[:15]))
+        runs(node, lapsed=5)  # more than 10 %, but not more than five
+        server.serve(list_of(rows[:9], renamed))
         stops(node, "missing", "--accept", "header")
-        runs(node, "--accept", "header", "--accept", "missing", lapsed=4)
-        server.serve(list_of(people(14), renamed))
-        runs(node, "--answer", "accept = same-value", changed=14)
+        runs(node, "--accept", "header", "--accept", "missing", lapsed=6)
+        server.serve(list_of(people(9), renamed))
+        runs(node, "--answer", "accept = same-value", changed=9)
 
 
 def test_a_new_category_costs_only_its_rows():
@@ -150,11 +150,11 @@ def test_rejected_rows_and_missing_members():
         check([m["name"] for m in result["missing_members"]] == [member(node, 19)["name"]], result)
         check(alarms(node) == ["source-rejected", "source-missing"], alarms(node))
         check(shown(node)["state"] == "incomplete", shown(node))
-        server.serve(list_of(people(15)[1:]))
+        server.serve(list_of(people(14)[1:]))
         stops(node, "missing")
-        runs(node, "--accept", "missing", missing=5, lapsed=0)
-        server.serve(list_of(moved(15)[1:]))
-        runs(node, changed=14)
+        runs(node, "--accept", "missing", missing=6, lapsed=0)
+        server.serve(list_of(moved(14)[1:]))
+        runs(node, changed=13)
         check((alarms(node), alarms(node, "notices")) == ([], ["source-missing"]), "only a notice")
         node.ctl("source", "set", server.link, "--absent", "lapse")
         stops(node, "missing", "--due")

@@ -137,7 +137,7 @@ static void print_details(const struct options *options, const struct source_run
     for (size_t i = 0; i < json_array_size(left_out); i++)
         print_line("the new column \"%s\" is left out. To import it, add --accept header",
                    json_string_value(json_array_get(left_out, i)));
-    if (!run->dry && !run->unchanged && (run->stop == STOP_NONE || run->stop == STOP_MISSING))
+    if (!run->dry && !run->unchanged && run->stop == STOP_NONE)
         print_entries(options, "notice", json_object_get(details, "notices"), "text");
     if (!run->dry)
         print_entries(options, "reject", json_object_get(details, "rejects"), "reason");

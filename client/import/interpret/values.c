@@ -156,7 +156,10 @@ enum status values_decide(struct values *values, struct values_question *out_que
                 values->status_columns.sets_status || survey->sections.set_status ||
                     values->wants_status,
                 HOLDS_STATUS) ||
-        !derive(&values->layout, values->status_columns.sets_expires, HOLDS_EXPIRES)) {
+        !derive(&values->layout,
+                values->status_columns.sets_expires ||
+                    (values->wants_status && survey_find(survey, HOLDS_LEFT_ON) != COLUMN_NONE),
+                HOLDS_EXPIRES)) {
         (void)snprintf(out_question->text, sizeof out_question->text,
                        _("the file has too many columns"));
         return INVALID;

@@ -33,7 +33,8 @@ void values_set_path(struct values *values, const char *path);
 void values_set_scheduled(struct values *values);
 /* Say that the last column is not from the file.  It sets the status and becomes no field. */
 void values_set_marks_left(struct values *values);
-/* Give the canonical rows a status column, even if the file says nothing about a status. */
+/* Give the canonical rows a status column, even if the file says nothing about a status.  With
+ * dates of leaving, also give them an end date, even if none of those is still to come. */
 void values_want_status(struct values *values);
 
 /* Return a row of the file without its passwords.  The result is valid until the next call. */

@@ -303,8 +303,8 @@ static enum status add_row(struct pass *pass, struct group *group, enum finding 
                         : status;
 }
 
-/* Choose between two members with one key, such as a listed member who has also filled in a join
- * form.  Otherwise a mirror would replace the listed one in every run. */
+/* Choose between two members with one key, such as a listed member who has also filled in a
+ * join form.  Otherwise a mirror would replace the listed one in every run. */
 static enum status prefer_mirrored(struct pass *pass, struct group *group, uint64_t number)
 {
     struct import_member member;

@@ -533,8 +533,14 @@ enum status match_mirrored_row(struct import_members *members, const struct row_
     enum status status;
 
     memset(out_verdict, 0, sizeof *out_verdict);
-    if (reject_repeat(keys, findings, out_verdict))
+    if (reject_repeat(keys, findings, out_verdict)) {
+        /* The row's own member stays, as for any rejected row. */
+        if (findings->by[FINDING_PERSON].member != MEMBER_AMBIGUOUS)
+            out_verdict->candidate = findings->by[FINDING_PERSON].member;
+        if (!keys->has_email && keys->has_external_id && findings->namesake_count == 1)
+            out_verdict->candidate = findings->namesakes[0];
         return OK;
+    }
     if (!keys->has_id) {
         if ((status = match_row(members, keys, findings, &usual)) != OK)
             return status;

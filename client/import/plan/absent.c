@@ -15,6 +15,7 @@
 #include "client/import/plan/row_dates.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
+#include "proto/words.h"
 
 bool absent_are_many(uint64_t absent, uint64_t members)
 {
@@ -90,13 +91,15 @@ enum exit_code absent_check_daemon(struct import *import)
 struct mirror {
     struct import *import;
     struct sorter
-        *unmarked; /* ids with the member's number, or with 0 if an import added them */
+        *unmarked;   /* ids with the member's number, or with 0 if an import added them */
+    json_t *offered; /* the ids of the members who are offered to other chapters */
     uint64_t active_removed;
 };
 
 static void mirror_done(struct mirror *mirror)
 {
     sorter_free(&mirror->unmarked);
+    json_decref(mirror->offered);
 }
 
 static enum status add_id(struct mirror *mirror, const uint8_t id[ID_SIZE], uint64_t number)
@@ -108,27 +111,58 @@ static enum status add_id(struct mirror *mirror, const uint8_t id[ID_SIZE], uint
                       (struct sort_record){ be64toh(halves[0]), be64toh(halves[1]), number });
 }
 
+/* A secretary may delete a member in the tool before the other chapter has taken them. */
+static enum exit_code fetch_offered(struct mirror *mirror)
+{
+    json_auto_t *args = json_object();
+    CLEANUP(pages_done)
+    struct pages pages = pages_of(mirror->import->session, "transfers.list", args);
+
+    mirror->offered = json_object();
+    while (!interrupted() && pages_next(&pages)) {
+        const json_t *transfers = json_object_get(pages.reply, "transfers");
+
+        for (size_t i = 0; i < json_array_size(transfers); i++) {
+            const json_t *transfer = json_array_get(transfers, i);
+
+            if (!json_is_true(json_object_get(transfer, "incoming")) &&
+                words_contain("offered taken", json_text(transfer, "state")) &&
+                json_object_set_new(mirror->offered, json_text(transfer, "member"),
+                                    json_true()) != 0)
+                return state_no_memory(mirror->import);
+        }
+    }
+    return pages.ended || pages.code != EXIT_OK ? pages.code : EXIT_FAILED;
+}
+
+static bool is_offered(const struct mirror *mirror, const struct import_member *member)
+{
+    char id[UUID_TEXT_SIZE];
+
+    uuid_format(member->id, id);
+    return json_object_get(mirror->offered, id) != NULL;
+}
+
 static enum status settle(struct mirror *mirror, const struct import_member *member,
                           bool listed)
 {
     struct import *import = mirror->import;
     const struct slice name = existing_text(member, "name");
-    const char *text = name.size == 0 ? "" : (const char *)name.data;
 
     import->counts.absent += member->active;
     if (listed) {
         mirror->active_removed += member->active;
+        if (!import->apply) /* afterward, the member is no longer missing */
+            tell(import, member);
         notices_add(&import->notices, 0, NULL, "removes",
-                    "%.*s is no longer in the list, and is removed", (int)name.size, text);
+                    "%.*s is no longer in the list, and is removed", (int)name.size,
+                    name.size == 0 ? "" : (const char *)name.data);
         return requests_add_removal(&import->requests, member->id, import->apply);
     }
     if (!member->active && member_status_of(existing_term(member).status) != MEMBER_PENDING)
         return OK;
     import->counts.outsiders++;
-    import->counts.warnings++;
-    notices_add(&import->notices, 0, NULL, ABSENT_NOT_IN_LIST,
-                "%.*s did not come from the list, and stays. Add this person to the list",
-                (int)name.size, text);
+    row_dates_note_outsider(import, name);
     tell(import, member);
     return OK;
 }
@@ -141,7 +175,7 @@ static enum status settle_marked(struct mirror *mirror)
 
     while (status == OK &&
            (status = existing_next(&mirror->import->members, &number, &member)) == OK)
-        if (is_absent(&member))
+        if (is_absent(&member) && !is_offered(mirror, &member))
             status = existing_is_mirrored(&member) ? settle(mirror, &member, true)
                                                    : add_id(mirror, member.id, number);
     return status == NOT_FOUND ? OK : status;
@@ -197,6 +231,8 @@ static enum exit_code remove_listed(struct import *import)
     enum exit_code exit_code;
     enum status status;
 
+    if ((exit_code = fetch_offered(&mirror)) != EXIT_OK)
+        return exit_code;
     if ((status = settle_marked(&mirror)) != OK)
         return state_spool_failed(import, status);
     if (sorter_count(mirror.unmarked) > 0 && (exit_code = add_imported(&mirror)) != EXIT_OK)

@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* absent.h - Lapse or remove the members whom no row describes, unless the file looks damaged. */
+/* absent.h - Lapse or remove the members without a row, unless the file looks damaged. */
 #ifndef CHAPTERCTL_ABSENT_H
 #define CHAPTERCTL_ABSENT_H
 
 #include "client/import/plan/reverts.h"
-
-#define ABSENT_NOT_IN_LIST "not-in-list" /* the code of a warning */
 
 /* Fail if the import is a mirror and the daemon is too old for that.  Report any failure. */
 enum exit_code absent_check_daemon(struct import *import) MUST_CHECK;

@@ -51,8 +51,8 @@ enum status consent_keep_from_rejected(struct import *import, const struct csv_r
     struct import_member member;
     enum status status;
 
-    /* Cells beyond the header show that the row's cells may be shifted.  A suspended chapter has
-     * queued the unsubscription of a matched row already. */
+    /* Cells beyond the header show that the row's cells may be shifted.  A suspended chapter
+     * has queued the unsubscription of a matched row already. */
     if (number == 0 || unsubscribes(import, row) == COLUMN_NONE ||
         (!verdict->same_mailbox && (import->mode == PLAN_LEAVE || import->suspended ||
                                     row->count > import->columns.count)))

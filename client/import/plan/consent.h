@@ -8,8 +8,8 @@
 #include "client/import/match/match.h"
 #include "client/import/state.h"
 
-/* If the row unsubscribes a member's address and has no name, match it with that member and plan
- * only the unsubscription. */
+/* If the row unsubscribes a member's address and has no name, match it with that member and
+ * plan only the unsubscription. */
 enum status consent_match_nameless(struct import *import, const struct csv_row *row,
                                    struct match_verdict *verdict,
                                    struct import_member *out_member) MUST_CHECK;

@@ -18,6 +18,7 @@
 #include "client/import/plan/consent.h"
 #include "client/import/plan/implausible.h"
 #include "client/import/plan/outdated.h"
+#include "client/import/plan/removed.h"
 #include "client/import/plan/reverts.h"
 #include "client/import/plan/row_dates.h"
 #include "client/import/plan/row_notes.h"
@@ -326,11 +327,11 @@ enum status decide_row(struct import *import, const struct csv_row **row,
     return status == OK && is_stray(import, &verdict) ? NOT_FOUND : status;
 }
 
-static enum status keep_request(struct import *import, const struct csv_row *row,
-                                const struct import_member *member)
+static enum status keep_request(struct import *import, const struct removed *removed,
+                                const struct csv_row *row, const struct import_member *member)
 {
     const bool add = import->plan.action == PLAN_ADD;
-    json_t *former = removed_match(&import->removed, import, row);
+    json_t *former = removed_match(removed, import, row);
     uint8_t id[ID_SIZE];
     bool has_id = true;
 
@@ -392,7 +393,8 @@ struct checks {
     struct reverts reverts;
     struct symptoms symptoms;
     struct row_notes notes;
-    uint64_t stale_line; /* the next row to plan again */
+    struct removed removed; /* the members whom a mirror can bring back */
+    uint64_t stale_line;    /* the next row to plan again */
 };
 
 static void count_superseded(struct import *import, uint64_t line, uint64_t latest_line)
@@ -431,8 +433,8 @@ static void count_row(struct import *import, struct checks *checks, const struct
 }
 
 /* Turn the planned row into a request, a review or a rejected row. */
-static enum exit_code queue_row(struct import *import, const struct csv_row *row,
-                                const struct match_verdict *verdict,
+static enum exit_code queue_row(struct import *import, struct checks *checks,
+                                const struct csv_row *row, const struct match_verdict *verdict,
                                 const struct import_member *member)
 {
     const enum plan_action action = import->plan.action;
@@ -450,9 +452,9 @@ static enum exit_code queue_row(struct import *import, const struct csv_row *row
         status = note_origin(import, row, member);
     } else {
         if (action == PLAN_ADD && import->mode == PLAN_MIRROR &&
-            (exit_code = removed_fetch(import, &import->removed)) != EXIT_OK)
+            (exit_code = removed_fetch(import, &checks->removed)) != EXIT_OK)
             return exit_code;
-        status = keep_request(import, row, member);
+        status = keep_request(import, &checks->removed, row, member);
     }
     return status == OK ? EXIT_OK : state_spool_failed(import, status);
 }
@@ -489,7 +491,7 @@ static enum exit_code check_row(struct import *import, const struct csv_row *row
     if (import->view.planned != NULL)
         import->view.planned(import->view.context, import, row,
                              verdict.number == 0 ? NULL : &member);
-    return queue_row(import, row, &verdict, &member);
+    return queue_row(import, checks, row, &verdict, &member);
 }
 
 static enum exit_code checks_init(struct checks *checks, struct import *import)
@@ -503,6 +505,7 @@ static enum exit_code checks_init(struct checks *checks, struct import *import)
 static void checks_done(struct checks *checks)
 {
     reverts_done(&checks->reverts);
+    removed_done(&checks->removed);
 }
 
 enum exit_code decide_rows(struct import *import)
@@ -555,7 +558,7 @@ static enum exit_code check_stale_row(struct import *import, const struct csv_ro
     import->counts.same += import->plan.action == PLAN_SAME;
     if (import->plan.action == PLAN_REJECT && import->view.refused != NULL)
         import->view.refused(import->view.context, import, repeat.row, import->plan.reason);
-    return queue_row(import, repeat.row, &verdict, &member);
+    return queue_row(import, checks, repeat.row, &verdict, &member);
 }
 
 enum exit_code decide_stale_rows(struct import *import)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* outdated.c - Compare a row's dates with those that gave the member a status or an end date. */
+/* outdated.c - Compare a row's dates with those behind the stored status and end date. */
 #include "client/import/plan/outdated.h"
 
 #include "client/import/interpret/row_status.h"

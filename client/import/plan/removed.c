@@ -7,7 +7,6 @@
 #include "client/base/interrupt.h"
 #include "client/import/match/name_likeness.h"
 #include "client/import/match/recency.h"
-#include "client/import/state.h"
 #include "client/output/json.h"
 #include "proto/fold.h"
 #include "proto/mirrored.h"

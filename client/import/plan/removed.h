@@ -6,10 +6,7 @@
 #ifndef CHAPTERCTL_PLAN_REMOVED_H
 #define CHAPTERCTL_PLAN_REMOVED_H
 
-#include "client/csv/row.h"
-#include "client/session/session.h"
-
-struct import;
+#include "client/import/state.h"
 
 /* A zeroed struct is empty. */
 struct removed {

@@ -6,7 +6,6 @@
 #include <time.h>
 
 #include "client/import/match/own.h"
-#include "client/import/plan/absent.h"
 #include "client/import/plan/reverts.h"
 #include "proto/date.h"
 
@@ -15,6 +14,7 @@
 #define LAPSES_PAID "lapses-paid"
 #define RENEWAL_KEPT "renewal-kept"
 #define NOT_LAPSED "not-lapsed"
+#define NOT_IN_LIST "not-in-list"
 #define ENDS_EARLIER "ends-earlier"
 
 bool row_dates_is_warning(const char *code)
@@ -22,7 +22,7 @@ bool row_dates_is_warning(const char *code)
     return strcmp(code, JOINS_LATER) == 0 || strcmp(code, STAYS_LAPSED) == 0 ||
            strcmp(code, LAPSES_PAID) == 0 || strcmp(code, RENEWAL_KEPT) == 0 ||
            strcmp(code, ENDS_EARLIER) == 0 || strcmp(code, REVERTS_EDIT) == 0 ||
-           strcmp(code, NOT_LAPSED) == 0 || strcmp(code, ABSENT_NOT_IN_LIST) == 0;
+           strcmp(code, NOT_LAPSED) == 0 || strcmp(code, NOT_IN_LIST) == 0;
 }
 
 enum exit_code row_dates_ask(struct import *import)
@@ -103,6 +103,14 @@ void row_dates_note_spared(struct import *import, struct slice name)
         "%.*s is not in the file, but is paid up and was changed after the file was saved. "
         "The member stays active",
         (int)name.size, name.size == 0 ? "" : (const char *)name.data);
+}
+
+void row_dates_note_outsider(struct import *import, struct slice name)
+{
+    import->counts.warnings++;
+    notices_add(&import->notices, 0, NULL, NOT_IN_LIST,
+                "%.*s did not come from the list, and stays. Add this person to the list",
+                (int)name.size, name.size == 0 ? "" : (const char *)name.data);
 }
 
 void row_dates_note_row(struct import *import, uint64_t line, bool known)

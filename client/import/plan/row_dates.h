@@ -14,6 +14,8 @@ enum exit_code row_dates_ask(struct import *import) MUST_CHECK;
 void row_dates_note_row(struct import *import, uint64_t line, bool known);
 /* Warn that an absent member does not lapse, because the file is too old. */
 void row_dates_note_spared(struct import *import, struct slice name);
+/* Warn that a mirror keeps an absent member who came another way. */
+void row_dates_note_outsider(struct import *import, struct slice name);
 /* Check whether a notice's code is one of this module's warnings. */
 bool row_dates_is_warning(const char *code);
 

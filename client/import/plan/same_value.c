@@ -76,9 +76,21 @@ void same_value_count(struct same_values *values, const struct import *import)
 
     if (import->mode == PLAN_FILL || import->mode == PLAN_LEAVE)
         return;
-    for (size_t i = 0; i < plan->change_count; i++)
-        if (plan->changes[i].old.size > 0 && !is_ordinary(&import->columns, &plan->changes[i]))
-            count(values, import, &plan->changes[i]);
+    for (size_t i = 0; i < plan->change_count; i++) {
+        struct plan_change change = plan->changes[i];
+        const size_t from = values_source(import->row_values, change.column);
+
+        /* A mirror reads an empty status as "active". */
+        if (change.column == import->columns.status && from != COLUMN_NONE && plan->mirrors &&
+            columns_cell(import->file_row, from).size == 0 &&
+            plan_change_of(plan, import->columns.expires) == NULL)
+            change.text = SLICE_NONE;
+        /* Filling an empty field loses nothing, and neither does the end of a placeholder. */
+        if ((change.old.size == 0 ? is_placeholder(change.text)
+                                  : !is_placeholder(change.old)) &&
+            !is_ordinary(&import->columns, &change))
+            count(values, import, &change);
+    }
     /* A spreadsheet's error is read as an empty cell, which may plan no change. */
     for (size_t i = 0; i < import->columns.count; i++) {
         const size_t from = values_source(import->row_values, i);

@@ -77,7 +77,8 @@ void earlier_compare(struct import *import)
     }
     match->fits = known > 0 && known * EARLIER_KEY_SIZE == strlen(earlier->keys);
     for (size_t i = 0; i < count; i++) {
-        if (match->fits && !earlier->takes_new && strstr(earlier->keys, keys[i]) == NULL)
+        if (match->fits && !earlier->takes_new && !import->input.cards &&
+            strstr(earlier->keys, keys[i]) == NULL)
             leave_out(import, i);
         if (!match->left_out[i])
             size +=

@@ -4,6 +4,7 @@
  * The questions quote nothing, because an error message can contain a link or a password. */
 #include "client/import/read/ending.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -13,21 +14,41 @@
 #define CUT_OFF "cut-off"
 #define ERROR_TEXT "error-text"
 
-static bool is_error(struct slice cell)
+/* A sign does not count as the beginning of a longer word, as in the name Fatale. */
+static bool has_sign(struct slice cell, const char *const *signs)
 {
-    static const char *const signs[] = { "<!",         "<br",         "<html",    "</",
-                                         "error",      "erreur",      "fehler",   "exception",
-                                         "traceback",  "stack trace", "fatal",    "panic:",
-                                         "warning:",   "timeout",     "time-out", "timed out",
-                                         "bad gateway" };
     char text[256];
 
     (void)snprintf(text, sizeof text, "%.*s", (int)cell.size,
                    cell.size == 0 ? "" : (const char *)cell.data);
-    for (size_t i = 0; i < sizeof signs / sizeof signs[0]; i++)
-        if (strcasestr(text, signs[i]) != NULL)
+    for (; *signs != NULL; signs++) {
+        const char *found = strcasestr(text, *signs);
+
+        if (found != NULL && ((*signs)[0] == '<' || !isalpha((uint8_t)found[strlen(*signs)])))
             return true;
+    }
     return false;
+}
+
+static bool is_error(struct slice cell)
+{
+    static const char *const signs[] = {
+        "<!",          "<br",       "<html",     "</",          "error",       "erreur",
+        "fehler",      "exception", "traceback", "stack trace", "fatal",       "panic:",
+        "warning:",    "timeout",   "time-out",  "timed out",   "bad gateway", "exceeded",
+        "unavailable", "too many",  NULL
+    };
+
+    return has_sign(cell, signs);
+}
+
+/* An error that interrupts a row becomes part of its last cell, which may also be a note. */
+static bool is_interrupted(const struct csv_row *row)
+{
+    static const char *const signs[] = { "fatal error", "traceback", "stack trace",
+                                         "<!doctype",   "<html",     NULL };
+
+    return row->count > 0 && has_sign(columns_cell(row, row->count - 1), signs);
 }
 
 /* A line of a stack trace can have as many commas as a row, but it begins with a sentence. */
@@ -49,7 +70,9 @@ void ending_look(struct import *import, const struct csv_row *row)
     ending->last_line = row->line;
     ending->full_rows += full;
     ending->short_rows += !full && row->count > 1;
-    if (full && row->count == columns && !begins_with_sentence(row))
+    if (is_interrupted(row))
+        ending->error_line = row->line;
+    else if (full && row->count == columns && !begins_with_sentence(row))
         ending->error_line = 0;
     else if (ending->error_line == 0 && is_error(columns_cell(row, 0)))
         ending->error_line = row->line;
@@ -96,16 +119,18 @@ bool ending_cuts_row(const struct import *import)
     const struct ending *ending = &import->ending;
     const struct csv_row *row = import->file_row;
 
-    if (!ending->mid_line || row->line != ending->last_line)
+    /* A line break after the cut proves nothing if a program has written the list. */
+    if (row->line != ending->last_line || import->sheet.count > 0 || import->input.cards ||
+        !(ending->mid_line || (import->mode == PLAN_MIRROR && row->broken[0] == '\0')))
         return false;
     /* Some programs leave out the empty cells at the end of every row. */
     if (row->broken[0] != '\0' || row->count < csv_reader_header(import->reader)->count)
         return ending->full_rows > 0 && ending->short_rows <= (row->count > 1);
-    for (size_t i = 0; i < import->plan.change_count; i++) {
+    for (size_t i = 0; i < import->plan.change_count && ending->mid_line; i++) {
         const struct plan_change *change = &import->plan.changes[i];
 
         if (values_source(import->row_values, change->column) == row->count - 1 &&
-            change->text.size > 0 && slice_begins(change->old, change->text))
+            (change->text.size == 0 || slice_begins(change->old, change->text)))
             return true;
     }
     return false;

@@ -19,7 +19,7 @@ const causes = {
     "older": _("The list is dated earlier than the last one, and could undo newer changes."),
     "header": _("A column was removed or renamed. The list now has these columns:"),
     "question": _("Correct the list, or answer the questions."),
-    "missing": _("Many active members are not in the list."),
+    "missing": _("Many members are not in the list."),
     "rejects": _("Some rows have errors, and may belong to members who would no longer be counted."),
     "undone": _("An import of this list was undone. Correct the list before you go on."),
     "restored": _("A backup was restored. Check that the list has nobody who was erased."),
@@ -40,9 +40,9 @@ async function drawStop(cause, report, list) {
     return [
         el("p", {}, causes[cause] ?? _("The list could not be imported. If this continues, tell your administrator.")),
         drawSamples(report.columns),
-        report.added + report.changed + report.absent > 0 && figures(
+        report.added + report.changed + report.absent + report.removed > 0 && figures(
             [_("New members"), report.added], [_("Changed members"), report.changed],
-            [_("Not in the list"), report.absent]),
+            report.removed > 0 ? [_("To be removed"), report.removed] : [_("Not in the list"), report.absent]),
         drawSamples(missing.length < report.absent
             ? [...missing, `+ ${number(report.absent - missing.length)}`] : missing),
         drawQuestions(list, { questions }),
