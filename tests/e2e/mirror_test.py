@@ -290,12 +290,12 @@ def test_broken_lists():
         node.ctl("source", "set", server.link, "--mode", "mirror")
         server.serve(text_of(rows).encode())
         runs(node, added=20)
-        most = text_of(rows[:17])
+        most, loading = text_of(rows[:17]), text_of([{**r, "phone": "Loading..."} for r in rows])
         for code, text in (("cut-off", most + "118,Anne Ha\r\n"),
                            ("error-text", most[:-2] + "PHP Fatal error: no memory\r\n"),
                            ("error-text", most + "Service Unavailable\r\n"),
                            ("same-value", text_of([{**row, "status": ""} for row in rows])),
-                           ("same-value", text_of([{**row, "phone": "Loading..."} for row in rows]))):
+                           ("same-value", loading)):
             server.serve(text.encode())
             check(code in stops(node, "question")["stderr"], text)
         runs(node, "--answer", "accept = same-value", changed=20)
