@@ -31,7 +31,7 @@
       "chapterctl source run --dry-run   (if all is right: source run --accept header)")       \
     X(STOP_QUESTION, "question", "a question about the list needs an answer",                  \
       "chapterctl source run   (shows the question)")                                          \
-    X(STOP_MISSING, "missing", "more than 10% of the members are not in the list",      \
+    X(STOP_MISSING, "missing", "more than 10% of the members are not in the list",             \
       "chapterctl source run --dry-run   (if all is right: source run --accept missing)")      \
     X(STOP_REJECTS, "rejects", "rejected rows may belong to members who would lapse",          \
       "chapterctl source run --dry-run   (fix the rows, or: source run --accept rejects)")     \

@@ -39,7 +39,8 @@ class World:
 
     def listed(self, name):
         city = self.name()
-        rows = [{**row, "city": city} for row in self.random.sample(self.people, len(self.people))]
+        rows = [{**row, "city": "%s %d" % (city, at)}  # one city for all would raise a question
+                for at, row in enumerate(self.random.sample(self.people, len(self.people)))]
         return save(self.fr, rows, 3600, name)
 
     def run(self, *words):

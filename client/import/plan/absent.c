@@ -261,7 +261,9 @@ enum exit_code absent_check(struct import *import)
     const bool mirrors = import->mode == PLAN_MIRROR;
     const uint64_t absent =
         mirrors ? requests_count(&import->requests, REQUEST_REMOVE) : import->counts.absent;
-    const bool many = import->many_absent;
+    /* A list without a usable row must not empty even the smallest chapter. */
+    const bool many =
+        import->many_absent || (absent > 0 && import->counts.rows == import->counts.rejected);
 
     import->rejects_may_be_absent = import->lapse && absent > 0 && import->unknown_rejects > 0;
     if (!import->lapse || import->force || (!many && !import->rejects_may_be_absent))

@@ -106,7 +106,7 @@ void row_notes_tell(const struct row_notes *notes, struct import *import)
                      " row accepts mail, but the member stays unsubscribed (line %" PRIu64
                      "). If they have subscribed again, remove their field mail",
                      "%" PRIu64 " rows accept mail, but the members stay unsubscribed (the "
-                                "first is on line %" PRIu64
+                     "first is on line %" PRIu64
                      "). If they have subscribed again, remove their field mail",
                      count[ROW_UNSUBSCRIBED]),
             count[ROW_UNSUBSCRIBED], line[ROW_UNSUBSCRIBED]);
