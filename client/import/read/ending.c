@@ -65,16 +65,15 @@ void ending_look(struct import *import, const struct csv_row *row)
 {
     const size_t columns = csv_reader_header(import->reader)->count;
     const bool full = row->broken[0] == '\0' && row->count >= columns;
+    const bool cut_by_error = is_interrupted(row);
     struct ending *ending = &import->ending;
 
     ending->last_line = row->line;
     ending->full_rows += full;
     ending->short_rows += !full && row->count > 1;
-    if (is_interrupted(row))
-        ending->error_line = row->line;
-    else if (full && row->count == columns && !begins_with_sentence(row))
+    if (!cut_by_error && full && row->count == columns && !begins_with_sentence(row))
         ending->error_line = 0;
-    else if (ending->error_line == 0 && is_error(columns_cell(row, 0)))
+    else if (cut_by_error || (ending->error_line == 0 && is_error(columns_cell(row, 0))))
         ending->error_line = row->line;
 }
 
