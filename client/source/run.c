@@ -320,15 +320,13 @@ static enum source_stop import_list(struct source_run *run, const struct downloa
 /* --- the run ------------------------------------------------------------------------------ */
 
 /* Check whether "not modified" would settle this run.  Rejected rows and missing members can
- * also be resolved on this node, so such a list is always read.  A person who runs a mirror
- * expects it to be exact afterward. */
+ * also be resolved on this node, so such a list is always read. */
 static bool may_skip_download(const struct source_run *run)
 {
     return strcmp(json_text(run->source, "cause"), "") == 0 &&
            json_text(run->source, "last_run")[0] != '\0' && !run->dry && !run->again &&
-           (run->unattended || !source_run_mirrors(run)) && !run->accepts[STOP_HEADER] &&
-           !json_is_object(reply_of(run)) && run->answers == NULL &&
-           noted(run, "rejected") == 0 &&
+           !run->accepts[STOP_HEADER] && !json_is_object(reply_of(run)) &&
+           run->answers == NULL && noted(run, "rejected") == 0 &&
            noted(run, "missing") <= (run->unattended ? noted(run, "missing_accepted") : 0);
 }
 

@@ -239,6 +239,7 @@ def test_who_stays_and_who_stays_out():
         runs(fr, added=0, changed=2)
         check(named(fr, "Olga Offen")["status"] == "active" and not alarms(fr), alarms(fr))
         fr.ctl("members", "edit", named(fr, rows[4]["name"])["id"], "city=Metz")
+        server.serve(text_of(rows[3:] + added[::-1]).encode())  # the same rows, downloaded again
         runs(fr, outcome="imported", changed=1)
         server.serve(text_of(rows[3:]).encode())
         runs(fr, removed=2)
