@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* classes.h - Encode the member classes that headquarters (HQ) declares, such as "student".
+ *
+ * A member has at most one class, in the field member_class.  A class can have its own rate of
+ * dues, and may lack the right to vote (PROTOCOL.md, section 23). */
+#ifndef CHAPTERD_PROTO_CLASSES_H
+#define CHAPTERD_PROTO_CLASSES_H
+
+#include "proto/record.h"
+
+#define CLASSES_MAX 16
+#define CLASS_NAME_SIZE CODE_SIZE
+#define CLASS_FIELD "member_class"
+
+struct classes {
+    size_t count;
+    struct member_class {
+        char name[CLASS_NAME_SIZE];
+        bool votes;
+    } list[CLASSES_MAX]; /* sorted by name */
+};
+
+/* A name has the form of a chapter's code, and is not "none", "chapter" or a kind. */
+bool class_name_is_valid(struct slice name);
+/* Return the class with this name, or NULL. */
+const struct member_class *classes_find(const struct classes *classes, struct slice name);
+/* Return the class of a member with this value in tier hq, or NULL.  A member whose class is
+ * not declared has none. */
+const struct member_class *classes_of_member(const struct classes *classes,
+                                             struct slice hq_value);
+
+#endif
