@@ -83,7 +83,8 @@ void daily_turn(struct node *node)
     if (!done_today(node, today) && !jobs_have(node, &job_lapse)) {
         if ((node->self->is_hq && invitation_sweep(node) != OK) ||
             horizon_mark_day(node, today) != OK || imports_forget_old(node) != OK ||
-            reviews_forget_old(node) != OK || lapse_begin(node, false, NULL, NULL) != OK)
+            reviews_forget_old(node) != OK ||
+            lapse_begin(node, (struct lapse_order){ 0 }, NULL, NULL) != OK)
             return;
     }
     former_rule_plan(node, today);

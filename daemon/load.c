@@ -7,6 +7,7 @@
 #include "daemon/hq/enrol.h"
 #include "daemon/own/keys.h"
 #include "daemon/own/tiers.h"
+#include "daemon/own/year.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/expiry.h"
@@ -137,7 +138,7 @@ enum status load_node(struct node *node)
         (status = epoch_load(node, &txn)) != OK || (status = retained_load(node, &txn)) != OK ||
         (status = erase_load(node, &txn)) != OK || (status = tiers_load(node, &txn)) != OK ||
         (status = calendar_load(node, &txn)) != OK || (status = today_load(node, &txn)) != OK ||
-        (status = expiry_load(node, &txn)) != OK ||
+        (status = expiry_load(node, &txn)) != OK || (status = year_load(node, &txn)) != OK ||
         (status = day_start_load(node, &txn)) != OK ||
         (status = list_source_load(node, &txn)) != OK ||
         (status = removals_load(node, &txn)) != OK)

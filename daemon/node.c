@@ -291,7 +291,7 @@ static void set_limits(struct node_config *config)
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(retained_offers)         \
     X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(fetch_progress)    \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) X(audit)      \
-    X(dissolution) X(list_source) X(list_reports) X(lapse_survey) X(history_index)             \
+    X(dissolution) X(list_source) X(list_reports) X(lapse_survey) X(history_index) X(year)     \
     X(member_index) X(import_lock) X(remind) X(tag_example) X(transfers) X(list_exchange)
 /* clang-format on */
 

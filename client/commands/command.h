@@ -26,6 +26,7 @@
     X(members_restore)                                                                         \
     X(members_erase)                                                                           \
     X(members_lapse)                                                                           \
+    X(members_year)                                                                            \
     X(members_transfer)                                                                        \
     X(members_transfers)                                                                       \
     X(members_dupes)                                                                           \

@@ -53,16 +53,18 @@
     X("members.get", "id", false)                                                              \
     X("members.history", "id cursor", false)                                                   \
     X("members.removed", "search cursor limit", false)                                         \
-    X("members.lapse", "confirm", true)                                                        \
+    X("members.lapse", "confirm dry_run", true)                                                \
     X("members.merge", "id member", true)                                                      \
     X("members.merge_preview", "id member", false)                                             \
     X("members.remove", "ids confirm bulk", true)                                              \
-    X("members.renew", "ids date years confirm amount paid bulk", true)                        \
+    X("members.renew", "ids date years confirm amount paid bulk dry_run", true)                \
     X("members.restore", "id", true)                                                           \
     X("members.similar", "id fields", false)                                                   \
     X("members.tag", "ids name bulk", true)                                                    \
     X("members.untag", "ids name bulk", true)                                                  \
     X("members.who_sees", "id", false)                                                         \
+    X("members.year", "", false)                                                               \
+    X("members.year_set", "fields", true)                                                      \
     X("offices.add", "fields", true)                                                           \
     X("offices.edit", "id fields", true)                                                       \
     X("offices.end", "id ends", true)                                                          \

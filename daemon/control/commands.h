@@ -52,8 +52,8 @@
     X("members.similar", control_members_similar, TAKES(fields) | TAKES(id), 0, READS)         \
     X("members.status_rule", control_members_status_rule, 0, 0, READS)                         \
     X("members.renew", control_members_renew,                                                  \
-      TAKES(amount) | TAKES(bulk) | TAKES(confirm) | TAKES(date) | TAKES(ids) | TAKES(paid) |  \
-          TAKES(years),                                                                        \
+      TAKES(amount) | TAKES(bulk) | TAKES(confirm) | TAKES(date) | TAKES(dry_run) |            \
+          TAKES(ids) | TAKES(paid) | TAKES(years),                                             \
       TAKES(ids), WRITES)                                                                      \
     X("members.tag", control_members_tag, TAKES(bulk) | TAKES(ids) | TAKES(name),              \
       TAKES(ids) | TAKES(name), WRITES)                                                        \
@@ -88,7 +88,9 @@
     X("members.erase", control_members_erase, TAKES(id), TAKES(id), WRITES)                    \
     X("members.restore", control_members_restore, TAKES(id), TAKES(id), WRITES)                \
     X("members.who_sees", control_members_who_sees, TAKES(id), TAKES(id), READS)               \
-    X("members.lapse", control_members_lapse, TAKES(confirm), 0, ACTS)                         \
+    X("members.lapse", control_members_lapse, TAKES(confirm) | TAKES(dry_run), 0, ACTS)        \
+    X("members.year", control_members_year, 0, 0, READS)                                       \
+    X("members.year_set", control_members_year_set, TAKES(fields), TAKES(fields), WRITES)      \
     X("members.transfer", control_members_transfer, TAKES(id) | TAKES(to) | TAKES(without),    \
       TAKES(id) | TAKES(to), WRITES)                                                           \
     X("members.dupes", control_members_dupes, TAKES(cursor), 0, READS)                         \

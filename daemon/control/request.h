@@ -63,6 +63,7 @@ enum argument_form {
     X(days, FORM_UINT)                                                                         \
     X(date, FORM_DATE)                                                                         \
     X(deep, FORM_BOOL)                                                                         \
+    X(dry_run, FORM_BOOL)                                                                      \
     X(email, FORM_TEXT)                                                                        \
     X(ends, FORM_TEXT)                                                                         \
     X(every_s, FORM_UINT)                                                                      \
@@ -170,12 +171,13 @@ struct request {
     bool job_done;
     struct verify_result *verified;
     struct lapse_result lapsed;
-    const char *clock_doubt; /* why the clock was in doubt when the lapses began, or NULL */
-    int64_t greeted_ms;      /* when a hello was sent to the peer; 0: not yet */
-    uint64_t hellos;         /* the hello counter at that time */
-    uint64_t asked;          /* identifies the compaction or audit that it waits for */
-    uint64_t backup_bytes;   /* the size of the finished backup; 0: not finished */
-    int32_t backup_date;     /* the date in its name, if the daemon chose the name */
+    uint8_t (*listed)[ID_SIZE]; /* the members whom a dry run would lapse */
+    const char *clock_doubt;    /* why the clock was in doubt when the lapses began, or NULL */
+    int64_t greeted_ms;         /* when a hello was sent to the peer; 0: not yet */
+    uint64_t hellos;            /* the hello counter at that time */
+    uint64_t asked;             /* identifies the compaction or audit that it waits for */
+    uint64_t backup_bytes;      /* the size of the finished backup; 0: not finished */
+    int32_t backup_date;        /* the date in its name, if the daemon chose the name */
 };
 
 /* A command handler writes its result and returns OK.  To park the request, it sets due_ms and

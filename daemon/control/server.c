@@ -28,6 +28,7 @@ static void request_free(struct request *request)
 {
     free(request->bytes);
     free(request->verified);
+    free(request->listed);
     free(request);
 }
 

@@ -54,10 +54,8 @@ static enum status find_draft(struct node *node, int32_t date)
 /* A restore has lost the draft, so only today's date shows whether the lapse was early. */
 static bool was_early(const struct node *node, const struct provisional *lapse, int32_t today)
 {
-    const int32_t grace = lapse_grace_days(node);
-
     return lapse->updated_s / DATE_SECONDS > (uint64_t)today &&
-           lapse->date + (grace == LAPSE_NO_GRACE ? 0 : grace) >= today;
+           lapse->date + year_grace(year_of(node)) >= today;
 }
 
 static enum status settle_one(struct node *node, struct settle *settle,

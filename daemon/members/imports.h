@@ -29,7 +29,8 @@ struct write_op;
     X(BULK_UNTAG, "untag")                                                                     \
     X(BULK_REMOVE, "remove")                                                                   \
     X(BULK_TRANSFER, "transfer")                                                               \
-    X(BULK_MERGE, "merge")
+    X(BULK_MERGE, "merge")                                                                     \
+    X(BULK_LAPSE, "lapse")
 
 #define BULK_CONSTANT(constant, name) constant,
 enum bulk_action { BULK_ACTIONS(BULK_CONSTANT) BULK_ACTION_COUNT };

@@ -5,6 +5,7 @@
  * second lapses those that the rule or the operator allows.  Between jobs, the figures for
  * `status` come from a survey (own/lapse_survey.h). */
 #include "daemon/members/lapse.h"
+#include "daemon/members/imports.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/gate.h"
@@ -27,6 +28,7 @@
 #include "proto/date.h"
 #include "proto/day.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -36,13 +38,15 @@
 #define SURVEY_PAUSE_MS 1000
 #define SURVEY_MEMBERS_PER_MS 10 /* the pause after a scan grows with the work */
 
-enum lapse_cause { CAUSE_DAILY, CAUSE_EDIT, CAUSE_COUNT };
+enum lapse_cause { CAUSE_DAILY, CAUSE_EDIT, CAUSE_COUNT, CAUSE_DRY_RUN };
 enum lapse_phase { LAPSE_QUEUED, LAPSE_COUNTING, LAPSE_WRITING };
 
 struct lapse_job {
     struct job job;
     enum lapse_cause cause;
     bool confirmed;
+    char confirmed_by[IMPORT_WHO_SIZE];
+    uint8_t (*listed)[ID_SIZE];
     bool provisional;
     const char *who;
     enum lapse_phase phase;
@@ -50,7 +54,7 @@ struct lapse_job {
     uint64_t reached;      /* progress through this node's feed, up to `last` */
     uint64_t last;         /* end of the feed at the start; lapses are written after it */
     uint64_t kept_reached; /* progress before the slice, in case its turn is dropped */
-    uint64_t kept_lapsed;
+    struct lapse_result kept_result;
     struct lapse_result result;
     lapse_done *done;
     void *context;
@@ -60,13 +64,6 @@ struct due_members {
     size_t count;
     uint8_t ids[LAPSES_PER_SLICE][ID_SIZE];
 };
-
-int32_t lapse_grace_days(const struct node *node)
-{
-    int32_t days;
-
-    return membership_grace(node, &days) ? days : LAPSE_NO_GRACE;
-}
 
 /* --- reading the members ------------------------------------------------------------------ */
 
@@ -173,9 +170,9 @@ static bool count_slice(struct node *node, struct lapse_job *job)
 }
 
 /* Change nothing but the status.  A refusal is only logged, and left in `out_result`. */
-static enum status set_status(struct node *node, struct write_op op, const uint8_t id[ID_SIZE],
-                              const char *member_status, const char *who,
-                              struct write_result *out_result)
+static enum status set_status(struct node *node, struct import *bulk, struct write_op op,
+                              const uint8_t id[ID_SIZE], const char *member_status,
+                              const char *who, struct write_result *out_result)
 {
     uint8_t fields[32];
     struct mp_writer writer;
@@ -190,19 +187,20 @@ static enum status set_status(struct node *node, struct write_op op, const uint8
     op.type = RECORD_MEMBER;
     op.fields = mp_writer_bytes(&writer);
     memcpy(op.id, id, ID_SIZE);
-    if ((status = gate_apply(node, &op, who, out_result)) == OK && out_result->status != OK)
+    if ((status = imports_apply(node, bulk, &op, who, out_result)) == OK &&
+        out_result->status != OK)
         log_event(LOG_WARNING, "event=lapse_refused status=%s",
                   status_name(out_result->status));
     return status;
 }
 
-static enum status lapse_one(struct node *node, struct lapse_job *job,
+static enum status lapse_one(struct node *node, struct lapse_job *job, struct import *bulk,
                              const uint8_t id[ID_SIZE])
 {
     struct provisional lapse = { .date = job->rule.date };
     struct write_result result;
     const enum status status =
-        set_status(node, (struct write_op){ 0 }, id, "lapsed", job->who, &result);
+        set_status(node, bulk, (struct write_op){ 0 }, id, "lapsed", job->who, &result);
 
     if (status != OK || result.status != OK)
         return status;
@@ -242,7 +240,7 @@ enum status lapse_take_back(struct node *node, const struct provisional *lapse, 
         op.updated_s = lapse->updated_s;
     else if (lapse->seq != 0)
         (void)mp_map_get_uint(scratch->old[TIER_FEDERATION], "updated", &op.updated_s);
-    return set_status(node, op, lapse->id, "active", who, &result);
+    return set_status(node, NULL, op, lapse->id, "active", who, &result);
 }
 
 static bool read_expiry(struct node *node, const uint8_t id[ID_SIZE], int32_t *out_date)
@@ -285,6 +283,42 @@ static bool must_stop(struct node *node, struct lapse_job *job)
     return job->result.status != OK;
 }
 
+/* Confirmed lapses are recorded as a bulk change, so that they can be undone.  The record's
+ * number stays 0 for other lapses, and if the history is too short to keep the record. */
+static enum status open_bulk(struct node *node, struct lapse_job *job, struct import *bulk)
+{
+    enum status status;
+
+    if (!job->confirmed)
+        return OK;
+    if (job->result.bulk != 0) {
+        status = imports_get_bulk(&node->turn->txn, job->result.bulk, bulk);
+        return status == NOT_FOUND ? OK : turn_check(node, status);
+    }
+    status = imports_begin_bulk(node, job->confirmed_by, BULK_LAPSE, SLICE_NONE, bulk);
+    job->result.bulk = bulk->number;
+    job->result.bulk_s = bulk->time_s;
+    return status;
+}
+
+static enum status lapse_all(struct node *node, struct lapse_job *job,
+                             const struct due_members *due)
+{
+    struct import bulk = { .number = 0 };
+    enum status status = open_bulk(node, job, &bulk);
+
+    for (size_t i = 0; i < due->count && status == OK; i++)
+        status = lapse_one(node, job, bulk.number != 0 ? &bulk : NULL, due->ids[i]);
+    return status == OK && bulk.number != 0 ? imports_put(node, &bulk) : status;
+}
+
+static void list_all(struct lapse_job *job, const struct due_members *due)
+{
+    for (size_t i = 0; i < due->count; i++, job->result.lapsed++)
+        if (job->result.lapsed < LAPSE_LISTED_MAX)
+            memcpy(job->listed[job->result.lapsed], due->ids[i], ID_SIZE);
+}
+
 static bool write_slice(struct node *node, struct lapse_job *job)
 {
     struct due_members due;
@@ -293,14 +327,15 @@ static bool write_slice(struct node *node, struct lapse_job *job)
     if (must_stop(node, job))
         return true;
     job->kept_reached = job->reached;
-    job->kept_lapsed = job->result.lapsed;
+    job->kept_result = job->result;
     due.count = 0;
     if (job->rule.overdue > (job->confirmed ? 0 : job->rule.waiting) &&
         turn_check(node, scan(node, job, &due, &more)) != OK)
         return false;
-    for (size_t i = 0; i < due.count; i++)
-        if (lapse_one(node, job, due.ids[i]) != OK)
-            return false;
+    if (job->cause == CAUSE_DRY_RUN)
+        list_all(job, &due);
+    else if (due.count != 0 && lapse_all(node, job, &due) != OK)
+        return false;
     if (more)
         return false;
     if (job->cause == CAUSE_DAILY && turn_write(node) != NULL)
@@ -322,7 +357,7 @@ static void lapse_undo(struct node *node, struct job *base)
 
     (void)node;
     job->reached = job->kept_reached;
-    job->result.lapsed = job->kept_lapsed;
+    job->result = job->kept_result;
     /* Nothing is written yet, and the members that were counted may have been rolled back. */
     if (job->reached == 0) {
         job->phase = LAPSE_QUEUED;
@@ -336,11 +371,11 @@ static void lapse_end(struct node *node, struct job *base)
 
     job->result.due = job->rule.overdue;
     job->result.in_grace = job->rule.in_grace;
-    if (job->result.status == OK && job->cause != CAUSE_COUNT) {
+    if (job->result.status == OK && (job->cause == CAUSE_DAILY || job->cause == CAUSE_EDIT)) {
         note_figures(node, &job->rule, job->confirmed ? 0 : job->rule.waiting);
         node->lapse->applied = job->rule.date;
     }
-    if (job->result.lapsed != 0)
+    if (job->result.lapsed != 0 && job->cause != CAUSE_DRY_RUN)
         log_event(LOG_NOTICE, "event=lapsed members=%llu",
                   (unsigned long long)job->result.lapsed);
     if (job->done != NULL)
@@ -367,7 +402,7 @@ static enum status add_job(struct node *node, const struct lapse_job *model, int
     if (job == NULL)
         return NO_MEMORY;
     *job = *model;
-    lapse_rule_init(&job->rule, date, lapse_grace_days(node));
+    lapse_rule_init(&job->rule, date, year_of(node));
     if ((status = jobs_add(node, &job->job)) != OK)
         free(job);
     return status;
@@ -379,16 +414,20 @@ static int32_t lapse_date(struct node *node)
     return day_start_lapse_date(node, today_by_clock());
 }
 
-enum status lapse_begin(struct node *node, bool confirmed, lapse_done *done, void *context)
+enum status lapse_begin(struct node *node, struct lapse_order order, lapse_done *done,
+                        void *context)
 {
-    const struct lapse_job job = { .job.kind = &job_lapse,
-                                   .confirmed = confirmed,
-                                   .cause = CAUSE_DAILY,
-                                   .who = DAILY_WRITER,
-                                   .done = done,
-                                   .context = context };
+    struct lapse_job job = { .job.kind = &job_lapse,
+                             .confirmed = order.confirmed_by != NULL,
+                             .listed = order.listed,
+                             .cause = order.listed != NULL ? CAUSE_DRY_RUN : CAUSE_DAILY,
+                             .who = DAILY_WRITER,
+                             .done = done,
+                             .context = context };
     const int32_t date = lapse_date(node);
 
+    if (job.confirmed)
+        (void)snprintf(job.confirmed_by, sizeof job.confirmed_by, "%s", order.confirmed_by);
     return date == 0 ? REFUSED : add_job(node, &job, date);
 }
 
@@ -439,44 +478,57 @@ static int32_t near_day(struct node *node, int32_t today)
     return coming > today && coming <= today + DAY_NOTICE_DAYS ? coming : 0;
 }
 
-/* Edits are followed only while there is something to report, or a count date is near. */
-static bool follows_edits(const struct node *node, int32_t ahead)
-{
-    return ahead != 0 || node->lapse->asked != 0 || node->lapse->in_grace != 0;
-}
-
-static bool needs_scan(const struct node *node, int32_t today, int32_t ahead)
+static bool needs_scan(const struct node *node, int32_t today)
 {
     const struct lapse_survey *survey = node->lapse_survey;
+    const struct year year = year_of(node);
 
-    return today != survey->today.date || ahead != survey->ahead.date ||
-           lapse_grace_days(node) != survey->today.grace_days ||
+    return today != survey->today || year.ends != survey->all.year.ends ||
+           year.grace_days != survey->all.year.grace_days ||
            node->turn->counters.commits_failed != survey->commits_failed ||
-           (lapse_survey_is_outdated(node) &&
-            (survey->phase != SURVEY_OFF || follows_edits(node, ahead)));
+           lapse_survey_is_outdated(node);
+}
+
+static enum status note_survey(struct node *node, int32_t ahead)
+{
+    CLEANUP(lapse_rule_done) struct lapse_rule now = { 0 };
+    CLEANUP(lapse_rule_done) struct lapse_rule then = { 0 };
+    const struct lapse_survey *survey = node->lapse_survey;
+    enum status status;
+
+    if ((status = lapse_survey_rule(survey, survey->today, &now)) != OK ||
+        (ahead != 0 && (status = lapse_survey_rule(survey, ahead, &then)) != OK))
+        return status;
+    note_figures(node, &now, now.waiting);
+    node->lapse->foreseen = then.waiting > now.waiting ? then.waiting - now.waiting : 0;
+    node->lapse->suggested_ends = lapse_survey_habit(survey).ends;
+    return OK;
 }
 
 /* An unreadable row just ends the survey, because a warning is not worth failing the turn. */
-static void survey_slice(struct node *node)
+static void survey_slice(struct node *node, int32_t ahead)
 {
     struct lapse_survey *survey = node->lapse_survey;
     struct lapse *lapse = node->lapse;
     const bool scans = survey->phase == SURVEY_READING;
     const enum status status = lapse_survey_update(node);
-    const uint64_t waiting = survey->today.waiting;
 
     if (status == AGAIN)
         return;
-    if (status == OK) {
-        note_figures(node, &survey->today, waiting);
-        lapse->foreseen = survey->ahead.waiting > waiting ? survey->ahead.waiting - waiting : 0;
-    }
-    lapse->foreseen_date = survey->ahead.date;
+    lapse->foreseen_date = ahead;
     lapse->survey_due = false;
     lapse->survey_at_ms = turn_now(node) + SURVEY_PAUSE_MS +
-                          (scans ? (int64_t)(survey->today.active / SURVEY_MEMBERS_PER_MS) : 0);
-    if (status != OK || !follows_edits(node, survey->ahead.date))
+                          (scans ? (int64_t)(survey->all.active / SURVEY_MEMBERS_PER_MS) : 0);
+    if (status != OK || note_survey(node, ahead) != OK)
         lapse_survey_stop(survey);
+}
+
+bool lapse_hurry_survey(struct node *node)
+{
+    if (node->lapse_survey->phase == SURVEY_COMPLETE && !needs_scan(node, lapse_date(node)))
+        return true;
+    node->lapse->survey_at_ms = turn_now(node);
+    return false;
 }
 
 void lapse_turn(struct node *node)
@@ -485,18 +537,19 @@ void lapse_turn(struct node *node)
     struct lapse *lapse = node->lapse;
     const int32_t today = lapse_date(node);
     const int32_t ahead = near_day(node, today);
-    const bool scan_due = needs_scan(node, today, ahead);
+    const bool scan_due = needs_scan(node, today);
+    const bool figures_due = survey->changed || ahead != lapse->foreseen_date;
 
     if (ahead != lapse->foreseen_date)
         lapse->foreseen = 0;
     lapse->survey_due = today != 0 && !jobs_have(node, &job_lapse) &&
                         (scan_due || survey->phase == SURVEY_READING ||
-                         (survey->phase == SURVEY_COMPLETE && survey->changed));
+                         (survey->phase == SURVEY_COMPLETE && figures_due));
     if (node->turn->failed || turn_now(node) < lapse_next_ms(node))
         return;
     if (scan_due)
-        lapse_survey_begin(node, today, ahead, lapse_grace_days(node));
-    survey_slice(node);
+        lapse_survey_begin(node, today);
+    survey_slice(node, ahead);
 }
 
 int64_t lapse_next_ms(const struct node *node)

@@ -10,12 +10,15 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "chapterd/limits.h"
 #include "daemon/own/lapse_rule.h"
 #include "daemon/turn/jobs.h"
 
 struct change;
 struct node;
 struct provisional;
+
+#define LAPSE_LISTED_MAX 500
 
 struct lapse {
     /* The date for which a job last applied the rule, other than for a count. */
@@ -27,8 +30,10 @@ struct lapse {
      * week. */
     uint64_t foreseen;
     int32_t foreseen_date; /* that count date; 0 if there is none */
-    bool survey_due;       /* the figures must be recomputed */
-    int64_t survey_at_ms;  /* earliest time to recompute them; 0 before the first time */
+    int32_t
+        suggested_ends;   /* for a chapter without a membership year: see struct lapse_habit */
+    bool survey_due;      /* the figures must be recomputed */
+    int64_t survey_at_ms; /* earliest time to recompute them; 0 before the first time */
 };
 
 struct lapse_result {
@@ -36,17 +41,24 @@ struct lapse_result {
     uint64_t due;       /* active members whose membership and grace period had ended */
     uint64_t lapsed;    /* those of them that the job marked as lapsed */
     uint64_t in_grace; /* active members whose membership had ended, but not the grace period */
+    uint64_t bulk;     /* the bulk change that records confirmed lapses; 0 if none */
+    uint64_t bulk_s;   /* its time */
+};
+
+/* What the operator asks for. */
+struct lapse_order {
+    const char *confirmed_by; /* not NULL: include the members who need confirmation */
+    /* Not NULL: change nothing, and store the first LAPSE_LISTED_MAX ids here instead. */
+    uint8_t (*listed)[ID_SIZE];
 };
 
 typedef void lapse_done(struct node *node, void *context, const struct lapse_result *result);
 
 extern const struct job_kind job_lapse;
 
-/* Return the setting lapse_after_days, or LAPSE_NO_GRACE if it is not set. */
-int32_t lapse_grace_days(const struct node *node);
-/* Lapse the members who are due today.  `confirmed` includes those who need confirmation.
- * `done` is called once the result is durable.  Returns REFUSED if the clock is wrong. */
-enum status lapse_begin(struct node *node, bool confirmed, lapse_done *done,
+/* Lapse the members who are due today.  `done` is called once the result is durable.  Returns
+ * REFUSED if the clock is wrong. */
+enum status lapse_begin(struct node *node, struct lapse_order order, lapse_done *done,
                         void *context) MUST_CHECK;
 /* Lapse the members who are due on the count date `date`.  `who` is the author for the history,
  * and must outlive the job.  With `provisional`, note each lapse so that it can be undone. */
@@ -61,6 +73,9 @@ enum status lapse_recover(struct node *node, const struct change *row) MUST_CHEC
 /* Check whether an edit must wait for today's lapses, and start them if so.  A node that was
  * running at midnight has made them first, and the edit could change their outcome. */
 bool lapse_holds(struct node *node);
+/* Check whether the survey (own/lapse_survey.h) is up to date.  If not, let it go on without a
+ * pause, because a request is waiting. */
+bool lapse_hurry_survey(struct node *node);
 /* Keep the figures in `struct lapse` up to date. */
 void lapse_turn(struct node *node);
 int64_t lapse_next_ms(const struct node *node);

@@ -59,7 +59,8 @@ struct write_scratch {
     size_t field_count;
     uint8_t values[TIERS_ALL][RECORD_SIZE_MAX];
     size_t value_size[TIERS_ALL];
-    uint8_t status[16]; /* the value that fields_set_status() encoded */
+    uint8_t status[16];  /* the value that fields_set_status() encoded */
+    uint8_t expires[16]; /* the value that membership_apply() filled in */
 };
 
 /* A text field before and after the edit.  A missing value is empty. */

@@ -144,11 +144,14 @@ static enum status put(struct node *node, const struct write_op *op, const char 
     if (!op->exact)
         mark_mirrored(scratch, op);
     if (!op->exact)
-        membership_apply(node, scratch,
-                         (struct membership_source){ .listed = op->listed,
-                                                     .whole_row = op->whole_row,
-                                                     .renews = op->renews },
-                         result);
+        membership_apply(
+            node, scratch,
+            (struct membership_source){
+                .listed = op->listed,
+                .whole_row = op->whole_row,
+                .renews = op->renews,
+                .leaves_end_open = op->entered && mp_map_get(op->fields, "expires").size == 0 },
+            result);
     if (!fields_pack(scratch, op->updated_s != 0 ? op->updated_s : clock_wall_s(), &published,
                      &any, result))
         return OK;

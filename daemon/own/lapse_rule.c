@@ -81,29 +81,28 @@ static size_t count_on(const struct lapse_groups *groups, member_order *order, i
     return count_up_to(groups, order, day) - count_up_to(groups, order, day - 1);
 }
 
-static int32_t grace_of(const struct lapse_rule *rule)
-{
-    return rule->grace_days == LAPSE_NO_GRACE ? 0 : rule->grace_days;
-}
-
 /* Check whether the member's last day, including the grace period, is before `day`. */
 static bool ends_before(const struct lapse_rule *rule, struct lapse_member member, int32_t day)
 {
-    return member.expires < day - grace_of(rule);
+    return member.expires < day - year_grace(rule->year);
 }
 
 static bool is_large(const struct lapse_rule *rule, size_t size, int32_t day)
 {
-    const uint64_t outlasting =
-        rule->active - count_up_to(&rule->by_expiry, order_by_expiry, day - grace_of(rule));
+    const uint64_t outlasting = rule->active - count_up_to(&rule->by_expiry, order_by_expiry,
+                                                           day - year_grace(rule->year));
 
     return size > LAPSE_ALWAYS_ALLOWED &&
            (uint64_t)size * 100 > (size + outlasting) * LAPSE_PERCENT_MAX;
 }
 
+/* Many memberships are expected to end on the last day of the membership year. */
 static bool expired_with_many(const struct lapse_rule *rule, struct lapse_member member)
 {
-    return rule->grace_days == LAPSE_NO_GRACE &&
+    const int32_t ends = rule->year.ends;
+
+    return rule->year.grace_days == YEAR_NO_GRACE &&
+           (ends == 0 || year_day_next(ends, member.expires) != member.expires) &&
            is_large(rule, count_on(&rule->by_expiry, order_by_expiry, member.expires),
                     member.expires);
 }
@@ -116,16 +115,16 @@ static bool changed_with_many(const struct lapse_rule *rule, struct lapse_member
                     member.changed);
 }
 
-void lapse_rule_init(struct lapse_rule *rule, int32_t date, int32_t grace_days)
+void lapse_rule_init(struct lapse_rule *rule, int32_t date, struct year year)
 {
-    *rule = (struct lapse_rule){ .date = date, .grace_days = grace_days };
+    *rule = (struct lapse_rule){ .date = date, .year = year };
 }
 
 void lapse_rule_done(struct lapse_rule *rule)
 {
     free(rule->by_expiry.list);
     free(rule->by_change.list);
-    lapse_rule_init(rule, rule->date, rule->grace_days);
+    lapse_rule_init(rule, rule->date, rule->year);
 }
 
 /* Merge first, so that the list grows with the dates and not with the members. */
@@ -142,12 +141,12 @@ static enum status make_room(struct lapse_rule *rule)
     return OK;
 }
 
-enum status lapse_rule_add(struct lapse_rule *rule, struct lapse_member member, int sign)
+enum status lapse_rule_add(struct lapse_rule *rule, struct lapse_member member, int64_t count)
 {
-    rule->active += (uint64_t)sign;
+    rule->active += (uint64_t)count;
     if (!ends_before(rule, member, rule->date)) {
         if (member.expires < rule->date)
-            rule->in_grace += (uint64_t)sign;
+            rule->in_grace += (uint64_t)count;
         return OK;
     }
     if (rule->by_expiry.count == rule->capacity && make_room(rule) != OK)
@@ -155,8 +154,8 @@ enum status lapse_rule_add(struct lapse_rule *rule, struct lapse_member member, 
     /* The day of a change matters only if it was late. */
     if (!ends_before(rule, member, member.changed))
         member.changed = member.expires;
-    rule->by_expiry.list[rule->by_expiry.count++] = (struct lapse_group){ member, sign, 0 };
-    rule->overdue += (uint64_t)sign;
+    rule->by_expiry.list[rule->by_expiry.count++] = (struct lapse_group){ member, count, 0 };
+    rule->overdue += (uint64_t)count;
     return OK;
 }
 

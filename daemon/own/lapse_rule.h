@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* lapse_rule.h - Decide which expired members lapse without confirmation (R23.8).
  *
- * The answer depends only on the active members, the grace period and the date. Applying the
+ * The answer depends only on the active members, the membership year and the date. Applying the
  * rule every day gives the same members as applying it once on the last day. lapse.c adds every
  * active member to a rule, closes the rule, and then asks it about each member. A rule keeps
  * only a count for each pair of dates, so lapse_survey.c can follow edits with it. */
@@ -12,9 +12,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "chapterd/status.h"
+#include "daemon/own/year.h"
 
-#define LAPSE_NO_GRACE (-1)   /* the chapter has not set lapse_after_days */
 #define LAPSE_NEVER INT32_MAX /* the expiry date of a member who has none */
 
 /* An active member's dates, in days since 1970. */
@@ -44,7 +43,7 @@ struct lapse_groups {
 
 struct lapse_rule {
     int32_t date;
-    int32_t grace_days;
+    struct year year;
     uint64_t active;
     uint64_t in_grace;
     uint64_t overdue; /* members whose last day, including the grace period, is before `date` */
@@ -56,11 +55,11 @@ struct lapse_rule {
     struct lapse_groups by_change;
 };
 
-void lapse_rule_init(struct lapse_rule *rule, int32_t date, int32_t grace_days);
+void lapse_rule_init(struct lapse_rule *rule, int32_t date, struct year year);
 void lapse_rule_done(struct lapse_rule *rule);
-/* Add an active member (sign 1), or take one out again (sign -1). Return OK or NO_MEMORY. */
+/* Add `count` active members, or take some out if it is negative. Return OK or NO_MEMORY. */
 enum status lapse_rule_add(struct lapse_rule *rule, struct lapse_member member,
-                           int sign) MUST_CHECK;
+                           int64_t count) MUST_CHECK;
 /* Form the groups. Call this again after further changes. Return OK or NO_MEMORY. */
 enum status lapse_rule_close(struct lapse_rule *rule) MUST_CHECK;
 /* Judge an active member. The rule must be closed. */

@@ -71,12 +71,8 @@ static bool old_dates(const struct write_scratch *scratch, struct slice local,
 
 static enum status count(struct lapse_survey *survey, struct lapse_member member, int sign)
 {
-    const enum status status = lapse_rule_add(&survey->today, member, sign);
-
     survey->changed = true;
-    return status != OK || survey->ahead.date == 0
-               ? status
-               : lapse_rule_add(&survey->ahead, member, sign);
+    return lapse_rule_add(&survey->all, member, sign);
 }
 
 static uint64_t newest_seq(const struct node *node)
@@ -86,19 +82,18 @@ static uint64_t newest_seq(const struct node *node)
 
 void lapse_survey_stop(struct lapse_survey *survey)
 {
-    lapse_rule_done(&survey->today);
-    lapse_rule_done(&survey->ahead);
+    lapse_rule_done(&survey->all);
     survey->phase = SURVEY_OFF;
     survey->changed = false;
 }
 
-void lapse_survey_begin(struct node *node, int32_t today, int32_t ahead, int32_t grace_days)
+void lapse_survey_begin(struct node *node, int32_t today)
 {
     struct lapse_survey *survey = node->lapse_survey;
 
     lapse_survey_stop(survey);
-    lapse_rule_init(&survey->today, today, grace_days);
-    lapse_rule_init(&survey->ahead, ahead, grace_days);
+    lapse_rule_init(&survey->all, LAPSE_NEVER - 1, year_of(node));
+    survey->today = today;
     survey->phase = SURVEY_READING;
     survey->reached = 0;
     survey->last = survey->seq = newest_seq(node);
@@ -132,13 +127,13 @@ static enum status read_slice(struct node *node, struct lapse_survey *survey)
 enum status lapse_survey_update(struct node *node)
 {
     struct lapse_survey *survey = node->lapse_survey;
-    enum status status = survey->phase == SURVEY_READING ? read_slice(node, survey) : OK;
+    const enum status status = survey->phase == SURVEY_READING ? read_slice(node, survey) : OK;
 
-    if (status != OK || (status = lapse_rule_close(&survey->today)) != OK)
+    if (status != OK)
         return status;
     survey->phase = SURVEY_COMPLETE;
     survey->changed = false;
-    return lapse_rule_close(&survey->ahead);
+    return OK;
 }
 
 static enum status count_edit(struct node *node, const struct change *row)
@@ -177,4 +172,36 @@ bool lapse_survey_is_outdated(const struct node *node)
 
     return survey->seq != newest_seq(node) ||
            survey->generation != feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+}
+
+/* --- figures ------------------------------------------------------------------------------ */
+
+enum status lapse_survey_rule(const struct lapse_survey *survey, int32_t date,
+                              struct lapse_rule *rule)
+{
+    const struct lapse_rule *all = &survey->all;
+    enum status status;
+
+    lapse_rule_init(rule, date, all->year);
+    status = lapse_rule_add(rule, (struct lapse_member){ .expires = LAPSE_NEVER },
+                            (int64_t)(all->active - all->overdue));
+    for (size_t i = 0; i < all->by_expiry.count && status == OK; i++)
+        status =
+            lapse_rule_add(rule, all->by_expiry.list[i].dates, all->by_expiry.list[i].count);
+    return status == OK ? lapse_rule_close(rule) : status;
+}
+
+struct lapse_habit lapse_survey_habit(const struct lapse_survey *survey)
+{
+    const struct lapse_rule *all = &survey->all;
+    struct lapse_habit habit = { .has_ends = 2 * all->overdue >= all->active };
+    int64_t counts[YEAR_DAY_MAX + 1] = { 0 };
+
+    for (size_t i = 0; i < all->by_expiry.count; i++)
+        counts[year_day_of(all->by_expiry.list[i].dates.expires)] +=
+            all->by_expiry.list[i].count;
+    for (int32_t day = 0; day <= YEAR_DAY_MAX && habit.has_ends; day++)
+        if (counts[day] > LAPSE_ALWAYS_ALLOWED && 2 * (uint64_t)counts[day] > all->overdue)
+            habit.ends = day;
+    return habit;
 }

@@ -2,33 +2,21 @@
 /* membership.c - Derive a member's status from a write, and compute the end of a renewal. */
 #include "daemon/own/membership.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/year.h"
 #include "daemon/records/today.h"
-#include "daemon/turn/self.h"
-#include "daemon/turn/state.h"
 #include "proto/date.h"
 
-#include <stdlib.h>
-
-bool membership_grace(const struct node *node, int32_t *out_days)
-{
-    const struct node_config *config = &node->self->config;
-    const char *text = config->setting != NULL ? config->setting("lapse_after_days") : "";
-
-    if (text[0] == '\0')
-        return false;
-    *out_days = (int32_t)strtol(text, NULL, 10);
-    return true;
-}
+#define LAST_MONTHS 2 /* a membership that begins in these also covers the next year */
 
 struct membership_dates membership_dates(struct node *node)
 {
     const int32_t begun = today_begun(node);
-    int32_t grace_days = 0;
+    const struct year year = year_of(node);
 
-    (void)membership_grace(node, &grace_days);
     return (struct membership_dates){ .today = begun,
-                                      .ended_before = begun - grace_days,
+                                      .ended_before = begun - year_grace(year),
                                       .by_clock = today_by_clock(),
+                                      .year_ends = year.ends,
                                       .certain = today_trusted(node) != 0 };
 }
 
@@ -91,9 +79,30 @@ static unsigned expiry_warnings(const struct membership_change *change, bool dat
     return change->date_changed && is_paid_up(expires, dates) ? 1u << WARNING_STATUS_KEPT : 0;
 }
 
+/* Let a new active member's first term end with the membership year. */
+static void fill_in_end(struct node *node, struct write_scratch *scratch)
+{
+    char text[DATE_TEXT_SIZE];
+    struct mp_writer writer;
+
+    if (fields_is_present(scratch) || year_of(node).ends == 0 ||
+        member_status_of(fields_edit(scratch, "status").text) != MEMBER_ACTIVE)
+        return;
+    const struct membership_dates dates = membership_dates(node);
+
+    if (dates.today == 0)
+        return;
+    mp_writer_init(&writer, scratch->expires, sizeof scratch->expires);
+    mp_write_text(&writer,
+                  date_format(membership_extended(MEMBERSHIP_NO_DATE, 1, &dates), text));
+    fields_set(scratch, "expires", mp_writer_bytes(&writer));
+}
+
 void membership_apply(struct node *node, struct write_scratch *scratch,
                       struct membership_source source, struct write_result *result)
 {
+    if (source.leaves_end_open)
+        fill_in_end(node, scratch);
     const struct field_edit status = fields_edit(scratch, "status");
     const struct field_edit expires = fields_edit(scratch, "expires");
     const struct field_edit joined = fields_edit(scratch, "joined");
@@ -134,13 +143,17 @@ void membership_apply(struct node *node, struct write_scratch *scratch,
 int32_t membership_extended(int32_t expires, unsigned years,
                             const struct membership_dates *dates)
 {
-    const int32_t start =
-        expires == MEMBERSHIP_NO_DATE || has_ended(expires, dates) ? dates->today : expires;
-    const int32_t month = date_month(start) + 12 * (int32_t)years;
-    const int32_t same_day = date_of_month(month) + start - date_of_month(date_month(start));
-    const int32_t last_day = date_of_month(month + 1) - 1;
+    const int32_t months = 12 * (int32_t)years;
 
-    return same_day < last_day ? same_day : last_day; /* 29 February may become 28 February */
+    if (dates->year_ends == 0)
+        return year_add_months(
+            expires == MEMBERSHIP_NO_DATE || has_ended(expires, dates) ? dates->today : expires,
+            months);
+    /* Neither the status nor the grace period matters, so a late payer gets the same date on
+     * any day before the last months. */
+    const int32_t start = is_paid_up(expires, dates) ? expires + 1 : dates->today;
+
+    return year_day_next(dates->year_ends, year_add_months(start, months - 12 + LAST_MONTHS));
 }
 
 bool membership_is_endless(enum member_status status, int32_t expires)

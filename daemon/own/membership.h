@@ -22,6 +22,7 @@ struct membership_dates {
     int32_t today;        /* a membership that expires on this date or later is paid up */
     int32_t ended_before; /* one that expired before this date is due to lapse */
     int32_t by_clock;     /* the wall clock's date, which is enough for a warning; 0: unknown */
+    int32_t year_ends;    /* the last day of the membership year (year.h); 0 if there is none */
     bool certain;         /* false: the clock is in doubt, and `today` may be too early */
 };
 
@@ -37,6 +38,7 @@ struct membership_change {
 /* Where a write comes from.  struct write_op explains the flags. */
 struct membership_source {
     bool listed, whole_row, renews;
+    bool leaves_end_open; /* the write is `entered`, and does not name the expiry date */
 };
 
 /* Things that the writer should know, although the write succeeded. */
@@ -58,9 +60,6 @@ enum membership_warning {
     WARNING_COUNT
 };
 
-/* Get the days for which an expired member stays active.  Return false if the chapter has not
- * set lapse_after_days. */
-bool membership_grace(const struct node *node, int32_t *out_days);
 struct membership_dates membership_dates(struct node *node);
 /* Return the status that the member has after the change. */
 enum member_status membership_status(const struct membership_change *change,
@@ -70,7 +69,7 @@ enum member_status membership_status(const struct membership_change *change,
 void membership_apply(struct node *node, struct write_scratch *scratch,
                       struct membership_source source, struct write_result *result);
 
-/* Return the expiry date after a renewal by `years`. */
+/* Return the expiry date after a renewal by `years`.  A new member has MEMBERSHIP_NO_DATE. */
 int32_t membership_extended(int32_t expires, unsigned years,
                             const struct membership_dates *dates);
 /* Return true if the membership has no end, so that any expiry date would shorten it. */

@@ -31,6 +31,7 @@ struct write_op {
     bool mirrors;   /* the list is the authority on this member (proto/mirrored.h) */
     bool whole_row; /* the fields include unchanged ones, so a repeated status means nothing */
     bool renews;    /* the put is a renewal, even if the expiry date stays the same */
+    bool entered;   /* a person or program has sent these fields, and they are no list row */
     bool planned;   /* the change is part of the plan that has the lock (import_lock.h) */
     bool shares_number; /* a merge or its undo, in which two records may have one number */
     enum record_age age;

@@ -56,6 +56,9 @@
 #define META_LAST_BACKUP "last_backup" /* own/last_backup.c */
 #define META_RESTORED "restored" /* time of a restored backup, until it is the last backup */
 
+#define META_YEAR_ENDS "year_ends"   /* a day of the year (own/year.h); 0: none */
+#define META_YEAR_GRACE "year_grace" /* 1 + the days of the grace period; 0: none */
+
 #define META_PROVISIONAL "provisional." /* + id: own/provisional.c */
 
 #define META_CLOCK_TRUSTED "clock_trusted" /* the last trusted time, in seconds */

@@ -35,6 +35,7 @@ struct jobs;
 struct retained;
 struct lapse;
 struct lapse_survey;
+struct year;
 struct member_index;
 struct import_lock;
 struct links;
@@ -112,6 +113,7 @@ struct node {
     struct rotation *rotation;
     struct last_backup *last_backup;
     struct lapse_survey *lapse_survey;
+    struct year *year;
     struct member_index *member_index;
     struct import_lock *import_lock;
     struct lapse *lapse;

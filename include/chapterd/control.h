@@ -64,6 +64,8 @@
     X("members.restore", "restore a member who was removed within the last 30 days")           \
     X("members.who_sees", "show which nodes receive each field of a member")                   \
     X("members.lapse", "mark members whose membership has expired as lapsed")                  \
+    X("members.year", "return the membership year, and who expires before a count date")       \
+    X("members.year_set", "set the last day of the membership year and the grace period")      \
     X("members.transfer", "offer a member to another chapter")                                 \
     X("members.dupes", "list active individuals who share an e-mail address (HQ only)")        \
     X("members.dupes_keep", "mark a duplicate membership as intentional (HQ only)")            \

@@ -111,8 +111,8 @@ def test_past_dates_entered_together_wait():
         f.pass_to(JULY)
         day = f.signed(JULY)
         equal((figures(day, "hq"), figures(day, "fr")), ((29, 19), (29, 19)))
-        check("set lapse_after_days" in told(f.hq, "alarms", "19 memberships")["text"], "no hint")
-        told(fr, "alarms", "lapse_after_days does not apply")
+        check("members year" in told(f.hq, "alarms", "19 memberships")["text"], "no hint")
+        told(fr, "alarms", "The grace period does not apply")
         equal(fr.json("members", "lapse", "--confirm")["lapsed"], 19)
 
 

@@ -259,7 +259,7 @@ static const char *members_unsettled(int index)
     const int32_t lapsed_before = world.nodes[index].started_ms >= clocks.date_since_ms
                                       ? clocks.date
                                       : node->calendar->newest;
-    const int32_t grace = lapse_grace_days(node) == LAPSE_NO_GRACE ? 0 : lapse_grace_days(node);
+    const int32_t grace = year_grace(year_of(node));
 
     for (size_t i = 0; i < world.op_count; i++) {
         const struct sim_op *op = &world.ops[i];

@@ -359,7 +359,7 @@ static void assert_recounted(struct hq *hq, const struct lapse_rule *followed)
     struct lapse_member member;
     struct change row;
 
-    lapse_rule_init(&rule, followed->date, followed->grace_days);
+    lapse_rule_init(&rule, followed->date, followed->year);
     assert_ok(store_begin_read(hq->node->turn->store, &txn));
     assert_ok(store_cursor_open(&txn, feeds_own(hq->node)->stored.tier[0].generation,
                                 TIERS_BOTH, 0, &cursor));
@@ -421,12 +421,15 @@ static void test_lapse_figures_equal_a_recount(void **state)
         }
         settle(hq);
         const struct lapse_survey *survey = hq->node->lapse_survey;
+        CLEANUP(lapse_rule_done) struct lapse_rule today = { 0 };
+        CLEANUP(lapse_rule_done) struct lapse_rule ahead = { 0 };
 
-        assert_recounted(hq, &survey->today);
-        assert_recounted(hq, &survey->ahead);
-        assert_int_equal(hq->node->lapse->asked, survey->today.waiting);
-        assert_int_equal(hq->node->lapse->foreseen,
-                         survey->ahead.waiting - survey->today.waiting);
+        assert_ok(lapse_survey_rule(survey, survey->today, &today));
+        assert_ok(lapse_survey_rule(survey, hq->node->lapse->foreseen_date, &ahead));
+        assert_recounted(hq, &today);
+        assert_recounted(hq, &ahead);
+        assert_int_equal(hq->node->lapse->asked, today.waiting);
+        assert_int_equal(hq->node->lapse->foreseen, ahead.waiting - today.waiting);
     }
 }
 

@@ -113,14 +113,18 @@ static enum exit_code apply_one(struct session *session, json_t *args, json_t *o
     return code;
 }
 
+/* An empty end date stays, because it keeps the daemon from filling one in. */
 static void drop_nulls(json_t *fields)
 {
     const char *key;
     json_t *value;
     void *next;
 
-    json_object_foreach_safe(fields, next, key, value) if (json_is_null(value))(void)
-        json_object_del(fields, key);
+    json_object_foreach_safe(fields, next, key, value)
+    {
+        if (json_is_null(value) && strcmp(key, "expires") != 0)
+            (void)json_object_del(fields, key);
+    }
 }
 
 COMMAND(members_add, "members", "add", "[--again] FIELD=VALUE...",
@@ -128,6 +132,9 @@ COMMAND(members_add, "members", "add", "[--again] FIELD=VALUE...",
         "Prints the new member's id. The standard fields are name, email, kind, status,\n"
         "country, city, language, phone, joined, expires, external_id, notes, tags, mail,\n"
         "renewal_note_amount and renewal_note_date. Only name is required.\n"
+        "\n"
+        "If the chapter has a membership year (see members year), an active member's\n"
+        "membership ends with it. For a membership without an end, add expires=.\n"
         "\n"
         "mail=no unsubscribes the member. By default, HQ sees that along with the e-mail\n"
         "address, and fields that are not standard stay in this chapter.\n"
@@ -266,8 +273,7 @@ static enum exit_code run_members_remove(struct session *session, struct argumen
 COMMAND(members_lapse, "members", "lapse", "[--confirm]", "mark expired memberships as lapsed",
         WORDS(0, 0),
         "Sets the status of active members whose expiry date has passed to lapsed.\n"
-        "With lapse_after_days in chapterd.conf, members stay active for that many\n"
-        "days and then lapse without confirmation.\n"
+        "Members in their grace period stay active. See: chapterctl help members year\n"
         "\n"
         "  --confirm  go ahead even if this affects more than five members and more\n"
         "             than 10% of the active members\n",
@@ -294,17 +300,15 @@ static enum exit_code run_members_lapse(struct session *session, struct argument
                    json_plural(result, "due", "membership has", "memberships have"),
                    json_count(result, "lapsed"), json_plural(result, "lapsed", "was", "were"));
         if (json_count(result, "in_grace") != 0)
-            print_line("%" JSON_INTEGER_FORMAT " more %s still in the grace period "
-                       "(lapse_after_days)",
+            print_line("%" JSON_INTEGER_FORMAT " more %s still in the grace period",
                        json_count(result, "in_grace"),
                        json_plural(result, "in_grace", "is", "are"));
         if (due > json_count(result, "lapsed"))
             report_notice(
                 options,
                 "to mark all of them as lapsed, run: %s members lapse --confirm   (if your "
-                "memberships normally end together, set lapse_after_days in "
-                "chapterd.conf)",
-                options->program);
+                "memberships normally end together, see: %s help members year)",
+                options->program, options->program);
     }
     if (json_object_get(result, "clock_doubt") != NULL)
         report_notice(options,

@@ -320,11 +320,14 @@ static void about_lapses(const struct node *node, struct alarms *alarms)
         "stay active and are counted until you confirm. %s",
         (unsigned long long)asked, words_plural(asked, "membership has", "memberships have"),
         LAPSE_PERCENT_MAX,
-        lapse_grace_days(node) == LAPSE_NO_GRACE
-            ? "If your memberships normally end together, set lapse_after_days in "
-              "chapterd.conf. They then lapse by themselves after that many days of grace."
-            : "lapse_after_days does not apply, because these members were entered or "
-              "changed after their grace period had ended. Check their dates first.");
+        year_of(node).grace_days != YEAR_NO_GRACE
+            ? "The grace period does not apply, because these members were entered or "
+              "changed after it had ended. Check their dates first."
+        : year_of(node).ends != 0
+            ? "They did not expire with the membership year, or were entered or changed after "
+              "they had expired. Check their dates first."
+            : "If your memberships normally end together, set that day with chapterctl members "
+              "year. They then lapse by themselves.");
 }
 
 /* R4.5 */

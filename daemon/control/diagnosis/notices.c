@@ -114,25 +114,41 @@ static void about_lapses(const struct lapse *lapse, struct listing *notices)
         date_format(lapse->foreseen_date, date), LAPSE_PERCENT_MAX);
     add(notices, ALARM("lapses-foreseen", .count = lapse->foreseen, .date = date), text,
         "renew the members who have paid. For the others: chapterctl members edit ID "
-        "status=lapsed. To let them lapse without confirmation, set lapse_after_days in "
-        "chapterd.conf.");
+        "status=lapsed. To let them lapse without confirmation, set the day on which "
+        "memberships end with chapterctl members year.");
 }
 
 static void about_grace(const struct node *node, struct listing *notices)
 {
     const uint64_t count = node->lapse->in_grace;
-    const int32_t days = lapse_grace_days(node);
+    const int32_t days = year_of(node).grace_days;
     char text[TEXT_SIZE];
 
-    if (count == 0 || days == LAPSE_NO_GRACE)
+    if (count == 0 || days == YEAR_NO_GRACE)
         return;
     (void)snprintf(text, sizeof text,
-                   "%llu expired %s in the grace period of %d %s (lapse_after_days) and still "
+                   "%llu expired %s in the grace period of %d %s and still "
                    "counted as active. No confirmation is needed when the grace period ends.",
                    (unsigned long long)count,
                    words_plural(count, "membership is", "memberships are"), (int)days,
                    words_plural((uint64_t)days, "day", "days"));
     add(notices, ALARM("in-grace", .count = count), text, "renew the members who have paid");
+}
+
+static void about_year(const struct node *node, struct listing *notices)
+{
+    char day[YEAR_DAY_TEXT_SIZE];
+    char remedy[64];
+    char text[TEXT_SIZE];
+
+    if (node->lapse->suggested_ends == 0 || year_of(node).ends != 0)
+        return;
+    (void)snprintf(text, sizeof text,
+                   "most memberships end on %s (month and day). If you set that as the end of "
+                   "the membership year, new and renewed memberships end on it too.",
+                   year_day_format(node->lapse->suggested_ends, day));
+    (void)snprintf(remedy, sizeof remedy, "chapterctl members year ends=%s", day);
+    add(notices, ALARM("year-suggested"), text, remedy);
 }
 
 static void about_retention(struct node *node, struct listing *notices)
@@ -202,6 +218,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
                     &notices);
     about_lapses(node->lapse, &notices);
     about_grace(node, &notices);
+    about_year(node, &notices);
     dissolve_report_add_notices(node, &notices);
     losses_add_notices(node, &notices);
     backups_add_notices(node, &notices);

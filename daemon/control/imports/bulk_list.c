@@ -26,7 +26,7 @@ enum status control_bulk_begin(struct request *request, struct mp_writer *writer
     while (action < BULK_ACTION_COUNT &&
            !slice_is_text(ARGUMENT(request, kind)->text, bulk_action_name(action)))
         action++;
-    if (action == BULK_ACTION_COUNT || action == BULK_MERGE)
+    if (action >= BULK_MERGE)
         return form_wrong(request, "kind", "must be renew, tag, untag, remove or transfer");
     if (subject.size >= IMPORT_FILE_SIZE ||
         (subject.size != 0 && memchr(subject.data, '\0', subject.size) != NULL))

@@ -95,6 +95,7 @@ static enum status adopt_or_write(struct request *request, struct op_context *co
     enum status status;
 
     op.cache = &context->cache;
+    op.entered = !op.listed && !op.whole_row;
     if ((status = write_one(request, context, &op, who, &out->result)) != OK)
         return status;
     if (out->result.status == OK)

@@ -19,6 +19,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unictype.h>
+#include <unistr.h>
 
 #define AMOUNT_SIZE_MAX 64
 #define CLOCK_RETRY_MS 100
@@ -69,6 +71,28 @@ static enum status read_period(struct request *request, struct renewals *renewal
             "nobody was renewed, because a renewal by years depends on today's date and %s",
             today_doubt_text(request->node));
     return OK;
+}
+
+/* The note has no currency of its own, and programs send texts such as "20 EUR" or "CHF 20.-".
+ * So any text will do that has a number in digits. */
+static enum status check_amount(struct request *request)
+{
+    const struct slice amount = ARGUMENT(request, amount)->text;
+    static const char remedy[] = "write it like 25 or 25.50 EUR";
+    bool valid = amount.size == 0;
+    ucs4_t letter;
+
+    if (amount.size > AMOUNT_SIZE_MAX)
+        return request_refuse(
+            request, REFUSAL("too-long", .field = "amount", .limit = AMOUNT_SIZE_MAX), USAGE,
+            remedy, "the amount can have at most %d bytes", AMOUNT_SIZE_MAX);
+    for (size_t at = 0; at < amount.size && !valid;) {
+        at += (size_t)u8_mbtouc(&letter, amount.data + at, amount.size - at);
+        valid = uc_decimal_value(letter) >= 0;
+    }
+    return valid ? OK
+                 : request_refuse(request, REFUSAL("not-an-amount", .field = "amount"), USAGE,
+                                  remedy, "the amount must be in digits. Nobody was renewed.");
 }
 
 static int compare_ids(const void *a, const void *b)
@@ -215,7 +239,10 @@ static enum status write_renewal(struct request *request, struct bulk *bulk,
                                  struct write_result *out_result)
 {
     const struct argument *paid = ARGUMENT(request, paid);
-    struct write_op op = { .has_id = true, .renews = true, .type = RECORD_MEMBER };
+    struct write_op op = { .has_id = true,
+                           .renews = true,
+                           .trial = ARGUMENT(request, dry_run)->flag,
+                           .type = RECORD_MEMBER };
     char date[DATE_TEXT_SIZE];
     struct mp_writer fields;
     uint8_t buffer[AMOUNT_SIZE_MAX + 96];
@@ -297,12 +324,8 @@ enum status control_members_renew(struct request *request, struct mp_writer *wri
     struct bulk bulk;
     enum status status;
 
-    if (ARGUMENT(request, amount)->text.size > AMOUNT_SIZE_MAX)
-        return request_refuse(request,
-                              REFUSAL("too-long", .field = "amount", .limit = AMOUNT_SIZE_MAX),
-                              USAGE, "write it like 25 or 25.50 EUR",
-                              "the amount can have at most %d bytes", AMOUNT_SIZE_MAX);
-    if ((status = read_ids(request, &renewals)) != OK ||
+    if ((status = check_amount(request)) != OK ||
+        (status = read_ids(request, &renewals)) != OK ||
         (status = bulk_open(request, BULK_RENEW, SLICE_NONE, &bulk)) != OK)
         return status;
     if (!ARGUMENT(request, date)->given && today_is_pending(request->node)) {

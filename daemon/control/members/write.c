@@ -4,6 +4,7 @@
 #include "daemon/own/write.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/clock_doubt.h"
+#include "daemon/control/imports/bulk.h"
 #include "daemon/control/members/consequences.h"
 #include "daemon/control/members/operation.h"
 #include "daemon/control/request.h"
@@ -20,6 +21,7 @@
 #include "proto/words.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* --- one change --------------------------------------------------------------------------- */
@@ -383,6 +385,36 @@ static void lapse_finished(struct node *node, void *context, const struct lapse_
     request->due_ms = turn_now(node);
 }
 
+static enum status begin_lapses(struct request *request)
+{
+    char who[IMPORT_WHO_SIZE];
+
+    if (ARGUMENT(request, dry_run)->flag &&
+        (request->listed = calloc(LAPSE_LISTED_MAX, sizeof *request->listed)) == NULL)
+        return NO_MEMORY;
+    request_name_writer(request, who, sizeof who);
+    const struct lapse_order order = { .confirmed_by =
+                                           ARGUMENT(request, confirm)->flag ? who : NULL,
+                                       .listed = request->listed };
+
+    return lapse_begin(request->node, order, lapse_finished, request);
+}
+
+static void write_listed(struct request *request, struct mp_writer *writer)
+{
+    const uint64_t lapsed = request->lapsed.lapsed;
+    const size_t count = lapsed < LAPSE_LISTED_MAX ? (size_t)lapsed : LAPSE_LISTED_MAX;
+
+    mp_write_text(writer, "members");
+    mp_write_array(writer, count);
+    for (size_t i = 0; i < count; i++) {
+        const size_t map = mp_map_begin(writer);
+        value_write_key_uuid(writer, "id", request->listed[i]);
+        bulk_write_name(request->node, writer, request->listed[i]);
+        mp_map_end(writer, map);
+    }
+}
+
 #define CLOCK_WAIT_MS 12000 /* for a peer to confirm the date after a start */
 #define CLOCK_RETRY_MS 250
 
@@ -404,7 +436,7 @@ enum status control_members_lapse(struct request *request, struct mp_writer *wri
             return AGAIN;
         }
         request->clock_doubt = today_doubt_text(request->node);
-        status = lapse_begin(request->node, confirmed, lapse_finished, request);
+        status = begin_lapses(request);
         if (status == REFUSED && today_by_clock() != 0)
             return request_error(request, REFUSED, CLOCK_DOUBT_REMEDY,
                                  "nobody was marked as lapsed, because %s",
@@ -428,12 +460,18 @@ enum status control_members_lapse(struct request *request, struct mp_writer *wri
                              (unsigned long long)request->lapsed.due,
                              words_plural(request->lapsed.due, "membership", "memberships"));
     const size_t map = mp_map_begin(writer);
+    if (request->lapsed.bulk != 0)
+        mp_write_key_uint(writer, "bulk", request->lapsed.bulk);
     if (request->clock_doubt != NULL)
         mp_write_key_text(writer, "clock_doubt", request->clock_doubt);
     mp_write_key_bool(writer, "confirmed", confirmed);
     mp_write_key_uint(writer, "due", request->lapsed.due);
     mp_write_key_uint(writer, "in_grace", request->lapsed.in_grace);
     mp_write_key_uint(writer, "lapsed", request->lapsed.lapsed);
+    if (request->listed != NULL)
+        write_listed(request, writer);
+    if (request->lapsed.bulk != 0)
+        value_write_key_time(writer, "time", request->lapsed.bulk_s);
     mp_map_end(writer, map);
     return OK;
 }

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* year.c - Implement `members year`, which shows and sets the chapter's membership year. */
+#include <stdio.h>
+
+#include "client/commands/answer.h"
+#include "client/commands/command.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/report.h"
+
+static void print_year(const struct options *options, const json_t *year)
+{
+    const char *ends = json_text(year, "ends");
+    const char *suggested = json_text(year, "suggested_ends");
+    const json_t *day;
+    size_t at;
+
+    print_line("Memberships end on: %s", ends[0] != '\0' ? ends : "no common day");
+    if (json_is_integer(json_object_get(year, "grace_days")))
+        print_line("Grace period:       %" JSON_INTEGER_FORMAT " %s%s",
+                   json_count(year, "grace_days"),
+                   json_plural(year, "grace_days", "day", "days"),
+                   json_is_true(json_object_get(year, "grace_in_file"))
+                       ? " (lapse_after_days in chapterd.conf, until you set grace_days)"
+                       : "");
+    else
+        print_line("Grace period:       none");
+    if (ends[0] != '\0')
+        print_line("A new member gets:  %s", json_text(year, "proposed"));
+    json_array_foreach(json_object_get(year, "count_dates"), at, day)
+    {
+        print_line("Count date %s: %" JSON_INTEGER_FORMAT
+                   " %s will have expired, of which %" JSON_INTEGER_FORMAT
+                   " will still be active",
+                   json_text(day, "date"), json_count(day, "expired"),
+                   json_plural(day, "expired", "membership", "memberships"),
+                   json_count(day, "in_grace") + json_count(day, "waiting"));
+    }
+    if (suggested[0] != '\0')
+        report_notice(options,
+                      "most memberships end on %s. To keep it so: %s members year ends=%s",
+                      suggested, options->program, suggested);
+}
+
+COMMAND(members_year, "members", "year", "[FIELD=VALUE...]",
+        "show or set the day on which memberships end", WORDS(0, 2),
+        "  ends=MM-DD    the last day of the membership year. New and renewed\n"
+        "                memberships end on it, and lapse without confirmation.\n"
+        "  grace_days=N  keep expired members active for N days, from 0 to 365. This\n"
+        "                overrides lapse_after_days in chapterd.conf.\n"
+        "\n"
+        "A field that you leave out stays as it is, and FIELD= clears it. No member's\n"
+        "end date changes. Lapses follow the new setting from the next midnight (UTC).\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl members year ends=12-31 grace_days=30\n");
+
+static enum exit_code run_members_year(struct session *session, struct arguments arguments)
+{
+    const struct options *options = session_options(session);
+    json_auto_t *fields = json_object();
+    json_auto_t *change = json_pack("{s:O}", "fields", fields);
+    json_auto_t *saved = NULL;
+    json_auto_t *year = NULL;
+    enum exit_code code = EXIT_OK;
+
+    if (!arguments_fields(options, arguments.word_count, arguments.words, fields))
+        return EXIT_USAGE;
+    answer_as_number(fields, "grace_days");
+    if (arguments.word_count != 0)
+        code = session_request(session, "members.year_set", change, &saved);
+    if (code != EXIT_OK ||
+        (code = session_request(session, "members.year", arguments.args, &year)) != EXIT_OK)
+        return code;
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, year);
+    else
+        print_year(options, year);
+    return EXIT_OK;
+}

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* year.h - Keep the chapter's membership year: the day on which it ends, and the grace period.
+ *
+ * `chapterctl members year` and the web UI store it in the meta table, so backups contain it.
+ * membership.h computes end dates from it, and lapse_rule.h decides with it who lapses. */
+#ifndef CHAPTERD_OWN_YEAR_H
+#define CHAPTERD_OWN_YEAR_H
+
+#include "proto/mp.h"
+
+struct node;
+struct store_txn;
+
+#define YEAR_NO_GRACE (-1)
+#define YEAR_GRACE_MAX 365
+#define YEAR_DAY_MAX 1231
+#define YEAR_DAY_TEXT_SIZE 6
+
+/* A day of the year is month * 100 + day, such as 1231.  229 is the last day of February in
+ * every year. */
+struct year {
+    int32_t ends;       /* a day of the year; 0: memberships have no common end */
+    int32_t grace_days; /* or YEAR_NO_GRACE */
+};
+
+enum status year_load(struct node *node, struct store_txn *txn) MUST_CHECK;
+/* Replace node->year, which holds what is stored. */
+enum status year_store(struct node *node, struct year year) MUST_CHECK;
+/* Return the year that applies.  Its grace period is the stored one, or else lapse_after_days
+ * from the configuration file. */
+struct year year_of(const struct node *node);
+/* Return the days for which an expired member stays active. */
+static inline int32_t year_grace(struct year year)
+{
+    return year.grace_days == YEAR_NO_GRACE ? 0 : year.grace_days;
+}
+
+/* Read or write a day of the year as MM-DD.  year_day_format() returns `out`. */
+bool year_day_parse(struct slice text, int32_t *out_day);
+const char *year_day_format(int32_t day, char out[YEAR_DAY_TEXT_SIZE]);
+int32_t year_day_of(int32_t date);
+/* Return the first date from `date` on that falls on this day of the year. */
+int32_t year_day_next(int32_t day, int32_t date);
+/* Return the same day some months later, or the last day of that month if it is shorter. */
+int32_t year_add_months(int32_t date, int32_t months);
+
+#endif
