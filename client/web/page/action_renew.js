@@ -1,19 +1,22 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* action_renew.js - Renew the selected members, with an optional note of their payment. */
-import { counted, drawFailures, drawGroup, drawNote, drawProgress, report, runBulk, titleOf } from "./bulk.js";
+import { counted, drawFailures, drawGroup, drawNote, drawProgress, report, runBulk, slices, titleOf } from "./bulk.js";
 import { openDialog } from "./dialog.js";
-import { el, fill, fillText } from "./dom.js";
+import { el, fill, fillText, replace } from "./dom.js";
 import { field } from "./forms.js";
 import { _, date, n_, number } from "./language.js";
 import { action } from "./message.js";
 import { addRefusals } from "./refusals.js";
-import { ask } from "./server.js";
+import { ask, Problem } from "./server.js";
 
 const YEARS = [1, 2, 3, 5, 10];
 const UNTIL = "until";
+const IDS_PER_PREVIEW = 1000;
+const DATES_LISTED = 4;
 
 addRefusals({
     "date-passed": _("Choose today or a later date."),
+    "not-an-amount": _("Write the amount in digits, such as 25."),
     "never-expires": _("A membership without a paid-until date never expires, so a renewal would shorten it. To set a date, edit the member."),
     "runs-longer": _("The membership is already paid until a later date."),
     "beyond-calendar": _("A membership cannot run that long."),
@@ -25,21 +28,73 @@ function localToday() {
     return new Date(now - now.getTimezoneOffset() * 60000).toISOString().slice(0, 10);
 }
 
-function drawPeriod() {
-    const until = field("date", _("Paid until"), { type: "date", required: true, disabled: true });
-    const hint = el("p", { class: "hint", id: "renew-rule" },
-                    _("The time is added to the current paid-until date. If a membership has ended, it starts again today."));
-    const onchange = ({ target }) => {
-        until.hidden = until.querySelector("input").disabled = target.value !== UNTIL;
-        hint.hidden = !until.hidden;
+function drawNewDates(results) {
+    const dates = results.filter(({ ok, repeated }) => ok && !repeated).map(({ expires }) => expires).sort();
+    const distinct = [...new Set(dates)];
+    const repeated = results.filter((result) => result.repeated).length;
+    const sayCount = (day) => {
+        const count = dates.filter((other) => other === day).length;
+
+        return counted(n_("{count} member will be paid until {date}.", "{count} members will be paid until {date}.", count),
+                       count, { date: date(day) });
     };
+    const lines = results.length === 1 ? dates.map((day) => fill(_("New paid-until date: {date}"), { date: date(day) }))
+        : distinct.length <= DATES_LISTED ? distinct.map(sayCount)
+        : [counted(_("{count} members will be paid until dates from {first} to {last}."), dates.length,
+                   { first: date(dates[0]), last: date(dates.at(-1)) })];
+    const failed = results.filter(({ ok }) => !ok);
+    const reasons = failed.map((failure) => new Problem(422, failure).message);
+
+    return [lines.map((line) => el("p", {}, el("strong", {}, line))),
+            repeated > 0 && el("p", {}, counted(
+                n_("{count} member will be skipped, because they already got this renewal in the last 24 hours.",
+                   "{count} members will be skipped, because they already got this renewal in the last 24 hours.",
+                   repeated), repeated)),
+            failed.length > 0 && el("p", {}, counted(
+                n_("{count} member cannot be renewed.", "{count} members cannot be renewed.", failed.length),
+                failed.length), [...new Set(reasons)].map((reason) => [" ", reason]))];
+}
+
+/* Return a function that shows in `place` what a renewal with the given terms would do. */
+function previewer(ids, place) {
+    let asked = 0;
+
+    return async (terms) => {
+        const ticket = ++asked;
+        const results = [];
+        let failure = null;
+
+        place.replaceChildren();
+        for (const slice of terms === null ? [] : slices(ids, IDS_PER_PREVIEW)) {
+            await ask("members.renew", { ...terms, ids: slice, dry_run: true })
+                .then((answer) => results.push(...answer.results), (error) => { failure = error; });
+            if (failure !== null || ticket !== asked || !place.isConnected) {
+                break;
+            }
+        }
+        if (ticket === asked) {
+            replace(place, failure === null ? drawNewDates(results) : el("p", {}, failure.message));
+        }
+    };
+}
+
+function drawPeriod(ids) {
+    const newDates = el("div", { class: "new-dates", role: "status" });
+    const preview = previewer(ids, newDates);
+    const onchange = () => {
+        const years = period.querySelector("select").value;
+        const day = until.querySelector("input");
+
+        until.hidden = day.disabled = years !== UNTIL;
+        preview(until.hidden ? { years: Number(years) } : day.value === "" ? null : { date: day.value });
+    };
+    const until = field("date", _("Paid until"), { type: "date", required: true, max: "9999-12-31", onchange });
     const period = field("years", _("Renew for"), { onchange }, [
         ...YEARS.map((years) => [years, fillText(n_("{count} year", "{count} years", years), { count: number(years) })]),
         [UNTIL, _("Until a date")]]);
 
-    until.hidden = true;
-    period.querySelector("select").setAttribute("aria-describedby", hint.id);
-    return [el("div", { class: "side-by-side" }, period, until), hint];
+    onchange();
+    return [el("div", { class: "side-by-side" }, period, until), newDates];
 }
 
 function drawPayment(count) {
@@ -114,7 +169,7 @@ export async function renew(selection) {
     const progress = drawProgress();
     const outcome = await openDialog({
         title: titleOf(selection, _("Renew {name}"), n_("Renew {count} member", "Renew {count} members", ids.length)),
-        content: [drawPeriod(), drawPayment(ids.length), progress],
+        content: [drawPeriod(ids), drawPayment(ids.length), progress],
         confirm: _("Renew"),
         run: ({ years, ...terms }) => send(ids, years === UNTIL ? terms : { ...terms, years: Number(years) }, progress),
     });

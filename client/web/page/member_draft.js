@@ -127,6 +127,9 @@ export class Draft {
         if (changed.length === 0) {
             return {};
         }
+        if (!this.#exists) {
+            fields.expires ??= null; /* or the daemon would fill in the date that the user has cleared */
+        }
         try {
             return await change({ op: "put", id: this.id, fields, expect, again });
         } catch (error) {

@@ -17,26 +17,12 @@ import { lastTableAddress } from "./table_state.js";
 import { drawConsequences } from "./written.js";
 
 const TAGS_OFFERED = 12;
-const DATES_COMPARED = 50;
-const SHORTEST_MEMBERSHIP_MS = 60 * 24 * 3600 * 1000;
 
-/* Suggest how long a new membership is paid for, from what the chapter's active members have: no date,
- * a day of the year that most of them share, or else one year. */
-async function suggestExpiry(page, today) {
-    const { members } = await ask("members.find", { chapter: page.chapter, status: "active", limit: DATES_COMPARED });
-    const days = members.filter(({ expires }) => expires).map(({ expires }) => expires.slice(4));
-    const shared = days.find((day) => days.filter((other) => other === day).length > Math.max(days.length / 2, 2));
-    const day = (shared ?? today.slice(4)).replace("-02-29", "-02-28");
-    const year = Number(today.slice(0, 4));
-    const isLongEnough = (date) => Date.parse(date) - Date.parse(today) >= SHORTEST_MEMBERSHIP_MS;
-
-    return days.length < members.length / 2 ? "" : [0, 1, 2].map((later) => `${year + later}${day}`).find(isLongEnough);
-}
-
-async function newMember(page) {
+async function newMember() {
     const today = new Date().toLocaleDateString("sv"); /* 2026-12-31 */
+    const { proposed } = await ask("members.year");
 
-    return { kind: "individual", status: "active", joined: today, expires: await suggestExpiry(page, today) };
+    return { kind: "individual", status: "active", joined: today, expires: proposed ?? "" };
 }
 
 function addControl(draft, name, value) {
@@ -138,7 +124,7 @@ function leaveFor(address) {
 export async function showForm(main, page, id) {
     const adding = id === undefined;
     const [values, facets] = await Promise.all([
-        adding ? newMember(page) : lookUp(id).then(({ member }) => member), ask("members.facets", { chapter: page.chapter })]);
+        adding ? newMember() : lookUp(id).then(({ member }) => member), ask("members.facets", { chapter: page.chapter })]);
 
     if (!adding && values?.chapter !== page.chapter) {
         if (!page.signal.aborted) {

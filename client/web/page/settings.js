@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* settings.js - Show the settings page: backup, access and language. */
+/* settings.js - Show the settings page: membership year, backup, access and language. */
 import { drawAccess } from "./access.js";
 import { drawBackup } from "./backup.js";
 import { el, replace } from "./dom.js";
@@ -7,6 +7,7 @@ import { field } from "./forms.js";
 import { _, chooseLanguage, language, languages } from "./language.js";
 import { trouble } from "./message.js";
 import { heading } from "./pieces.js";
+import { drawYear } from "./year.js";
 
 function drawLanguage(place) {
     replace(place, el("div", { class: "card" }, field("language", _("Show these pages in"),
@@ -28,6 +29,8 @@ async function drawSection(page, [id, title, purpose, draw]) {
 
 export async function showSettings(main, page) {
     const sections = [
+        ["year", _("Membership year"), _("If all memberships end on the same day, new and renewed members get that day."),
+         drawYear],
         ["backup", _("Backup"), _("Some details, such as phone numbers and notes, exist only on this computer."),
          drawBackup],
         ["access", _("Access"), _("Each colleague signs in with a personal link. Changes are recorded under their"

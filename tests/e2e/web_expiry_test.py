@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The web UI around New Year: the warnings, the membership year, Renew, Add and Mark as lapsed."""
+
+from browser import Browser, browser_of, run
+from dated import Dated
+from federation import Node, check
+from lapse_test import equal, fill, having
+from year_test import DUES, END, NEXT_END, end_of
+
+
+def read_the_warnings(browser: Browser) -> None:
+    browser.sees(".expiring", "32 memberships will have expired by the count on Jan 4, 2032")
+    browser.sees(".expiring", "30 will still be counted, unless you mark them as lapsed")
+    browser.sees(".suggestion", "December 31")
+    browser.fits("expiring-members")
+    browser.open("days")
+    browser.sees(".dues")
+    browser.fits("expiring-dues")
+    browser.press("Show these members")
+    browser.sees(".count", "32 members")
+
+
+def mark_as_lapsed(browser: Browser, fr: Node) -> None:
+    browser.open("status")
+    browser.press("Mark as lapsed")
+    browser.sees("dialog summary", "30 members will be marked as lapsed")
+    browser.sees("dialog li", "M 29")
+    browser.fits("lapse")
+    equal(len(having(fr, "lapsed")), 2)
+    browser.press("Mark as lapsed", "dialog button.main")
+    browser.sees("#message", "30 members were marked as lapsed")
+    browser.open("changes")
+    browser.sees(".recent-changes li", "Marked as lapsed: 30 members")
+
+
+def set_the_year(browser: Browser, fr: Node) -> None:
+    browser.open("settings")
+    browser.sees("#year h3", "no common end")
+    browser.fits("year-unset")
+    browser.press("Use this day")
+    browser.type("#field-grace_days", "14")
+    browser.choose("#field-month", "11")
+    browser.press("Save", "#year button.main")
+    browser.sees("#year .field-error", "does not have this day")
+    browser.choose("#field-month", "12")
+    browser.press("Save", "#year button.main")
+    browser.sees("#year h3", "Memberships end on December 31")
+    browser.fits("year")
+    equal(fr.json("members", "year")["grace_days"], 14)
+
+
+def renew_and_add(browser: Browser, fr: Node, late: str) -> None:
+    browser.open("members")
+    browser.press("", ".results:not(.loading) #pick-all")
+    browser.press("Renew", "button")
+    browser.sees(".new-dates", "32 members will be paid until Dec 31, 2032")
+    browser.sees(".new-dates", "10 members will be paid until Dec 31, 2033")
+    browser.sees(".new-dates", "1 member cannot be renewed")
+    browser.type("dialog #field-amount", "vingt")
+    browser.press("Renew", "dialog button.main")
+    browser.sees("dialog .field-error", "in digits")
+    browser.fits("renew-dates")
+    browser.choose("dialog #field-years", "2")
+    browser.sees(".new-dates", "32 members will be paid until Dec 31, 2033")
+    equal(end_of(fr, late), END)
+    browser.choose("dialog #field-years", "1")
+    browser.type("dialog #field-amount", "20")
+    browser.press("Renew", "dialog button.main")
+    browser.sees("#message", "42 members were renewed")
+    equal(end_of(fr, late), NEXT_END)
+
+    browser.open("add")
+    equal(browser.sees("#field-expires").get_property("value"), NEXT_END)
+    browser.type("#field-name", "Life Member")
+    browser.choose("#field-expires", "")
+    browser.press("Add member", "button.main")
+    browser.sees("#message", "Life Member was added")
+    member, = fr.json("members", "list", "--search", "Life Member")
+    check("expires" not in member, member)
+
+
+def test_new_year() -> None:
+    with Dated(begins="2031-12-09 12:00") as f:
+        fr = f.join("fr")
+        f.hq.ctl("days", "declare", DUES, "--for", "dues", "--currency", "EUR",
+                 "--rate", "individual=10")
+        ids = fill(fr, (30, END), (2, "2031-12-20"), (10, NEXT_END), (1, None))
+        f.agree()
+        with browser_of(fr) as browser:
+            read_the_warnings(browser)
+            f.pass_to("2032-01-06 12:00")
+            f.signed(DUES)
+            mark_as_lapsed(browser, fr)
+            set_the_year(browser, fr)
+            renew_and_add(browser, fr, ids[0])
+            browser.is_well()
+
+
+if __name__ == "__main__":
+    run(test_new_year)
