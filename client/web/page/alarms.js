@@ -21,6 +21,7 @@ const links = [
     [["term-ended", "term-ending", "officers-lost"], "#/seats", _("Show officers")],
     [["source-unreadable", "source-too-short", "source-header", "source-question", "source-undone", "source-stopped",
       "source-columns"], "#/lists", _("Show the scheduled import")],
+    [["lapses-foreseen", "year-suggested"], "#/settings", _("Set the membership year")],
     [["amounts-lost"], "#/funding", _("Show funding")],
 ];
 

@@ -6,6 +6,7 @@ import { describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day
 import { dialogButton, rowButton } from "./dialog_button.js";
 import { el, fill, fillText, replace, update } from "./dom.js";
 import { askDuesOf, drawDuesCard } from "./dues.js";
+import { drawExpiring } from "./expiring.js";
 import { _, date, number } from "./language.js";
 import { follow } from "./live.js";
 import { trouble } from "./message.js";
@@ -68,7 +69,8 @@ export async function showDays(main, page) {
         const monthly = days.filter((day) => !day.for && isMonthly(day));
         const declared = days.filter((day) => !monthly.includes(day));
 
-        update(shown, !page.isHq && [await drawOwnDues(days, page), el("h2", {}, _("Count dates"))],
+        update(shown, await drawExpiring(page),
+               !page.isHq && [await drawOwnDues(days, page), el("h2", {}, _("Count dates"))],
                el("p", { class: "lead" }, _("At 00:00 UTC on each count date, every chapter counts its members"
                  + " and signs the result. Dues, elections and reports are based on these counts.")),
                declared.length > 0 ? el("div", { class: "declared" }, await drawDates(_("Count dates"), declared, edit))

@@ -4,6 +4,7 @@
  * The daemon searches, filters and sorts.  The page holds one page of rows, and the address holds the
  * rest of the state (table_state.js). */
 import { button, el, fill, replace, update } from "./dom.js";
+import { drawExpiring } from "./expiring.js";
 import { _, n_, number } from "./language.js";
 import { follow } from "./live.js";
 import { action, trouble } from "./message.js";
@@ -240,7 +241,7 @@ export async function showMembers(main, page) {
     const [{ chapters }, empty] = await Promise.all([
         ask("chapters.list"), !isFiltered(readState(page.query)) && isEmpty(page)]);
     const transfers = el("div", {});
-    const lookForTransfers = async () => update(transfers, await drawWaitingTransfers(page));
+    const lookForTransfers = async () => update(transfers, await Promise.all([drawWaitingTransfers(page), drawExpiring(page)]));
 
     main.className = "members-page";
     if (empty) {

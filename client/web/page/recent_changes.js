@@ -12,6 +12,7 @@ const PAGE_ROWS = 25;
 function describe({ kind, name, members, member_name: member }, nameOf) {
     const text = {
         renew: _("Renewal: {members}"),
+        lapse: _("Marked as lapsed: {members}"),
         tag: _("Tag \"{name}\" added: {members}"),
         untag: _("Tag \"{name}\" removed: {members}"),
         merge: _("Merge: {members}"),

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* status.js - Show the sync state, everything that needs attention, and the chapter's health. */
+import { confirmLapses } from "./action_lapse.js";
 import { drawProblems, problemsOf } from "./alarms.js";
-import { openDialog } from "./dialog.js";
-import { button, el, fill, update } from "./dom.js";
+import { el, update } from "./dom.js";
 import { askOwnHealth, drawHealth } from "./health.js";
-import { _, ago, n_, number } from "./language.js";
+import { _, ago, number } from "./language.js";
 import { follow } from "./live.js";
-import { say } from "./message.js";
+import { action } from "./message.js";
 import { heading } from "./pieces.js";
 import { drawReceiving, drawSending } from "./progress.js";
 import { ask } from "./server.js";
@@ -30,26 +30,9 @@ function drawFacts({ node, peers }, summary, page) {
         ([label, value]) => el("div", {}, el("dt", {}, label), el("dd", {}, value))));
 }
 
-async function confirmLapses(redraw) {
-    const done = await openDialog({
-        title: _("Mark expired members as lapsed?"),
-        content: el("p", {}, _("Lapsed members are not counted. Renew those who have paid first. If you renew a member later, they become active again.")),
-        confirm: _("Mark as lapsed"),
-        run: () => ask("members.lapse", { confirm: true }),
-    });
-
-    if (done !== null) {
-        const { lapsed } = done.result;
-
-        say(fill(n_("{count} member was marked as lapsed.", "{count} members were marked as lapsed.", lapsed),
-                 { count: number(lapsed) }));
-        await redraw();
-    }
-}
-
 export function showStatus(main, page) {
     const toolsOf = (code) => code === "lapses-waiting" && !page.readOnly &&
-        el("p", {}, button(_("Mark as lapsed"), () => confirmLapses(look)));
+        el("p", {}, action(_("Mark as lapsed"), () => confirmLapses(look)));
     const section = (title, problems) => problems.length > 0 && [el("h2", {}, title), drawProblems(problems, toolsOf)];
 
     async function look() {
