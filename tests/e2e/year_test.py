@@ -19,7 +19,7 @@ def end_of(node: Node, member: str) -> object:
 def renewed(node: Node, expires: str, *options: str) -> object:
     """Add a member with that end date, and return the date after a renewal."""
     member = node.add(name="Paid until " + expires, expires=expires)["id"]
-    return node.json("members", "renew", member, "--again", *options)[0]["expires"]
+    return node.json("members", "renew", member, *options)[0]["expires"]
 
 
 def check_adding(f: Dated) -> None:

@@ -39,13 +39,10 @@ function drawForm(year, saved) {
         : _("Expired members stay active and are counted for this long. Then they lapse without confirmation.");
 
     return form([
-        el("div", { class: "side-by-side" },
-           field("month", _("Last month of the year"), { value: month }, [["", _("No common end")], ...months]),
-           field("ends", _("Last day"), { type: "number", min: 1, max: 31, value: day && Number(day) })),
+        field("month", _("Last month of the year"), { value: month }, [["", _("No common end")], ...months]),
+        field("ends", _("Last day"), { type: "number", min: 1, max: 31, value: day && Number(day) }),
         field("grace_days", _("Grace period in days (optional)"),
               { type: "number", min: 0, max: 365, value: year.grace_in_file ? null : year.grace_days, hint: graceHint }),
-        el("p", { class: "hint" }, _("No member's date changes. Members lapse by the new setting from the next midnight"
-          + " (UTC). Those who have already lapsed stay lapsed.")),
     ], _("Save"), async (values) => {
         if (values.month && !values.ends) {
             throw new FieldError("ends", _("Enter a day."));
@@ -74,5 +71,7 @@ export async function drawYear(place, page) {
 
     replace(place, el("div", { class: "card" }, drawFacts(year), !page.readOnly && [
         suggested && el("p", {}, saySuggestion(suggested), " ", button(_("Use this day"), adopt)),
-        guardForm(drawForm(year, saved), page.signal)]));
+        guardForm(drawForm(year, saved), page.signal),
+        el("p", { class: "hint" }, _("Saving changes no member's date. Members lapse by the new setting from the next"
+          + " midnight (UTC). Those who have already lapsed stay lapsed."))]));
 }
