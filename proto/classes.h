@@ -29,4 +29,14 @@ const struct member_class *classes_find(const struct classes *classes, struct sl
 const struct member_class *classes_of_member(const struct classes *classes,
                                              struct slice hq_value);
 
+/* Add a class with a valid name, or change its vote.  Returns false if the list is full. */
+bool classes_set(struct classes *classes, struct slice name, bool votes) MUST_CHECK;
+void classes_drop(struct classes *classes, struct slice name);
+
+/* HQ's feed has one record of type classes, with this id and this value in tier federation. */
+void classes_record_id(uint8_t out_id[ID_SIZE]);
+void classes_write(struct mp_writer *writer, const struct classes *classes);
+/* A value that is missing, removed or malformed declares no classes. */
+void classes_read(struct slice value, struct classes *out_classes);
+
 #endif

@@ -70,6 +70,7 @@
     X(days_withdraw)                                                                           \
     X(days_close)                                                                              \
     X(days_open)                                                                               \
+    X(classes)                                                                                 \
     X(dues)                                                                                    \
     X(counts_certificate)                                                                      \
     X(certificate)                                                                             \

@@ -21,6 +21,8 @@
     X("chapters.list", "", false)                                                              \
     X("chapters.resume", "chapter", true)                                                      \
     X("chapters.suspend", "chapter", true)                                                     \
+    X("classes", "", false)                                                                    \
+    X("classes.set", "fields", true)                                                           \
     X("counts", "by", false)                                                                   \
     X("days.close", "date without", true)                                                      \
     X("days.declare", "date purpose currency rates", true)                                     \

@@ -124,6 +124,8 @@
     X("health", control_health, TAKES(chapter), 0, SHOWS)                                      \
     X("health.rules", control_health_rules, 0, 0, SHOWS)                                       \
     X("health.set", control_health_set, TAKES(fields), TAKES(fields), WRITES)                  \
+    X("classes", control_classes, 0, 0, SHOWS)                                                 \
+    X("classes.set", control_classes_set, TAKES(fields), TAKES(fields), WRITES)                \
     X("import.begin", control_import_begin, TAKES(file), TAKES(file), WRITES)                  \
     X("import.check", control_import_check, TAKES(after) | TAKES(ops), TAKES(ops), READS)      \
     X("import.edits", control_import_edits, TAKES(added) | TAKES(cursor) | TAKES(since),       \

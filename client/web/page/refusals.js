@@ -62,6 +62,10 @@ const texts = new Map(Object.entries({
     "ends-before-begin": _("The last day cannot be before the first day."),
     "term-ended": _("This term of office has already ended."),
 
+    /* A class */
+    "bad-class-name": _("Use up to 15 lowercase letters, digits and hyphens, and start with a letter. The names none, chapter, individual, organization and affiliate are reserved."),
+    "too-many-classes": _("There can be at most {limit} classes."),
+
     /* A count date */
     "count-begun": _("This count has already begun and can no longer be withdrawn."),
     "count-closed": _("This count is closed and can no longer be changed."),

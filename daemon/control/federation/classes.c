@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* classes.c - Handle "classes" and "classes.set": the member classes that HQ declares. */
+#include "daemon/records/classes.h"
+#include "daemon/control/commands.h"
+#include "daemon/control/form.h"
+#include "daemon/own/typed_records.h"
+
+enum status control_classes(struct request *request, struct mp_writer *writer)
+{
+    struct classes classes;
+    const enum status status = classes_get(request->node, &classes);
+
+    if (status != OK)
+        return request_store_error(request, status);
+    mp_write_map(writer, 1);
+    mp_write_text(writer, "rows");
+    mp_write_array(writer, classes.count);
+    for (size_t i = 0; i < classes.count; i++) {
+        mp_write_map(writer, 2);
+        mp_write_key_text(writer, "name", classes.list[i].name);
+        mp_write_key_bool(writer, "votes", classes.list[i].votes);
+    }
+    return OK;
+}
+
+static enum status set_class(struct request *request, struct slice name, struct slice raw,
+                             struct classes *classes)
+{
+    char quote[CONTROL_QUOTE_SIZE];
+    struct mp_reader reader;
+
+    mp_reader_init_validated(&reader, raw);
+    const struct slice right = mp_read_str(&reader, CONTROL_SIZE_MAX);
+
+    if (!class_name_is_valid(name))
+        return request_refuse(
+            request, REFUSAL("bad-class-name", .field = "name"), USAGE,
+            "use up to 15 lowercase letters, digits and hyphens, and start with a letter. The "
+            "names none, chapter, individual, organization and affiliate are reserved",
+            "\"%s\" cannot be the name of a class. Nothing was changed.",
+            request_quote(name, quote));
+    if (value_is_removal(raw))
+        return OK;
+    if (!slice_is_text(right, "vote") && !slice_is_text(right, "no-vote"))
+        return form_wrong(request, request_quote(name, quote), "must be vote or no-vote");
+    if (!classes_set(classes, name, slice_is_text(right, "vote")))
+        return request_refuse(request, REFUSAL("too-many-classes", .limit = CLASSES_MAX),
+                              TOO_LARGE, "drop a class first: chapterctl classes set NAME=",
+                              "there can be at most %d classes. Nothing was changed.",
+                              CLASSES_MAX);
+    return OK;
+}
+
+/* Apply the argument "fields".  Dropping comes first, so that a request can replace a class of
+ * a full list whatever the order of the names. */
+static enum status edit_classes(struct request *request, struct classes *classes)
+{
+    const struct slice fields = ARGUMENT(request, fields)->text;
+    const struct classes before = *classes;
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+    enum status status = OK;
+
+    for (size_t i = 0; i < before.count; i++)
+        if (value_is_removal(mp_map_get(fields, before.list[i].name)))
+            classes_drop(classes, slice_of_text(before.list[i].name));
+    mp_reader_init_validated(&reader, fields);
+    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0 && status == OK; left--) {
+        const struct slice name = mp_read_key(&reader, &last);
+
+        status = set_class(request, name, mp_read_raw(&reader, CONTROL_SIZE_MAX), classes);
+    }
+    return status;
+}
+
+static enum status publish(struct node *node, const struct classes *classes)
+{
+    uint8_t bytes[RECORD_SIZE_MAX];
+    uint8_t id[ID_SIZE];
+    struct mp_writer writer;
+
+    classes_record_id(id);
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    classes_write(&writer, classes);
+    return typed_records_put(node, RECORD_CLASSES, id, mp_writer_bytes(&writer), SLICE_NONE);
+}
+
+enum status control_classes_set(struct request *request, struct mp_writer *writer)
+{
+    struct classes classes;
+    enum status status;
+
+    if ((status = form_may_write(request, "can set the classes")) != OK)
+        return status;
+    if ((status = classes_get(request->node, &classes)) != OK)
+        return request_store_error(request, status);
+    if ((status = edit_classes(request, &classes)) != OK)
+        return status;
+    status = form_written(request, publish(request->node, &classes));
+    return status == OK ? control_classes(request, writer) : status;
+}
