@@ -29,7 +29,7 @@ static const char *take_apart(struct slice bytes, struct parts *out)
     if (reader.status != OK)
         return "it is not a certificate";
     if (version != CERTIFICATE_VERSION)
-        return "its format version is not 1, the only one that this program can read";
+        return "this program cannot read its format version";
     out->genesis = mp_read_bin(&reader, GENESIS_SIZE_MAX);
     out->succession_count = mp_read_array(&reader, SUCCESSIONS_MAX);
     for (size_t i = 0; i < out->succession_count; i++)
@@ -128,27 +128,81 @@ static bool adds_up(const struct certificate *certificate)
     return true;
 }
 
-const char *certificate_check(struct slice bytes, struct certificate *out)
+static const char *check_ordinary(struct slice bytes, struct parts *parts,
+                                  struct certificate *out)
 {
     uint8_t federation[HASH_SIZE];
-    struct parts parts;
-    const char *problem = take_apart(bytes, &parts);
+    const char *problem = take_apart(bytes, parts);
 
     if (problem != NULL)
         return problem;
-    if (genesis_read(parts.genesis, &out->genesis) != OK)
+    if (genesis_read(parts->genesis, &out->genesis) != OK)
         return "the federation's founding record (genesis) is malformed";
-    if (day_result_read(parts.result, &out->result) != OK)
+    if (day_result_read(parts->result, &out->result) != OK)
         return "the result is malformed";
-    genesis_federation(parts.genesis, federation);
+    genesis_federation(parts->genesis, federation);
     if (memcmp(federation, out->result.federation, HASH_SIZE) != 0)
         return "the result does not belong to the federation that the file names";
-    if ((problem = follow_keys(&parts, out)) != NULL)
+    if ((problem = follow_keys(parts, out)) != NULL)
         return problem;
-    if (!are_listed(&parts, &out->result))
+    if (!are_listed(parts, &out->result))
         return "the chapters' member counts are not the ones that HQ signed";
-    for (size_t i = 0; i < parts.tally_count; i++)
-        if ((problem = check_tally(&parts, i, out)) != NULL)
+    for (size_t i = 0; i < parts->tally_count; i++)
+        if ((problem = check_tally(parts, i, out)) != NULL)
             return problem;
     return adds_up(out) ? NULL : "the chapters' member counts do not add up to the result";
+}
+
+enum status certificate_breakdown(const struct certificate *certificate, size_t index,
+                                  struct breakdown *out)
+{
+    return breakdown_read(certificate->envelopes[index].breakdown,
+                          certificate->envelopes[index].tally,
+                          certificate->tallies[index].active, out);
+}
+
+/* R23.29: check what follows the ordinary certificate in a detailed one. */
+static const char *check_details(struct mp_reader *reader, const struct parts *parts,
+                                 struct certificate *out)
+{
+    const struct slice supplement = mp_read_bin(reader, ENVELOPE_LARGE_MAX);
+    uint8_t hash[HASH_SIZE] = { 0 };
+
+    if (day_supplement_verify(supplement, parts->keys[parts->succession_count]) != OK ||
+        day_supplement_read(supplement, parts->result, &out->result) != OK)
+        return "its rates and voting rights are not the ones that HQ signed";
+    mp_read_array_exact(reader, parts->tally_count);
+    for (size_t i = 0; i < parts->tally_count; i++) {
+        const struct slice envelope = mp_read_bin(reader, ENVELOPE_LARGE_MAX);
+        struct breakdown breakdown;
+
+        out->envelopes[i].tally = parts->tallies[i];
+        out->envelopes[i].breakdown = envelope;
+        if (envelope.size != 0 && (certificate_breakdown(out, i, &breakdown) != OK ||
+                                   breakdown_verify(envelope, out->tallies[i].key) != OK))
+            return "a chapter's figures by class are not valid";
+        day_hash_breakdown(hash, envelope);
+    }
+    if (mp_reader_finish(reader) != OK)
+        return "it is truncated, damaged, or followed by extra data";
+    return memcmp(hash, out->result.breakdowns, HASH_SIZE) == 0
+               ? NULL
+               : "the figures by class are not the ones that HQ signed";
+}
+
+const char *certificate_check(struct slice bytes, struct certificate *out)
+{
+    struct mp_reader reader;
+    struct parts parts;
+
+    mp_reader_init(&reader, bytes);
+    mp_read_array_exact(&reader, 4);
+    if (mp_read_uint(&reader, UINT64_MAX) != CERTIFICATE_DETAILED_VERSION)
+        return check_ordinary(bytes, &parts, out);
+    const struct slice ordinary = mp_read_bin(&reader, CERTIFICATE_SIZE_MAX);
+    const char *problem = reader.status == OK
+                              ? check_ordinary(ordinary, &parts, out)
+                              : "it is truncated, damaged, or followed by extra data";
+
+    return problem != NULL ? problem : check_details(&reader, &parts, out);
 }

@@ -5,62 +5,10 @@
 #include "proto/tally.h"
 
 #include <sodium.h>
-#include <stdlib.h>
 #include <string.h>
 
 static const uint8_t day_tag[TAG_SIZE] = "chapterd day 1";
-static const char *const purposes[FOR_COUNT] = { "", "dues", "election", "report" };
-
-const char *day_purpose_name(enum day_purpose purpose)
-{
-    return purposes[purpose];
-}
-
-enum day_purpose day_purpose_of(struct slice name)
-{
-    int purpose = 0;
-
-    while (purpose < FOR_COUNT && !slice_is_text(name, purposes[purpose]))
-        purpose++;
-    return (enum day_purpose)purpose;
-}
-
-bool day_dues_fit(const struct day_terms *terms, const uint32_t active[KINDS])
-{
-    int64_t left = DAY_DUES_MAX;
-
-    for (int kind = 0; kind < KINDS; kind++) {
-        const int64_t rate = llabs(terms->rates[kind]);
-
-        if (rate != 0 && active[kind] > left / rate)
-            return false;
-        left -= active[kind] * rate;
-    }
-    return true;
-}
-
-int64_t day_dues(const struct day_terms *terms, const uint32_t active[KINDS])
-{
-    int64_t amount = 0;
-
-    for (int kind = 0; kind < KINDS; kind++)
-        amount += (int64_t)active[kind] * terms->rates[kind];
-    return amount;
-}
-
-bool day_rates_are_large(const struct day_terms *terms)
-{
-    for (int kind = 0; kind < KINDS; kind++)
-        if (llabs(terms->rates[kind]) > INT32_MAX)
-            return true;
-    return false;
-}
-
-bool day_rates_equal(const struct day_terms *a, const struct day_terms *b)
-{
-    return strcmp(a->currency, b->currency) == 0 &&
-           memcmp(a->rates, b->rates, sizeof a->rates) == 0;
-}
+static const uint8_t supplement_tag[TAG_SIZE] = "chapterd more 1";
 
 void day_id_of(const uint8_t federation[HASH_SIZE], enum record_type type, const char *origin,
                const char *code, int32_t date, uint8_t out_id[ID_SIZE])
@@ -80,43 +28,13 @@ void day_id_of(const uint8_t federation[HASH_SIZE], enum record_type type, const
     uuid_mark_v8(out_id);
 }
 
-static void write_rates(struct mp_writer *writer, const struct day_terms *terms)
-{
-    if (terms->currency[0] == '\0') {
-        mp_write_nil(writer);
-        return;
-    }
-    mp_write_array(writer, 1 + KINDS);
-    mp_write_text(writer, terms->currency);
-    for (int kind = 0; kind < KINDS; kind++)
-        mp_write_int(writer, terms->rates[kind]);
-}
-
-/* R23.22: write nil instead of large rates, for which older nodes would ignore the record. */
+/* R23.22, R23.27: write nil instead of rates that older nodes would reject or misapply. */
 static void write_small_rates(struct mp_writer *writer, const struct day_terms *terms)
 {
-    if (day_rates_are_large(terms))
+    if (day_rates_are_large(terms) || !terms_bill_by_kind(terms))
         mp_write_nil(writer);
     else
-        write_rates(writer, terms);
-}
-
-static void read_rates(struct mp_reader *reader, int64_t max, struct day_terms *out)
-{
-    if (mp_take_nil(reader))
-        return;
-    mp_read_array_exact(reader, 1 + KINDS);
-    mp_read_text(reader, out->currency, sizeof out->currency);
-    if (strspn(out->currency, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != 3)
-        mp_fail(reader, INVALID);
-    for (int kind = 0; kind < KINDS; kind++) {
-        const int64_t rate = mp_read_int(reader);
-
-        if (rate < -max || rate > max)
-            mp_fail(reader, INVALID);
-        else
-            out->rates[kind] = rate;
-    }
+        terms_write_rates(writer, terms);
 }
 
 /* --- the result --------------------------------------------------------------------------- */
@@ -131,7 +49,7 @@ static size_t result_sign(const struct day_result *result, const struct sign_key
     mp_write_array(&writer, 11);
     mp_write_bin(&writer, result->federation, HASH_SIZE);
     mp_write_int(&writer, result->terms.date);
-    mp_write_text(&writer, purposes[result->terms.purpose]);
+    mp_write_text(&writer, day_purpose_name(result->terms.purpose));
     mp_write_uint(&writer, result->epoch);
     mp_write_uint(&writer, result->seq);
     for (int kind = 0; kind < KINDS; kind++)
@@ -162,7 +80,7 @@ enum status day_result_read(struct slice envelope, struct day_result *out)
         out->active[kind] = (uint32_t)mp_read_uint(&reader, UINT32_MAX);
     out->count = (size_t)mp_read_uint(&reader, ORIGINS_MAX);
     mp_read_bin_exact(&reader, out->list, HASH_SIZE);
-    read_rates(&reader, INT32_MAX, &out->terms);
+    terms_read_rates(&reader, INT32_MAX, &out->terms);
     if (out->terms.purpose == FOR_COUNT || kinds_sum(out->active) > UINT32_MAX)
         return INVALID;
     return mp_reader_finish(&reader) == OK ? OK : INVALID;
@@ -171,6 +89,72 @@ enum status day_result_read(struct slice envelope, struct day_result *out)
 enum status day_result_verify(struct slice envelope, const uint8_t key[KEY_SIZE])
 {
     return envelope_verify(day_tag, envelope, ENVELOPE_SIZE_MAX, key);
+}
+
+/* --- the supplement ----------------------------------------------------------------------- */
+
+void day_hash_breakdown(uint8_t hash[HASH_SIZE], struct slice envelope)
+{
+    crypto_hash_sha256_state state;
+
+    crypto_hash_sha256_init(&state);
+    crypto_hash_sha256_update(&state, hash, HASH_SIZE);
+    if (envelope.size != 0)
+        crypto_hash_sha256_update(&state, envelope.data, envelope.size);
+    crypto_hash_sha256_final(&state, hash);
+}
+
+static size_t supplement_sign(const struct day_result *result, struct slice signed_result,
+                              const struct sign_key *key, uint8_t out[ENVELOPE_LARGE_MAX])
+{
+    uint8_t body[ENVELOPE_LARGE_MAX];
+    uint8_t hash[HASH_SIZE];
+    struct mp_writer writer;
+
+    crypto_hash_sha256(hash, signed_result.data, signed_result.size);
+    mp_writer_init(&writer, body, sizeof body);
+    mp_write_array(&writer, 5);
+    mp_write_bin(&writer, hash, HASH_SIZE);
+    mp_write_bin(&writer, result->breakdowns, HASH_SIZE);
+    terms_write_no_vote(&writer, &result->terms);
+    terms_write_class_rates(&writer, &result->terms);
+    mp_write_bool(&writer, result->terms.paid_up);
+    ASSERT(writer.status == OK);
+    return envelope_write(supplement_tag, mp_writer_bytes(&writer), key, out,
+                          ENVELOPE_LARGE_MAX);
+}
+
+enum status day_supplement_read(struct slice envelope, struct slice result,
+                                struct day_result *out)
+{
+    struct day_result whole = *out;
+    uint8_t named[HASH_SIZE] = { 0 };
+    uint8_t hash[HASH_SIZE];
+    struct envelope opened;
+    struct mp_reader reader;
+
+    if (envelope_read(envelope, ENVELOPE_LARGE_MAX, &opened) != OK)
+        return INVALID;
+    crypto_hash_sha256(hash, result.data, result.size);
+    mp_reader_init(&reader, opened.body);
+    mp_read_array_exact(&reader, 5);
+    mp_read_bin_exact(&reader, named, HASH_SIZE);
+    mp_read_bin_exact(&reader, whole.breakdowns, HASH_SIZE);
+    terms_read_no_vote(&reader, &whole.terms);
+    terms_read_class_rates(&reader, &whole.terms);
+    whole.terms.paid_up = mp_read_bool(&reader);
+    whole.has_supplement = true;
+    /* Rates in the result are what older nodes apply, so the two must agree. */
+    if (mp_reader_finish(&reader) != OK || memcmp(named, hash, HASH_SIZE) != 0 ||
+        (out->terms.currency[0] != '\0' && !day_rates_equal(&out->terms, &whole.terms)))
+        return INVALID;
+    *out = whole;
+    return OK;
+}
+
+enum status day_supplement_verify(struct slice envelope, const uint8_t key[KEY_SIZE])
+{
+    return envelope_verify(supplement_tag, envelope, ENVELOPE_LARGE_MAX, key);
 }
 
 /* --- the record --------------------------------------------------------------------------- */
@@ -184,26 +168,49 @@ void day_keep_rates(struct day *day, uint64_t until_s)
     day->former[day->former_count++] = (struct day_former){ until_s, day->result.terms };
 }
 
+/* Older nodes read only "former", which cannot describe all rates (R23.27). */
+static bool were_by_kind(const struct day *day)
+{
+    for (size_t i = 0; i < day->former_count; i++)
+        if (!terms_bill_by_kind(&day->former[i].terms))
+            return false;
+    return true;
+}
+
 static void write_former(struct mp_writer *writer, const struct day *day)
 {
+    const bool by_kind = were_by_kind(day);
+
     if (day->former_count == 0)
         return;
-    mp_write_text(writer, "former");
+    mp_write_text(writer, by_kind ? "former" : "former_terms");
     mp_write_array(writer, day->former_count);
     for (size_t i = 0; i < day->former_count; i++) {
-        mp_write_array(writer, 2);
+        mp_write_array(writer, by_kind ? 2 : 3);
         mp_write_uint(writer, day->former[i].until_s);
-        write_rates(writer, &day->former[i].terms);
+        if (by_kind) {
+            terms_write_rates(writer, &day->former[i].terms);
+        } else {
+            terms_write_class_rates(writer, &day->former[i].terms);
+            mp_write_bool(writer, day->former[i].terms.paid_up);
+        }
     }
 }
 
 static void write_closed(struct mp_writer *writer, const struct day *day,
                          const struct sign_key *key)
 {
+    uint8_t supplement[ENVELOPE_LARGE_MAX];
     uint8_t envelope[ENVELOPE_SIZE_MAX];
+    const struct slice result = slice_of(envelope, result_sign(&day->result, key, envelope));
 
     mp_write_text(writer, "result");
-    mp_write_bin(writer, envelope, result_sign(&day->result, key, envelope));
+    mp_write_bin(writer, result.data, result.size);
+    if (day->result.has_supplement) {
+        mp_write_text(writer, "supplement");
+        mp_write_bin(writer, supplement,
+                     supplement_sign(&day->result, result, key, supplement));
+    }
     mp_write_text(writer, "tallies");
     mp_write_array(writer, day->result.count);
     for (size_t i = 0; i < day->result.count; i++) {
@@ -220,14 +227,24 @@ void day_write(struct mp_writer *writer, const struct day *day, const struct sig
     const bool withdrawn = day->withdrawn && !day->closed;
 
     const size_t map = mp_map_begin(writer);
+    if (!day->closed && !terms_bill_by_kind(terms)) {
+        mp_write_text(writer, "class_rates");
+        terms_write_class_rates(writer, terms);
+    }
     mp_write_key_uint(writer, "date", (uint64_t)terms->date);
     if (!withdrawn)
-        mp_write_key_text(writer, "for", purposes[terms->purpose]);
+        mp_write_key_text(writer, "for", day_purpose_name(terms->purpose));
     write_former(writer, day);
-    if (day_rates_are_large(terms)) {
+    if (day_rates_are_large(terms) && terms_bill_by_kind(terms)) {
         mp_write_text(writer, "large_rates");
-        write_rates(writer, terms);
+        terms_write_rates(writer, terms);
     }
+    if (!day->closed && terms->no_vote.count != 0) {
+        mp_write_text(writer, "no_vote");
+        terms_write_no_vote(writer, terms);
+    }
+    if (!day->closed && terms->paid_up)
+        mp_write_key_bool(writer, "paid_up", true);
     mp_write_text(writer, "rates");
     write_small_rates(writer, terms);
     if (day->closed)
@@ -240,14 +257,20 @@ void day_write(struct mp_writer *writer, const struct day *day, const struct sig
 /* Ignore a malformed list, as older nodes do.  No figure depends on it. */
 static void read_former(struct slice value, struct day *out)
 {
+    const struct slice by_kind = mp_map_get(value, "former");
     struct mp_reader reader;
 
-    mp_reader_init(&reader, mp_map_get(value, "former"));
+    mp_reader_init(&reader, by_kind.size != 0 ? by_kind : mp_map_get(value, "former_terms"));
     out->former_count = mp_read_array(&reader, DAY_FORMER_MAX);
     for (size_t i = 0; i < out->former_count; i++) {
-        mp_read_array_exact(&reader, 2);
+        mp_read_array_exact(&reader, by_kind.size != 0 ? 2 : 3);
         out->former[i].until_s = mp_read_uint(&reader, INT64_MAX);
-        read_rates(&reader, DAY_RATE_MAX, &out->former[i].terms);
+        if (by_kind.size != 0) {
+            terms_read_rates(&reader, DAY_RATE_MAX, &out->former[i].terms);
+        } else {
+            terms_read_class_rates(&reader, &out->former[i].terms);
+            out->former[i].terms.paid_up = mp_read_bool(&reader);
+        }
     }
     if (mp_reader_finish(&reader) != OK)
         out->former_count = 0;
@@ -263,6 +286,11 @@ static enum status read_closed(struct slice value, struct day *out)
     out->envelope = mp_read_bin(&reader, ENVELOPE_SIZE_MAX);
     if (day_result_read(out->envelope, &out->result) != OK)
         return INVALID;
+    mp_reader_init(&reader, mp_map_get(value, "supplement"));
+    const struct slice supplement = mp_read_bin(&reader, ENVELOPE_LARGE_MAX);
+
+    if (day_supplement_read(supplement, out->envelope, &out->result) == OK)
+        out->supplement = supplement;
     mp_reader_init(&reader, mp_map_get(value, "tallies"));
     mp_read_array_exact(&reader, out->result.count);
     for (size_t i = 0; i < out->result.count; i++) {
@@ -273,6 +301,25 @@ static enum status read_closed(struct slice value, struct day *out)
             return INVALID;
     }
     return mp_reader_finish(&reader) == OK ? OK : INVALID;
+}
+
+/* The date stays a count date, as it does at older nodes, even if these keys are malformed. */
+static void read_class_terms(struct slice value, struct day_terms *out)
+{
+    struct day_terms terms = *out;
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, mp_map_get(value, "class_rates"));
+    terms_read_class_rates(&reader, &terms);
+    if (mp_reader_finish(&reader) != OK)
+        terms = *out;
+    mp_reader_init(&reader, mp_map_get(value, "no_vote"));
+    terms_read_no_vote(&reader, &terms);
+    if (mp_reader_finish(&reader) != OK)
+        terms.no_vote.count = 0;
+    mp_reader_init(&reader, mp_map_get(value, "paid_up"));
+    terms.paid_up = mp_read_bool(&reader);
+    *out = terms;
 }
 
 static enum status read_declared(struct slice value, struct day *out)
@@ -292,7 +339,8 @@ static enum status read_declared(struct slice value, struct day *out)
     }
     terms->purpose = day_purpose_of(purpose);
     mp_reader_init(&reader, mp_map_get(value, "rates"));
-    read_rates(&reader, INT32_MAX, terms);
+    terms_read_rates(&reader, INT32_MAX, terms);
+    read_class_terms(value, terms);
     return mp_reader_finish(&reader) == OK && terms->purpose != FOR_COUNT ? OK : INVALID;
 }
 
@@ -309,6 +357,6 @@ enum status day_read(struct slice value, struct day *out)
     if (large.size == 0 || out->withdrawn || out->result.terms.currency[0] != '\0')
         return OK;
     mp_reader_init(&reader, large);
-    read_rates(&reader, DAY_RATE_MAX, &out->result.terms);
+    terms_read_rates(&reader, DAY_RATE_MAX, &out->result.terms);
     return mp_reader_finish(&reader) == OK ? OK : INVALID;
 }

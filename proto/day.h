@@ -12,32 +12,7 @@
 
 #define DAY_NOTICE_DAYS 7 /* how many days in advance a date must be declared */
 #define DAY_MARK_SIZE 8
-#define DAY_RATE_MAX INT64_C(999999999999999)
-#define DAY_DUES_MAX ((INT64_C(1) << 53) - 1) /* exact in every program that reads JSON */
 #define DAY_FORMER_MAX 8
-
-enum day_purpose { FOR_NOTHING, FOR_DUES, FOR_ELECTION, FOR_REPORT, FOR_COUNT };
-
-const char *day_purpose_name(enum day_purpose purpose); /* "" for FOR_NOTHING */
-enum day_purpose day_purpose_of(struct slice name);     /* FOR_COUNT if the name is unknown */
-
-/* The terms that HQ declares.  HQ signs them again as part of the result. */
-struct day_terms {
-    int32_t date;
-    enum day_purpose purpose;
-    char currency[4];     /* "" if there are no dues */
-    int64_t rates[KINDS]; /* in the currency's smallest unit; negative if HQ pays */
-};
-
-/* Check that the dues of these members are at most DAY_DUES_MAX, even if every rate is taken as
- * positive. */
-bool day_dues_fit(const struct day_terms *terms, const uint32_t active[KINDS]);
-/* Compute the dues.  day_dues_fit() must hold. */
-int64_t day_dues(const struct day_terms *terms, const uint32_t active[KINDS]);
-/* Check whether a rate needs more than 32 bits.  Older nodes cannot read such rates
- * (R23.22). */
-bool day_rates_are_large(const struct day_terms *terms);
-bool day_rates_equal(const struct day_terms *a, const struct day_terms *b);
 
 struct day_result {
     uint8_t federation[HASH_SIZE];
@@ -46,11 +21,22 @@ struct day_result {
     uint32_t active[KINDS];
     size_t count; /* the number of tallies */
     uint8_t list[HASH_SIZE];
+    /* A supplement adds the terms that the result has no room for, and this hash (R23.28). */
+    bool has_supplement;
+    uint8_t breakdowns[HASH_SIZE];
 };
 
 /* Decode a result without verifying its signature.  Returns INVALID if it is malformed. */
 enum status day_result_read(struct slice envelope, struct day_result *out) MUST_CHECK;
 enum status day_result_verify(struct slice envelope, const uint8_t key[KEY_SIZE]) MUST_CHECK;
+/* Add the supplement of the result that has the envelope `result`, without verifying its
+ * signature.  Returns INVALID, and changes nothing, if it is malformed or for another result. */
+enum status day_supplement_read(struct slice envelope, struct slice result,
+                                struct day_result *out) MUST_CHECK;
+enum status day_supplement_verify(struct slice envelope,
+                                  const uint8_t key[KEY_SIZE]) MUST_CHECK;
+/* Extend the hash of a list of envelopes, which starts as zeros.  An envelope may be empty. */
+void day_hash_breakdown(uint8_t hash[HASH_SIZE], struct slice envelope);
 
 /* The value of a record of type day.  Until the date is closed, result has only its terms. */
 struct day {
@@ -60,9 +46,10 @@ struct day {
     size_t former_count;
     struct day_former {
         uint64_t until_s;
-        struct day_terms terms; /* only the currency and the rates are set */
+        struct day_terms terms; /* only what the dues depend on is set */
     } former[DAY_FORMER_MAX];   /* the rates that HQ has replaced, oldest first */
     struct slice envelope;      /* the signed result; points into the value that was read */
+    struct slice supplement;    /* likewise */
     struct {
         char code[CODE_SIZE];
         uint8_t mark[DAY_MARK_SIZE]; /* the first bytes of the hash of the chapter's tally */

@@ -7,7 +7,7 @@
 #include <string.h>
 
 static void signed_material(const uint8_t tag[TAG_SIZE], struct slice body,
-                            uint8_t out[TAG_SIZE + 1 + ENVELOPE_SIZE_MAX])
+                            uint8_t out[TAG_SIZE + 1 + ENVELOPE_LARGE_MAX])
 {
     memcpy(out, tag, TAG_SIZE);
     out[TAG_SIZE] = ENVELOPE_VERSION;
@@ -17,7 +17,7 @@ static void signed_material(const uint8_t tag[TAG_SIZE], struct slice body,
 size_t envelope_write(const uint8_t tag[TAG_SIZE], struct slice body,
                       const struct sign_key *key, uint8_t *out, size_t out_size)
 {
-    uint8_t material[TAG_SIZE + 1 + ENVELOPE_SIZE_MAX];
+    uint8_t material[TAG_SIZE + 1 + ENVELOPE_LARGE_MAX];
     uint8_t signature[SIGNATURE_SIZE] = { 0 };
     struct mp_writer writer;
 
@@ -51,7 +51,7 @@ enum status envelope_read(struct slice bytes, size_t size_max, struct envelope *
 enum status envelope_verify(const uint8_t tag[TAG_SIZE], struct slice bytes, size_t size_max,
                             const uint8_t key[KEY_SIZE])
 {
-    uint8_t material[TAG_SIZE + 1 + ENVELOPE_SIZE_MAX];
+    uint8_t material[TAG_SIZE + 1 + ENVELOPE_LARGE_MAX];
     struct envelope envelope;
     const enum status status = envelope_read(bytes, size_max, &envelope);
 

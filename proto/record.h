@@ -31,7 +31,8 @@ enum record_type {
     RECORD_DEPARTURE = 11,
     RECORD_PRIVACY = 12,
     RECORD_REMINDER = 13,
-    RECORD_CLASSES = 14
+    RECORD_CLASSES = 14,
+    RECORD_PAYMENT = 15
 };
 
 enum tier { TIER_FEDERATION = 0, TIER_HQ = 1, TIER_CHAPTER = 2 };

@@ -192,7 +192,16 @@ void tally_record_write(struct mp_writer *writer, struct tally_record *record,
     if (key != NULL)
         memcpy(record->tally.key, key->public_key, KEY_SIZE);
 
+    const struct slice tally = slice_of(envelope, tally_sign(&record->tally, key, envelope));
+
     const size_t map = mp_map_begin(writer);
+    if (record->claimed.known) {
+        uint8_t breakdown[ENVELOPE_LARGE_MAX];
+
+        mp_write_text(writer, "breakdown");
+        mp_write_bin(writer, breakdown,
+                     breakdown_sign(&record->claimed, tally, key, breakdown));
+    }
     if (record->chapters.size != 0) {
         mp_write_text(writer, "chapters");
         mp_write_raw(writer, record->chapters);
@@ -204,7 +213,7 @@ void tally_record_write(struct mp_writer *writer, struct tally_record *record,
         mp_write_raw(writer, record->groups);
     }
     mp_write_text(writer, "tally");
-    mp_write_bin(writer, envelope, tally_sign(&record->tally, key, envelope));
+    mp_write_bin(writer, tally.data, tally.size);
     if (record->waiting != 0)
         mp_write_key_uint(writer, "waiting", record->waiting);
     mp_map_end(writer, map);
@@ -227,5 +236,20 @@ enum status tally_record_read(struct slice value, struct tally_record *out)
     (void)mp_map_get_uint(value, "waiting", &out->waiting);
     if (tally_read(out->envelope, &out->tally) != OK)
         return INVALID;
+    out->breakdown = binary_of(value, "breakdown");
+    (void)breakdown_read(out->breakdown, out->envelope, out->tally.active, &out->claimed);
     return read_detail(binary_of(value, "detail"), out);
+}
+
+struct slice tally_breakdown(const struct tally_record *record, struct breakdown *out)
+{
+    const bool is_draft = sodium_is_zero(record->tally.key, KEY_SIZE);
+
+    if (record->claimed.known &&
+        (is_draft || breakdown_verify(record->breakdown, record->tally.key) == OK)) {
+        *out = record->claimed;
+        return record->breakdown;
+    }
+    breakdown_by_kind(record->tally.active, out);
+    return SLICE_NONE;
 }

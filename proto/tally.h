@@ -7,12 +7,12 @@
 #ifndef CHAPTERD_TALLY_H
 #define CHAPTERD_TALLY_H
 
+#include "proto/breakdown.h"
 #include "proto/date.h"
 #include "proto/envelope.h"
 #include "proto/record.h"
 
 /* The figures are indexed by kind - 1, status - 1 and figures_country(). */
-#define KINDS (KIND_COUNT - 1)
 #define STATUSES (MEMBER_STATUS_COUNT - 1)
 #define COUNTRIES (1 + 26 * 26)
 
@@ -53,8 +53,11 @@ struct tally_record {
     uint8_t salt[SALT_SIZE];
     /* expired members still counted as active, in grace or awaiting confirmation */
     uint64_t waiting;
+    /* The signature has not been verified.  Take figures from tally_breakdown() instead. */
+    struct breakdown claimed;
     /* These slices point into the value that was read. */
     struct slice envelope;
+    struct slice breakdown; /* the envelope of `claimed` */
     /* in HQ's own tally, [code, ...] of the chapters taking part; else empty */
     struct slice chapters;
     struct slice groups; /* likewise, the interest groups (R23.23) */
@@ -67,5 +70,8 @@ void tally_record_write(struct mp_writer *writer, struct tally_record *record,
 /* Decode the record without verifying its signature.  Returns INVALID if it is malformed, or if
  * the detailed figures contradict the tally. */
 enum status tally_record_read(struct slice value, struct tally_record *out) MUST_CHECK;
+/* Get the breakdown that applies to a record that was read, and return its envelope.  One that
+ * is not valid is treated as missing (R23.25), and then the envelope is empty. */
+struct slice tally_breakdown(const struct tally_record *record, struct breakdown *out);
 
 #endif

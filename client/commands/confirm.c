@@ -11,6 +11,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "client/commands/days/day_classes.h"
 #include "client/commands/days/day_notes.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -200,7 +201,10 @@ bool confirm_close(struct session *session, const char *date)
                        words_plural(json_array_size(chapters) - 1, "chapter", "chapters"));
     if (!can_ask(options))
         return true;
-    day_note_expired(options, chapters);
+    day_note_without_classes(options, day);
+    for (size_t i = 0; i < json_array_size(chapters); i++)
+        day_print_class_difference(day, json_array_get(chapters, i));
+    day_note_expired(options, day, chapters);
     day_note_unknown(options, day);
     day_note_alarms(options, day);
     (void)snprintf(

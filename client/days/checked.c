@@ -4,6 +4,7 @@
 
 #include "client/output/json.h"
 #include "client/output/report.h"
+#include "proto/bill.h"
 #include "proto/date.h"
 #include "proto/tally.h"
 
@@ -36,6 +37,78 @@ static json_t *figures_of(const uint32_t active[KINDS])
                      (json_int_t)active[KIND_INDIVIDUAL - 1], "organizations",
                      (json_int_t)active[KIND_ORGANIZATION - 1], "affiliates",
                      (json_int_t)active[KIND_AFFILIATE - 1]);
+}
+
+static json_t *classes_of(const struct breakdown *breakdown)
+{
+    json_t *rows = breakdown->known ? json_array() : json_null();
+
+    for (size_t i = 0; i < breakdown->count && breakdown->known; i++) {
+        const struct breakdown_line *line = &breakdown->lines[i];
+        json_t *row = json_pack("{ss?sI}", "class", line->name[0] != '\0' ? line->name : NULL,
+                                "expired", (json_int_t)kinds_sum(line->expired));
+
+        (void)json_object_update_new(row, figures_of(line->active));
+        (void)json_array_append_new(rows, row);
+    }
+    return rows;
+}
+
+static json_t *terms_of(const struct day_terms *terms)
+{
+    const bool has_dues = terms->currency[0] != '\0';
+    struct named_rate list[RATES_MAX];
+    json_t *rates = has_dues ? json_object() : json_null();
+    json_t *no_vote = json_array();
+    const size_t count = has_dues ? terms_list_rates(terms, list) : 0;
+
+    for (size_t i = 0; i < count; i++)
+        (void)json_object_set_new(rates, list[i].name, json_integer(list[i].rate));
+    for (size_t i = 0; i < terms->no_vote.count; i++)
+        (void)json_array_append_new(no_vote, json_string(terms->no_vote.list[i].name));
+    return json_pack("{ss?sososb}", "currency", has_dues ? terms->currency : NULL, "rates",
+                     rates, "no_vote", no_vote, "paid_up", terms->paid_up);
+}
+
+/* Add the terms, the figures by class and the dues that follow from them. */
+static void add_details(const struct certificate *certificate, json_t *summary)
+{
+    const struct day_terms *terms = &certificate->result.terms;
+    struct breakdown sum = { .known = true };
+
+    for (size_t i = 0; i < certificate->result.count; i++) {
+        json_t *row = json_array_get(json_object_get(summary, "rows"), i);
+        struct breakdown breakdown;
+        struct bill bill;
+
+        (void)certificate_breakdown(certificate, i, &breakdown);
+        sum.known &= breakdown_add(&sum, &breakdown);
+        const bool is_billed = terms->currency[0] != '\0' &&
+                               bill_applies_to(certificate->tallies[i].code) &&
+                               bill_compute(terms, &breakdown, &bill);
+
+        (void)json_object_update_new(
+            row, json_pack("{soso}", "classes", classes_of(&breakdown), "amount",
+                           is_billed ? json_integer(bill.amount) : json_null()));
+    }
+    (void)json_object_update_new(summary, terms_of(terms));
+    (void)json_object_set_new(summary, "classes", classes_of(&sum));
+}
+
+bool checked_singles_out(const struct checked *checked)
+{
+    const struct certificate *certificate = &checked->certificate;
+    struct breakdown breakdown;
+
+    for (size_t i = 0; i < certificate->result.count && certificate->result.has_supplement;
+         i++) {
+        (void)certificate_breakdown(certificate, i, &breakdown);
+        for (size_t at = 0; at < breakdown.count; at++)
+            if (breakdown.lines[at].name[0] != '\0' &&
+                kinds_sum(breakdown.lines[at].active) == 1)
+                return true;
+    }
+    return false;
 }
 
 json_t *checked_summary(const struct checked *checked)
@@ -71,16 +144,21 @@ json_t *checked_summary(const struct checked *checked)
                   (json_int_t)json_array_size(signers) + (json_int_t)json_array_size(by_hq),
                   "signed_by", signers, "counted_by_hq", by_hq, "rows", rows);
     (void)json_object_update_new(summary, figures_of(result->active));
+    if (result->has_supplement)
+        add_details(certificate, summary);
     return summary;
 }
 
-enum exit_code issued_get(struct session *session, const char *date, struct issued *out)
+enum exit_code issued_get(struct session *session, const char *date, bool detailed,
+                          struct issued *out)
 {
     const struct options *options = session_options(session);
     json_auto_t *args = json_pack("{ss}", "date", date);
     const char *text;
     enum exit_code code;
 
+    if (detailed)
+        (void)json_object_set_new(args, "detailed", json_true());
     *out = (struct issued){ .bytes = malloc(CERTIFICATE_SIZE_MAX) };
     if (out->bytes == NULL) {
         report_error(options, "run the command again", "out of memory");

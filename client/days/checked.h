@@ -17,10 +17,12 @@ struct checked {
     struct certificate certificate;
 };
 
-/* Verify a certificate's signatures and sums. */
+/* Verify a certificate's signatures and sums.  `bytes` must outlive the result. */
 void checked_read(struct slice bytes, struct checked *out);
 /* Set `compared` if the local node belongs to the certificate's federation. */
 void checked_compare(const struct session *session, struct checked *checked);
+/* Check whether a detailed certificate shows a class with one member in a chapter. */
+bool checked_singles_out(const struct checked *checked);
 /* Describe a certificate, as `certificate --json` prints it. */
 json_t *checked_summary(const struct checked *checked);
 
@@ -34,7 +36,7 @@ struct issued {
 
 /* Get the certificate of a closed date, and report an error unless it is valid.  Call
  * issued_done() even after a failure. */
-enum exit_code issued_get(struct session *session, const char *date,
+enum exit_code issued_get(struct session *session, const char *date, bool detailed,
                           struct issued *out) MUST_CHECK;
 void issued_done(struct issued *issued);
 

@@ -47,12 +47,19 @@ bool electorate_read(const struct options *options, const json_t *args, struct e
 /* Count the voters in the figures of a count date or of one chapter. */
 static uint64_t voters_in(const struct electorate *electorate, const json_t *figures)
 {
+    const json_t *voters = json_object_get(figures, "voters"); /* older daemons send none */
     uint64_t count = 0;
 
     for (int kind = KIND_INDIVIDUAL; kind < KIND_COUNT; kind++)
         if (electorate->votes[kind])
-            count += (uint32_t)json_count(figures, plurals[kind]);
+            count += (uint32_t)json_count(voters != NULL ? voters : figures, plurals[kind]);
     return count;
+}
+
+bool election_omits_expired(const json_t *day, const json_t *chapter)
+{
+    return json_is_true(json_object_get(day, "paid_up")) &&
+           json_is_array(json_object_get(chapter, "classes"));
 }
 
 static const json_t *find_chapter(const json_t *day, const char *code)
@@ -155,22 +162,21 @@ static enum status sort_members(const struct electorate *electorate, struct list
     return status == NOT_FOUND ? OK : status;
 }
 
-/* Get a list with this chapter's figures for the count date. */
+/* Get the count date, and this chapter's figures for it. */
 static enum exit_code get_own_figures(struct session *session, const char *date,
-                                      json_t *out_list)
+                                      struct roll *out)
 {
     json_auto_t *args = json_pack("{ss}", "date", date);
     json_auto_t *nothing = json_object();
     json_auto_t *status = NULL;
-    json_auto_t *day = NULL;
     enum exit_code code;
 
-    if ((code = session_request(session, "days.show", args, &day)) != EXIT_OK ||
+    if ((code = session_request(session, "days.show", args, &out->day)) != EXIT_OK ||
         (code = session_request(session, "status", nothing, &status)) != EXIT_OK)
         return code;
     (void)json_array_append_new(
-        out_list, json_deep_copy(find_chapter(
-                      day, json_text(json_object_get(status, "node"), "chapter"))));
+        out->figures, json_deep_copy(find_chapter(
+                          out->day, json_text(json_object_get(status, "node"), "chapter"))));
     return EXIT_OK;
 }
 
@@ -185,7 +191,7 @@ enum exit_code roll_read(struct session *session, const char *date,
 
     *out = (struct roll){ .members.session = session, .figures = json_array() };
     if ((code = list_fetch(&all, "roll.list", args, "members", NULL)) != EXIT_OK ||
-        (code = get_own_figures(session, date, out->figures)) != EXIT_OK)
+        (code = get_own_figures(session, date, out)) != EXIT_OK)
         return code;
     code =
         report_temporary(session_options(session), sort_members(electorate, &all, belenios,
@@ -204,6 +210,7 @@ void roll_done(struct roll *roll)
 {
     list_done(&roll->members);
     json_decref(roll->figures);
+    json_decref(roll->day);
 }
 
 /* --- the quorum --------------------------------------------------------------------------- */
@@ -269,15 +276,17 @@ json_t *election_quorum(const struct electorate *electorate, const json_t *day,
 
         if (json_text(chapter, "roll")[0] == '\0')
             (void)json_array_append_new(without, json_string(json_text(chapter, "chapter")));
-        if (json_text(chapter, "counted_by")[0] != '\0')
+        if (json_text(chapter, "counted_by")[0] != '\0' &&
+            !election_omits_expired(day, chapter))
             expired += (uint32_t)json_count(chapter, "lapses_waiting");
     }
     return json_pack(
-        "{sssIsIsosIsIsO?so}", "date", json_text(day, "date"), "individuals",
+        "{sssIsIsosIsIsO?sosO?}", "date", json_text(day, "date"), "individuals",
         json_count(day, "individuals"), "quorum",
         (voters * share.numerator + share.denominator - 1) / share.denominator, "without_roll",
         without, "voters", voters, "lapses_waiting", (json_int_t)expired, "lapses_unknown",
-        json_object_get(day, "lapses_unknown"), "roll_in_doubt", rolls_in_doubt(day));
+        json_object_get(day, "lapses_unknown"), "roll_in_doubt", rolls_in_doubt(day),
+        "without_classes", json_object_get(day, "without_classes"));
 }
 
 enum exit_code election_get_day(struct session *session, const char *date, json_t **out_day)
@@ -291,6 +300,11 @@ enum exit_code election_get_day(struct session *session, const char *date, json_
     if (!json_is_true(json_object_get(day, "closed"))) {
         report_error(session_options(session), "run chapterctl days close DATE at HQ",
                      "%s is not closed yet, so its figures may still change", date);
+        return EXIT_FAILED;
+    }
+    if (json_is_null(json_object_get(day, "voters"))) {
+        report_error(session_options(session), "chapterctl wait   (then try again, or ask HQ)",
+                     "this node lacks some of the figures by class that HQ used for %s", date);
         return EXIT_FAILED;
     }
     *out_day = json_incref(day);

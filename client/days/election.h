@@ -20,6 +20,9 @@ struct electorate {
 bool electorate_read(const struct options *options, const json_t *args,
                      struct electorate *out) MUST_CHECK;
 
+/* Check whether a chapter's expired members have no vote.  Both are from "days.show". */
+bool election_omits_expired(const json_t *day, const json_t *chapter);
+
 enum reason { BALLOT, REMOVED, OTHER_KIND, NO_ADDRESS, SHARED_MAILBOX, REASON_COUNT };
 
 /* The places on a roll, grouped by the reason why they get no ballot. */
@@ -30,6 +33,7 @@ struct ballots {
 
 struct roll {
     struct list members; /* as in "roll.list", but only the kinds that the user chose */
+    json_t *day;         /* from "days.show" */
     json_t *figures;     /* a list with this chapter's figures, as in "days.show" */
     struct ballots ballots;
     uint64_t voters; /* as the quorum counts them */

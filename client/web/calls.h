@@ -25,7 +25,7 @@
     X("classes.set", "fields", true)                                                           \
     X("counts", "by", false)                                                                   \
     X("days.close", "date without", true)                                                      \
-    X("days.declare", "date purpose currency rates", true)                                     \
+    X("days.declare", "date purpose currency rates paid_up due payment", true)                 \
     X("days.list", "", false)                                                                  \
     X("days.show", "date", false)                                                              \
     X("days.withdraw", "date", true)                                                           \

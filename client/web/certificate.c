@@ -5,12 +5,15 @@
 #include "client/days/checked.h"
 #include "client/output/json.h"
 
-/* {date} -> the keys of `certificate --json`, and {file: the verified bytes in base64} */
+/* {date, detailed} -> the keys of `certificate --json`, and {file: the verified bytes in
+ * base64, singles_out} */
 void endpoint_certificate(const struct visitor *visitor, struct reply *reply, json_t *args,
                           struct http_answer *out)
 {
     CLEANUP(issued_done) struct issued issued = { .bytes = NULL };
-    const enum exit_code code = issued_get(reply->session, json_text(args, "date"), &issued);
+    const enum exit_code code =
+        issued_get(reply->session, json_text(args, "date"),
+                   json_is_true(json_object_get(args, "detailed")), &issued);
     json_t *summary;
 
     (void)visitor;
@@ -21,5 +24,7 @@ void endpoint_certificate(const struct visitor *visitor, struct reply *reply, js
     checked_compare(reply->session, &issued.checked);
     summary = checked_summary(&issued.checked);
     (void)json_object_set(summary, "file", json_object_get(issued.reply, "certificate"));
+    (void)json_object_set_new(summary, "singles_out",
+                              json_boolean(checked_singles_out(&issued.checked)));
     reply_json(out, 200, summary);
 }

@@ -25,11 +25,14 @@
     X("days.list", control_days_list, 0, 0, SHOWS)                                             \
     X("days.show", control_days_show, TAKES(date) | TAKES(deep), TAKES(date), SHOWS)           \
     X("days.declare", control_days_declare,                                                    \
-      TAKES(currency) | TAKES(date) | TAKES(purpose) | TAKES(rates), TAKES(date), WRITES)      \
+      TAKES(currency) | TAKES(date) | TAKES(due) | TAKES(paid_up) | TAKES(payment) |           \
+          TAKES(purpose) | TAKES(rates),                                                       \
+      TAKES(date), WRITES)                                                                     \
     X("days.withdraw", control_days_withdraw, TAKES(date), TAKES(date), WRITES)                \
     X("days.open", control_days_open, TAKES(date), TAKES(date), ACTS)                          \
     X("days.close", control_days_close, TAKES(date) | TAKES(without), TAKES(date), WRITES)     \
-    X("days.certificate", control_days_certificate, TAKES(date), TAKES(date), SHOWS)           \
+    X("days.certificate", control_days_certificate, TAKES(date) | TAKES(detailed),             \
+      TAKES(date), SHOWS)                                                                      \
     X("dues", control_dues, TAKES(chapter) | TAKES(date), TAKES(date), READS)                  \
     X("dues.estimate", control_dues_estimate, TAKES(chapter) | TAKES(date), TAKES(date),       \
       READS)                                                                                   \

@@ -63,6 +63,8 @@ enum argument_form {
     X(days, FORM_UINT)                                                                         \
     X(date, FORM_DATE)                                                                         \
     X(deep, FORM_BOOL)                                                                         \
+    X(detailed, FORM_BOOL)                                                                     \
+    X(due, FORM_DATE)                                                                          \
     X(email, FORM_TEXT)                                                                        \
     X(ends, FORM_TEXT)                                                                         \
     X(every_s, FORM_UINT)                                                                      \
@@ -97,6 +99,8 @@ enum argument_form {
     X(order, FORM_LIST)                                                                        \
     X(outcome, FORM_TEXT)                                                                      \
     X(paid, FORM_DATE)                                                                         \
+    X(paid_up, FORM_BOOL)                                                                      \
+    X(payment, FORM_TEXT)                                                                      \
     X(plan, FORM_UINT)                                                                         \
     X(position, FORM_TEXT)                                                                     \
     X(private, FORM_BOOL)                                                                      \

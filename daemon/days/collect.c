@@ -4,8 +4,8 @@
  * Tallies are looked up by id.  So it does not matter whether they arrived in an event or a
  * snapshot, or before or after HQ opened the count date. */
 #include "daemon/days/collect.h"
+#include "daemon/days/by_class.h"
 #include "daemon/days/compare.h"
-#include "daemon/days/expired.h"
 #include "daemon/days/ledger.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/calendar.h"
@@ -139,9 +139,14 @@ static enum status count_at_hq(struct node *node, const char *code, int32_t date
     if ((status = compare_count(node, feed, date, &entry.record)) != OK)
         return status;
     /* A damaged row must not fail the turn, because the event loop has to repair it. */
-    status = expired_count(node, feed, date, work, &entry.record.waiting);
+    status = by_class_count(node, feed, date, &entry.record.claimed);
     if (status != OK && status != STORE_DAMAGED)
         return status;
+    for (size_t i = 0; i < entry.record.claimed.count && status == OK; i++)
+        entry.record.waiting += kinds_sum(entry.record.claimed.lines[i].expired);
+    for (int kind = 0; kind < KINDS; kind++)
+        for (int state = 0; state < STATUSES; state++)
+            *work += entry.record.figures.by_status[kind][state];
     entry.record.tally.at = clock_wall_s();
     mp_writer_init(&writer, value, sizeof value);
     tally_record_write(&writer, &entry.record, NULL);

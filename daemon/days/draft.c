@@ -3,6 +3,7 @@
  *
  *   "draft.2027-07-01" -> the tally's record without a signature */
 #include "daemon/days/draft.h"
+#include "daemon/days/by_class.h"
 #include "daemon/days/compare.h"
 #include "daemon/days/early.h"
 #include "daemon/days/ledger.h"
@@ -161,6 +162,10 @@ enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64
         (status = compare_count(node, node->feeds->own, date, &record)) != OK ||
         (status = find_moment(node, &record.tally)) != OK)
         return status;
+    /* A damaged row must not fail the turn, because the event loop has to repair it. */
+    status = by_class_count(node, node->feeds->own, date, &record.claimed);
+    if (status != OK && status != STORE_DAMAGED)
+        return status;
     if (record.tally.at > at_most_s)
         record.tally.at = at_most_s;
     if (clock_is_before(date))
@@ -217,6 +222,21 @@ static enum status add_codes(struct node *node, struct tally_record *record)
     return OK;
 }
 
+/* R23.19.  Only now is it certain that this node knows who may vote: it may have been offline
+ * from before HQ declared that until after the count. */
+static enum status leave_voters(struct node *node, const struct tally_record *record)
+{
+    struct ledger_day held;
+    enum status status;
+
+    if (!record->tally.has_roll)
+        return OK;
+    if ((status = ledger_get_day(node, record->tally.date, &held)) != OK)
+        return status;
+    return turn_write(node) == NULL ? node->turn->error
+                                    : rolls_leave_voters(node, record, &held.day.result.terms);
+}
+
 enum status draft_sign(struct node *node, int32_t date)
 {
     const char *code = node->self->code;
@@ -246,6 +266,7 @@ enum status draft_sign(struct node *node, int32_t date)
     tally_record_write(&writer, &record, &node->self->identity.sign);
     if ((status = writer.status) != OK ||
         (status = publish_make_room(node, 1, writer.size)) != OK ||
+        (status = leave_voters(node, &record)) != OK ||
         (status = publish_put(node, RECORD_TALLY, code, date, mp_writer_bytes(&writer))) !=
             OK ||
         (status = batch_seal(node)) != OK)

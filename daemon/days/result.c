@@ -19,11 +19,20 @@
 
 #include "proto/certificate.h"
 
-#define RATES_SIZE 48 /* one set of rates, with its key or its time */
-#define RESULT_SIZE(count)                                                                     \
-    (ENVELOPE_SIZE_MAX + 128 + (1 + DAY_FORMER_MAX) * RATES_SIZE +                             \
-     (count) * (CODE_SIZE + DAY_MARK_SIZE + 3))
-_Static_assert(RESULT_SIZE(ORIGINS_MAX) <= RECORD_SIZE_MAX, "a result is one record");
+/* The most that a day record needs for its terms, and for each tally. */
+#define TERMS_SIZE (ENVELOPE_SIZE_MAX + 128 + 2 * RATES_MAX * (CLASS_NAME_SIZE + 10))
+#define TALLY_SIZE (CODE_SIZE + DAY_MARK_SIZE + 3)
+_Static_assert(TERMS_SIZE + 128 + ORIGINS_MAX * TALLY_SIZE <= RECORD_SIZE_MAX,
+               "a result without former rates is one record");
+
+static size_t size_of(const struct day *day)
+{
+    size_t size = TERMS_SIZE + day->result.count * TALLY_SIZE;
+
+    for (size_t i = 0; i < day->former_count; i++)
+        size += (2 + KINDS + day->former[i].terms.class_rate_count) * (CLASS_NAME_SIZE + 10);
+    return size;
+}
 
 static enum status put_day(struct node *node, const struct day *day)
 {
@@ -43,7 +52,7 @@ static enum status put_day(struct node *node, const struct day *day)
 
 enum status result_declare(struct node *node, const struct day *day)
 {
-    const enum status status = publish_make_room(node, 1, RESULT_SIZE(0));
+    const enum status status = publish_make_room(node, 1, size_of(day));
 
     if (status == TOO_LARGE)
         return status;
@@ -59,7 +68,7 @@ static enum status get_tally(struct node *node, const struct day *day, size_t in
 
 static enum status make_room(struct node *node, const struct day *day, const bool *without)
 {
-    size_t bytes = RESULT_SIZE(day->result.count);
+    size_t bytes = size_of(day);
     size_t records = 1;
     uint64_t members = 0;
 
@@ -84,6 +93,7 @@ static enum status take_tally(struct node *node, struct day *day, size_t index, 
     uint8_t value[RECORD_SIZE_MAX];
     uint8_t hash[HASH_SIZE];
     struct ledger_entry entry;
+    struct breakdown breakdown;
     struct mp_writer writer;
     enum status status = get_tally(node, day, index, by_hq, &entry);
 
@@ -99,6 +109,7 @@ static enum status take_tally(struct node *node, struct day *day, size_t index, 
     crypto_hash_sha256(hash, entry.record.envelope.data, entry.record.envelope.size);
     crypto_hash_sha256_update(list, hash, sizeof hash);
     memcpy(day->tallies[index].mark, hash, DAY_MARK_SIZE);
+    day_hash_breakdown(day->result.breakdowns, tally_breakdown(&entry.record, &breakdown));
     for (int kind = 0; kind < KINDS; kind++)
         day->result.active[kind] += entry.record.tally.active[kind];
     return OK;
@@ -119,7 +130,11 @@ enum status result_close(struct node *node, struct day *day, const bool *without
     memcpy(result->federation, node->self->federation, HASH_SIZE);
     result->epoch = feeds_own_mark(node)->epoch;
     result->seq = feeds_own_mark(node)->seq;
+    result->has_supplement = true;
     day->closed = true;
+    /* With hundreds of chapters and many classes, the former rates may not all fit. */
+    while (day->former_count > 0 && size_of(day) + 128 > RECORD_SIZE_MAX)
+        day->former_count--;
     return turn_check(node, status == OK ? put_day(node, day) : status);
 }
 
@@ -151,6 +166,36 @@ enum status result_write_certificate(struct node *node, const struct day *day,
         if (status != OK)
             return status;
         mp_write_bin(writer, entry.record.envelope.data, entry.record.envelope.size);
+    }
+    return writer->status;
+}
+
+/* R23.29 */
+enum status result_write_detailed(struct node *node, const struct day *day,
+                                  struct mp_writer *writer, const char **out_lacking)
+{
+    CLEANUP(mp_writer_done) struct mp_writer ordinary = { 0 };
+    enum status status;
+
+    mp_writer_init_heap(&ordinary, CERTIFICATE_SIZE_MAX);
+    if ((status = result_write_certificate(node, day, &ordinary, out_lacking)) != OK)
+        return status;
+    mp_write_array(writer, 4);
+    mp_write_uint(writer, CERTIFICATE_DETAILED_VERSION);
+    mp_write_bin(writer, ordinary.data, ordinary.size);
+    mp_write_bin(writer, day->supplement.data, day->supplement.size);
+    mp_write_array(writer, day->result.count);
+    for (size_t i = 0; i < day->result.count; i++) {
+        struct ledger_entry entry;
+        struct breakdown breakdown;
+        enum ledger_slot slot;
+
+        if ((status = ledger_get_counting(node, day, i, &entry, &slot)) != OK)
+            return status;
+        const struct slice envelope = tally_breakdown(&entry.record, &breakdown);
+
+        mp_write_bin(writer, envelope.size != 0 ? (const void *)envelope.data : "",
+                     envelope.size);
     }
     return writer->status;
 }

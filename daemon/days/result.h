@@ -25,5 +25,9 @@ enum status result_close(struct node *node, struct day *day, const bool *without
 enum status result_write_certificate(struct node *node, const struct day *day,
                                      struct mp_writer *writer,
                                      const char **out_lacking) MUST_CHECK;
+/* The same for the detailed certificate.  The date must have a supplement. */
+enum status result_write_detailed(struct node *node, const struct day *day,
+                                  struct mp_writer *writer,
+                                  const char **out_lacking) MUST_CHECK;
 
 #endif

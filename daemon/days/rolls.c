@@ -3,6 +3,7 @@
  *
  *   "roll.2027-07-01.00000003" -> root of the fourth block (32) || its places (49 each) */
 #include "daemon/days/rolls.h"
+#include "daemon/days/by_class.h"
 #include "daemon/io/store.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
@@ -19,6 +20,11 @@
 #include <string.h>
 
 #define BLANK_BLOCKS 4 /* blocks that one turn checks for erased members */
+/* The parts of roll_place.kind.  The class is 0 for none, or 1 + its index in classes_in(). */
+#define PLACE_KIND 3u
+#define PLACE_EXPIRED 4u
+#define PLACE_CLASS_SHIFT 3
+#define ID_WITHOUT_VOTE 0xff
 
 _Static_assert(sizeof(struct roll_place) == 49 &&
                    offsetof(struct roll_block, places) == HASH_SIZE,
@@ -76,12 +82,22 @@ enum status rolls_next_date(struct store_txn *txn, int32_t after, int32_t *out_d
                : STORE_DAMAGED;
 }
 
+enum member_kind roll_place_kind(const struct roll_place *place)
+{
+    return (enum member_kind)(place->kind & PLACE_KIND);
+}
+
+bool roll_place_lacks_vote(const struct roll_place *place)
+{
+    return place->kind == KIND_NONE && place->id[0] == ID_WITHOUT_VOTE;
+}
+
 static void leaf_of(const struct roll_place *place, uint8_t out[HASH_SIZE])
 {
     if (place->kind == KIND_NONE)
         memcpy(out, place->token, HASH_SIZE);
     else
-        roll_leaf((enum member_kind)place->kind, place->token, out);
+        roll_leaf(roll_place_kind(place), place->token, out);
 }
 
 static size_t blocks_of(uint64_t size)
@@ -171,36 +187,56 @@ static int compare_leaves(const void *a, const void *b)
     return memcmp(a, b, HASH_SIZE);
 }
 
-static enum status draw(struct node *node, struct drawn *list, size_t size)
+/* List the classes by which the members were counted. */
+static void classes_in(const struct tally_record *record, struct classes *out)
 {
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    struct member_facts facts;
-    struct change change;
-    size_t count = 0;
-    enum status status = store_cursor_open(
-        &node->turn->txn, feeds_own(node)->stored.tier[TIER_FEDERATION].generation,
-        TIERS_FEDERATION, 0, &cursor);
+    *out = (struct classes){ .count = 0 };
+    for (size_t i = 0; i < record->claimed.count; i++)
+        if (record->claimed.lines[i].name[0] != '\0')
+            memcpy(out->list[out->count++].name, record->claimed.lines[i].name,
+                   CLASS_NAME_SIZE);
+}
 
-    while (status == OK && (status = store_cursor_next(&cursor, &change)) == OK) {
-        struct roll_place *place = &list[count].place;
+struct drawing {
+    struct classes classes;
+    bool by_class; /* the tally has a breakdown, without which every member votes */
+    struct drawn *list;
+    size_t count, size;
+};
 
-        member_facts_of(change.value[TIER_FEDERATION], &facts);
-        if (change.type != RECORD_MEMBER || facts.kind == KIND_NONE ||
-            facts.status != MEMBER_ACTIVE)
-            continue;
-        if (count == size)
-            return STORE_DAMAGED;
-        place->kind = (uint8_t)facts.kind;
-        memcpy(place->id, change.id, ID_SIZE);
-        randombytes_buf(place->token, ROLL_TOKEN_SIZE);
-        leaf_of(place, list[count++].leaf);
-    }
-    if (status != NOT_FOUND)
+static enum status draw_place(void *context, const struct counted_member *member)
+{
+    struct drawing *drawing = context;
+    struct drawn *drawn = &drawing->list[drawing->count];
+    const size_t class_number =
+        member->member_class == NULL
+            ? 0
+            : 1 + (size_t)(member->member_class - drawing->classes.list);
+
+    if (drawing->count++ == drawing->size)
+        return STORE_DAMAGED;
+    drawn->place.kind = (uint8_t)(member->kind | class_number << PLACE_CLASS_SHIFT |
+                                  (member->expired && drawing->by_class ? PLACE_EXPIRED : 0));
+    memcpy(drawn->place.id, member->id, ID_SIZE);
+    randombytes_buf(drawn->place.token, ROLL_TOKEN_SIZE);
+    leaf_of(&drawn->place, drawn->leaf);
+    return OK;
+}
+
+static enum status draw(struct node *node, const struct tally_record *record,
+                        struct drawn *list, size_t size)
+{
+    struct drawing drawing = { .by_class = record->claimed.known, .list = list, .size = size };
+    enum status status;
+
+    classes_in(record, &drawing.classes);
+    if ((status = by_class_walk(node, node->feeds->own, record->tally.date, &drawing.classes,
+                                draw_place, &drawing)) != OK)
         return status;
     /* Sort by leaf.  All nodes see the order of the feed, so a number in that order would
      * identify the member. */
-    qsort(list, count, sizeof *list, compare_leaves);
-    return count == size ? OK : STORE_DAMAGED;
+    qsort(list, drawing.count, sizeof *list, compare_leaves);
+    return drawing.count == size ? OK : STORE_DAMAGED;
 }
 
 static enum status put_blocks(struct node *node, int32_t date, const struct drawn *list,
@@ -236,7 +272,7 @@ enum status rolls_freeze(struct node *node, struct tally_record *record)
         size += record->figures.by_status[kind][MEMBER_ACTIVE - 1];
     list = calloc(size + 1, sizeof *list);
     roots = calloc(blocks_of(size) + 1, sizeof *roots);
-    if (list != NULL && roots != NULL && (status = draw(node, list, size)) == OK &&
+    if (list != NULL && roots != NULL && (status = draw(node, record, list, size)) == OK &&
         (status = put_blocks(node, record->tally.date, list, size, roots)) == OK) {
         roll_fold(roots, blocks_of(size), 0, NULL);
         memcpy(record->tally.roll, roots[0], HASH_SIZE);
@@ -244,6 +280,43 @@ enum status rolls_freeze(struct node *node, struct tally_record *record)
     free(list);
     free(roots);
     return status;
+}
+
+static void settle_place(const struct day_terms *terms, const struct classes *classes,
+                         struct roll_place *place)
+{
+    const size_t class_number = place->kind >> PLACE_CLASS_SHIFT;
+    const bool has_class = class_number != 0 && class_number <= classes->count;
+    struct roll_place blank = { .kind = KIND_NONE };
+
+    if (place->kind == KIND_NONE ||
+        breakdown_may_vote(terms, has_class ? classes->list[class_number - 1].name : "",
+                           (place->kind & PLACE_EXPIRED) != 0)) {
+        place->kind = (uint8_t)roll_place_kind(place);
+        return;
+    }
+    memset(blank.id, ID_WITHOUT_VOTE, ID_SIZE);
+    leaf_of(place, blank.token);
+    *place = blank;
+}
+
+enum status rolls_leave_voters(struct node *node, const struct tally_record *record,
+                               const struct day_terms *terms)
+{
+    char name[META_NAME_SIZE];
+    struct roll_block block;
+    struct classes classes;
+    enum status status = OK;
+
+    classes_in(record, &classes);
+    for (size_t index = 0;
+         status == OK && (status = rolls_get_block(node, terms->date, index, &block)) == OK;
+         index++) {
+        for (size_t i = 0; i < block.count; i++)
+            settle_place(terms, &classes, &block.places[i]);
+        status = put_block(node, name_of(terms->date, index, name), &block);
+    }
+    return status == NOT_FOUND ? OK : status;
 }
 
 /* --- proving ------------------------------------------------------------------------------ */
@@ -261,7 +334,7 @@ static void begin_line(const struct roll_block *block, size_t index, const uint8
     if (at == block->count)
         return;
     out->number = (uint32_t)(index * ROLL_BLOCK + at + 1);
-    out->kind = (enum member_kind)block->places[at].kind;
+    out->kind = roll_place_kind(&block->places[at]);
     memcpy(out->token, block->places[at].token, ROLL_TOKEN_SIZE);
     for (size_t i = 0; i < block->count; i++)
         leaf_of(&block->places[i], leaves[i]);

@@ -18,7 +18,10 @@ struct store_txn;
 
 /* One member on the roll, in the stored layout. */
 struct roll_place {
-    uint8_t kind; /* KIND_NONE if erased; then `id` is zeros and `token` is the leaf */
+    /* Read this with roll_place_kind().  Until the tally is signed, the upper bits describe the
+     * member's class and expiry.  If it is KIND_NONE, `token` is the leaf, and `id` is zeros
+     * for an erased member and all ones for a member without a vote. */
+    uint8_t kind;
     uint8_t id[ID_SIZE];
     uint8_t token[ROLL_TOKEN_SIZE];
 };
@@ -32,6 +35,11 @@ struct roll_block {
 /* Create a random token for each active member just counted, and put the roll's root in the
  * tally. */
 enum status rolls_freeze(struct node *node, struct tally_record *record) MUST_CHECK;
+/* Drop the tokens of the members who may not vote.  The root stays the same. */
+enum status rolls_leave_voters(struct node *node, const struct tally_record *record,
+                               const struct day_terms *terms) MUST_CHECK;
+enum member_kind roll_place_kind(const struct roll_place *place);
+bool roll_place_lacks_vote(const struct roll_place *place);
 /* Read one block.  Returns NOT_FOUND after the last one. */
 enum status rolls_get_block(struct node *node, int32_t date, size_t index,
                             struct roll_block *out) MUST_CHECK;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_fuzz.c - any bytes as a tally, a day, a certificate, and the inside of a roll's line. */
+#include "proto/bill.h"
 #include "proto/certificate.h"
 #include "proto/roll.h"
 #include "tests/fuzz/fuzz.h"
@@ -30,12 +31,20 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     static struct certificate certificate;
     static struct tally_record record;
     static struct day day;
+    struct breakdown members;
+    struct bill bill;
     const struct slice bytes = slice_of(data, size);
 
-    if (tally_record_read(bytes, &record) == OK)
+    if (tally_record_read(bytes, &record) == OK) {
         ASSERT(record.tally.active[0] == record.figures.by_status[0][MEMBER_ACTIVE - 1]);
-    if (day_read(bytes, &day) == OK && day_dues_fit(&day.result.terms, day.result.active))
-        ASSERT(day_dues(&day.result.terms, day.result.active) <= DAY_DUES_MAX);
+        ASSERT(bill_compute(&(struct day_terms){ .paid_up = true }, &record.claimed, &bill));
+        ASSERT(kinds_sum(bill.billed) + bill.not_billed == kinds_sum(record.tally.active));
+    }
+    if (day_read(bytes, &day) == OK) {
+        breakdown_by_kind(day.result.active, &members);
+        ASSERT(!bill_compute(&day.result.terms, &members, &bill) ||
+               bill.amount <= DAY_DUES_MAX);
+    }
     if (certificate_check(bytes, &certificate) ==
         NULL) /* nobody but the example's keys signs */
         ASSERT(kinds_sum(certificate.result.active) == 9);

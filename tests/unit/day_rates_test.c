@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "proto/bill.h"
 #include "proto/currency.h"
 #include "tests/unit/day_samples.h"
 
@@ -36,7 +37,10 @@ static void test_currencies(void **state)
 
 static void test_an_unknown_currency_is_read(void **state)
 {
-    const struct day day = { .result.terms = { SAMPLE_DATE, FOR_DUES, "YEN", { 900 } } };
+    const struct day day = { .result.terms = { .date = SAMPLE_DATE,
+                                               .purpose = FOR_DUES,
+                                               .currency = "YEN",
+                                               .rates = { 900 } } };
 
     (void)state;
     assert_int_equal(day_read(write_day(&day), &read_back), OK);
@@ -85,16 +89,23 @@ static void test_dues_never_overflow(void **state)
 {
     const struct day_terms terms = { .rates = { DAY_RATE_MAX, -DAY_RATE_MAX, 0 } };
 
+    struct breakdown members;
+    struct bill bill;
+
     (void)state;
-    assert_true(day_dues_fit(&terms, (uint32_t[]){ 7, 2, UINT32_MAX }));
-    assert_int_equal(day_dues(&terms, (uint32_t[]){ 7, 2, UINT32_MAX }), 5 * DAY_RATE_MAX);
-    assert_false(day_dues_fit(&terms, (uint32_t[]){ 5, 5, 0 }));
-    assert_false(day_dues_fit(&terms, (uint32_t[]){ UINT32_MAX, 0, 0 }));
+    breakdown_by_kind((uint32_t[]){ 7, 2, UINT32_MAX }, &members);
+    assert_true(bill_compute(&terms, &members, &bill));
+    assert_int_equal(bill.amount, 5 * DAY_RATE_MAX);
+    breakdown_by_kind((uint32_t[]){ 5, 5, 0 }, &members);
+    assert_false(bill_compute(&terms, &members, &bill));
+    breakdown_by_kind((uint32_t[]){ UINT32_MAX, 0, 0 }, &members);
+    assert_false(bill_compute(&terms, &members, &bill));
 }
 
 static void test_the_first_and_the_latest_rates_are_kept(void **state)
 {
-    struct day day = { .result.terms = { SAMPLE_DATE, FOR_DUES, "EUR", { 0 } } };
+    struct day day = { .result.terms = {
+                           .date = SAMPLE_DATE, .purpose = FOR_DUES, .currency = "EUR" } };
 
     (void)state;
     for (int change = 1; change <= 20; change++) {

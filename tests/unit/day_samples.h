@@ -6,6 +6,7 @@
 #ifndef CHAPTERD_UNIT_DAY_SAMPLES_H
 #define CHAPTERD_UNIT_DAY_SAMPLES_H
 
+#include "proto/bill.h"
 #include "proto/certificate.h"
 #include "proto/roll.h"
 #include "proto/succession.h"
@@ -21,6 +22,8 @@ struct sample_day {
     struct succession succession;
     struct tally_record records[SAMPLE_TALLIES];
     struct day day;
+    /* as sample_day_write_certificate() signed them */
+    struct slice breakdowns[SAMPLE_TALLIES], supplement;
 };
 
 /* The line at index of a roll of so many individuals, and its root. */
@@ -54,10 +57,10 @@ static inline void sample_day_init(struct sample_day *out)
                              .keys = { &sample->fr, &sample->hq, &out->next },
                              .succession = { .code = "hq", .until_epoch = 1, .until_seq = 6 },
                              .day = { .closed = true,
-                                      .result = { .terms = { SAMPLE_DATE,
-                                                             FOR_ELECTION,
-                                                             "EUR",
-                                                             { 1250, 30000, -500 } },
+                                      .result = { .terms = { .date = SAMPLE_DATE,
+                                                             .purpose = FOR_ELECTION,
+                                                             .currency = "EUR",
+                                                             .rates = { 1250, 30000, -500 } },
                                                   .epoch = 1,
                                                   .seq = 7,
                                                   .active = { 9 },
@@ -94,25 +97,43 @@ static inline void sample_day_init(struct sample_day *out)
     }
 }
 
+/* Make one of fr's members a student, and let another have expired.  lu signs no breakdown. */
+static inline void sample_day_add_classes(struct sample_day *made)
+{
+    struct day_terms *terms = &made->day.result.terms;
+
+    made->records[0].claimed =
+        (struct breakdown){ true, 2, { { "", { 2 }, { 1 } }, { "student", { 1 }, { 0 } } } };
+    made->records[1].claimed = (struct breakdown){ true, 1, { { "", { 3 }, { 0 } } } };
+    made->day.result.has_supplement = true;
+    terms->paid_up = true;
+    ASSERT(terms_set_rate(terms, slice_of_text("student"), &(int64_t){ 400 }) &&
+           classes_set(&terms->no_vote, slice_of_text("student"), false));
+}
+
 /* Gives day its list and marks, too. */
 static inline void sample_day_write_certificate(struct sample_day *made, struct mp_writer *out)
 {
     static struct tally_record read[SAMPLE_TALLIES];
-    uint8_t values[SAMPLE_TALLIES + 1][1024];
+    static uint8_t values[SAMPLE_TALLIES + 1][1024];
     uint8_t hashes[SAMPLE_TALLIES][HASH_SIZE];
     struct signed_succession succession;
     struct mp_writer writer;
 
+    memset(made->day.result.breakdowns, 0, HASH_SIZE);
     for (size_t i = 0; i < SAMPLE_TALLIES; i++) {
         mp_writer_init(&writer, values[i], sizeof values[i]);
         tally_record_write(&writer, &made->records[i], made->keys[i]);
         ASSERT(tally_record_read(mp_writer_bytes(&writer), &read[i]) == OK);
         crypto_hash_sha256(hashes[i], read[i].envelope.data, read[i].envelope.size);
         memcpy(made->day.tallies[i].mark, hashes[i], DAY_MARK_SIZE);
+        made->breakdowns[i] = read[i].breakdown;
+        day_hash_breakdown(made->day.result.breakdowns, read[i].breakdown);
     }
     crypto_hash_sha256(made->day.result.list, (const uint8_t *)hashes, sizeof hashes);
     mp_writer_init(&writer, values[SAMPLE_TALLIES], sizeof values[0]);
     day_write(&writer, &made->day, &made->next);
+    made->supplement = mp_map_get(mp_writer_bytes(&writer), "supplement");
     succession_sign(&made->succession, made->succeeded_by, &made->next, &succession);
 
     mp_write_array(out, 5);
@@ -124,6 +145,23 @@ static inline void sample_day_write_certificate(struct sample_day *made, struct 
     mp_write_array(out, SAMPLE_TALLIES);
     for (size_t i = 0; i < SAMPLE_TALLIES; i++)
         mp_write_bin(out, read[i].envelope.data, read[i].envelope.size);
+}
+
+static inline void sample_day_write_detailed(struct sample_day *made, struct mp_writer *out)
+{
+    uint8_t ordinary[2048];
+    struct mp_writer writer;
+
+    mp_writer_init(&writer, ordinary, sizeof ordinary);
+    sample_day_write_certificate(made, &writer);
+    mp_write_array(out, 4);
+    mp_write_uint(out, CERTIFICATE_DETAILED_VERSION);
+    mp_write_bin(out, ordinary, writer.size);
+    mp_write_raw(out, made->supplement);
+    mp_write_array(out, SAMPLE_TALLIES);
+    for (size_t i = 0; i < SAMPLE_TALLIES; i++)
+        mp_write_bin(out, made->breakdowns[i].size != 0 ? made->breakdowns[i].data : ordinary,
+                     made->breakdowns[i].size);
 }
 
 #endif

@@ -103,11 +103,58 @@ static inline void make_day(struct vector *vector)
 
 static inline void check_day(const struct vector *vector)
 {
+    struct breakdown members;
+    struct bill bill;
     struct day day;
 
     assert_int_equal(day_read(vector_bytes(vector), &day), OK);
-    assert_int_equal(day_dues(&day.result.terms, day.result.active), 9 * 1250);
+    breakdown_by_kind(day.result.active, &members);
+    assert_true(bill_compute(&day.result.terms, &members, &bill));
+    assert_int_equal(bill.amount, 9 * 1250);
     assert_string_equal(day_purpose_name(day.result.terms.purpose), "election");
+}
+
+static inline void make_tally_classes(struct vector *vector)
+{
+    struct mp_writer writer;
+
+    sample_day_init(&vector_day);
+    sample_day_add_classes(&vector_day);
+    begin_bytes(vector, &writer);
+    tally_record_write(&writer, &vector_day.records[0], vector_day.keys[0]);
+    end_bytes(vector, &writer);
+}
+
+static inline void check_tally_classes(const struct vector *vector)
+{
+    struct tally_record record;
+    struct breakdown breakdown;
+
+    assert_int_equal(tally_record_read(vector_bytes(vector), &record), OK);
+    assert_int_not_equal(tally_breakdown(&record, &breakdown).size, 0);
+    assert_string_equal(breakdown.lines[1].name, "student");
+}
+
+static inline void make_day_classes(struct vector *vector)
+{
+    struct mp_writer writer;
+
+    sample_day_init(&vector_day);
+    sample_day_add_classes(&vector_day);
+    begin_bytes(vector, &writer);
+    sample_day_write_certificate(&vector_day, &writer);
+    begin_bytes(vector, &writer);
+    day_write(&writer, &vector_day.day, &vector_day.next);
+    end_bytes(vector, &writer);
+}
+
+static inline void check_day_classes(const struct vector *vector)
+{
+    struct day day;
+
+    assert_int_equal(day_read(vector_bytes(vector), &day), OK);
+    assert_true(day.result.terms.paid_up);
+    assert_int_equal(terms_class_rate(&day.result.terms, "student")->rate, 400);
 }
 
 static inline void make_roll_line(struct vector *vector)

@@ -298,6 +298,16 @@ FORM("day", "day",
      "# That day in HQ's feed, closed.  certificate.hex shows the result's parts.", make_day,
      check_day, LABELS("day record"))
 
+FORM("tally-classes", "day",
+     "# fr's tally with a breakdown: one student, and two others, of whom one has expired.",
+     make_tally_classes, check_tally_classes, LABELS("tally record"))
+
+FORM("day-classes", "day",
+     "# That day with a supplement: students pay 4.00 and have no vote, and only paid-up "
+     "members\n"
+     "# count.  lu has no breakdown.",
+     make_day_classes, check_day_classes, LABELS("day record"))
+
 FORM("certificate", "day",
      "# The certificate of that day.  HQ changed its key after it opened it, and counted lu "
      "itself.",

@@ -3,6 +3,8 @@
  * `certificate`, which checks one. */
 #include "client/commands/days/certificate.h"
 #include "client/commands/command.h"
+#include "client/commands/days/day_classes.h"
+#include "client/commands/days/day_notes.h"
 #include "client/commands/new_file.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -13,7 +15,6 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -41,8 +42,8 @@ static bool read_fingerprint(const char *text, char out[2 * HASH_SIZE + 1])
  * end. */
 static bool check_path(const char *path, struct checked *out)
 {
-    uint8_t *bytes = malloc(CERTIFICATE_SIZE_MAX);
-    FILE *file = bytes != NULL ? fopen(path, "rbe") : NULL;
+    static uint8_t bytes[CERTIFICATE_SIZE_MAX];
+    FILE *file = fopen(path, "rbe");
     const size_t size = file != NULL ? fread(bytes, 1, CERTIFICATE_SIZE_MAX, file) : 0;
     const bool good = file != NULL && !ferror(file);
 
@@ -50,7 +51,6 @@ static bool check_path(const char *path, struct checked *out)
         checked_read(slice_of(bytes, size), out);
     if (file != NULL)
         (void)fclose(file);
-    free(bytes);
     return good;
 }
 
@@ -114,6 +114,34 @@ static void print_sentence(const json_t *summary)
         json_plural(summary, "chapters", "chapter", "chapters"), codes);
 }
 
+static enum exit_code print_details(const struct options *options, const json_t *summary)
+{
+    char rates[DAY_RATES_TEXT_SIZE];
+
+    if (json_text(summary, "currency")[0] != '\0')
+        print_line("%s", day_rates_text(summary, rates));
+    day_note_no_vote(options, summary);
+    return day_print_classes(options, summary);
+}
+
+/* Give each row the text "dues".  Returns false if the certificate has no dues. */
+static bool add_dues(const json_t *summary)
+{
+    const char *currency = json_text(summary, "currency");
+    const json_t *rows = json_object_get(summary, "rows");
+    char text[MONEY_TEXT_SIZE];
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        json_t *row = json_array_get(rows, i);
+
+        if (json_is_integer(json_object_get(row, "amount")))
+            (void)json_object_set_new(
+                row, "dues",
+                json_string(money_format(json_count(row, "amount"), currency, text)));
+    }
+    return currency[0] != '\0';
+}
+
 COMMAND(certificate, "certificate", "", "FILE [--federation FINGERPRINT]",
         "verify a file made by counts certificate", WORDS(1, 1),
         "Checks a file made by counts certificate. This needs no daemon and no network.\n"
@@ -134,7 +162,8 @@ static enum exit_code run_certificate(struct session *session, struct arguments 
         { "INDIVIDUALS", "individuals", NULL, COLUMN_RIGHT, 0 },
         { "ORGANIZATIONS", "organizations", NULL, COLUMN_RIGHT, 0 },
         { "AFFILIATES", "affiliates", NULL, COLUMN_RIGHT, 0 },
-        { "COUNTED BY", "counted_by", NULL, 0, 0 }
+        { "COUNTED BY", "counted_by", NULL, 0, 0 },
+        { "DUES", "dues", NULL, COLUMN_RIGHT, 0 }
     };
     const struct options *options = session_options(session);
     json_auto_t *summary = NULL;
@@ -157,9 +186,12 @@ static enum exit_code run_certificate(struct session *session, struct arguments 
     if (options->form == OUTPUT_TEXT) {
         print_sentence(summary);
         certificate_print_doubt(&checked);
+        if ((code = print_details(options, summary)) != EXIT_OK)
+            return code;
     }
     if (options->form == OUTPUT_CSV || (options->form == OUTPUT_TEXT && options->verbose))
-        return table_print_objects(options, columns, sizeof columns / sizeof columns[0],
+        return table_print_objects(options, columns,
+                                   sizeof columns / sizeof columns[0] - !add_dues(summary),
                                    json_object_get(summary, "rows"));
     return EXIT_OK;
 }
@@ -188,22 +220,27 @@ static enum exit_code write_file(const struct options *options, const char *path
         print_json(stdout, result);
     else
         print_line("%s: %zu bytes, SHA-256 %s", path, bytes.size, checked->sha256);
+    if (checked_singles_out(checked))
+        report_warning(options, "a class has only one member in some chapter, so this file may "
+                                "identify that person. Give it only to your auditor.");
     report_notice(
         options,
         "Record this hash in the minutes. The file alone does not show when it was signed.");
     return EXIT_OK;
 }
 
-COMMAND(counts_certificate, "counts", "certificate", "DATE -o FILE",
+COMMAND(counts_certificate, "counts", "certificate", "DATE -o FILE [--detailed]",
         "save a count date's final figures as a signed file", WORDS(1, 1),
         "HQ must have closed the date. The certificate names no people and no\n"
         "countries. Anyone can check it with chapterctl certificate FILE.\n"
         "\n"
-        "  -o FILE  write the certificate to FILE\n"
+        "  -o FILE     write the certificate to FILE\n"
+        "  --detailed  include the figures by class, the rates and the voting rights.\n"
+        "              Versions before 0.4.0 cannot check such a file.\n"
         "\n"
         "Example:\n"
         "  chapterctl counts certificate 2027-07-01 -o july.cert\n",
-        RULES({ "-o", "file", ARGUMENT_TEXT }));
+        RULES({ "-o", "file", ARGUMENT_TEXT }, { "--detailed", "detailed", ARGUMENT_FLAG }));
 
 static enum exit_code run_counts_certificate(struct session *session,
                                              struct arguments arguments)
@@ -219,7 +256,9 @@ static enum exit_code run_counts_certificate(struct session *session,
         report_error(options, "add -o FILE", "counts certificate needs the name of a file");
         return EXIT_USAGE;
     }
-    if ((code = issued_get(session, arguments.words[0], &issued)) != EXIT_OK)
+    if ((code = issued_get(session, arguments.words[0],
+                           json_is_true(json_object_get(arguments.args, "detailed")),
+                           &issued)) != EXIT_OK)
         return code;
     return write_file(options, json_text(arguments.args, "file"),
                       slice_of(issued.bytes, issued.size), &issued.checked);

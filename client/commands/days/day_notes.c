@@ -2,6 +2,7 @@
 /* day_notes.c - Report changed rates, and expired memberships that were counted. */
 #include "client/commands/days/day_notes.h"
 #include "client/commands/status/alarm.h"
+#include "client/days/election.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -23,22 +24,52 @@ static void print_note(const struct options *options, const char *text)
 const char *day_rates_text(const json_t *terms, char out[DAY_RATES_TEXT_SIZE])
 {
     const char *currency = json_text(terms, "currency");
-    const json_t *rates = json_object_get(terms, "rates");
+    json_t *rates = json_object_get(terms, "rates");
     char rate[3][MONEY_TEXT_SIZE];
+    const char *name;
+    const json_t *amount;
 
     (void)snprintf(out, DAY_RATES_TEXT_SIZE,
                    "dues in %.3s: %s per individual, %s per organization, %s per affiliate",
                    currency, money_format(json_count(rates, "individual"), currency, rate[0]),
                    money_format(json_count(rates, "organization"), currency, rate[1]),
                    money_format(json_count(rates, "affiliate"), currency, rate[2]));
+    json_object_foreach(rates, name, amount)
+    {
+        if (member_kind_of(slice_of_text(name)) == KIND_NONE)
+            (void)snprintf(out + strlen(out), DAY_RATES_TEXT_SIZE - strlen(out), ", %s per %s",
+                           money_format(json_integer_value(amount), currency, rate[0]), name);
+    }
+    if (json_is_true(json_object_get(terms, "paid_up")))
+        (void)snprintf(out + strlen(out), DAY_RATES_TEXT_SIZE - strlen(out),
+                       ", only for paid-up members");
     return out;
+}
+
+/* Print a note that contains a list of codes or classes, unless the list is empty. */
+static void note_list(const struct options *options, const char *before, const json_t *list,
+                      const char *after)
+{
+    char note[ORIGINS_MAX * (CODE_SIZE + 2) + NOTE_SIZE];
+    size_t used = (size_t)snprintf(note, sizeof note, "%s", before);
+
+    for (size_t i = 0; i < json_array_size(list) && i < ORIGINS_MAX; i++) {
+        const json_t *item = json_array_get(list, i);
+
+        used += (size_t)snprintf(
+            note + used, sizeof note - used, "%s%.*s", i == 0 ? "" : ", ", CODE_SIZE,
+            json_is_string(item) ? json_string_value(item) : json_text(item, "chapter"));
+    }
+    (void)snprintf(note + used, sizeof note - used, "%s", after);
+    if (json_array_size(list) != 0)
+        print_note(options, note);
 }
 
 void day_note_former_rates(const struct options *options, const json_t *day)
 {
     const json_t *list = json_object_get(day, "former_rates");
     char rates[DAY_RATES_TEXT_SIZE];
-    char note[NOTE_SIZE];
+    char note[DAY_RATES_TEXT_SIZE + NOTE_SIZE];
 
     for (size_t i = json_array_size(list); i > 0; i--) {
         const json_t *former = json_array_get(list, i - 1);
@@ -52,7 +83,7 @@ void day_note_former_rates(const struct options *options, const json_t *day)
     }
 }
 
-void day_note_expired(const struct options *options, const json_t *chapters)
+void day_note_expired(const struct options *options, const json_t *day, const json_t *chapters)
 {
     char note[NOTE_SIZE];
 
@@ -60,52 +91,69 @@ void day_note_expired(const struct options *options, const json_t *chapters)
         const json_t *chapter = json_array_get(chapters, i);
         const char *counted_by = json_text(chapter, "counted_by");
 
-        if (json_count(chapter, "lapses_waiting") == 0 || counted_by[0] == '\0')
+        const char *key =
+            json_count(chapter, "not_billed") != 0 ? "not_billed" : "lapses_waiting";
+        const bool left_out =
+            json_count(chapter, "not_billed") != 0 || election_omits_expired(day, chapter);
+
+        if (json_count(chapter, key) == 0 || counted_by[0] == '\0')
             continue;
-        (void)snprintf(note, sizeof note,
-                       "%s: the count includes %" JSON_INTEGER_FORMAT
-                       " %s that had expired before the count date%s",
-                       json_text(chapter, "chapter"), json_count(chapter, "lapses_waiting"),
-                       json_plural(chapter, "lapses_waiting", "membership", "memberships"),
-                       strcmp(counted_by, "hq") == 0
-                           ? ", according to the last changes that HQ had received"
-                           : "");
+        (void)snprintf(
+            note, sizeof note,
+            "%s: %s %" JSON_INTEGER_FORMAT " %s that had expired before the count date%s",
+            json_text(chapter, "chapter"),
+            left_out ? "dues and votes leave out" : "the count includes",
+            json_count(chapter, key), json_plural(chapter, key, "membership", "memberships"),
+            strcmp(counted_by, "hq") == 0
+                ? ", according to the last changes that HQ had received"
+                : "");
         print_note(options, note);
     }
 }
 
 void day_note_unknown(const struct options *options, const json_t *day)
 {
-    const json_t *codes = json_object_get(day, "lapses_unknown");
-    char note[ORIGINS_MAX * (CODE_SIZE + 2) + NOTE_SIZE];
-    size_t used = 0;
-
-    for (size_t i = 0; i < json_array_size(codes) && i < ORIGINS_MAX; i++)
-        if (json_is_string(json_array_get(codes, i)))
-            used += (size_t)snprintf(note + used, sizeof note - used, "%s%.*s",
-                                     used == 0 ? "" : ", ", CODE_SIZE,
-                                     json_string_value(json_array_get(codes, i)));
-    (void)snprintf(note + used, sizeof note - used,
-                   ": it is not known whether the count includes expired memberships");
-    if (used != 0)
-        print_note(options, note);
+    note_list(options, "", json_object_get(day, "lapses_unknown"),
+              ": it is not known whether the count includes expired memberships");
 }
 
 void day_note_groups(const struct options *options, const json_t *day)
 {
-    const json_t *groups = json_object_get(day, "groups");
-    char note[ORIGINS_MAX * (CODE_SIZE + 2) + NOTE_SIZE];
-    size_t used = (size_t)snprintf(note, sizeof note, "interest groups are left out:");
+    note_list(options, "interest groups are left out: ", json_object_get(day, "groups"), "");
+}
 
-    for (size_t i = 0; i < json_array_size(groups) && i < ORIGINS_MAX; i++) {
-        const json_t *group = json_array_get(groups, i);
+void day_print_payment(const json_t *day)
+{
+    const char *text = json_text(day, "payment");
 
-        used += (size_t)snprintf(
-            note + used, sizeof note - used, "%s %.*s", i == 0 ? "" : ",", CODE_SIZE,
-            json_is_string(group) ? json_string_value(group) : json_text(group, "chapter"));
+    if (json_text(day, "due")[0] == '\0')
+        return;
+    print_line("due on %s", json_text(day, "due"));
+    if (text[0] != '\0')
+        print_line("how to pay:");
+    for (; *text != '\0'; text += strspn(text, "\r\n")) {
+        print_line("  %.*s", (int)strcspn(text, "\r\n"), text);
+        text += strcspn(text, "\r\n");
     }
-    if (json_array_size(groups) != 0)
-        print_note(options, note);
+}
+
+void day_note_no_vote(const struct options *options, const json_t *day)
+{
+    note_list(options, "classes without a vote: ", json_object_get(day, "no_vote"), "");
+    if (json_is_true(json_object_get(day, "paid_up")))
+        print_note(options, "members whose end date is before the count date have no vote");
+}
+
+void day_note_without_classes(const struct options *options, const json_t *day)
+{
+    note_list(
+        options, "", json_object_get(day, "without_classes"),
+        json_is_null(json_object_get(day, "opened"))
+            ? ": not known to run chapterd 0.4.0 or later. An older chapter shows no dues "
+              "and a quorum that is too high. Unless it upgrades before the date, all its "
+              "active members are billed by kind and are on its voter roll."
+            : ": no figures by class were signed, so all active members count by kind, "
+              "whatever their class and end date");
 }
 
 void day_note_alarms(const struct options *options, const json_t *day)

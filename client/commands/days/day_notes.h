@@ -11,15 +11,16 @@
 
 #include "client/base/money.h"
 #include "client/base/options.h"
+#include "proto/terms.h"
 
-#define DAY_RATES_TEXT_SIZE (3 * MONEY_TEXT_SIZE + 80)
+#define DAY_RATES_TEXT_SIZE (128 + RATES_MAX * (MONEY_TEXT_SIZE + CLASS_NAME_SIZE + 8))
 
 /* Format the "currency" and "rates" of an object, and return out. */
 const char *day_rates_text(const json_t *terms, char out[DAY_RATES_TEXT_SIZE]);
 /* Print one note for each of the "former_rates" of a count date or of its dues. */
 void day_note_former_rates(const struct options *options, const json_t *day);
 /* Print one note for each chapter whose figures include expired memberships. */
-void day_note_expired(const struct options *options, const json_t *chapters);
+void day_note_expired(const struct options *options, const json_t *day, const json_t *chapters);
 /* Name the chapters in "lapses_unknown", whose figures may include expired memberships. */
 void day_note_unknown(const struct options *options, const json_t *day);
 /* Print the alarms about members who are counted wrongly. */
@@ -28,5 +29,11 @@ void day_note_alarms(const struct options *options, const json_t *day);
 void day_note_closed_twice(const struct options *options, const json_t *day);
 /* Name the interest groups that a count date or its dues leave out. */
 void day_note_groups(const struct options *options, const json_t *day);
+/* Print the due date and HQ's payment instructions, as text. */
+void day_print_payment(const json_t *day);
+/* Say who has no vote. */
+void day_note_no_vote(const struct options *options, const json_t *day);
+/* Name the chapters to which classes and end dates cannot be applied. */
+void day_note_without_classes(const struct options *options, const json_t *day);
 
 #endif

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* days.c - Implement the `days` commands, which list, show, declare, withdraw, open and close
- * count dates. */
+/* days.c - Implement the `days` commands, which list, show, withdraw, open and close count
+ * dates. */
+#include "client/commands/days/days.h"
 #include "client/commands/answer.h"
 #include "client/commands/command.h"
 #include "client/commands/confirm.h"
+#include "client/commands/days/day_classes.h"
 #include "client/commands/days/day_notes.h"
 #include "client/commands/members/withheld.h"
 #include "client/commands/regions.h"
@@ -152,7 +154,10 @@ static void print_heading(const struct options *options, const json_t *day)
                purpose[0] != '\0' ? ", for " : "", purpose, state_of(day));
     if (json_text(day, "currency")[0] != '\0')
         print_line("%s", day_rates_text(day, rates));
+    day_print_payment(day);
     day_note_former_rates(options, day);
+    if (strcmp(purpose, "election") == 0)
+        day_note_no_vote(options, day);
     if (json_text(day, "opened")[0] != '\0')
         print_line("%" JSON_INTEGER_FORMAT " %s: %" JSON_INTEGER_FORMAT
                    " %s, %" JSON_INTEGER_FORMAT " %s, %" JSON_INTEGER_FORMAT " %s",
@@ -249,7 +254,8 @@ static enum exit_code print_day(const struct options *options, const json_t *day
     if (options->form == OUTPUT_CSV) {
         withheld_note(options, day, WITHHELD_IN_TALLIES);
         day_note_former_rates(options, day);
-        day_note_expired(options, chapters);
+        day_note_without_classes(options, day);
+        day_note_expired(options, day, chapters);
         day_note_unknown(options, day);
         day_note_alarms(options, day);
         day_note_groups(options, day);
@@ -259,14 +265,19 @@ static enum exit_code print_day(const struct options *options, const json_t *day
     if (whole) {
         fputc('\n', stdout);
         if ((code = print_figures(options, day, detail)) == EXIT_OK)
+            code = day_print_classes(options, day);
+        if (code == EXIT_OK)
             code = print_groups(options, day);
         withheld_note(options, day, WITHHELD_IN_TALLIES);
     } else {
         day_note_groups(options, day);
     }
-    for (size_t i = 0; i < json_array_size(chapters); i++)
+    for (size_t i = 0; i < json_array_size(chapters); i++) {
         print_remarks(json_array_get(chapters, i), json_text(day, "date"));
-    day_note_expired(options, chapters);
+        day_print_class_difference(day, json_array_get(chapters, i));
+    }
+    day_note_without_classes(options, day);
+    day_note_expired(options, day, chapters);
     day_note_unknown(options, day);
     day_note_alarms(options, day);
     for (size_t i = 0; i < json_array_size(missing); i++)
@@ -293,10 +304,17 @@ static enum exit_code ask(struct session *session, const char *command, json_t *
         report_warning(options,
                        "a chapter with an older chapterd cannot show rates this large. It "
                        "counts as usual, and shows its dues after an upgrade.");
+    if (options->form == OUTPUT_JSON && detail == SUMMARY)
+        day_note_without_classes(options, day);
     if (options->form != OUTPUT_JSON)
         return print_day(options, day, detail);
     print_json(stdout, day);
     return EXIT_OK;
+}
+
+enum exit_code days_declare(struct session *session, json_t *args)
+{
+    return ask(session, "days.declare", args, SUMMARY);
 }
 
 /* --- commands ----------------------------------------------------------------------------- */
@@ -383,70 +401,6 @@ static enum exit_code run_days_open(struct session *session, struct arguments ar
         return EXIT_USAGE;
     session_extend_timeout(session, OPEN_SECONDS);
     return ask(session, "days.open", arguments.args, SUMMARY);
-}
-
-static bool take_rate(const struct options *options, const char *word, const char *currency,
-                      json_t *rates)
-{
-    const size_t size = strcspn(word, "=");
-    const char *kind = member_kind_name(member_kind_of(slice_of(word, size)));
-    int64_t amount;
-
-    if (kind == NULL || word[size] != '=' || json_object_get(rates, kind) != NULL) {
-        report_error(options, "--rate individual=12 --rate organization=300 --rate affiliate=0",
-                     "\"%s\" is not a valid rate. Give at most one rate each for individual, "
-                     "organization and affiliate.",
-                     word);
-        return false;
-    }
-    return arguments_amount(options, word + size + 1, currency, &amount) &&
-           json_object_set_new(rates, kind, json_integer(amount)) == 0;
-}
-
-COMMAND(days_declare, "days", "declare",
-        "DATE [--for dues|election|report] [--currency CODE] [--rate KIND=AMOUNT...]",
-        "schedule a count for dues, an election or a report (HQ)", WORDS(1, 3),
-        "A new date or an election must be at least 7 days from now. If you declare the\n"
-        "same date again, the options that you leave out keep their values. You can\n"
-        "change the rates until the date is closed. Chapters see the former rates too.\n"
-        "\n"
-        "  --for PURPOSE       set the purpose: dues, election or report. For an\n"
-        "                      election, each chapter saves the list of its active\n"
-        "                      members on that date (the voter roll).\n"
-        "  --currency CODE     set the currency of the rates, such as EUR\n"
-        "  --rate KIND=AMOUNT  set what a chapter owes for each active member of this\n"
-        "                      kind (individual, organization or affiliate). A negative\n"
-        "                      amount is owed to the chapter. Repeat the option for\n"
-        "                      each kind.\n"
-        "\n"
-        "Examples:\n"
-        "  chapterctl days declare 2027-07-01 --currency EUR --rate individual=12.50\n"
-        "  chapterctl days declare 2027-09-15 --for election\n",
-        RULES({ "--for", "purpose", ARGUMENT_TEXT },
-              { "--currency", "currency", ARGUMENT_TEXT },
-              { "--rate", "rates", ARGUMENT_LIST }));
-
-static enum exit_code run_days_declare(struct session *session, struct arguments arguments)
-{
-    const struct options *options = session_options(session);
-    json_auto_t *rates = json_object();
-    const json_t *given;
-    const char *currency;
-
-    if (!arguments_date(options, arguments.words[0], arguments.args) ||
-        !arguments_currency(options, arguments.args))
-        return EXIT_USAGE;
-    given = json_object_get(arguments.args, "rates");
-    currency = json_text(arguments.args, "currency");
-    for (size_t i = 0; i < json_array_size(given); i++)
-        if (!take_rate(options, json_string_value(json_array_get(given, i)), currency, rates))
-            return EXIT_USAGE;
-    for (int i = 1; i < arguments.word_count; i++) /* several after one --rate */
-        if (!take_rate(options, arguments.words[i], currency, rates))
-            return EXIT_USAGE;
-    if (json_object_size(rates) != 0)
-        (void)json_object_set(arguments.args, "rates", rates);
-    return ask(session, "days.declare", arguments.args, SUMMARY);
 }
 
 COMMAND(days_withdraw, "days", "withdraw", "DATE",

@@ -52,7 +52,8 @@ static enum exit_code print_rows(const struct options *options, const json_t *du
         const json_t *row = json_array_get(rows, i);
 
         table_row_of(table, row);
-        for (size_t kind = 0; kind < 3; kind++) {
+        /* An older daemon gives the numbers of members only as the items. */
+        for (size_t kind = 0; kind < 3 && json_object_get(row, "individuals") == NULL; kind++) {
             (void)snprintf(
                 count, sizeof count, "%" JSON_INTEGER_FORMAT,
                 json_count(json_array_get(json_object_get(row, "items"), kind), "count"));
@@ -98,7 +99,8 @@ static enum exit_code print_all(const struct options *options, const json_t *due
     return print_regions(options, dues);
 }
 
-static enum exit_code print_statement(const struct options *options, const json_t *dues)
+static enum exit_code print_items(const struct options *options, const json_t *items,
+                                  const char *currency)
 {
     static const struct table_column columns[] = {
         { "KIND", "kind", NULL, 0, 0 },
@@ -109,26 +111,47 @@ static enum exit_code print_statement(const struct options *options, const json_
         { "IN", "currency", NULL, 0, 0 }
     };
     CLEANUP(table_free) struct table *table = table_new(options, columns, COUNT_OF(columns));
-    const json_t *row = json_array_get(json_object_get(dues, "rows"), 0);
-    const json_t *items = json_object_get(row, "items");
-    const char *currency = json_text(dues, "currency");
     char text[MONEY_TEXT_SIZE];
 
-    if (options->form == OUTPUT_TEXT) {
-        print_line("Dues of %s (%s)", json_text(row, "name"), json_text(row, "chapter"));
-        print_line("for its active members at the start of %s, as %s", json_text(dues, "date"),
-                   strcmp(json_text(row, "counted_by"), "hq") == 0 ? "counted by HQ"
-                                                                   : "signed by the chapter");
-        fputc('\n', stdout);
-    }
     for (size_t i = 0; i < json_array_size(items); i++) {
         const json_t *item = json_array_get(items, i);
 
         table_row_of(table, item);
+        if (json_is_null(json_object_get(item, "kind")))
+            table_cell(table, "kind", json_text(item, "name"));
         table_cell(table, "each", size_of(json_count(item, "rate"), currency, text));
         add_amount(table, item, currency);
     }
     return table_print(table);
+}
+
+static enum exit_code print_statement(const struct options *options, const json_t *dues)
+{
+    const json_t *row = json_array_get(json_object_get(dues, "rows"), 0);
+
+    if (options->form == OUTPUT_TEXT) {
+        print_line("Dues of %s (%s)", json_text(row, "name"), json_text(row, "chapter"));
+        if (json_text(row, "reference")[0] != '\0')
+            print_line("reference %s", json_text(row, "reference"));
+        print_line("for its %s members at the start of %s, as %s",
+                   json_count(row, "not_billed") != 0 ? "paid-up" : "active",
+                   json_text(dues, "date"),
+                   strcmp(json_text(row, "counted_by"), "hq") == 0 ? "counted by HQ"
+                                                                   : "signed by the chapter");
+        fputc('\n', stdout);
+    }
+    return print_items(options, json_object_get(row, "items"), json_text(dues, "currency"));
+}
+
+/* With more rates than the three kinds, the chapters' rows do not explain the total. */
+static enum exit_code print_by_rate(const struct options *options, const json_t *dues)
+{
+    const json_t *items = json_object_get(dues, "items");
+
+    if (json_array_size(items) <= KINDS)
+        return EXIT_OK;
+    fputc('\n', stdout);
+    return print_items(options, items, json_text(dues, "currency"));
 }
 
 COMMAND(dues, "dues", "", "DATE [CHAPTER] [--by region]",
@@ -166,13 +189,18 @@ static enum exit_code run_dues(struct session *session, struct arguments argumen
     }
     code = arguments.word_count == 2 ? print_statement(options, dues)
                                      : print_all(options, dues, by_region);
+    if (code == EXIT_OK && arguments.word_count == 1 && options->form == OUTPUT_TEXT)
+        code = print_by_rate(options, dues);
     if (options->form == OUTPUT_TEXT)
         print_line("in total, HQ %s %s %s", json_count(dues, "total") < 0 ? "owes" : "is owed",
                    size_of(json_count(dues, "total"), json_text(dues, "currency"), text),
                    json_text(dues, "currency"));
     if (arguments.word_count == 1)
         day_note_groups(options, dues);
-    day_note_expired(options, json_object_get(dues, "rows"));
+    else if (options->form == OUTPUT_TEXT && json_count(dues, "total") > 0)
+        day_print_payment(dues);
+    day_note_without_classes(options, dues);
+    day_note_expired(options, dues, json_object_get(dues, "rows"));
     day_note_unknown(options, dues);
     day_note_former_rates(options, dues);
     day_note_closed_twice(options, dues);

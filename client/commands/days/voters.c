@@ -98,15 +98,15 @@ static enum exit_code print_roll(const struct options *options,
     if (code != EXIT_OK)
         return code;
     report_ballots(options, electorate, roll, belenios);
-    day_note_expired(options, roll->figures);
+    day_note_expired(options, roll->day, roll->figures);
     return addresses && roll->ballots.count[BALLOT] < roll->voters ? EXIT_DIFFERENCES : EXIT_OK;
 }
 
 COMMAND(roll_export, "roll", "export", "DATE [--for plain|belenios] [--kind K...]",
         "list this chapter's eligible voters for an election", WORDS(1, 1),
-        "Lists the members who were active on the election's count date (the voter\n"
-        "roll), with their current names and e-mail addresses. Warnings say how the list\n"
-        "differs from the members that the quorum counts.\n"
+        "Lists the members who were active and had a vote on the election's count date\n"
+        "(the voter roll), with their current names and e-mail addresses. Warnings say\n"
+        "how the list differs from the members that the quorum counts.\n"
         "\n"
         "  --for FORMAT  choose the format: plain (CSV, the default) or belenios (one\n"
         "                e-mail address per line, for the Belenios voting system)\n"
@@ -157,10 +157,14 @@ static void print_quorum(const struct options *options, const struct electorate 
     print_line("the quorum is %" JSON_INTEGER_FORMAT " of the %" JSON_INTEGER_FORMAT
                " %s counted on %s",
                json_count(result, "quorum"), json_count(result, "voters"),
-               electorate->chosen ? json_plural(result, "voters", "voter", "voters")
-                                  : json_plural(result, "voters", "individual", "individuals"),
+               electorate->chosen ||
+                       json_count(result, "voters") != json_count(result, "individuals")
+                   ? json_plural(result, "voters", "voter", "voters")
+                   : json_plural(result, "voters", "individual", "individuals"),
                json_text(result, "date"));
-    day_note_expired(options, json_object_get(day, "chapters"));
+    day_note_no_vote(options, day);
+    day_note_without_classes(options, day);
+    day_note_expired(options, day, json_object_get(day, "chapters"));
     day_note_unknown(options, day);
     day_note_groups(options, day);
     day_note_closed_twice(options, day);
@@ -183,8 +187,9 @@ static void print_quorum(const struct options *options, const struct electorate 
 
 COMMAND(roll_quorum, "roll", "quorum", "DATE SHARE [--kind K...]",
         "compute the quorum for an election", COMMAND_READS, WORDS(2, 2),
-        "Computes SHARE of the individual members on a count date, rounded up. SHARE is a\n"
-        "percentage such as 10% or a fraction such as 2/3. HQ must have closed the date.\n"
+        "Computes SHARE of the individual members who had a vote on a count date, rounded\n"
+        "up. SHARE is a percentage such as 10% or a fraction such as 2/3. HQ must have\n"
+        "closed the date.\n"
         "\n"
         "  --kind K  count the members of this kind instead. Repeat the option for each\n"
         "            kind that may vote.\n"

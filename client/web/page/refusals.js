@@ -64,6 +64,7 @@ const texts = new Map(Object.entries({
 
     /* A class */
     "bad-class-name": _("Use up to 15 lowercase letters, digits and hyphens, and start with a letter. The names none, chapter, individual, organization and affiliate are reserved."),
+    "class-in-use": _("This class is still needed for the count date {date}. Remove its rate there, or wait until that date is closed."),
     "too-many-classes": _("There can be at most {limit} classes."),
 
     /* A count date */
@@ -73,10 +74,12 @@ const texts = new Map(Object.entries({
     "count-open": _("This count is not closed yet, so its figures may still change."),
     "date-too-far": _("Choose a date within the next {limit} years."),
     "date-too-soon": _("Choose {date} or later. Chapters need {limit} days' notice."),
+    "due-too-early": _("The due date cannot be before the count date."),
     "election-fixed": _("An election can only be changed until {limit} days before it."),
     "figures-missing": _("Some chapters have not sent their figures yet."),
     "has-signed": _("A chapter ({chapter}) has just sent its figures and can no longer be left out."),
     "no-count": _("There is no count for this date."),
+    "no-details": _("This date was closed without figures by class."),
     "no-dues": _("There are no dues for this date."),
     "no-figures": _("This count cannot be closed, because there are no figures for one chapter ({chapter}). Declare another count date."),
     "no-roll": _("No voter roll is available here for this date."),

@@ -61,6 +61,7 @@ static enum status write_base64(struct mp_writer *writer, const char *key, struc
 enum status control_days_certificate(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(mp_writer_done) struct mp_writer file = { 0 };
+    const bool detailed = ARGUMENT(request, detailed)->flag;
     const char *lacking = "";
     uint8_t hash[HASH_SIZE];
     struct ledger_day held;
@@ -68,6 +69,10 @@ enum status control_days_certificate(struct request *request, struct mp_writer *
 
     if (status != OK)
         return status;
+    if (detailed && !held.day.result.has_supplement)
+        return request_refuse(request, REFUSAL("no-details"), REFUSED, "leave out --detailed",
+                              "that date was closed by a version of chapterd that signed no "
+                              "figures by class");
     if (is_at_hq_alone(request->node, &held.day.result)) {
         request->due_ms = request->arrived_ms + ELSEWHERE_WAIT_MS;
         if (turn_now(request->node) < request->due_ms)
@@ -78,7 +83,9 @@ enum status control_days_certificate(struct request *request, struct mp_writer *
                               "be lost if HQ's disk failed");
     }
     mp_writer_init_heap(&file, CERTIFICATE_SIZE_MAX);
-    if ((status = result_write_certificate(request->node, &held.day, &file, &lacking)) != OK)
+    status = detailed ? result_write_detailed(request->node, &held.day, &file, &lacking)
+                      : result_write_certificate(request->node, &held.day, &file, &lacking);
+    if (status != OK)
         return day_lacks(request, status, lacking);
     crypto_hash_sha256(hash, file.data, file.size);
     const size_t map = mp_map_begin(writer);

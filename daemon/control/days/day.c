@@ -5,6 +5,8 @@
  * and which chapters are missing. */
 #include "daemon/control/days/day.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/days/day_classes.h"
+#include "daemon/control/days/day_terms.h"
 #include "daemon/control/diagnosis/audit_report.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/request.h"
@@ -12,6 +14,7 @@
 #include "daemon/control/values.h"
 #include "daemon/days/compare.h"
 #include "daemon/days/ledger.h"
+#include "daemon/days/payment.h"
 #include "daemon/days/roll_custody.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/tiers_preset.h"
@@ -225,8 +228,8 @@ static void write_removed(struct request *request, const struct line *line,
     value_write_key_uint_if(writer, "removed_since", known, now.removed);
 }
 
-static void write_line(struct request *request, const struct line *line, const char *problem,
-                       struct mp_writer *writer)
+static void write_line(struct request *request, const struct day_terms *terms,
+                       const struct line *line, const char *problem, struct mp_writer *writer)
 {
     const struct tally_record *record = &line->entry.record;
     const struct tally *tally = &record->tally;
@@ -236,8 +239,15 @@ static void write_line(struct request *request, const struct line *line, const c
                            (by_hq && line->own.verdict == VERDICT_DIFFERENT);
     const enum verdict verdict = by_hq ? VERDICT_NOT_HELD : line->entry.comparison.verdict;
     char roll[2 * HASH_SIZE + 1] = "";
+    struct breakdown breakdown;
+    struct breakdown hqs;
+    uint32_t voters[KINDS];
     uint64_t countries = 0;
+    const bool differs =
+        is_signed(line) && day_classes_differ(request->node, terms, record, &hqs);
 
+    (void)tally_breakdown(record, &breakdown);
+    breakdown_voters(terms, &breakdown, voters);
     for (size_t i = 1; i < COUNTRIES; i++)
         countries += record->figures.by_country[i][KIND_INDIVIDUAL - 1] != 0;
     if (tally->has_roll && line->held)
@@ -250,6 +260,8 @@ static void write_line(struct request *request, const struct line *line, const c
                             verdict == VERDICT_CHANGED || verdict == VERDICT_SAME,
                             line->entry.comparison.changed);
     mp_write_key_text(writer, "chapter", line->code);
+    day_classes_write(writer, "classes", &breakdown);
+    day_classes_write(writer, "classes_at_hq", differs ? &hqs : NULL);
     mp_write_text(writer, "compared");
     if (different || verdict == VERDICT_SAME)
         mp_write_bool(writer, !different);
@@ -270,6 +282,7 @@ static void write_line(struct request *request, const struct line *line, const c
                       line->held && roll_custody_in_doubt(request->node, tally));
     mp_write_key_uint(writer, "seq", tally->seq);
     mp_write_key_bool(writer, "signed_two", line->has_second);
+    day_classes_write_voters(writer, voters);
     mp_map_end(writer, map);
 }
 
@@ -360,38 +373,9 @@ static enum status add_up(struct node *node, const struct day *day, struct sum *
     return OK;
 }
 
-static void write_rates(struct mp_writer *writer, const struct day_terms *terms)
-{
-    static const enum member_kind by_name[KINDS] = { KIND_AFFILIATE, KIND_INDIVIDUAL,
-                                                     KIND_ORGANIZATION };
-
-    mp_write_text(writer, "rates");
-    if (terms->currency[0] == '\0') {
-        mp_write_nil(writer);
-        return;
-    }
-    mp_write_map(writer, KINDS);
-    for (int i = 0; i < KINDS; i++) {
-        mp_write_text(writer, member_kind_name(by_name[i]));
-        mp_write_int(writer, terms->rates[by_name[i] - 1]);
-    }
-}
-
-void day_write_former_rates(struct mp_writer *writer, const struct day *day)
-{
-    mp_write_text(writer, "former_rates");
-    mp_write_array(writer, day->former_count);
-    for (size_t i = 0; i < day->former_count; i++) {
-        const size_t map = mp_map_begin(writer);
-        write_text(writer, "currency", day->former[i].terms.currency);
-        write_rates(writer, &day->former[i].terms);
-        value_write_key_time(writer, "until", day->former[i].until_s);
-        mp_map_end(writer, map);
-    }
-}
-
-/* Write the keys from "closed" to "former_rates". */
-static void write_terms(struct mp_writer *writer, const struct ledger_day *held)
+/* Write the keys from "closed" to "former_rates".  payment may be NULL. */
+static void write_terms(struct mp_writer *writer, const struct ledger_day *held,
+                        const struct payment *payment)
 {
     const struct day_terms *terms = &held->day.result.terms;
 
@@ -399,13 +383,15 @@ static void write_terms(struct mp_writer *writer, const struct ledger_day *held)
     mp_write_key_bool(writer, "closed_twice", held->closed_twice);
     write_text(writer, "currency", terms->currency);
     value_write_key_date(writer, "date", terms->date);
+    if (payment != NULL)
+        value_write_key_date_if(writer, "due", terms->currency[0] != '\0', payment->due);
     write_text(writer, "for", day_purpose_name(terms->purpose));
-    day_write_former_rates(writer, &held->day);
+    day_terms_write_former(writer, &held->day);
 }
 
 /* Write the keys from "individuals" to "rates". */
 static void write_summary(struct mp_writer *writer, const struct ledger_day *held,
-                          const struct sum *sum)
+                          const struct sum *sum, const struct payment *payment)
 {
     const struct day_terms *terms = &held->day.result.terms;
 
@@ -419,9 +405,13 @@ static void write_summary(struct mp_writer *writer, const struct ledger_day *hel
     for (size_t i = 0; i < held->day.result.count; i++)
         if (sum->problems[i] != NULL)
             mp_write_text(writer, held->day.tallies[i].code);
+    day_terms_write_no_vote(writer, terms);
     value_write_key_time(writer, "opened", held->opened_s);
     mp_write_key_uint(writer, "organizations", sum->active[KIND_ORGANIZATION - 1]);
-    write_rates(writer, terms);
+    mp_write_key_bool(writer, "paid_up", terms->paid_up);
+    if (payment != NULL)
+        write_text(writer, "payment", payment->instructions);
+    day_terms_write_rates(writer, terms);
 }
 
 static void write_why(const struct node *node, const struct day *day, const struct sum *sum,
@@ -446,12 +436,17 @@ enum status day_show(struct request *request, struct mp_writer *writer)
     struct ledger_day held;
     struct subtotals regions = { .keys = { "affiliates", "chapters", "individuals",
                                            "memberships", "not_counted", "organizations" } };
+    const struct day_terms *terms = &held.day.result.terms;
+    struct day_classes classes;
+    struct payment payment;
     struct line line;
     struct sum sum;
     enum status status;
 
     if ((status = ledger_get_day(node, (int32_t)ARGUMENT(request, date)->number, &held)) !=
             OK ||
+        (status = day_classes_add_up(node, &held.day, &classes)) != OK ||
+        (status = payment_get(node, terms->date, &payment)) != OK ||
         (status = add_up(node, &held.day, &sum)) != OK)
         return request_store_error(request, status);
     const size_t map = mp_map_begin(writer);
@@ -467,16 +462,19 @@ enum status day_show(struct request *request, struct mp_writer *writer)
         if ((status = read_line(node, &held.day, i, &line)) != OK)
             return request_store_error(request, status);
         if (line.held || line.has_own)
-            write_line(request, &line, sum.problems[i], writer);
+            write_line(request, terms, &line, sum.problems[i], writer);
         add_to_region(node, &line, &regions);
     }
-    write_terms(writer, &held);
+    day_classes_write(writer, "classes", classes.complete ? &classes.sum : NULL);
+    write_terms(writer, &held, &payment);
     if ((status = write_groups(node, &held, writer)) != OK)
         return request_store_error(request, status);
-    write_summary(writer, &held, &sum);
+    write_summary(writer, &held, &sum, &payment);
     subtotals_write(writer, &regions);
+    day_classes_write_voters(writer, classes.knows_voters ? classes.voters : NULL);
     write_why(node, &held.day, &sum, writer);
     tiers_preset_write_chapters(node, NO_PEER, false, writer);
+    day_classes_write_without(writer, node, &held, &classes);
     mp_map_end(writer, map);
     return OK;
 }
@@ -534,8 +532,8 @@ enum status control_days_list(struct request *request, struct mp_writer *writer)
             return request_store_error(request, status);
         const size_t entry = mp_map_begin(writer);
         mp_write_key_uint(writer, "affiliates", sum.active[KIND_AFFILIATE - 1]);
-        write_terms(writer, &held);
-        write_summary(writer, &held, &sum);
+        write_terms(writer, &held, NULL);
+        write_summary(writer, &held, &sum, NULL);
         mp_map_end(writer, entry);
     }
     write_limits(node, writer);

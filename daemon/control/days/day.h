@@ -39,8 +39,6 @@ bool day_expired_is_unknown(const struct tally_record *record, enum ledger_slot 
 /* Write the key "lapses_unknown", with the code of each participant whose index is set. */
 void day_write_lapses_unknown(struct mp_writer *writer, const struct day *day,
                               const bool unknown[ORIGINS_MAX]);
-/* Write the key "former_rates". */
-void day_write_former_rates(struct mp_writer *writer, const struct day *day);
 /* Return today, or the newest count date that has begun if that is later. */
 int32_t day_today(struct node *node);
 

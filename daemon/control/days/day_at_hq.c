@@ -2,6 +2,8 @@
 /* day_at_hq.c - Handle "days.open" and "days.close", which only HQ may run. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
+#include "daemon/control/days/day_classes.h"
+#include "daemon/control/days/day_terms.h"
 #include "daemon/control/diagnosis/audit_report.h"
 #include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/request.h"
@@ -18,6 +20,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/bill.h"
 #include "proto/date.h"
 #include "proto/day.h"
 
@@ -135,7 +138,7 @@ static const char *alternative(const struct node *node, const bool missing[ORIGI
 }
 
 /* R23.15: the operator must name every chapter that has no valid tally, and must not name one
- * whose tally matches HQ's rows. */
+ * whose tally matches HQ's rows in all that the terms depend on. */
 static enum status check_without(struct request *request, const struct day *day,
                                  const bool without[ORIGINS_MAX])
 {
@@ -152,6 +155,7 @@ static enum status check_without(struct request *request, const struct day *day,
     for (size_t i = 0; i < day->result.count; i++) {
         const char *code = day->tallies[i].code;
         struct ledger_entry entry;
+        struct breakdown hqs;
         enum ledger_slot slot;
 
         if (ledger_get_counting(request->node, day, i, &entry, &slot) != OK ||
@@ -162,6 +166,7 @@ static enum status check_without(struct request *request, const struct day *day,
                 "HQ has no valid signed figures from %s and no count of its own to use instead",
                 code);
         if (slot == LEDGER_FIRST && without[i] &&
+            !day_classes_differ(request->node, &day->result.terms, &entry.record, &hqs) &&
             (entry.comparison.verdict != VERDICT_NOT_HELD ||
              ledger_get(request->node, day->result.terms.date, code, LEDGER_HQ_DRAFT, &entry) !=
                  OK))
@@ -189,20 +194,23 @@ static enum status check_without(struct request *request, const struct day *day,
 static enum status check_dues(struct request *request, const struct day *day,
                               const bool without[ORIGINS_MAX])
 {
-    uint32_t active[KINDS] = { 0 }; /* result_close() refuses a sum that would wrap */
+    int64_t volume = 0;
 
-    for (size_t i = 0; i < day->result.count; i++) {
+    for (size_t i = 0; i < day->result.count && volume <= DAY_DUES_MAX; i++) {
         struct ledger_entry entry;
+        struct breakdown breakdown;
+        struct bill bill;
         const enum status status =
             ledger_get(request->node, day->result.terms.date, day->tallies[i].code,
                        without[i] ? LEDGER_HQ_DRAFT : LEDGER_FIRST, &entry);
 
         if (status != OK)
             return request_store_error(request, status);
-        for (int kind = 0; kind < KINDS; kind++)
-            active[kind] += entry.record.tally.active[kind];
+        (void)tally_breakdown(&entry.record, &breakdown);
+        volume += bill_compute(&day->result.terms, &breakdown, &bill) ? bill.volume
+                                                                      : DAY_DUES_MAX + 1;
     }
-    if (day_dues_fit(&day->result.terms, active))
+    if (volume <= DAY_DUES_MAX)
         return OK;
     return request_refuse(request, REFUSAL("amount-too-large"), REFUSED,
                           "chapterctl help days declare   (shows how to correct the rates)",
@@ -241,5 +249,9 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
     request->due_ms = request->arrived_ms + AUDIT_WAIT_MS;
     if (!audit_report_is_fresh(request) && turn_now(node) < request->due_ms)
         return AGAIN;
+    /* A quorum can be computed for any closed date. */
+    if (held.day.result.terms.purpose != FOR_ELECTION &&
+        (status = day_terms_take_no_vote(request, &held.day.result.terms)) != OK)
+        return status;
     return day_answer(request, result_close(node, &held.day, without), writer);
 }

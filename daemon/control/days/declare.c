@@ -2,13 +2,16 @@
 /* declare.c - Handle "days.declare" and "days.withdraw", which only HQ may run. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
+#include "daemon/control/days/day_terms.h"
 #include "daemon/control/form.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/days/days.h"
 #include "daemon/days/ledger.h"
+#include "daemon/days/payment.h"
 #include "daemon/days/result.h"
 #include "daemon/records/calendar.h"
+#include "daemon/records/classes.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/state.h"
@@ -29,14 +32,38 @@ static enum status get_today(struct request *request, int32_t *out_today)
 
 /* --- declaring ---------------------------------------------------------------------------- */
 
+static const char rates_remedy[] =
+    "--currency EUR --rate individual=12.50 --rate organization=300";
+
+/* Set one rate, or remove it if its value is nil. */
+static enum status read_rate(struct request *request, struct slice name,
+                             struct mp_reader *reader, struct day_terms *out)
+{
+    const bool removes = mp_take_nil(reader);
+    const int64_t rate = removes ? 0 : mp_read_int(reader);
+    char quote[CONTROL_QUOTE_SIZE];
+    struct classes classes;
+    const enum status status = classes_get(request->node, &classes);
+
+    if (status != OK)
+        return request_store_error(request, status);
+    if (reader->status != OK || rate < -DAY_RATE_MAX || rate > DAY_RATE_MAX)
+        return request_refuse(request, REFUSAL("amount-too-large"), USAGE, rates_remedy,
+                              "a rate can have at most 15 digits, including its decimals");
+    if ((!removes && class_name_is_valid(name) && classes_find(&classes, name) == NULL) ||
+        !terms_set_rate(out, name, removes ? NULL : &rate))
+        return request_error(request, USAGE, "chapterctl classes   (lists the classes)",
+                             "\"%s\" is not a kind of member (individual, organization or "
+                             "affiliate), a declared class or the word chapter",
+                             request_quote(name, quote));
+    return OK;
+}
+
 static enum status read_rates(struct request *request, struct day_terms *out)
 {
-    static const char remedy[] =
-        "--currency EUR --rate individual=12.50 --rate organization=300";
     const struct argument *currency = ARGUMENT(request, currency);
     const struct argument *rates = ARGUMENT(request, rates);
     struct slice last = SLICE_NONE;
-    char quote[CONTROL_QUOTE_SIZE];
     struct mp_reader reader;
     enum status status;
 
@@ -45,28 +72,16 @@ static enum status read_rates(struct request *request, struct day_terms *out)
         return OK;
     if (!currency->given || !rates->given)
         return request_refuse(request, REFUSAL("rates-required", .field = "currency"), USAGE,
-                              remedy, "dues need a currency and rates");
+                              rates_remedy, "dues need a currency and rates");
     if ((status = form_currency(request, currency->text)) != OK)
         return status;
     if (!slice_is_text(currency->text, out->currency))
-        memset(out->rates, 0, sizeof out->rates);
+        terms_clear_rates(out);
     (void)slice_copy_text(currency->text, out->currency, sizeof out->currency);
     mp_reader_init(&reader, rates->text);
-    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const enum member_kind kind = member_kind_of(name);
-        const int64_t rate = mp_read_int(&reader);
-
-        if (kind == KIND_NONE)
-            return request_error(
-                request, USAGE, remedy,
-                "\"%s\" is not a kind of member (individual, organization or affiliate)",
-                request_quote(name, quote));
-        if (reader.status != OK || rate < -DAY_RATE_MAX || rate > DAY_RATE_MAX)
-            return request_refuse(request, REFUSAL("amount-too-large"), USAGE, remedy,
-                                  "a rate can have at most 15 digits, including its decimals");
-        out->rates[kind - 1] = rate;
-    }
+    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--)
+        if ((status = read_rate(request, mp_read_key(&reader, &last), &reader, out)) != OK)
+            return status;
     if (out->purpose == FOR_NOTHING)
         out->purpose = FOR_DUES;
     return OK;
@@ -81,7 +96,38 @@ static enum status read_terms(struct request *request, struct day_terms *terms)
     if (purpose->given && (terms->purpose = day_purpose_of(purpose->text)) == FOR_COUNT)
         return request_error(request, USAGE, "chapterctl help days declare",
                              "the purpose of a count date must be dues, election or report");
+    if (ARGUMENT(request, paid_up)->given)
+        terms->paid_up = ARGUMENT(request, paid_up)->flag;
     return read_rates(request, terms);
+}
+
+static enum status check_payment(struct request *request, const struct day_terms *terms)
+{
+    const struct argument *due = ARGUMENT(request, due);
+
+    if (terms->currency[0] == '\0')
+        return request_refuse(request, REFUSAL("rates-required", .field = "currency"), USAGE,
+                              rates_remedy,
+                              "a due date and payment instructions need a date with dues");
+    if (due->given && (int32_t)due->number < terms->date)
+        return request_refuse(request, REFUSAL("due-too-early", .field = "due"), USAGE,
+                              "choose a later due date",
+                              "the due date cannot be before the count date");
+    if (ARGUMENT(request, payment)->text.size > PAYMENT_TEXT_MAX)
+        return request_refuse(
+            request, REFUSAL("too-long", .field = "payment", .limit = PAYMENT_TEXT_MAX), USAGE,
+            "shorten the text", "payment instructions can have at most %d bytes",
+            PAYMENT_TEXT_MAX);
+    return OK;
+}
+
+static enum status set_payment(struct request *request, int32_t date)
+{
+    const struct argument *text = ARGUMENT(request, payment);
+    const int32_t due = (int32_t)ARGUMENT(request, due)->number;
+
+    return payment_set(request->node, date, ARGUMENT(request, due)->given ? &due : NULL,
+                       text->given ? &text->text : NULL);
 }
 
 /* R23.2: check a declaration that comes with less than the required notice.  To count, a
@@ -97,6 +143,12 @@ static enum status check_late(struct request *request, const struct ledger_day *
     char remedy[CONTROL_TEXT_SIZE];
     char text[DATE_TEXT_SIZE];
 
+    if (is_counted && was_election && terms->paid_up != held->day.result.terms.paid_up)
+        return request_refuse(
+            request, REFUSAL("election-fixed", .field = "paid_up", .limit = DAY_NOTICE_DAYS),
+            REFUSED, "leave out --paid-up and --no-paid-up",
+            "who may vote can be changed only until %d days before the election",
+            DAY_NOTICE_DAYS);
     if (is_counted && was_election)
         return terms->purpose == FOR_ELECTION
                    ? OK
@@ -164,6 +216,9 @@ static void set_terms(struct node *node, struct day *day, const struct day_terms
 
 enum status control_days_declare(struct request *request, struct mp_writer *writer)
 {
+    const bool pays = ARGUMENT(request, due)->given || ARGUMENT(request, payment)->given;
+    const bool declares = !pays || ARGUMENT(request, purpose)->given ||
+                          ARGUMENT(request, rates)->given || ARGUMENT(request, paid_up)->given;
     struct day_terms terms;
     struct ledger_day held;
     int32_t today = 0;
@@ -177,15 +232,26 @@ enum status control_days_declare(struct request *request, struct mp_writer *writ
         return request_store_error(request, status);
     terms = held.day.result.terms;
     if ((status = read_terms(request, &terms)) != OK || (status = day_may_act(request)) != OK ||
-        (status = get_today(request, &today)) != OK ||
+        (pays && (status = check_payment(request, &terms)) != OK))
+        return status;
+    /* How to pay can be corrected even after the date is closed. */
+    if (!declares)
+        return day_answer(request, set_payment(request, terms.date), writer);
+    if ((status = get_today(request, &today)) != OK ||
         (status = check_date(request, &held, today)) != OK)
         return status;
     late = terms.date < today + DAY_NOTICE_DAYS;
     if (late && (status = check_late(request, &held, &terms, today + DAY_NOTICE_DAYS)) != OK)
         return status;
+    if (terms.purpose != FOR_ELECTION)
+        terms.no_vote.count = 0;
+    else if (!late && (status = day_terms_take_no_vote(request, &terms)) != OK)
+        return status;
     set_terms(request->node, &held.day, &terms, late);
     held.day.withdrawn = false;
-    return day_answer(request, result_declare(request->node, &held.day), writer);
+    if ((status = result_declare(request->node, &held.day)) == OK && pays)
+        status = set_payment(request, terms.date);
+    return day_answer(request, status, writer);
 }
 
 /* --- withdrawing -------------------------------------------------------------------------- */

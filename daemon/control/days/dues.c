@@ -5,16 +5,21 @@
  * rule to the best figures that this node has before the date is closed. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
+#include "daemon/control/days/day_classes.h"
+#include "daemon/control/days/day_terms.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/request.h"
 #include "daemon/control/subtotals.h"
 #include "daemon/control/values.h"
+#include "daemon/days/by_class.h"
 #include "daemon/days/ledger.h"
-#include "daemon/records/census.h"
+#include "daemon/days/payment.h"
 #include "daemon/trust/counted.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/bill.h"
 #include "proto/day.h"
 
 #include <stdio.h>
@@ -26,40 +31,81 @@ static void write_amount(struct mp_writer *writer, const char *key, int64_t amou
     mp_write_int(writer, amount);
 }
 
-static void write_statement(struct mp_writer *writer, const struct node *node,
-                            const struct day_terms *terms, const struct tally_record *record,
-                            const char *counted_by)
+/* What one chapter owes, and the figures from which that follows. */
+struct statement {
+    const char *code;
+    const char *counted_by;
+    struct breakdown breakdown;
+    uint64_t expired; /* among the counted members */
+    bool expired_unknown;
+    struct bill bill;
+    struct bill expiring; /* for the expired members alone, if they were billed */
+};
+
+static void write_items(struct mp_writer *writer, const struct bill *bill)
 {
-    const struct tally *tally = &record->tally;
+    mp_write_text(writer, "items");
+    mp_write_array(writer, bill->count);
+    for (size_t i = 0; i < bill->count; i++) {
+        const struct bill_item *item = &bill->items[i];
+
+        const size_t map = mp_map_begin(writer);
+        write_amount(writer, "amount", (int64_t)item->count * item->price.rate);
+        mp_write_key_uint(writer, "count", item->count);
+        value_write_key_string(writer, "kind", i < KINDS ? item->price.name : NULL);
+        mp_write_key_text(writer, "name", item->price.name);
+        write_amount(writer, "rate", item->price.rate);
+        mp_map_end(writer, map);
+    }
+}
+
+static void write_statement(struct mp_writer *writer, const struct node *node, int32_t date,
+                            const struct statement *statement, bool estimate)
+{
+    const struct bill *bill = &statement->bill;
+    char reference[PAYMENT_REFERENCE_SIZE];
 
     const size_t map = mp_map_begin(writer);
-    write_amount(writer, "amount", day_dues(terms, tally->active));
-    mp_write_key_text(writer, "chapter", tally->code);
-    mp_write_key_text(writer, "counted_by", counted_by);
-    mp_write_text(writer, "items");
-    mp_write_array(writer, KINDS);
-    for (int kind = 0; kind < KINDS; kind++) {
-        const size_t entry = mp_map_begin(writer);
-        write_amount(writer, "amount", (int64_t)tally->active[kind] * terms->rates[kind]);
-        mp_write_key_uint(writer, "count", tally->active[kind]);
-        mp_write_key_text(writer, "kind", member_kind_name((enum member_kind)(kind + 1)));
-        write_amount(writer, "rate", terms->rates[kind]);
-        mp_map_end(writer, entry);
+    mp_write_key_uint(writer, "affiliates", bill->billed[KIND_AFFILIATE - 1]);
+    write_amount(writer, "amount", bill->amount);
+    mp_write_key_text(writer, "chapter", statement->code);
+    mp_write_key_text(writer, "counted_by", statement->counted_by);
+    if (estimate) {
+        mp_write_text(writer, "expiring");
+        mp_write_map(writer, 2);
+        write_amount(writer, "amount", statement->expiring.amount);
+        mp_write_key_uint(writer, "count", kinds_sum(statement->expiring.billed));
     }
-    mp_write_key_uint(writer, "lapses_waiting", day_expired(record));
-    mp_write_key_text(writer, "name", roster_name_of(node, tally->code));
-    subtotals_write_region(writer, node, tally->code);
+    mp_write_key_uint(writer, "individuals", bill->billed[KIND_INDIVIDUAL - 1]);
+    write_items(writer, bill);
+    mp_write_key_uint(writer, "lapses_waiting", bill->not_billed != 0 ? 0 : statement->expired);
+    mp_write_key_text(writer, "name", roster_name_of(node, statement->code));
+    mp_write_key_uint(writer, "not_billed", bill->not_billed);
+    mp_write_key_uint(writer, "organizations", bill->billed[KIND_ORGANIZATION - 1]);
+    mp_write_key_text(writer, "reference", payment_reference(date, statement->code, reference));
+    subtotals_write_region(writer, node, statement->code);
     mp_map_end(writer, map);
 }
 
-static void add_to_region(const struct node *node, const struct day_terms *terms,
-                          const struct tally *tally, struct subtotals *regions)
+static void add_to_region(const struct node *node, const struct statement *statement,
+                          struct subtotals *regions)
 {
-    subtotals_add(regions, node, tally->code,
+    const uint32_t *billed = statement->bill.billed;
+
+    subtotals_add(regions, node, statement->code,
                   (const int64_t[SUBTOTAL_FIGURES_MAX]){
-                      tally->active[KIND_AFFILIATE - 1], day_dues(terms, tally->active), 1,
-                      tally->active[KIND_INDIVIDUAL - 1],
-                      tally->active[KIND_ORGANIZATION - 1] });
+                      billed[KIND_AFFILIATE - 1], statement->bill.amount, 1,
+                      billed[KIND_INDIVIDUAL - 1], billed[KIND_ORGANIZATION - 1] });
+}
+
+static void add_to_total(const struct bill *bill, struct bill *total)
+{
+    total->count = bill->count;
+    total->amount += bill->amount;
+    for (size_t i = 0; i < bill->count; i++) {
+        total->items[i].price = bill->items[i].price;
+        total->items[i].count += bill->items[i].count;
+    }
 }
 
 static void write_groups(struct mp_writer *writer, const struct ledger_day *held)
@@ -83,12 +129,11 @@ static enum status refuse_unbilled(struct request *request, const struct ledger_
 
 _Static_assert(DAY_DUES_MAX <= INT64_MAX / ORIGINS_MAX, "the total cannot overflow");
 
-/* HQ owes itself nothing. */
 static bool is_billed(const struct request *request, const char *code)
 {
     const struct argument *chapter = ARGUMENT(request, chapter);
 
-    return strcmp(code, "hq") != 0 && (!chapter->given || strcmp(chapter->code, code) == 0);
+    return bill_applies_to(code) && (!chapter->given || strcmp(chapter->code, code) == 0);
 }
 
 /* Fill in the chapters that would take part if the date were opened today. */
@@ -104,36 +149,64 @@ static void assume_chapters(const struct node *node, struct day *day)
                            node->feeds->list[order[i]]->replica.feed.origin);
 }
 
-/* The figures from which one chapter's dues are computed. */
-struct basis {
-    struct ledger_entry entry;
-    const char *counted_by;
-    bool expired_unknown;
-};
-
 /* Use the chapter's tally.  Until the date is closed, today's members stand in for a tally that
- * this node does not have. */
-static enum status get_basis(struct node *node, const struct ledger_day *held, size_t index,
-                             struct basis *out)
+ * this node does not have, provided that it can see what the dues depend on. */
+static enum status get_figures(struct node *node, const struct ledger_day *held, size_t index,
+                               struct statement *out)
 {
-    const char *code = held->day.tallies[index].code;
-    const uint32_t feed = feeds_find(node, code);
-    struct tally *tally = &out->entry.record.tally;
+    const struct day_terms *terms = &held->day.result.terms;
+    const uint32_t feed = feeds_find(node, held->day.tallies[index].code);
     enum ledger_slot slot = LEDGER_FIRST;
-    const enum status status =
-        held->opened || held->day.closed
-            ? ledger_get_counting(node, &held->day, index, &out->entry, &slot)
-            : NOT_FOUND;
+    struct ledger_entry entry;
+    const enum status status = held->opened || held->day.closed
+                                   ? ledger_get_counting(node, &held->day, index, &entry, &slot)
+                                   : NOT_FOUND;
 
+    *out = (struct statement){ .code = held->day.tallies[index].code, .counted_by = "today" };
     if (status == OK) {
         out->counted_by = ledger_is_hqs(slot) ? "hq" : "chapter";
-        out->expired_unknown = day_expired_is_unknown(&out->entry.record, slot);
+        out->expired = day_expired(&entry.record);
+        out->expired_unknown = day_expired_is_unknown(&entry.record, slot);
+        (void)tally_breakdown(&entry.record, &out->breakdown);
     }
-    if (status != NOT_FOUND || held->day.closed || feed == NO_PEER)
+    if (status != NOT_FOUND || held->day.closed || feed == NO_PEER ||
+        (terms_bill_by_breakdown(terms) && !node->self->is_hq && feed != node->feeds->own))
         return status;
-    *out = (struct basis){ .counted_by = "today" };
-    memcpy(tally->code, code, CODE_SIZE);
-    return census_active(node, node->feeds->list[feed], tally->active);
+    return by_class_count(node, feed, terms->date, &out->breakdown);
+}
+
+static bool compute(const struct day_terms *terms, struct statement *statement)
+{
+    struct breakdown expired = statement->breakdown;
+    struct day_terms per_member = *terms;
+
+    per_member.paid_up = false;
+    per_member.chapter_rate = 0;
+    for (size_t i = 0; i < expired.count; i++)
+        memcpy(expired.lines[i].active, expired.lines[i].expired,
+               sizeof expired.lines[i].active);
+    if (!bill_compute(&per_member, &expired, &statement->expiring))
+        statement->expiring.amount = 0;
+    return bill_compute(terms, &statement->breakdown, &statement->bill);
+}
+
+/* Refuse unless the date has dues that this node can compute. */
+static enum status check_day(struct request *request, const struct day *day,
+                             struct day_classes *out_classes)
+{
+    const enum status status = day_classes_add_up(request->node, day, out_classes);
+
+    if (status != OK)
+        return request_store_error(request, status);
+    if (day->result.terms.currency[0] == '\0')
+        return request_refuse(request, REFUSAL("no-dues"), NOT_FOUND,
+                              "chapterctl help days declare",
+                              "HQ declared no dues rates for that count date");
+    if (out_classes->disputed && terms_bill_by_breakdown(&day->result.terms))
+        return request_refuse(request, REFUSAL("not-received"), NOT_FOUND,
+                              "ask HQ for the statement",
+                              "this node has other figures by class than those that HQ signed");
+    return OK;
 }
 
 static enum status answer(struct request *request, enum day_stage stage,
@@ -146,36 +219,35 @@ static enum status answer(struct request *request, enum day_stage stage,
     const struct day *day = &held.day;
     const struct day_terms *terms = &day->result.terms;
     bool unknown[ORIGINS_MAX] = { false };
-    struct basis basis;
-    const struct tally *tally = &basis.entry.record.tally;
-    int64_t total = 0;
+    struct statement statement;
+    struct day_classes classes;
+    struct payment payment;
+    struct bill total = { .count = 0 };
     enum status status = day_of_request(request, stage, &held);
 
-    if (status != OK)
+    if (status != OK || (status = check_day(request, day, &classes)) != OK)
         return status;
-    if (terms->currency[0] == '\0')
-        return request_refuse(request, REFUSAL("no-dues"), NOT_FOUND,
-                              "chapterctl help days declare",
-                              "HQ declared no dues rates for that count date");
+    if ((status = payment_get(request->node, terms->date, &payment)) != OK)
+        return request_store_error(request, status);
     if (!held.opened && !day->closed)
         assume_chapters(request->node, &held.day);
     listing_init(&rows);
     for (size_t i = 0; i < day->result.count; i++) {
         if (!is_billed(request, day->tallies[i].code))
             continue;
-        if ((status = get_basis(request->node, &held, i, &basis)) != OK)
+        if ((status = get_figures(request->node, &held, i, &statement)) != OK)
             return day_lacks(request, status, day->tallies[i].code);
-        if (!day_dues_fit(terms, tally->active))
+        if (!compute(terms, &statement))
             return request_refuse(request, REFUSAL("amount-too-large"), REFUSED,
                                   day->closed ? "ask HQ to declare another count date"
                                               : "ask HQ to correct the rates",
                                   "the dues of %s are too large to compute exactly",
                                   day->tallies[i].code);
-        unknown[i] = basis.expired_unknown;
-        write_statement(listing_add(&rows), request->node, terms, &basis.entry.record,
-                        basis.counted_by);
-        add_to_region(request->node, terms, tally, &regions);
-        total += day_dues(terms, tally->active);
+        unknown[i] = statement.expired_unknown;
+        write_statement(listing_add(&rows), request->node, terms->date, &statement,
+                        stage != DAY_CLOSED);
+        add_to_region(request->node, &statement, &regions);
+        add_to_total(&statement.bill, &total);
     }
     if (rows.count == 0 && ARGUMENT(request, chapter)->given && stage == DAY_CLOSED)
         return refuse_unbilled(request, &held);
@@ -183,13 +255,21 @@ static enum status answer(struct request *request, enum day_stage stage,
     mp_write_key_bool(writer, "closed_twice", held.closed_twice);
     mp_write_key_text(writer, "currency", terms->currency);
     value_write_key_date(writer, "date", terms->date);
-    day_write_former_rates(writer, day);
+    value_write_key_date(writer, "due", payment.due);
+    day_terms_write_former(writer, day);
     write_groups(writer, &held);
+    write_items(writer, &total);
     day_write_lapses_unknown(writer, day, unknown);
+    mp_write_key_bool(writer, "paid_up", terms->paid_up);
+    value_write_key_text(writer, "payment", slice_of_text(payment.instructions));
     if (!ARGUMENT(request, chapter)->given)
         subtotals_write(writer, &regions);
     listing_write(writer, "rows", &rows);
-    write_amount(writer, "total", total);
+    write_amount(writer, "total", total.amount);
+    for (size_t i = 0; i < day->result.count; i++)
+        classes.without[i] &=
+            terms_bill_by_breakdown(terms) && is_billed(request, day->tallies[i].code);
+    day_classes_write_without(writer, request->node, &held, &classes);
     mp_map_end(writer, map);
     return OK;
 }

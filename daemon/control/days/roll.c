@@ -64,7 +64,7 @@ static enum status open_roll(struct request *request, const uint8_t *id, struct 
         return request_refuse(
             request, REFUSAL("not-on-roll"), NOT_FOUND, "chapterctl roll export DATE",
             "that id is not on the voter roll. The person was not an active member of this "
-            "chapter when the count date began, or has been erased.");
+            "chapter when the count date began, had no right to vote, or has been erased.");
     return status == OK ? OK : request_store_error(request, status);
 }
 
@@ -106,14 +106,14 @@ static enum status write_place(struct node *node, const struct roll_place *place
                                        place->id, &row);
 
     const size_t map = mp_map_begin(writer);
-    if (status == OK && place->kind != KIND_NONE && place->kind < KIND_COUNT &&
+    if (status == OK && place->kind != KIND_NONE &&
         !value_is_removal(row.value[TIER_FEDERATION])) {
         FOR_TIERS (tier, row.tiers)
             values[tier] = row.value[tier];
         status = store_get_private(&node->turn->txn, place->id, &values[TIER_CHAPTER]);
         write_field(writer, values, "email");
         value_write_key_uuid(writer, "id", place->id);
-        mp_write_key_text(writer, "kind", member_kind_name((enum member_kind)place->kind));
+        mp_write_key_text(writer, "kind", member_kind_name(roll_place_kind(place)));
         write_field(writer, values, "name");
     }
     mp_write_key_uint(writer, "number", number);
@@ -127,6 +127,7 @@ enum status control_roll_list(struct request *request, struct mp_writer *writer)
     struct roll_block block = { .count = 0 };
     struct roll_line line;
     char text[24] = "0";
+    size_t listed = 0;
     size_t index;
     enum status status =
         cursor->given ? day_await_ledger(request) : open_roll(request, NULL, &line);
@@ -146,10 +147,13 @@ enum status control_roll_list(struct request *request, struct mp_writer *writer)
         mp_write_key_text(writer, "cursor", text);
     }
     mp_write_text(writer, "members");
-    mp_write_array(writer, block.count);
+    for (size_t i = 0; i < block.count; i++)
+        listed += !roll_place_lacks_vote(&block.places[i]);
+    mp_write_array(writer, listed);
     for (size_t i = 0; i < block.count && status == OK; i++)
-        status =
-            write_place(request->node, &block.places[i], index * ROLL_BLOCK + i + 1, writer);
+        if (!roll_place_lacks_vote(&block.places[i]))
+            status = write_place(request->node, &block.places[i], index * ROLL_BLOCK + i + 1,
+                                 writer);
     mp_map_end(writer, map);
     return status == OK || status == NOT_FOUND ? OK : request_store_error(request, status);
 }

@@ -317,7 +317,7 @@ static void list_places(struct held *held, int32_t date, size_t index,
         writer = held_add(held, HELD_ROLLS);
         const size_t map = mp_map_begin(writer);
         value_write_key_date(writer, "date", date);
-        mp_write_key_text(writer, "kind", member_kind_name((enum member_kind)place->kind));
+        mp_write_key_text(writer, "kind", member_kind_name(roll_place_kind(place)));
         mp_write_key_uint(writer, "number", index * ROLL_BLOCK + i + 1);
         mp_map_end(writer, map);
     }

@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* day_classes.c - Print rows by class, as a table or within a sentence. */
+#include "client/commands/days/day_classes.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/table.h"
+#include "proto/classes.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define LIST_SIZE ((1 + CLASSES_MAX) * (CLASS_NAME_SIZE + 40))
+
+static const char *name_of(const json_t *row)
+{
+    return json_text(row, "class")[0] != '\0' ? json_text(row, "class") : "none";
+}
+
+enum exit_code day_print_classes(const struct options *options, const json_t *day)
+{
+    static const struct table_column columns[] = {
+        { "CLASS", "class", NULL, 0, 0 },
+        { "INDIVIDUALS", "individuals", NULL, COLUMN_RIGHT, 0 },
+        { "ORGS", "organizations", NULL, COLUMN_RIGHT, 1 },
+        { "AFFILIATES", "affiliates", NULL, COLUMN_RIGHT, 2 },
+        { "OF THESE EXPIRED", "expired", NULL, COLUMN_RIGHT, 0 }
+    };
+    const json_t *rows = json_object_get(day, "classes");
+    const size_t count = json_array_size(rows);
+    CLEANUP(table_free)
+    struct table *table = table_new(options, columns, sizeof columns / sizeof columns[0]);
+
+    /* The members without a class come first. */
+    if (json_text(json_array_get(rows, count - 1), "class")[0] == '\0')
+        return EXIT_OK;
+    for (size_t i = 0; i < count; i++) {
+        table_row_of(table, json_array_get(rows, i));
+        table_cell(table, "class", name_of(json_array_get(rows, i)));
+    }
+    fputc('\n', stdout);
+    return table_print(table);
+}
+
+static const char *list_of(const json_t *rows, char out[LIST_SIZE])
+{
+    out[0] = '\0';
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+
+        (void)snprintf(out + strlen(out), LIST_SIZE - strlen(out),
+                       "%s%s %" JSON_INTEGER_FORMAT " (%" JSON_INTEGER_FORMAT " expired)",
+                       i == 0 ? "" : ", ", name_of(row), json_count(row, "memberships"),
+                       json_count(row, "expired"));
+    }
+    return out[0] != '\0' ? out : "no figures by class";
+}
+
+void day_print_class_difference(const json_t *day, const json_t *chapter)
+{
+    const json_t *at_hq = json_object_get(chapter, "classes_at_hq");
+    char lists[2][LIST_SIZE];
+
+    if (json_is_array(at_hq) && !json_is_true(json_object_get(day, "closed")))
+        print_line(
+            "%s signed %s. From the changes that it had received, HQ counted %s. Closing "
+            "with --without %s uses HQ's count instead.",
+            json_text(chapter, "chapter"),
+            list_of(json_object_get(chapter, "classes"), lists[0]), list_of(at_hq, lists[1]),
+            json_text(chapter, "chapter"));
+}

@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* day_classes.c - Add up and compare the chapters' breakdowns. */
+#include "daemon/control/days/day_classes.h"
+#include "daemon/control/listing.h"
+#include "daemon/control/values.h"
+#include "daemon/sync/hello.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+
+#include <string.h>
+
+#define FIRST_VERSION_WITH_CLASSES 0x000400 /* 0.4.0 (R18.6) */
+
+static bool needs_breakdown(const struct day_terms *terms)
+{
+    return terms_bill_by_breakdown(terms) || terms_vote_by_breakdown(terms);
+}
+
+enum status day_classes_add_up(struct node *node, const struct day *day,
+                               struct day_classes *out)
+{
+    uint8_t hash[HASH_SIZE] = { 0 };
+    bool has_all = true;
+
+    *out = (struct day_classes){ .sum.known = true };
+    for (size_t i = 0; i < day->result.count; i++) {
+        struct ledger_entry entry;
+        struct breakdown breakdown;
+        uint32_t voters[KINDS];
+        enum ledger_slot slot;
+        const enum status status = ledger_get_counting(node, day, i, &entry, &slot);
+
+        has_all &= status == OK;
+        if (status == NOT_FOUND)
+            continue;
+        if (status != OK)
+            return status;
+        day_hash_breakdown(hash, tally_breakdown(&entry.record, &breakdown));
+        out->without[i] = !breakdown.known && breakdown.count != 0;
+        out->sum.known &= breakdown_add(&out->sum, &breakdown);
+        breakdown_voters(&day->result.terms, &breakdown, voters);
+        for (int kind = 0; kind < KINDS; kind++)
+            out->voters[kind] += voters[kind];
+    }
+    out->disputed = has_all && day->result.has_supplement &&
+                    memcmp(hash, day->result.breakdowns, HASH_SIZE) != 0;
+    out->complete = !day->closed || (has_all && !out->disputed);
+    out->knows_voters = out->complete || !terms_vote_by_breakdown(&day->result.terms);
+    if (out->knows_voters && !out->complete)
+        memcpy(out->voters, day->result.active, sizeof out->voters);
+    return OK;
+}
+
+/* Compare the members of each class and kind, either all or those who have not expired. */
+static bool are_equal(struct breakdown a, struct breakdown b, bool paid_up)
+{
+    for (size_t i = 0; i < b.count; i++)
+        (void)breakdown_line_of(&a, b.lines[i].name);
+    for (size_t i = 0; i < a.count; i++) {
+        const struct breakdown_line *left = &a.lines[i];
+        const struct breakdown_line *right = breakdown_line_of(&b, left->name);
+
+        for (int kind = 0; kind < KINDS; kind++)
+            if (left->active[kind] - paid_up * left->expired[kind] !=
+                right->active[kind] - paid_up * right->expired[kind])
+                return false;
+    }
+    return true;
+}
+
+bool day_classes_differ(struct node *node, const struct day_terms *terms,
+                        const struct tally_record *record, struct breakdown *out_hqs)
+{
+    struct ledger_entry draft;
+    struct breakdown own;
+
+    if (!needs_breakdown(terms) ||
+        ledger_get(node, terms->date, record->tally.code, LEDGER_HQ_DRAFT, &draft) != OK ||
+        tally_breakdown(&draft.record, out_hqs).size == 0)
+        return false;
+    (void)tally_breakdown(record, &own);
+    /* HQ may have counted before the chapter's lapses arrived, or may not see its end dates. */
+    return !are_equal(own, *out_hqs, true) &&
+           (terms->paid_up || !are_equal(own, *out_hqs, false));
+}
+
+void day_classes_write(struct mp_writer *writer, const char *key,
+                       const struct breakdown *breakdown)
+{
+    mp_write_text(writer, key);
+    if (breakdown == NULL || !breakdown->known) {
+        mp_write_nil(writer);
+        return;
+    }
+    mp_write_array(writer, breakdown->count);
+    for (size_t i = 0; i < breakdown->count; i++) {
+        const struct breakdown_line *line = &breakdown->lines[i];
+
+        const size_t map = mp_map_begin(writer);
+        mp_write_key_uint(writer, "affiliates", line->active[KIND_AFFILIATE - 1]);
+        value_write_key_text(writer, "class", slice_of_text(line->name));
+        mp_write_key_uint(writer, "expired", kinds_sum(line->expired));
+        mp_write_key_uint(writer, "individuals", line->active[KIND_INDIVIDUAL - 1]);
+        mp_write_key_uint(writer, "memberships", kinds_sum(line->active));
+        mp_write_key_uint(writer, "organizations", line->active[KIND_ORGANIZATION - 1]);
+        mp_map_end(writer, map);
+    }
+}
+
+void day_classes_write_voters(struct mp_writer *writer, const uint32_t *voters)
+{
+    mp_write_text(writer, "voters");
+    if (voters == NULL) {
+        mp_write_nil(writer);
+        return;
+    }
+    mp_write_map(writer, KINDS);
+    mp_write_key_uint(writer, "affiliates", voters[KIND_AFFILIATE - 1]);
+    mp_write_key_uint(writer, "individuals", voters[KIND_INDIVIDUAL - 1]);
+    mp_write_key_uint(writer, "organizations", voters[KIND_ORGANIZATION - 1]);
+}
+
+/* Before the count, only HQ can tell, by the version that each chapter last stated. */
+static void list_older(struct node *node, struct listing *codes)
+{
+    for (size_t i = 0; i < node->roster->count && node->self->is_hq; i++) {
+        const struct roster_entry *entry = &node->roster->list[i]->entry;
+
+        if (entry->state != CHAPTER_REVOKED && !entry->is_group &&
+            strcmp(entry->code, "hq") != 0 &&
+            hello_version_of(node, entry->code) < FIRST_VERSION_WITH_CLASSES)
+            mp_write_text(listing_add(codes), entry->code);
+    }
+}
+
+void day_classes_write_without(struct mp_writer *writer, struct node *node,
+                               const struct ledger_day *held, const struct day_classes *all)
+{
+    CLEANUP(listing_done) struct listing codes = { 0 };
+    const struct day *day = &held->day;
+
+    listing_init(&codes);
+    if (needs_breakdown(&day->result.terms)) {
+        if (!held->opened && !day->closed)
+            list_older(node, &codes);
+        for (size_t i = 0; i < day->result.count; i++)
+            if (all->without[i])
+                mp_write_text(listing_add(&codes), day->tallies[i].code);
+    }
+    listing_write(writer, "without_classes", &codes);
+}

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* day_classes.h - Report a count date's figures by class, and its numbers of voters.
+ *
+ * The handlers of "days.show", "days.close" and "dues" share these helpers. */
+#ifndef CHAPTERD_CONTROL_DAYS_DAY_CLASSES_H
+#define CHAPTERD_CONTROL_DAYS_DAY_CLASSES_H
+
+#include "daemon/days/ledger.h"
+
+/* The figures of all chapters of a count date. */
+struct day_classes {
+    struct breakdown sum;
+    uint32_t voters[KINDS];
+    bool knows_voters;
+    bool complete;             /* no figures are missing that the result counts */
+    bool disputed;             /* this node holds other breakdowns than those that HQ signed */
+    bool without[ORIGINS_MAX]; /* the chapter has a tally without a breakdown */
+};
+
+enum status day_classes_add_up(struct node *node, const struct day *day,
+                               struct day_classes *out) MUST_CHECK;
+/* Check whether the terms need a breakdown, and HQ's own count of a chapter contradicts the one
+ * in `record` or has the one that it lacks.  If so, set `out_hqs` to HQ's. */
+bool day_classes_differ(struct node *node, const struct day_terms *terms,
+                        const struct tally_record *record, struct breakdown *out_hqs);
+
+/* Write a key and a list with one item for each class, or nil if breakdown is NULL. */
+void day_classes_write(struct mp_writer *writer, const char *key,
+                       const struct breakdown *breakdown);
+/* Write the key "voters", with nil if voters is NULL. */
+void day_classes_write_voters(struct mp_writer *writer, const uint32_t *voters);
+/* Write the key "without_classes", with the chapters to which the terms cannot be applied. */
+void day_classes_write_without(struct mp_writer *writer, struct node *node,
+                               const struct ledger_day *held, const struct day_classes *all);
+
+#endif

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* payment.c - Read and write the record {"date": date, "due": date, "instructions": text}. */
+#include "daemon/days/payment.h"
+#include "daemon/days/publish.h"
+#include "daemon/records/calendar.h"
+#include "daemon/turn/turn.h"
+
+#include <ctype.h>
+#include <stdio.h>
+
+/* What HQ has set for one date. */
+struct declared {
+    bool has_due, has_instructions;
+    struct payment payment;
+};
+
+static enum status read_declared(struct node *node, int32_t date, struct declared *out)
+{
+    struct store_row row;
+    struct slice text;
+    uint64_t due = 0;
+    const enum status status = calendar_get_row(node, RECORD_PAYMENT, "hq", "hq", date, &row);
+
+    *out = (struct declared){ .has_due = false };
+    if (status != OK)
+        return status == NOT_FOUND ? OK : status;
+    out->has_due = mp_map_get_uint(row.value[TIER_FEDERATION], "due", &due) && due <= DATE_MAX;
+    out->payment.due = (int32_t)due;
+    out->has_instructions =
+        mp_map_get_text(row.value[TIER_FEDERATION], "instructions", &text) &&
+        slice_copy_text(text, out->payment.instructions, sizeof out->payment.instructions);
+    return OK;
+}
+
+enum status payment_get(struct node *node, int32_t date, struct payment *out)
+{
+    const struct calendar *calendar = calendar_of(node);
+    struct declared declared;
+    enum status status = read_declared(node, date, &declared);
+    const int32_t due = declared.has_due ? declared.payment.due : date + PAYMENT_DAYS;
+
+    for (size_t i = calendar->count; i > 0 && status == OK && !declared.has_instructions; i--)
+        if (calendar->list[i - 1].date < date)
+            status = read_declared(node, calendar->list[i - 1].date, &declared);
+    *out = declared.payment;
+    out->due = due;
+    return status;
+}
+
+enum status payment_set(struct node *node, int32_t date, const int32_t *due,
+                        const struct slice *instructions)
+{
+    uint8_t value[PAYMENT_TEXT_MAX + 64];
+    struct declared before;
+    struct mp_writer writer;
+    enum status status = read_declared(node, date, &before);
+
+    mp_writer_init(&writer, value, sizeof value);
+    const size_t map = mp_map_begin(&writer);
+    mp_write_key_uint(&writer, "date", (uint64_t)date);
+    if (due != NULL || before.has_due)
+        mp_write_key_uint(&writer, "due", (uint64_t)(due != NULL ? *due : before.payment.due));
+    if (instructions != NULL || before.has_instructions) {
+        mp_write_text(&writer, "instructions");
+        mp_write_str(&writer, instructions != NULL
+                                  ? *instructions
+                                  : slice_of_text(before.payment.instructions));
+    }
+    mp_map_end(&writer, map);
+    ASSERT(writer.status == OK);
+    if (status == OK && (status = publish_make_room(node, 1, writer.size)) == TOO_LARGE)
+        return status;
+    if (status == OK)
+        status = publish_put(node, RECORD_PAYMENT, "hq", date, mp_writer_bytes(&writer));
+    return turn_check(node, status);
+}
+
+const char *payment_reference(int32_t date, const char *code, char out[PAYMENT_REFERENCE_SIZE])
+{
+    char text[DATE_TEXT_SIZE];
+
+    (void)date_format(date, text);
+    (void)snprintf(out, PAYMENT_REFERENCE_SIZE, "DUES-%.4s%.2s%.2s-%.15s", text, text + 5,
+                   text + 8, code);
+    for (char *at = out; *at != '\0'; at++)
+        *at = (char)toupper((unsigned char)*at);
+    return out;
+}

@@ -1,0 +1,182 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Test dues and elections by member class and for paid-up members, and payment details."""
+
+import os
+
+from dated import Dated
+from days_test import bytes_of, column, equal, fill, refused
+from dues_test import has, invalid
+from federation import HEARD, Failed, check, main, wait_until
+
+DAY, LATER = "2031-06-28", "2031-07-15"
+EXPIRED = "2031-06-27"
+IEEE_CLASSES = ["student=no-vote", "associate=no-vote", "senior=vote", "fellow=vote"]
+IEEE_RATES = ["--currency", "USD", "--rate", "chapter=-2000", "--rate", "individual=-3",
+              "--rate", "senior=-4", "--rate", "fellow=-4", "--rate", "affiliate=-1.50"]
+
+
+def by_class(figures):
+    return {row["class"]: (row["memberships"], row["expired"]) for row in figures["classes"]}
+
+
+def roll(node):
+    return {member["id"] for member in node.json("roll", "export", DAY)}
+
+
+def test_the_formula_of_ieee():
+    with Dated() as f:
+        hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        invalid(hq, ["days", "declare", DAY, *IEEE_RATES], "a declared class")
+        hq.ctl("classes", "set", *IEEE_CLASSES)
+        has(hq.ctl("days", "declare", DAY, "--for", "election", *IEEE_RATES)[1],
+            "-2000.00 per chapter", "-4.00 per senior", "without a vote: associate, student")
+        f.agree()
+        voters = fill(fr, 7) + fill(fr, 3, member_class="senior") + fill(fr, 1, member_class="fellow")
+        students = fill(fr, 5, member_class="student") + fill(fr, 2, member_class="associate")
+        affiliates = fill(fr, 4, kind="affiliate")
+        fill(fr, 2, member_class="senior", status="lapsed")
+        fill(lu, 2, member_class="student")
+        f.agree()
+        by_hand = -(200000 + (7 + 5 + 2) * 300 + (3 + 1) * 400 + 4 * 150)
+        for node in hq, fr:
+            equal(node.ask("dues.estimate", date=DAY, chapter="fr")["total"], by_hand)
+        try:
+            check(not lu.ask("dues.estimate", date=DAY, chapter="fr"), "lu sees no classes of fr")
+        except Failed as refusal:
+            has(str(refusal), "does not have the figures of fr")
+
+        f.pass_to(DAY)
+        day = f.signed(DAY)
+        fr.ctl("members", "edit", students[0], "member_class=senior")  # too late for this date
+        equal(by_class(day), {None: (11, 0), "associate": (2, 0), "fellow": (1, 0),
+                              "senior": (3, 0), "student": (7, 0)})
+        equal((column(day, "classes_at_hq"), day["without_classes"]),
+              ({"fr": None, "hq": None, "lu": None}, []))
+        refused(hq, ["days", "close", DAY, "--without", "fr"], "has signed")
+        refused(hq, ["classes", "set", "senior="], "has a rate on " + DAY)
+        hq.ctl("days", "close", DAY)
+        hq.ctl("classes", "set", "senior=", "student=vote")
+        f.agree()
+
+        statements = {node.ctl("dues", DAY, "fr")[1] for node in (hq, fr, lu)}
+        equal(len(statements), 1)
+        has(statements.pop(), "senior 3 4.00 12.00", "chapter 1 2000.00", "HQ owes 2064.00 USD")
+        dues = lu.json("dues", DAY)
+        equal([row["amount"] for row in dues["rows"]], [by_hand, -200600])
+        equal(sum(item["amount"] for item in dues["items"]), dues["total"])
+        quorum = lu.json("roll", "quorum", DAY, "1/2")
+        equal((quorum["voters"], quorum["quorum"]), (11, 6))
+        equal(roll(fr), {*voters, *affiliates})
+        refused(fr, ["roll", "prove", DAY, students[0]], "no right to vote")
+        proof = fr.json("roll", "prove", DAY, voters[-1])["line"]
+
+        paths = [os.path.join(f.dir, name) for name in ("hq.cert", "lu.cert", "plain.cert")]
+        has(hq.ctl("counts", "certificate", DAY, "-o", paths[0], "--detailed")[2], "only one member")
+        lu.ctl("counts", "certificate", DAY, "-o", paths[1], "--detailed")
+        lu.ctl("counts", "certificate", DAY, "-o", paths[2])
+        equal(bytes_of(paths[0]), bytes_of(paths[1]))
+        check(b"student" not in bytes_of(paths[2]), "the ordinary certificate has no classes")
+        audited = lu.json("certificate", paths[0])
+        equal(([row["amount"] for row in audited["rows"]], by_class(audited), audited["no_vote"]),
+              ([by_hand, None, -200600], by_class(day), ["associate", "student"]))
+        for path in paths:
+            lu.ctl("roll", "check", proof, "--certificate", path)
+        f.check_logs()
+
+
+def test_paid_up_members_at_a_chapter_that_was_offline():
+    """The chapter counts before it learns who may vote, and keeps its end dates to itself."""
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("classes", "set", "student=vote")
+        hq.ctl("days", "declare", DAY, "--for", "election")
+        f.agree()
+        fr.ctl("tiers", "set", "expires=chapter")
+        paid = fill(fr, 3, expires=DAY) + fill(fr, 1)
+        fill(fr, 2, member_class="student")
+        late = fill(fr, 8, expires=EXPIRED)  # so many that they stay active
+        f.agree()
+        fr.stop()
+        hq.ctl("classes", "set", "student=no-vote")
+        hq.ctl("days", "declare", DAY, "--paid-up", "--currency", "EUR", "--rate", "individual=10",
+               "--rate", "student=4")
+        f.pass_to("2031-06-25")
+        refused(hq, ["days", "declare", DAY, "--no-paid-up"], "who may vote")
+        refused(hq, ["classes", "set", "student="], "cannot be dropped")
+        hq.ctl("classes", "set", "student=vote")  # too late for this election
+        hq.stop()
+        f.pass_to(DAY + " 03:00")
+        fr.start().ctl("members", "edit", late[0], "expires=2032-06-27")
+        hq.start()
+        f.pass_to(DAY + " 03:01")
+        wait_until(lambda: hq.ctl("days", "open", DAY, check=False)[0] == 0, HEARD, "the opening")
+        day = f.signed(DAY)
+        equal((by_class(day), day["voters"]["individuals"]), ({None: (12, 8), "student": (2, 0)}, 4))
+        equal(roll(fr), set(paid))
+        has(hq.ctl("days", "show", DAY)[1], "dues and votes leave out 8",
+            "fr signed none 12 (8 expired)", "HQ counted none 12 (0 expired)")
+        hq.ctl("days", "close", DAY)
+        f.agree()
+        row = fr.json("dues", DAY, "fr")["rows"][0]
+        equal((row["amount"], row["not_billed"], row["lapses_waiting"]), (4 * 1000 + 2 * 400, 8, 0))
+        quorum = fr.json("roll", "quorum", DAY, "100%")
+        equal((quorum["voters"], quorum["lapses_waiting"]), (4, 0))
+
+
+def test_hq_uses_its_own_count_by_class():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("classes", "set", "student=vote")
+        hq.ctl("days", "declare", DAY, "--currency", "EUR", "--rate", "individual=10", "student=0")
+        f.agree()
+        members = fill(fr, 3)
+        f.agree()
+        fr.stop()
+        f.join("lu", start=False)
+        day = hq.json("days", "declare", DAY, "--paid-up")
+        equal(day["without_classes"], [])  # lu is only invited
+        equal(day["former_rates"][0]["rates"], day["rates"])
+        hq.stop()
+        fr.start().ctl("members", "edit", members[0], "member_class=student")
+        fr.stop()
+        hq.start()
+        f.pass_to(DAY)
+        f.signed(DAY, missing=["fr"])
+        fr.start()
+        equal(by_class({"classes": column(f.signed(DAY), "classes_at_hq")["fr"]}), {None: (3, 0)})
+        equal(hq.ask("dues.estimate", date=DAY)["total"], 2000)
+        hq.ctl("days", "close", DAY, "--without", "fr")
+        f.agree()
+        equal(fr.json("dues", DAY, "fr")["total"], 3000)
+
+
+def test_payment_details():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        fill(fr, 2)
+        rates = ["--currency", "EUR", "--rate", "individual=10"]
+        invalid(hq, ["days", "declare", DAY, "--payment", "cash"], "need a date with dues")
+        invalid(hq, ["days", "declare", DAY, *rates, "--due", EXPIRED], "cannot be before")
+        invalid(hq, ["days", "declare", DAY, *rates, "--payment", "x" * 1001], "at most 1000")
+        equal(hq.json("days", "declare", DAY, *rates)["due"], "2031-07-28")
+        hq.ctl("days", "declare", LATER, *rates)
+        f.agree()
+        f.pass_to(DAY)
+        f.signed(DAY)
+        hq.ctl("days", "close", DAY)
+        refused(hq, ["days", "declare", DAY, *rates, "--due", LATER], "is closed")
+        hq.ctl("days", "declare", DAY, "--payment", "IBAN XX00 1234\nBIC \x1b[31mABCD")
+        hq.ctl("days", "declare", DAY, "--due", "2031-08-31")
+        refused(fr, ["days", "declare", DAY, "--payment", "cash"], "only HQ")
+        f.agree()
+        text = fr.ctl("dues", DAY, "fr")[1]
+        has(text, "reference DUES-20310628-FR", "due on 2031-08-31", "IBAN XX00 1234 BIC")
+        check("\x1b" not in text and not fr.json("dues", DAY)["closed_twice"], text)
+        later = fr.json("days", "show", LATER)
+        equal((later["due"], later["payment"][:9]), ("2031-08-14", "IBAN XX00"))
+        equal(hq.json("days", "declare", LATER, "--payment", "")["payment"], None)
+
+
+if __name__ == "__main__":
+    main(test_the_formula_of_ieee, test_paid_up_members_at_a_chapter_that_was_offline,
+         test_hq_uses_its_own_count_by_class, test_payment_details)
