@@ -3,8 +3,10 @@
  *
  * The server verifies the signed file, and sends it together with the figures that it read from it.
  * Only the chapters' names and the warnings come from elsewhere, and the page says so. */
-import { drawNotes, noteChapters, noteClosedTwice, notesOfExpired, notesOfSigning } from "./day_notes.js";
-import { countColumns, longDate } from "./day_terms.js";
+import { moneyOf } from "./amounts.js";
+import { drawClasses, hasClasses } from "./day_classes.js";
+import { drawNotes, note, noteChapters, noteClosedTwice, notesOfExpired, notesOfSigning, notesOfVoters } from "./day_notes.js";
+import { countColumns, describeRates, longDate } from "./day_terms.js";
 import { button, el, fill, replace } from "./dom.js";
 import { _, date, n_, number } from "./language.js";
 import { backLink, heading, save } from "./pieces.js";
@@ -14,7 +16,7 @@ import { table } from "./table.js";
 
 const inGroups = (hex) => el("span", { class: "fingerprint" }, hex.match(/.{4}/g).join(" "));
 
-function drawChapters(certificate, nameOf) {
+function drawChapters(certificate, nameOf, money) {
     const signer = ({ chapter, counted_by: by }) => chapter &&
         (by === "hq" || chapter === "hq" ? _("Headquarters") : _("The chapter"));
 
@@ -22,13 +24,14 @@ function drawChapters(certificate, nameOf) {
         [_("Chapter"), ({ chapter }) => chapter === undefined ? _("Total")
             : chapter === "hq" ? directMembers : [el("bdi", {}, nameOf(chapter)), ` (${chapter})`]],
         [_("Signed by"), signer, "detail"], ...countColumns(certificate),
+        money && [_("Dues"), ({ amount }) => Number.isInteger(amount) && money.format(amount), "figure"],
     ], [...certificate.rows].sort(hqLast), { total: certificate });
 }
 
-function drawCertificate(certificate, fileName, day, nameOf) {
+async function drawCertificate(certificate, fileName, day, nameOf) {
     const { memberships, chapters, federation } = certificate;
     const warnings = drawNotes(noteClosedTwice(day), notesOfSigning(day, nameOf),
-                               notesOfExpired(day.chapters, day.lapses_unknown, nameOf),
+                               notesOfExpired(day, day.chapters, nameOf),
                                noteChapters(_("Interest groups are left out: {names}."),
                                             day.groups?.map((row) => row.chapter), nameOf));
 
@@ -44,7 +47,9 @@ function drawCertificate(certificate, fileName, day, nameOf) {
            noteChapters(_("Headquarters counted on behalf of: {names}."), certificate.counted_by_hq, nameOf)),
         !certificate.federation_compared && drawNotes(el("span", {}, _("It could not be confirmed that this"
           + " certificate belongs to your federation. Compare its fingerprint with one that you trust."))),
-        drawChapters(certificate, nameOf),
+        drawChapters(certificate, nameOf, certificate.currency && await moneyOf(certificate.currency)),
+        certificate.currency && el("p", {}, fill(_("Dues rates: {rates}"), { rates: await describeRates(certificate) })),
+        drawClasses(certificate), drawNotes(notesOfVoters(certificate)),
         el("p", { class: "hint" }, _("The certificate does not prove that each member is a real person, that"
           + " no one is counted twice, or when it was signed. The signed file identifies chapters by their"
           + " codes. Their current names were added here.")),
@@ -59,15 +64,21 @@ function drawCertificate(certificate, fileName, day, nameOf) {
                  el("dd", {}, inGroups(certificate.sha256))))));
 }
 
-export async function showCertificate(main, page, when) {
+export async function showCertificate(main, page, when, detailed) {
     const [certificate, day, nameOf] = await Promise.all([
-        ask("certificate", { date: when }), ask("days.show", { date: when }), chapterNames()]);
-    const fileName = `${certificate.date}.certificate`;
+        ask("certificate", { date: when, detailed: Boolean(detailed) }),
+        ask("days.show", { date: when }), chapterNames()]);
+    const fileName = `${certificate.date}${detailed ? "-detailed" : ""}.certificate`;
     const bytes = Uint8Array.from(atob(certificate.file), (byte) => byte.charCodeAt(0));
 
     replace(main, el("div", { class: "paper-tools screen-only" }, backLink(`#/day/${when}`, date(when)),
                      heading(_("Certificate"),
                              button(_("Download the signed file"), () => save(fileName, new Blob([bytes]))),
-                             button(_("Print"), () => print(), "main"))),
-            drawCertificate(certificate, fileName, day, nameOf));
+                             button(_("Print"), () => print(), "main")),
+                     (detailed || hasClasses(day) || day.paid_up) && el("p", {}, detailed
+                         ? el("a", { href: `#/day/${when}/certificate` }, _("Leave out the classes and the dues"))
+                         : el("a", { href: `#/day/${when}/certificate/detailed` }, _("Include the classes and the dues"))),
+                     drawNotes(certificate.singles_out && note(_("A class has only one member in some chapter, so the"
+                       + " signed file may identify that person. Give it only to your auditor.")))),
+            await drawCertificate(certificate, fileName, day, nameOf));
 }

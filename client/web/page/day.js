@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day.js - Show one count date: its warnings, its election, its dues and each chapter's count. */
 import { drawProblems, problemsOf } from "./alarms.js";
-import { closeDay, editDay, withdrawDay } from "./day_dialogs.js";
-import { drawNotes, note, noteClosedTwice, notesOfExpired, notesOfRates, notesOfSigning } from "./day_notes.js";
+import { drawClasses, notesOfDifferences } from "./day_classes.js";
+import { closeDay, editDay, editPayment, withdrawDay } from "./day_dialogs.js";
+import { drawNotes, note, noteClosedTwice, notesOfExpired, notesOfRates, notesOfSigning, notesOfVoters,
+         noteWithoutClasses } from "./day_notes.js";
 import { countColumns, describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
 import { dialogButton } from "./dialog_button.js";
 import { el, fill, replace, update } from "./dom.js";
@@ -119,7 +121,8 @@ function drawTools(day, page, nameOf, redraw) {
     }, look);
 
     if (day.closed) {
-        return el("a", { class: "button", href: `#/day/${day.date}/certificate` }, _("Certificate"));
+        return [page.isHq && !page.readOnly && day.currency && change(_("Payment details"), () => editPayment(day)),
+                el("a", { class: "button", href: `#/day/${day.date}/certificate` }, _("Certificate"))];
     }
     return page.isHq && !page.readOnly && [
         change(_("Edit"), () => editDay(day.date)),
@@ -140,7 +143,9 @@ async function drawSummary(day, page, nameOf, redraw) {
               !day.opened && el("p", { class: "detail" },
                                 _("Every chapter will count its active members at 00:00 UTC on this date."))),
            day.opened && figures([_("Members in the federation"), day.memberships])),
-        drawNotes(noteClosedTwice(day), notesOfExpired(day.chapters, day.lapses_unknown, nameOf),
+        drawNotes(noteClosedTwice(day), notesOfExpired(day, day.chapters, nameOf),
+                  day.for === "election" && notesOfVoters(day),
+                  noteWithoutClasses(day.without_classes, nameOf, Boolean(day.opened)), notesOfDifferences(day, nameOf),
                   notesOfSigning(day, nameOf), await notesOfRates(day),
                   page.isHq && day.large_rates && note(_("A chapter with an older version of chapterd cannot"
                     + " show rates this large. It is counted as usual, and sees its dues after an upgrade."))),
@@ -165,7 +170,8 @@ export async function showDay(main, page, when) {
         }
         update(summary, above);
         update(tables, dues, day.opened && [drawCounts(day, nameOf),
-                                            el("div", { class: "two-tables" }, drawDayRegions(day), drawGroups(day))]);
+                                            el("div", { class: "two-tables" }, drawClasses(day), drawDayRegions(day),
+                                               drawGroups(day))]);
         /* The election has fields, so it is drawn again only when its parts change. */
         if (state !== electionState) {
             electionState = state;

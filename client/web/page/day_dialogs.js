@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_dialogs.js - Declare, edit, withdraw and close a count date at headquarters. */
 import { drawProblems, problemsOf } from "./alarms.js";
-import { moneyOf, readAmount, typedAmount } from "./amounts.js";
-import { drawNotes, noteChapters, notesOfExpired, notesOfSigning } from "./day_notes.js";
+import { notesOfDifferences } from "./day_classes.js";
+import { drawPayment, drawTerms, readPayment } from "./day_form.js";
+import { drawNotes, noteChapters, notesOfExpired, notesOfSigning, noteWithoutClasses } from "./day_notes.js";
 import { describeRates, isMonthly, purposeOf, purposes, types } from "./day_terms.js";
 import { openDialog } from "./dialog.js";
 import { el, fill, fillText } from "./dom.js";
@@ -11,50 +12,16 @@ import { field, FieldError } from "./forms.js";
 import { _, date, number } from "./language.js";
 import { ask } from "./server.js";
 
-const termsOf = (day) => JSON.stringify([day.for, day.currency, day.rates]);
+const termsOf = (day) => JSON.stringify([day.for, day.currency, day.rates, day.paid_up]);
 
-/* Read the currency and all three rates, or neither if no dues are charged. */
-async function readRates(values, required, understood) {
-    const currency = values.currency?.toUpperCase();
-    const rates = {};
-
-    if (types.every(({ kind }) => values[kind] === undefined)) {
-        if (required) {
-            throw new FieldError("individual", _("Enter at least one rate. It may be 0."));
-        }
-        return {};
-    }
-    if (!/^[A-Z]{3}$/.test(currency)) {
-        throw new FieldError("currency", _("Enter the currency as three letters, such as EUR."));
-    }
-    for (const { kind } of types) {
-        rates[kind] = await readAmount(values[kind] ?? "0", currency, kind, understood);
-    }
-    return { currency, rates };
-}
-
-/* Draw the fields for the currency and the rates.  The rates' labels follow the currency. */
-function drawRates(currency, typed) {
-    const rates = types.map(({ kind }) => field(kind, "", { value: typed[kind] }));
-    const relabel = (code) => types.forEach(({ per }, at) => {
-        rates[at].querySelector("label").textContent =
-            fillText(per, { amount: code?.length === 3 ? code.toUpperCase() : _("Amount") });
-    });
-
-    relabel(currency);
-    return el("fieldset", { class: "rates" }, el("legend", {}, _("Dues rates")),
-        el("p", { class: "hint" }, _("What a chapter owes for each active member. An empty rate is 0. A"
-          + " negative rate is paid to the chapter.")),
-        el("div", { class: "side-by-side" },
-           field("currency", _("Currency, such as EUR"),
-                 { value: currency, maxlength: 3, oninput: (event) => relabel(event.target.value) }),
-           rates));
-}
+const lastCurrency = (days) => days.findLast((day) => day.currency)?.currency;
 
 /* Ask for a new count date and declare it.  Resolve to the date, or to undefined after Cancel. */
 export async function declareDay() {
     const { days, earliest, latest } = await ask("days.list");
-    const understood = new Set();
+    const purpose = field("purpose", _("Purpose"), {}, Object.entries(purposes));
+    const { payment } = await ask("days.show", { date: days.at(-1).date });
+    const terms = await drawTerms({ payment }, purpose, lastCurrency(days));
     const run = async (values) => {
         const known = (await ask("days.list")).days.find((day) => day.date === values.date);
 
@@ -62,8 +29,7 @@ export async function declareDay() {
             throw new FieldError("date", fillText(_("This date is already declared ({purpose}). Choose"
               + " another date, or cancel and use Edit."), { purpose: purposeOf(known) }));
         }
-        await ask("days.declare", { date: values.date, purpose: values.purpose,
-                                    ...await readRates(values, values.purpose === "dues", understood) });
+        await ask("days.declare", { date: values.date, ...await terms.read(values) });
         return values.date;
     };
 
@@ -73,39 +39,46 @@ export async function declareDay() {
             el("div", { class: "side-by-side" },
                field("date", _("Date"), { type: "date", required: true, min: earliest, max: latest,
                    hint: earliest && fillText(_("{date} or later"), { date: date(earliest) }) }),
-               field("purpose", _("Purpose"), {}, Object.entries(purposes))),
-            drawRates(days.findLast((day) => day.currency)?.currency, {})],
+               purpose),
+            terms.drawn],
     }))?.result;
 }
 
-/* Change the purpose or the rates of a date that is not closed. */
+/* Change the terms of a date that is not closed. */
 export async function editDay(when) {
-    const { days, earliest } = await ask("days.list");
-    const day = days.find((one) => one.date === when) ?? await ask("days.show", { date: when });
-    const { decimals } = day.currency ? await moneyOf(day.currency) : {};
-    const typed = Object.fromEntries(Object.entries(day.rates ?? {}).map(
-        ([kind, amount]) => [kind, amount === 0 ? "0" : typedAmount(amount, decimals)]));
-    const understood = new Set(Object.values(typed).map((text) => `${text} ${day.currency}`));
+    const [{ days, earliest }, day] = await Promise.all([ask("days.list"), ask("days.show", { date: when })]);
     const late = when < earliest;
     const offered = Object.entries(purposes).filter(
-        ([purpose]) => !late || (purpose === "election") === (day.for === "election"));
+        ([name]) => !late || (name === "election") === (day.for === "election"));
+    const purpose = field("purpose", _("Purpose"), { value: day.for,
+        hint: late && _("It is too late to add or cancel an election on this date.") }, offered);
+    const terms = await drawTerms(day, purpose, day.currency ?? lastCurrency(days));
     const run = async (values) => {
-        const rates = await readRates(values, values.purpose === "dues" || Boolean(day.currency), understood);
+        const changed = await terms.read(values);
 
         if (termsOf(await ask("days.show", { date: when })) !== termsOf(day)) {
             throw new Error(_("Someone has just changed this count date, so nothing was saved. Cancel, and"
               + " check the new details."));
         }
-        await ask("days.declare", { date: when, purpose: values.purpose, ...rates });
+        await ask("days.declare", { date: when, ...changed });
     };
 
     return openDialog({
         title: fillText(_("Edit the count date {date}"), { date: date(when) }), confirm: _("Save"), run,
-        content: [
-            field("purpose", _("Purpose"), { value: day.for,
-                hint: late && _("It is too late to add or cancel an election on this date.") }, offered),
-            drawRates(day.currency ?? days.findLast((one) => one.currency)?.currency, typed),
-            day.currency && el("p", { class: "hint" }, _("Chapters will also see the former rates."))],
+        content: [purpose, terms.drawn,
+                  day.currency && el("p", { class: "hint" }, _("Chapters will also see the former rates."))],
+    });
+}
+
+/* Change when and how to pay, which is possible even after the date is closed. */
+export function editPayment(day) {
+    return openDialog({
+        title: _("Payment details"), confirm: _("Save"), content: drawPayment(day),
+        run: (values) => {
+            const changed = readPayment(day, values);
+
+            return Object.keys(changed).length > 0 && ask("days.declare", { date: day.date, ...changed });
+        },
     });
 }
 
@@ -125,13 +98,16 @@ export function withdrawDay(day) {
 export async function closeDay(when, nameOf) {
     const day = await ask("days.show", { date: when });
     const dues = day.currency && await askDues(day);
-    const stateOf = (one) => JSON.stringify([termsOf(one), one.missing, types.map(({ key }) => one[key])]);
-    const run = async () => {
+    const stateOf = (one) => JSON.stringify([termsOf(one), one.missing, one.classes,
+                                             types.map(({ key }) => one[key])]);
+    const differing = day.chapters.filter((row) => row.classes_at_hq).map((row) => row.chapter);
+    const run = async (values) => {
         if (stateOf(await ask("days.show", { date: when })) !== stateOf(day)) {
             throw new Error(_("The rates or the figures have just changed, so the count date was not"
               + " closed. Cancel, and check them."));
         }
-        await ask("days.close", { date: when, without: day.missing });
+        await ask("days.close", { date: when,
+                                  without: [...day.missing, ...differing.filter((code) => values[`own-${code}`])] });
     };
 
     return openDialog({
@@ -146,7 +122,11 @@ export async function closeDay(when, nameOf) {
                await describeRates(day)),
             drawNotes(noteChapters(_("{names}: no valid signed count. Headquarters will use its own count,"
               + " from the last changes that it received."), day.missing, nameOf),
-                      notesOfExpired(day.chapters, day.lapses_unknown, nameOf), notesOfSigning(day, nameOf)),
+                      notesOfExpired(day, day.chapters, nameOf), notesOfSigning(day, nameOf),
+                      noteWithoutClasses(day.without_classes, nameOf), notesOfDifferences(day, nameOf)),
+            differing.map((code) => el("label", { class: "choice" }, el("input", { type: "checkbox", name: `own-${code}` }),
+                fill(_("Use the count of headquarters for {name}. This changes the total above, and the chapter"
+                  + " will have no voter roll."), { name: nameOf(code) }))),
             drawProblems(problemsOf(day.alarms ?? []))],
     });
 }

@@ -19,19 +19,36 @@ export const note = (text, values = {}) => el("span", {}, fill(text, values));
 export const noteChapters = (text, codes, nameOf) =>
     codes?.length > 0 && note(text, { names: codes.map(nameOf).join(", ") });
 
-/* rows have the figures of chapters.  unknown lists the chapters that do not tell. */
-export function notesOfExpired(rows, unknown, nameOf) {
-    return [
-        ...rows.filter((row) => row.counted_by && row.lapses_waiting > 0).map((row) => el("span", {}, fill(
-            n_("{name}: the count includes {count} membership that had expired before the count date.",
-               "{name}: the count includes {count} memberships that had expired before the count date.",
-               row.lapses_waiting),
-            { name: nameOf(row.chapter), count: number(row.lapses_waiting) }),
-        row.counted_by === "hq" && [" ", _("This is based on the last changes that headquarters received.")])),
-        noteChapters(_("{names}: it is not known whether the count includes expired memberships."),
-                     unknown, nameOf),
-    ];
+function noteExpired(day, row, nameOf) {
+    const count = row.not_billed || row.lapses_waiting;
+    const text = row.not_billed > 0 || (day.paid_up && row.classes)
+        ? n_("{name}: {count} membership had expired before the count date. It is not billed and has no vote.",
+             "{name}: {count} memberships had expired before the count date. They are not billed and have no vote.",
+             count)
+        : n_("{name}: the count includes {count} membership that had expired before the count date.",
+             "{name}: the count includes {count} memberships that had expired before the count date.", count);
+
+    return row.counted_by && row.counted_by !== "today" && count > 0 &&
+        el("span", {}, fill(text, { name: nameOf(row.chapter), count: number(count) }),
+           row.counted_by === "hq" && [" ", _("This is based on the last changes that headquarters received.")]);
 }
+
+/* day is a count date or its dues, and rows have the figures of its chapters. */
+export const notesOfExpired = (day, rows, nameOf) => [
+    ...rows.map((row) => noteExpired(day, row, nameOf)),
+    noteChapters(_("{names}: it is not known whether the count includes expired memberships."),
+                 day.lapses_unknown, nameOf)];
+
+export const noteWithoutClasses = (codes, nameOf, counted = true) => noteChapters(counted
+    ? _("{names}: no figures by class were signed, so all active members count by type, whatever their class"
+      + " and paid-until date.")
+    : _("{names}: the software may be too old for these terms. Such a chapter sees no dues and a quorum that is"
+      + " too high. Unless it upgrades before the date, all its active members are billed by type and can vote."),
+                                                                                  codes, nameOf);
+
+export const notesOfVoters = ({ no_vote: classes, paid_up: paidUp }) => [
+    classes?.length > 0 && note(_("Classes without a vote: {names}."), { names: classes.join(", ") }),
+    paidUp && note(_("Members whose paid-until date is before the count date have no vote."))];
 
 export const notesOfRates = (day) => Promise.all([...day.former_rates ?? []].reverse().map(async (former) =>
     note(former.currency ? _("Headquarters changed the rates on {date}. Former rates: {rates}")

@@ -16,6 +16,11 @@ export const types = [
     { kind: "affiliate", key: "affiliates", title: _("Affiliates"), per: _("{amount} per affiliate") },
 ];
 
+/* Describe the rate of a type, a class or the chapter itself. */
+export const rateNamed = (name) => types.find(({ kind }) => kind === name) ?? (name === "chapter"
+    ? { title: _("Fixed amount"), per: _("{amount} per chapter") }
+    : { title: fillText(_("Class {name}"), { name }), per: _("{amount} per member of the class {name}") });
+
 export const titleOfDays = (page) => page.isHq ? _("Dues and elections") : _("Dues");
 
 /* Write a date in full, for a document. */
@@ -46,16 +51,19 @@ export function markDay(day) {
 }
 
 /* Resolve to a text such as "€12.50 per person, €300.00 per organization". */
-export async function describeRates({ currency, rates }) {
+export async function describeRates({ currency, rates, paid_up: paidUp }) {
     if (!currency) {
         return _("No dues");
     }
     const { format } = await moneyOf(currency);
-    const charged = types.filter(({ kind }) => rates[kind] !== 0);
+    const kinds = types.map(({ kind }) => kind);
+    const charged = [...kinds.filter((kind) => rates[kind] !== 0),
+                     ...Object.keys(rates).filter((name) => !kinds.includes(name))];
     const unbroken = (amount) => format(amount).replace("-", "-\u2060"); /* keep the sign on its line */
 
-    return (charged.length > 0 ? charged : types.slice(0, 1))
-        .map(({ kind, per }) => fillText(per, { amount: unbroken(rates[kind]) })).join(", ");
+    return [...(charged.length > 0 ? charged : kinds.slice(0, 1))
+        .map((name) => fillText(rateNamed(name).per, { amount: unbroken(rates[name]), name })),
+            ...paidUp ? [_("only for paid-up members")] : []].join(", ");
 }
 
 /* Make the columns for the numbers of members.  Types that nobody has are left out. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* days.js - List the count dates.  A chapter sees its own dues first, and headquarters declares dates. */
 import { declareDay, editDay } from "./day_dialogs.js";
-import { drawNotes, note, noteClosedTwice, notesOfExpired, notesOfRates } from "./day_notes.js";
+import { drawNotes, note, noteClosedTwice, notesOfExpired, notesOfRates, noteWithoutClasses } from "./day_notes.js";
 import { describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
 import { dialogButton, rowButton } from "./dialog_button.js";
 import { el, fill, fillText, replace, update } from "./dom.js";
@@ -25,7 +25,8 @@ async function drawOwnDuesOf({ date: when }, page) {
         noteClosedTwice(dues),
         dues.rows[0].counted_by === "hq" &&
             note(_("Headquarters counted the members, from the last changes that it had received.")),
-        notesOfExpired(dues.rows, dues.lapses_unknown, () => page.name), await notesOfRates(dues)));
+        notesOfExpired(dues, dues.rows, () => page.name), noteWithoutClasses(dues.without_classes, () => page.name),
+        await notesOfRates(dues)));
 }
 
 /* Draw the chapter's dues for the latest closed date, for a later one that is open, and for the next. */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* dues.js - Draw the dues of one chapter or of all chapters.  The daemon computes every amount. */
 import { moneyOf } from "./amounts.js";
-import { types } from "./day_terms.js";
+import { rateNamed } from "./day_terms.js";
 import { el, fill, fillText } from "./dom.js";
-import { _, number } from "./language.js";
+import { _, date, number } from "./language.js";
 import { drawRegions, regionColumn } from "./regions.js";
 import { ask } from "./server.js";
 import { figureColumn, table } from "./table.js";
@@ -37,22 +37,23 @@ export const explainState = ({ state }) => ({
       + " leave before the count date."),
 })[state];
 
-const itemOf = (row, kind) => row.items.find((item) => item.kind === kind);
+const itemOf = (row, name) => row.items.find((item) => item.name === name);
+const isUsed = (item) => item.count > 0 || item.rate !== 0;
 
 const amountColumn = (money, currency) =>
     [`${_("Amount")} (${currency})`, (row) => money.format(row.amount), "figure", (row) => money.raw(row.amount)];
 
-/* Draw a chapter's members by type, times the rate. */
-export function drawItems({ money, currency, date, state }, row) {
-    const items = types.map(({ kind, title }) => ({ title, ...itemOf(row, kind) }))
-        .filter((item) => item.count > 0 || item.rate !== 0);
-    const count = items.reduce((sum, item) => sum + item.count, 0);
+/* Draw a chapter's members by type and class, times the rate. */
+export function drawItems({ money, currency, date: when, state }, row) {
+    const items = row.items.filter(isUsed).map((item) =>
+        ({ ...item, title: rateNamed(item.name).title, count: item.name === "chapter" ? null : item.count }));
+    const count = row.individuals + row.organizations + row.affiliates;
     const title = fillText(_("Dues of {name}"), { name: row.name || row.chapter });
 
-    return el("div", { class: "items" }, table(`${title} ${date} (${states[state]})`, [
+    return el("div", { class: "items" }, table(`${title} ${when} (${states[state]})`, [
         [_("Type"), (item) => item.title],
         figureColumn(_("Members"), "count"),
-        [_("Rate"), (item) => "rate" in item && `×\u00a0${money.format(item.rate)}`, "figure",
+        [_("Rate"), (item) => "rate" in item && item.count !== null && `×\u00a0${money.format(item.rate)}`, "figure",
          (item) => "rate" in item ? money.raw(item.rate) : null],
         amountColumn(money, currency),
     ], items, { total: { title: _("Total"), count, amount: row.amount }, compact: true }));
@@ -73,7 +74,9 @@ export function drawDuesCard(title, dues, notes = false) {
 
     return el("section", { class: `card dues ${dues.state}` },
         el("div", { class: "apart" }, el("h2", {}, title), markDues(dues)),
-        drawOwed(dues, row), drawItems(dues, row), el("p", { class: "hint" }, explainState(dues)), notes,
+        drawOwed(dues, row),
+        dues.state === "final" && row.amount > 0 && el("p", {}, fill(_("Due on {date}"), { date: date(dues.due) })),
+        drawItems(dues, row), el("p", { class: "hint" }, explainState(dues)), notes,
         el("p", { class: "screen-only" },
            el("a", { href: `#/day/${dues.date}/statements/${row.chapter}` }, _("View statement"))));
 }
@@ -82,9 +85,6 @@ export function drawDuesCard(title, dues, notes = false) {
 export function drawAllDues(day, dues) {
     const { money, rows, currency } = dues;
     const name = (text) => `${text} ${dues.date} (${states[dues.state]})`;
-    const countOf = (row, kind) => row.items ? itemOf(row, kind).count
-        : rows.reduce((sum, one) => sum + itemOf(one, kind).count, 0);
-    const shown = types.filter(({ kind }) => day.rates[kind] !== 0 || countOf({}, kind) > 0);
     const amount = amountColumn(money, currency);
     const unbilled = day.chapters.find((row) => row.chapter === "hq")?.memberships;
 
@@ -102,10 +102,10 @@ export function drawAllDues(day, dues) {
             regionColumn(rows),
             day.opened && rows.some((row) => row.counted_by !== "chapter") &&
                 [_("Counted by"), (row) => counters[row.counted_by]],
-            ...shown.map(({ kind, title }) => [`${title} × ${money.format(day.rates[kind])}`,
-                (row) => number(countOf(row, kind)), "figure", (row) => countOf(row, kind)]),
+            ...dues.items.filter(isUsed).map((item) => [`${rateNamed(item.name).title} × ${money.format(item.rate)}`,
+                (row) => number(itemOf(row, item.name).count), "figure", (row) => itemOf(row, item.name).count]),
             amount,
-        ], rows, { total: { amount: dues.total } }),
+        ], rows, { total: { amount: dues.total, items: dues.items } }),
         drawRegions(`${_("Dues by region")}${day.closed ? "" : ` (${states[dues.state]})`}`, dues.regions,
                     [figureColumn(_("Chapters"), "chapters"), amount], name(_("Dues by region"))));
 }

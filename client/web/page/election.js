@@ -79,8 +79,10 @@ function lookUpPart({ day, page, voting }) {
                                      new Blob([place.proof, "\n"]));
 
         if (place.number === null) {
-            return drawVerdict(false, fill(_("{name} may not vote here: not an active member of this chapter"
-              + " when the count date began."), { name }), " ",
+            return drawVerdict(false, fill(day.paid_up || day.no_vote.length > 0
+                ? _("{name} may not vote here: not a member of this chapter with a right to vote when the count"
+                  + " date began.")
+                : _("{name} may not vote here: not an active member of this chapter when the count date began."), { name }), " ",
                                _("For someone who was transferred here since then, ask the former chapter."));
         }
         if (!voting().includes(place.kind)) {
@@ -170,7 +172,7 @@ function explainRoll(day, page) {
         return _("This chapter has no signed voter roll for this date.");
     }
     return page.isHq ? _("This roll has only the direct members of headquarters. Each chapter keeps its own.")
-        : _("The members who were active when the count date began, with their current names and addresses.");
+        : _("The members who had a vote when the count date began, with their current names and addresses.");
 }
 
 /* Draw the election of a count date that has begun. */

@@ -29,7 +29,7 @@ export const routes = [
     [/^days$/, "days", "showDays", "days"],
     [/^day\/(\d{4}-\d\d-\d\d)$/, "day", "showDay", "days"],
     [/^day\/(\d{4}-\d\d-\d\d)\/statements(?:\/([a-z0-9-]+))?$/, "statements", "showStatements", "days"],
-    [/^day\/(\d{4}-\d\d-\d\d)\/certificate$/, "certificate", "showCertificate", "days"],
+    [/^day\/(\d{4}-\d\d-\d\d)\/certificate(\/detailed)?$/, "certificate", "showCertificate", "days"],
 
     [/^status$/, "status", "showStatus", null],
 

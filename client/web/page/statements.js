@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* statements.js - Show the dues statement of one chapter, or of all, for printing on a page each. */
-import { drawNotes, noteClosedTwice, notesOfExpired, notesOfRates } from "./day_notes.js";
+import { drawNotes, noteClosedTwice, notesOfExpired, notesOfRates, noteWithoutClasses } from "./day_notes.js";
 import { longDate } from "./day_terms.js";
 import { button, el, fill, replace } from "./dom.js";
 import { askDues, askDuesOf, drawItems, drawOwed, explainState, markDues } from "./dues.js";
@@ -17,18 +17,26 @@ const sources = {
 
 function drawStatement(dues, row, nameOf, notes) {
     const fact = (title, value) => el("div", {}, el("dt", {}, title), el("dd", {}, value));
-    const unknown = dues.lapses_unknown?.filter((code) => code === row.chapter);
+    const own = (codes) => codes?.filter((code) => code === row.chapter);
+    const owes = row.amount > 0;
 
     return el("article", { class: "paper statement" },
         el("p", { class: "issuer" }, el("bdi", {}, nameOf("hq"))),
         el("div", { class: "apart" }, el("h2", {}, _("Dues statement")), markDues(dues)),
         el("dl", { class: "facts" },
            fact(_("Chapter"), [el("bdi", {}, nameOf(row.chapter)), ` (${row.chapter})`]),
+           fact(_("Reference"), row.reference),
            fact(_("Statement date"), new Date().toLocaleDateString(locale, { dateStyle: "long" })),
            fact(_("Count date"), fill(_("{date}, at 00:00 UTC"), { date: longDate(dues.date) })),
-           fact(_("Member count"), sources[row.counted_by])),
-        drawItems(dues, row), drawOwed(dues, row), el("p", { class: "closing" }, explainState(dues)),
-        drawNotes(noteClosedTwice(dues), notesOfExpired([row], unknown, nameOf),
+           fact(_("Member count"), sources[row.counted_by]),
+           owes && fact(_("Due date"), longDate(dues.due))),
+        drawItems(dues, row), drawOwed(dues, row),
+        owes && dues.state === "final" && dues.payment && el("section", { class: "payment" },
+            el("h3", {}, _("How to pay")), el("p", { class: "instructions", dir: "auto" }, dues.payment),
+            el("p", {}, fill(_("Please quote the reference {reference}."), { reference: row.reference }))),
+        el("p", { class: "closing" }, explainState(dues)),
+        drawNotes(noteClosedTwice(dues), notesOfExpired({ ...dues, lapses_unknown: own(dues.lapses_unknown) }, [row], nameOf),
+                  noteWithoutClasses(own(dues.without_classes), nameOf),
                   notes.map((note) => note.cloneNode(true))));
 }
 
