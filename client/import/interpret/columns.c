@@ -14,6 +14,7 @@
 #include "client/base/language.h"
 #include "client/csv/write.h"
 #include "client/import/text.h"
+#include "proto/classes.h"
 #include "proto/fields.h"
 #include "proto/mirrored.h"
 
@@ -80,7 +81,9 @@ static void give_role(struct import_column *column)
 {
     const bool daemons = column_is_daemons(column->folded);
 
-    column->rule = field_rule_of(slice_of_text(column->folded));
+    /* A column such as "Member Class" has the chapter's own words, not HQ's classes. */
+    column->rule = field_rule_of(slice_of_text(
+        strcmp(column->folded, CLASS_FIELD) == 0 ? column->header : column->folded));
     if (column->folded[0] == '\0')
         column->role = COLUMN_NAMELESS;
     else if (strcmp(column->folded, "id") == 0)
