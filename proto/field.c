@@ -112,6 +112,7 @@ static const char *form_objection(const struct field_rule *rule, struct slice te
         return email_plausible(text) ? NULL : "is not an e-mail address";
     case FIELD_TIME:
         return "is set automatically and cannot be changed";
+    case FIELD_CLASS:
     case FIELD_TEXT:
         break;
     }

@@ -103,6 +103,7 @@ enum field_form {
     FIELD_KIND,
     FIELD_STATUS,
     FIELD_LANGUAGE,
+    FIELD_CLASS, /* only the daemon's gate knows the valid values */
     FIELD_EMAIL,
     FIELD_TIME
 };

@@ -25,6 +25,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/json_mp.h"
+#include "proto/classes.h"
 
 struct export
 {
@@ -128,12 +129,14 @@ static enum exit_code note_columns(void *context, struct slice member)
     return EXIT_OK;
 }
 
+/* The class comes last, so that no other column moves when a chapter starts to use classes. */
 static int compare_names(const void *a, const void *b)
 {
     const char *const *left = a;
     const char *const *right = b;
+    const int last = (strcmp(*left, CLASS_FIELD) == 0) - (strcmp(*right, CLASS_FIELD) == 0);
 
-    return strcmp(*left, *right);
+    return last != 0 ? last : strcmp(*left, *right);
 }
 
 static int compare_columns(const void *a, const void *b, void *context)

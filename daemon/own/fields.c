@@ -199,6 +199,8 @@ struct field_edit fields_edit(struct write_scratch *scratch, const char *name)
     if (field == NULL)
         return (struct field_edit){ .old = SLICE_NONE, .text = SLICE_NONE };
     return (struct field_edit){ .given = field->given,
+                                .was_private =
+                                    field->old_raw.size != 0 && field->old_tier == TIER_CHAPTER,
                                 .old = text_or_none(field->old_raw),
                                 .text =
                                     field->dropped ? SLICE_NONE : text_or_none(field->raw) };
@@ -225,6 +227,14 @@ void fields_set(struct write_scratch *scratch, const char *name, struct slice ra
     field->raw = raw;
     field->dropped = false;
     field->tier = tiers_of_value(scratch->tier_config, field->name, raw, false);
+}
+
+void fields_withhold(struct write_scratch *scratch, const char *name)
+{
+    struct write_field *field = find_field(scratch, slice_of_text(name));
+
+    ASSERT(field != NULL);
+    field->tier = TIER_CHAPTER;
 }
 
 void fields_set_status(struct write_scratch *scratch, enum member_status status)

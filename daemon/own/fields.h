@@ -64,7 +64,8 @@ struct write_scratch {
 
 /* A text field before and after the edit.  A missing value is empty. */
 struct field_edit {
-    bool given; /* the edit names the field, even if with the same value */
+    bool given;       /* the edit names the field, even if with the same value */
+    bool was_private; /* the old value is in tier chapter */
     struct slice old;
     struct slice text;
 };
@@ -97,6 +98,8 @@ struct field_edit fields_edit(struct write_scratch *scratch, const char *name);
 void fields_revert(struct write_scratch *scratch, const char *name);
 /* Set a field after fields_merge().  `raw` is MessagePack, and must outlive the write. */
 void fields_set(struct write_scratch *scratch, const char *name, struct slice raw);
+/* Put an existing field into tier chapter after fields_merge(). */
+void fields_withhold(struct write_scratch *scratch, const char *name);
 /* Replace the status after fields_merge(). */
 void fields_set_status(struct write_scratch *scratch, enum member_status status);
 /* Pack the three tiers' values.  Sets `*out_any` if anything has changed.  Sets

@@ -6,6 +6,7 @@
 #include "daemon/own/expected.h"
 #include "daemon/own/horizon.h"
 #include "daemon/own/import_lock.h"
+#include "daemon/own/member_class.h"
 #include "daemon/own/member_index.h"
 #include "daemon/own/membership.h"
 #include "daemon/own/movers.h"
@@ -135,6 +136,7 @@ static enum status put(struct node *node, const struct write_op *op, const char 
     if (!fields_merge(scratch, op->fields, result))
         return OK;
     if ((status = returns_check_person(node, op, result)) != OK || result->status != OK ||
+        (status = member_class_check(node, op, result)) != OK || result->status != OK ||
         (status = numbers_check(node, op, result)) != OK || result->status != OK)
         return status;
     if (present && op->listed)

@@ -7,6 +7,7 @@
  *   a plan holds only for the state it was made for    import_lock.h, expected.h
  *   erased stays erased, and moved stays moved         returns.h
  *   fields are valid                                   fields.h
+ *   a new class is one that HQ has declared            member_class.h
  *   older facts do not replace newer ones              proto/paid_time.h
  *   a mirror replaces only its own facts               proto/mirrored.h
  *   the status follows the end date                    membership.h

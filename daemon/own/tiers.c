@@ -4,6 +4,7 @@
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/classes.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -24,7 +25,8 @@ bool tiers_is_fixed(struct slice field)
 {
     return slice_is_text(field, "kind") || slice_is_text(field, "status") ||
            slice_is_text(field, "updated") || slice_is_text(field, "id") ||
-           slice_is_text(field, "chapter") || slice_is_text(field, "seq");
+           slice_is_text(field, "chapter") || slice_is_text(field, "seq") ||
+           slice_is_text(field, CLASS_FIELD);
 }
 
 static enum tier without_preset(const struct tier_config *tier_config, struct slice field,
@@ -137,10 +139,7 @@ static enum status choose(struct node *node, struct slice field, bool tier_given
     enum status status;
 
     if (tiers_is_fixed(field))
-        return objection(REFUSED,
-                         "this field's tier cannot be changed, because every node needs id, "
-                         "kind, status and updated",
-                         out_error);
+        return objection(REFUSED, "this field's tier cannot be changed", out_error);
     if (field.size == 0 || field.size > FIELD_NAME_MAX)
         return objection(INVALID, "a field name must be 1 to 64 bytes long", out_error);
     if (!tier_given) {
@@ -183,21 +182,24 @@ static enum status read_choices(struct slice value, struct tier_config *tier_con
 {
     struct slice last = SLICE_NONE;
     struct mp_reader reader;
+    size_t kept = 0;
     size_t count;
 
     mp_reader_init(&reader, value);
     count = mp_read_map(&reader, TIER_CHOICES_MAX);
     for (size_t i = 0; i < count && reader.status == OK; i++) {
-        struct tier_choice *choice = &tier_config->choices[i];
+        struct tier_choice *choice = &tier_config->choices[kept];
 
         if (!slice_copy_text(mp_read_key(&reader, &last), choice->field, sizeof choice->field))
             return STORE_DAMAGED;
         choice->tier = (enum tier)mp_read_uint(&reader, TIER_CHAPTER);
         choice->followed = false;
+        /* An earlier version may have taken the field for a custom one. */
+        kept += !tiers_is_fixed(slice_of_text(choice->field));
     }
     if (mp_reader_finish(&reader) != OK)
         return STORE_DAMAGED;
-    tier_config->count = count;
+    tier_config->count = kept;
     return OK;
 }
 
@@ -231,6 +233,7 @@ enum status tiers_load(struct node *node, struct store_txn *txn)
         return status;
     tier_config->minimal = minimal != 0;
     tier_config->preset_checked = 0;
+    tier_config->classes_checked = 0;
     tier_config->narrows = narrow != 0;
     status = store_get_meta(txn, META_TIERS, &value);
     if (status == OK)

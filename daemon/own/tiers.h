@@ -25,7 +25,8 @@ struct tier_config {
     size_t count;
     /* the preset "minimal" applies, so only the fixed fields are in tier federation */
     bool minimal;
-    uint64_t preset_checked; /* the feed's sequence number when it last matched `minimal` */
+    uint64_t preset_checked;  /* the feed's sequence number when it last matched `minimal` */
+    uint64_t classes_checked; /* the sequence number of HQ's feed when its classes were read */
     /* a field is shared less widely than before, and records are being rewritten */
     bool narrows;
     /* Progress of rewriting this node's records to follow the choices: */
@@ -45,7 +46,7 @@ enum tier tiers_of_field(const struct tier_config *tier_config, struct slice fie
  * member must know that the member wants no mail. */
 enum tier tiers_of_value(const struct tier_config *tier_config, struct slice field,
                          struct slice raw, bool organization);
-/* Return true if the field's tier cannot be changed, because all nodes need the field. */
+/* Return true if the field's tier cannot be changed, because other nodes count by it. */
 bool tiers_is_fixed(struct slice field);
 /* Return true if a recovery chose the field's tier and the chapter has not set it since. */
 bool tiers_is_followed(const struct tier_config *tier_config, struct slice field);

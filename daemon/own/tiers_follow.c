@@ -59,9 +59,7 @@ static void take(const struct tier_config *tier_config, enum tier tier, struct s
     for (; left > 0 && reader.status == OK; left--) {
         const struct slice name = mp_read_key(&reader, &last);
         const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
-        const enum tier wanted = tiers_is_fixed(name)
-                                     ? TIER_FEDERATION
-                                     : tiers_of_value(tier_config, name, raw, organization);
+        const enum tier wanted = tiers_of_value(tier_config, name, raw, organization);
 
         if (reader.status == OK && !has(fields, *count, name))
             fields[(*count)++] = (struct field){ name, raw, wanted > tier ? wanted : tier };

@@ -94,6 +94,7 @@
 #define META_VERSION "version." /* HQ: + code: that chapter's version when HQ last stopped */
 
 #define META_TIERS "tiers"                   /* {field: tier}, as the chapter configured */
+#define META_TIERS_CLASSES "tiers_classes"   /* the classes for which members were converted */
 #define META_TIERS_MINIMAL "tiers_minimal"   /* 1: the preset "minimal" applies */
 #define META_TIERS_FOLLOWED "tiers_followed" /* [field]: those whose tier a recovery set */
 /* 1 + the sequence number up to which records use the new tiers; 0: all do */

@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: MPL-2.0
 """HQ's list of member classes, and the class of a single member."""
 
-from federation import Federation, check, main
+import os
+
+from api import api_of, equal
+from federation import MENDED, Federation, check, main, wait_until
 
 
 def declared(node):
@@ -35,5 +38,99 @@ def test_the_list():
         check(list(declared(fr)) == sorted(declared(f.hq)) and len(declared(fr)) == 16, "full")
 
 
+def add(node, name, *fields):
+    return node.ctl("members", "add", "name=" + name, *fields)[1].split()[1]
+
+
+def class_of(node, member):
+    return node.json("members", "show", member).get("member_class")
+
+
+def import_text(node, text):
+    path = os.path.join(node.federation.dir, "list.csv")
+    with open(path, "w") as file:
+        file.write(text)
+    node.ctl("import", path, "--apply")
+
+
+def test_a_members_class():
+    with Federation() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        ann = add(fr, "Ann", "zip=1")
+        header = fr.ctl("export")[1].splitlines()[0]
+        is_refused(fr, "HQ has declared", "members", "edit", ann, "member_class=student")
+        f.hq.ctl("classes", "set", "student=no-vote", "senior=vote")
+        f.agree()
+        is_refused(fr, "HQ has declared", "members", "add", "name=Bo", "member_class=Student")
+        fr.ctl("members", "edit", ann, "member_class=student")
+        f.agree()
+        equal([class_of(node, ann) for node in (fr, f.hq, lu)], ["student", "student", None])
+        for tier in ("federation", "chapter"):
+            is_refused(fr, "HQ alone", "tiers", "set", "member_class=" + tier)
+
+        exported = fr.ctl("export")[1]
+        equal(exported.splitlines()[0], header + ",member_class")
+        import_text(fr, exported.replace(",student", ",senior"))
+        equal(class_of(fr, ann), "senior")
+        import_text(fr, "Name,Member Class\nBo Lee,Gold\n")
+        bo, = fr.json("members", "list", "--search", "Bo Lee")
+        equal(fr.json("members", "show", bo["id"]).get("Member Class"), "Gold")
+        with api_of(fr) as api:
+            path = "/members/" + ann
+            equal(api.expect(422, "PATCH", path, {"member_class": "x"})["field"], "member_class")
+            api.expect(200, "PATCH", path, {"member_class": "student"})
+            equal(api.get(path)["member_class"], "student")
+
+
+def test_a_dropped_class_stays():
+    with Federation() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        f.hq.ctl("classes", "set", "student=no-vote")
+        f.agree()
+        ann, twin = add(fr, "Ann", "member_class=student"), add(fr, "Ann B.")
+        f.hq.ctl("classes", "set", "student=")
+        f.agree()
+        is_refused(fr, "HQ has declared", "members", "edit", twin, "member_class=student")
+        fr.ctl("members", "edit", ann, "city=Lyon", "member_class=student")
+        fr.ctl("members", "remove", ann)
+        fr.ctl("members", "restore", ann)
+        fr.ctl("members", "merge", twin, ann)
+        equal(class_of(fr, twin), "student")
+
+        preview = fr.ask("transfers.preview", id=twin, to="lu")["fields"]
+        check("member_class" in [row["field"] for row in preview], preview)
+        transfer = fr.json("members", "transfer", twin, "--to", "lu")["id"]
+        wait_until(lambda: lu.ask("transfers.list")["transfers"], MENDED, "the offer arrives")
+        lu.ctl("members", "transfers", "accept", transfer)
+        arrived = wait_until(lambda: lu.json("members", "list", "--chapter", "lu"), MENDED,
+                             "the member arrives")
+        f.agree()
+        equal(class_of(f.hq, arrived[0]["id"]), "student")
+
+
+def test_an_earlier_custom_field():
+    """An earlier version stored any text under this name, in the tier that the chapter chose."""
+    with Federation() as f:
+        fr = f.join("fr")
+        fr.ctl("tiers", "set", "member_clasz=chapter")
+        ann, bo, cy = (add(fr, "Member", "member_clasz=" + x) for x in ("Gold A", "gold", "student"))
+        fr.stop()
+        with open(os.path.join(fr.dir, "db", "data.mdb"), "r+b") as file:
+            renamed = file.read().replace(b"member_clasz", b"member_class")
+            file.seek(0)
+            file.write(renamed)
+        fr.start()
+        fr.ctl("members", "edit", ann, "city=Lyon", "member_class=Gold A")
+        fr.ctl("members", "remove", ann)
+        fr.ctl("members", "restore", ann)
+        fr.ctl("members", "edit", bo, "country=FR")
+        f.hq.ctl("classes", "set", "student=no-vote")
+        wait_until(lambda: class_of(f.hq, cy) == "student", MENDED, "a class reaches HQ")
+        f.agree()
+        equal([class_of(fr, ann), class_of(fr, bo)], ["Gold A", "gold"])
+        equal([class_of(f.hq, ann), class_of(f.hq, bo)], [None, None])
+
+
 if __name__ == "__main__":
-    main(test_the_list)
+    main(test_the_list, test_a_members_class, test_a_dropped_class_stays,
+         test_an_earlier_custom_field)

@@ -16,13 +16,13 @@
 static void test_tiers(void **state)
 {
     static const char *const federation = " country expires joined kind status updated ";
-    static const char *const hq = " email language ";
+    static const char *const hq = " email language member_class ";
     const struct field_rule *rules;
     size_t count;
 
     (void)state;
     rules = field_rules(&count);
-    assert_int_equal(count, 13);
+    assert_int_equal(count, 14);
     for (size_t i = 0; i < count; i++) {
         const struct field_rule *rule = field_rule_of(slice_of_text(rules[i].name));
         char word[32] = " ";

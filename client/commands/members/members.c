@@ -127,7 +127,7 @@ COMMAND(members_add, "members", "add", "[--again] FIELD=VALUE...",
         "add a member to this chapter", WORDS(1, INT_MAX),
         "Prints the new member's id. The standard fields are name, email, kind, status,\n"
         "country, city, language, phone, joined, expires, external_id, notes, tags, mail,\n"
-        "renewal_note_amount and renewal_note_date. Only name is required.\n"
+        "member_class, renewal_note_amount and renewal_note_date. Only name is required.\n"
         "\n"
         "mail=no unsubscribes the member. By default, HQ sees that along with the e-mail\n"
         "address, and fields that are not standard stay in this chapter.\n"

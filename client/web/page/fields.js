@@ -8,6 +8,7 @@ const names = {
     name: _("Name"),
     kind: _("Type"),
     status: _("Status"),
+    member_class: _("Class"),
     email: _("E-mail"),
     phone: _("Phone"),
     city: _("City"),

@@ -6,7 +6,7 @@ import { fieldValue, isTagsField } from "./fields.js";
 import { _, locale } from "./language.js";
 
 const contact = ["name", "email", "phone", "city", "country", "language", "mail"];
-const membership = ["status", "kind", "external_id", "joined", "expires"];
+const membership = ["status", "kind", "member_class", "external_id", "joined", "expires"];
 const payment = ["renewal_note_amount", "renewal_note_date"];
 
 export const editableFields = [...contact, ...membership, "notes"];

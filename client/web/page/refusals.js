@@ -64,6 +64,7 @@ const texts = new Map(Object.entries({
 
     /* A class */
     "bad-class-name": _("Use up to 15 lowercase letters, digits and hyphens, and start with a letter. The names none, chapter, individual, organization and affiliate are reserved."),
+    "unknown-class": _("Headquarters does not have this class. Choose another one."),
     "too-many-classes": _("There can be at most {limit} classes."),
 
     /* A count date */

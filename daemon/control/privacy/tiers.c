@@ -133,10 +133,13 @@ static enum status choose_all(struct request *request, bool check_only)
                                  "the tier given for %s is not valid",
                                  request_quote(field, quote));
         if (check_only && tiers_is_fixed(field))
-            return request_error(
-                request, REFUSED, "chapterctl tiers list",
-                "%s is always shared with every node, and this cannot be changed",
-                request_quote(field, quote));
+            return request_error(request, REFUSED, "chapterctl tiers list",
+                                 "%s is always shared with %s, and this cannot be changed",
+                                 request_quote(field, quote),
+                                 tiers_of_field(request->node->tier_config, field, false) ==
+                                         TIER_HQ
+                                     ? "HQ alone"
+                                     : "every node");
         if (check_only && given && tier == TIER_FEDERATION &&
             request->node->tier_config->minimal)
             return request_error(request, REFUSED, "chapterctl tiers preset default --dry-run",

@@ -168,8 +168,7 @@ static void count_member(struct preview *preview, const struct slice values[TIER
             const struct slice name = mp_read_key(&reader, &last);
 
             (void)mp_read_raw(&reader, RECORD_SIZE_MAX);
-            if (!tiers_is_fixed(name))
-                count_field(preview, name, tier);
+            count_field(preview, name, tier);
         }
     }
 }
