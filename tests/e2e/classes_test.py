@@ -75,6 +75,8 @@ def test_a_members_class():
         import_text(fr, "Name,Member Class\nBo Lee,Gold\n")
         bo, = fr.json("members", "list", "--search", "Bo Lee")
         equal(fr.json("members", "show", bo["id"]).get("Member Class"), "Gold")
+        import_text(fr, fr.ctl("export")[1].replace("Gold", "Silver"))
+        equal(fr.json("members", "show", bo["id"]).get("Member Class"), "Silver")
         with api_of(fr) as api:
             path = "/members/" + ann
             equal(api.expect(422, "PATCH", path, {"member_class": "x"})["field"], "member_class")

@@ -57,6 +57,9 @@ static enum status fold_name(struct slice text, char out[FIELD_NAME_MAX + 1])
             lower[i] = '_';
     fits = slice_copy_text(slice_of(lower, text.size == 0 ? 0 : size), out, FIELD_NAME_MAX + 1);
     free(lower);
+    /* A column such as "Member Class" has the chapter's own words, not HQ's classes. */
+    if (strcmp(out, CLASS_FIELD) == 0 && !slice_is_text(text, CLASS_FIELD))
+        *strchr(out, '_') = ' ';
     return fits ? OK : TOO_LARGE;
 }
 
@@ -81,9 +84,7 @@ static void give_role(struct import_column *column)
 {
     const bool daemons = column_is_daemons(column->folded);
 
-    /* A column such as "Member Class" has the chapter's own words, not HQ's classes. */
-    column->rule = field_rule_of(slice_of_text(
-        strcmp(column->folded, CLASS_FIELD) == 0 ? column->header : column->folded));
+    column->rule = field_rule_of(slice_of_text(column->folded));
     if (column->folded[0] == '\0')
         column->role = COLUMN_NAMELESS;
     else if (strcmp(column->folded, "id") == 0)
