@@ -3,6 +3,7 @@
  *
  * A browser alters values that it is given: it drops line breaks, and empties a date that it cannot
  * show.  So a control counts as changed only if it differs from what it first showed. */
+import { classChoices } from "./classes.js";
 import { el } from "./dom.js";
 import { fieldName, isTagsField, kinds, languageName, statuses } from "./fields.js";
 import { _, countries, locale } from "./language.js";
@@ -20,6 +21,7 @@ function languages() {
 const choices = new Map([
     ["kind", () => Object.entries(kinds)],
     ["status", () => Object.entries(statuses)],
+    ["member_class", classChoices],
     ["country", () => [["", ""], ...countries()]],
     ["language", () => [["", ""], ...languages()]],
     ["mail", () => [["", _("Not stated")], ["yes", _("Yes")], ["no", _("No")]]],
@@ -41,7 +43,7 @@ const hints = new Map([
 ]);
 
 function drawSelect(field, stored) {
-    const options = choices.get(field)();
+    const options = choices.get(field)(stored);
 
     if (!options.some(([value]) => value === stored)) {
         options.unshift([stored, field === "language" ? languageName(stored) : stored]);

@@ -9,9 +9,12 @@ const contact = ["name", "email", "phone", "city", "country", "language", "mail"
 const membership = ["status", "kind", "member_class", "external_id", "joined", "expires"];
 const payment = ["renewal_note_amount", "renewal_note_date"];
 
-export const editableFields = [...contact, ...membership, "notes"];
+const usual = [...contact, ...membership, "notes"];
 
-export const isOwnField = (field) => !editableFields.includes(field) && !payment.includes(field) && !isTagsField(field);
+/* The fields that every form has.  The class is among them only if headquarters has declared classes. */
+export const editableFields = (classes) => usual.filter((field) => field !== "member_class" || classes.length > 0);
+
+export const isOwnField = (field) => !usual.includes(field) && !payment.includes(field) && !isTagsField(field);
 
 /* Sort field names into groups, each {key, title, fields}.  A group may be empty. */
 export function groupsOf(fields) {

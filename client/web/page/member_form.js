@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* member_form.js - Show the form that adds or edits a member.  member_draft.js saves it. */
+import { fetchClasses } from "./classes.js";
 import { openDialog } from "./dialog.js";
 import { busy, button, el, fill, replace } from "./dom.js";
 import { fieldName, fieldsOf, isTagsField, splitTags, textOf } from "./fields.js";
@@ -81,10 +82,10 @@ function drawTagChoices(control, tags) {
         offered.map(({ tag }) => button(el("bdi", {}, tag), () => add(tag))));
 }
 
-function drawGroups(draft, values, facets) {
+function drawGroups(draft, values, facets, classes) {
     const used = facets.fields.map(({ field: name }) => name);
     const tags = [...fieldsOf(values), ...used].find(isTagsField) ?? "tags";
-    const fields = new Set([...editableFields, tags, ...fieldsOf(values), ...used.filter(isOwnField)]);
+    const fields = new Set([...editableFields(classes), tags, ...fieldsOf(values), ...used.filter(isOwnField)]);
     const adder = el("div", { class: "add-field" }, button(_("Add a field"), () => addField(draft, adder)));
     const drawField = (name) => {
         const control = addControl(draft, name, textOf(values, name));
@@ -150,7 +151,7 @@ export async function showForm(main, page, id) {
     const back = adding ? lastTableAddress() : `#/member/${id}`;
     const problems = el("div", { class: "problems" });
     const done = el("button", { class: "main" }, adding ? _("Add member") : _("Save"));
-    const groups = drawGroups(draft, values, facets);
+    const groups = drawGroups(draft, values, facets, await fetchClasses());
     let saved = false;
 
     const hasInput = () => !saved && [...draft.controls.values()].some(

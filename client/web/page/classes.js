@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* classes.js - Get the member classes that headquarters has declared, such as "student". */
+import { fillText } from "./dom.js";
+import { _ } from "./language.js";
+import { ask } from "./server.js";
+
+let latest = [];
+
+/* Resolve to [{name, votes}], sorted by name. */
+export async function fetchClasses() {
+    latest = (await ask("classes")).rows;
+    return latest;
+}
+
+/* List [value, text] for a member's class, from the last fetchClasses().  stored is always among them. */
+export function classChoices(stored) {
+    const names = ["", ...latest.map(({ name }) => name)];
+
+    return [...names.map((name) => [name, name || _("No class")]),
+            ...names.includes(stored) ? [] : [[stored, fillText(_("{name} (not in use)"), { name: stored })]]];
+}
