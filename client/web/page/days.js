@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* days.js - List the count dates.  A chapter sees its own dues first, and headquarters declares dates. */
+import { drawClassList } from "./class_list.js";
 import { declareDay, editDay } from "./day_dialogs.js";
 import { drawNotes, note, noteClosedTwice, notesOfExpired, notesOfRates } from "./day_notes.js";
 import { describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
@@ -89,5 +90,6 @@ export async function showDays(main, page) {
     };
 
     await follow(shown, page, redraw, LOOK_MS);
-    replace(main, heading(titleOfDays(page), mayChange && dialogButton(_("Declare a count date"), declare, "main")), shown);
+    replace(main, heading(titleOfDays(page), mayChange && dialogButton(_("Declare a count date"), declare, "main")), shown,
+            page.isHq && await drawClassList(page));
 }
