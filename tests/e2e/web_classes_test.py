@@ -45,7 +45,7 @@ def test_classes():
         browser.fits("class-form")
         save(browser)
         browser.sees(".member-details tr", "student")
-        browser.sees(".history", "Class")
+        browser.sees(".history", "Member class")
         browser.fits("class-member")
         equal(class_of(f.hq, ann), "student")
 

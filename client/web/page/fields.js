@@ -8,7 +8,7 @@ const names = {
     name: _("Name"),
     kind: _("Type"),
     status: _("Status"),
-    member_class: _("Class"),
+    member_class: _("Member class"),
     email: _("E-mail"),
     phone: _("Phone"),
     city: _("City"),
