@@ -30,7 +30,9 @@ enum record_type {
     RECORD_ARRIVAL = 10,
     RECORD_DEPARTURE = 11,
     RECORD_PRIVACY = 12,
-    RECORD_REMINDER = 13
+    RECORD_REMINDER = 13,
+    RECORD_CLASSES = 14,
+    RECORD_PAYMENT = 15
 };
 
 enum tier { TIER_FEDERATION = 0, TIER_HQ = 1, TIER_CHAPTER = 2 };
@@ -102,6 +104,7 @@ enum field_form {
     FIELD_KIND,
     FIELD_STATUS,
     FIELD_LANGUAGE,
+    FIELD_CLASS, /* only the daemon's gate knows the valid values */
     FIELD_EMAIL,
     FIELD_TIME
 };

@@ -25,11 +25,14 @@
     X("days.list", control_days_list, 0, 0, SHOWS)                                             \
     X("days.show", control_days_show, TAKES(date) | TAKES(deep), TAKES(date), SHOWS)           \
     X("days.declare", control_days_declare,                                                    \
-      TAKES(currency) | TAKES(date) | TAKES(purpose) | TAKES(rates), TAKES(date), WRITES)      \
+      TAKES(currency) | TAKES(date) | TAKES(due) | TAKES(paid_up) | TAKES(payment) |           \
+          TAKES(purpose) | TAKES(rates),                                                       \
+      TAKES(date), WRITES)                                                                     \
     X("days.withdraw", control_days_withdraw, TAKES(date), TAKES(date), WRITES)                \
     X("days.open", control_days_open, TAKES(date), TAKES(date), ACTS)                          \
     X("days.close", control_days_close, TAKES(date) | TAKES(without), TAKES(date), WRITES)     \
-    X("days.certificate", control_days_certificate, TAKES(date), TAKES(date), SHOWS)           \
+    X("days.certificate", control_days_certificate, TAKES(date) | TAKES(detailed),             \
+      TAKES(date), SHOWS)                                                                      \
     X("dues", control_dues, TAKES(chapter) | TAKES(date), TAKES(date), READS)                  \
     X("dues.estimate", control_dues_estimate, TAKES(chapter) | TAKES(date), TAKES(date),       \
       READS)                                                                                   \
@@ -126,6 +129,8 @@
     X("health", control_health, TAKES(chapter), 0, SHOWS)                                      \
     X("health.rules", control_health_rules, 0, 0, SHOWS)                                       \
     X("health.set", control_health_set, TAKES(fields), TAKES(fields), WRITES)                  \
+    X("classes", control_classes, 0, 0, SHOWS)                                                 \
+    X("classes.set", control_classes_set, TAKES(fields), TAKES(fields), WRITES)                \
     X("import.begin", control_import_begin, TAKES(file), TAKES(file), WRITES)                  \
     X("import.check", control_import_check, TAKES(after) | TAKES(ops), TAKES(ops), READS)      \
     X("import.edits", control_import_edits, TAKES(added) | TAKES(cursor) | TAKES(since),       \

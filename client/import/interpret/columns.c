@@ -14,6 +14,7 @@
 #include "client/base/language.h"
 #include "client/csv/write.h"
 #include "client/import/text.h"
+#include "proto/classes.h"
 #include "proto/fields.h"
 #include "proto/mirrored.h"
 
@@ -56,6 +57,9 @@ static enum status fold_name(struct slice text, char out[FIELD_NAME_MAX + 1])
             lower[i] = '_';
     fits = slice_copy_text(slice_of(lower, text.size == 0 ? 0 : size), out, FIELD_NAME_MAX + 1);
     free(lower);
+    /* A column such as "Member Class" has the chapter's own words, not HQ's classes. */
+    if (strcmp(out, CLASS_FIELD) == 0 && !slice_is_text(text, CLASS_FIELD))
+        *strchr(out, '_') = ' ';
     return fits ? OK : TOO_LARGE;
 }
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* days.js - List the count dates.  A chapter sees its own dues first, and headquarters declares dates. */
+import { drawClassList } from "./class_list.js";
 import { declareDay, editDay } from "./day_dialogs.js";
-import { drawNotes, note, noteClosedTwice, notesOfExpired, notesOfRates } from "./day_notes.js";
+import { drawNotes, note, noteClosedTwice, notesOfExpired, notesOfRates, noteWithoutClasses } from "./day_notes.js";
 import { describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
 import { dialogButton, rowButton } from "./dialog_button.js";
 import { el, fill, fillText, replace, update } from "./dom.js";
@@ -26,7 +27,8 @@ async function drawOwnDuesOf({ date: when }, page) {
         noteClosedTwice(dues),
         dues.rows[0].counted_by === "hq" &&
             note(_("Headquarters counted the members, from the last changes that it had received.")),
-        notesOfExpired(dues.rows, dues.lapses_unknown, () => page.name), await notesOfRates(dues)));
+        notesOfExpired(dues, dues.rows, () => page.name), noteWithoutClasses(dues.without_classes, () => page.name),
+        await notesOfRates(dues)));
 }
 
 /* Draw the chapter's dues for the latest closed date, for a later one that is open, and for the next. */
@@ -91,5 +93,6 @@ export async function showDays(main, page) {
     };
 
     await follow(shown, page, redraw, LOOK_MS);
-    replace(main, heading(titleOfDays(page), mayChange && dialogButton(_("Declare a count date"), declare, "main")), shown);
+    replace(main, heading(titleOfDays(page), mayChange && dialogButton(_("Declare a count date"), declare, "main")), shown,
+            page.isHq && await drawClassList(page));
 }
