@@ -20,7 +20,6 @@ struct batch_row {
     uint64_t offset;
     const char *broken; /* NULL if the row is intact */
     uint16_t count;
-    bool one_line;
     bool ascii;
 };
 
@@ -68,7 +67,6 @@ static void keep_row(struct batch *batch, const struct csv_row *row)
         .broken =
             row->broken[0] == '\0' ? NULL : keep_text(batch, row->broken, sizeof row->broken),
         .count = (uint16_t)row->count,
-        .one_line = row->one_line,
         .ascii = csv_reader_is_ascii(batch->reader),
     };
     for (size_t i = 0; i < row->count; i++)
@@ -160,7 +158,6 @@ enum status csv_ahead_next(struct csv_ahead *ahead, struct csv_ahead_row *out_ro
     }
     kept = &ahead->current->rows[ahead->at.row++];
     row->line = kept->line;
-    row->one_line = kept->one_line;
     row->count = kept->count;
     row->broken[0] = '\0';
     if (kept->broken != NULL)

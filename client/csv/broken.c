@@ -83,12 +83,12 @@ static enum status salvage(struct csv_reader *reader)
  * suspect: a line that does not have as many cells as the header belongs to the broken row. */
 enum status csv_broken_resume(struct csv_reader *reader)
 {
-    const uint64_t reached = reader->lines.piece_line;
+    const uint64_t reached = csv_lines_offset(&reader->lines);
     enum status status;
 
-    if (reached > reader->row.line && reached > reader->suspect_to) {
+    if (reader->lines.piece_line > reader->row.line && reached > reader->suspect_end) {
         reader->suspect_from = reader->row.line;
-        reader->suspect_to = reached;
+        reader->suspect_end = reached;
     }
     status = salvage(reader);
     return status == OK ? csv_cells_begin(reader) : status;

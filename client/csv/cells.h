@@ -15,8 +15,8 @@ struct csv_reader {
     bool headerless;
     char separator;
     bool numbered;
-    uint64_t begin; /* offset of the text, after any byte order mark and "sep=" line */
-    uint64_t begin_line;
+    uint64_t begin;       /* offset of the text, after any byte order mark and "sep=" line */
+    bool names_separator; /* there is such a line, which Excel does not show */
     uint64_t
         header_at; /* offset and line of the header, or of the first row if there is none */
     uint64_t header_line;
@@ -33,9 +33,12 @@ struct csv_reader {
     bool row_ended;
     bool ascii; /* the row is known to be ASCII */
     uint64_t row_offset;
-    uint64_t row_line;     /* line in the source, even if the row carries its own number */
-    uint64_t suspect_from; /* these lines may belong to a broken row before them */
-    uint64_t suspect_to;
+    uint64_t row_line;     /* as counted here, even if the row carries its own number */
+    uint64_t extra_lines;  /* that began no row, since the last csv_reader_rewind_titles() */
+    uint64_t source_line;  /* row_line with the extra lines before it */
+    uint64_t suspect_from; /* a broken row, to which the lines up to an offset may belong */
+    uint64_t suspect_end;
+    uint64_t sought; /* by the last csv_reader_find(); 0 if the next one must start afresh */
 
     struct csv_row header;
     uint8_t header_cells[CSV_ROW_SIZE_MAX];

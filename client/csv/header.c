@@ -105,7 +105,7 @@ static enum status seek(struct csv_reader *reader, uint64_t offset, uint64_t lin
 static enum status scan_rows(struct csv_reader *reader, struct scan *scan)
 {
     const struct csv_row *row;
-    enum status status = seek(reader, reader->begin, reader->begin_line);
+    enum status status = seek(reader, reader->begin, 1);
 
     scan->count = 0;
     while (status == OK && scan->count < SCANNED_MAX &&
@@ -198,7 +198,7 @@ static enum status find_separator(struct csv_reader *reader, struct candidate *o
     long best = -1;
     enum status status;
 
-    *out_top = (struct candidate){ .offset = reader->begin, .line = reader->begin_line };
+    *out_top = (struct candidate){ .offset = reader->begin, .line = 1 };
     for (size_t i = 0; i < (given == '\0' ? sizeof separators : 1); i++) {
         const struct candidate *top;
 
@@ -357,8 +357,16 @@ enum status csv_reader_rewind_titles(struct csv_reader *reader)
 {
     const enum status status = csv_reader_rewind(reader);
 
-    csv_lines_seek(&reader->lines, reader->begin, reader->begin_line);
+    csv_lines_seek(&reader->lines, reader->begin, 1);
+    reader->extra_lines = reader->names_separator;
     return status;
+}
+
+/* Return the line of the file in which the current row begins.  The rows must have been read
+ * from the very first one. */
+static uint64_t line_of(const struct csv_reader *reader)
+{
+    return reader->numbered ? reader->row.line : reader->source_line;
 }
 
 enum status csv_reader_set_header(struct csv_reader *reader, uint64_t line)
@@ -368,12 +376,51 @@ enum status csv_reader_set_header(struct csv_reader *reader, uint64_t line)
 
     if (line == 0)
         return drop_header(reader);
-    status = seek(reader, reader->begin, reader->begin_line);
+    status = csv_reader_rewind_titles(reader);
     while (status == OK && (status = csv_reader_next(reader, &row)) == OK)
-        if (row->line >= line)
-            return row->line == line && row->broken[0] == '\0' ? take_header(reader)
-                                                               : NOT_FOUND;
+        if (line_of(reader) >= line)
+            return line_of(reader) == line && row->broken[0] == '\0' ? take_header(reader)
+                                                                     : NOT_FOUND;
     return status;
+}
+
+/* --- finding a row again ------------------------------------------------------------------ */
+
+static struct csv_reader *copy_of(const struct csv_reader *reader)
+{
+    struct csv_reader *copy = calloc(1, sizeof *copy);
+
+    if (copy == NULL)
+        return NULL;
+    copy->lines.source = reader->lines.source;
+    copy->separator = reader->separator;
+    copy->numbered = reader->numbered;
+    copy->begin = reader->begin;
+    copy->names_separator = reader->names_separator;
+    return copy;
+}
+
+enum status csv_reader_find(const struct csv_reader *reader, struct csv_reader **finder,
+                            uint64_t number, const struct csv_row **out_row, uint64_t *out_line)
+{
+    const struct csv_row *row;
+    enum status status = OK;
+
+    if (*finder == NULL && (*finder = copy_of(reader)) == NULL)
+        return NO_MEMORY;
+    row = &(*finder)->row;
+    if (number < (*finder)->sought || (*finder)->sought == 0) {
+        status = csv_reader_rewind_titles(*finder);
+        (*finder)->row.line = 0;
+    }
+    while (status == OK && row->line < number)
+        status = csv_reader_next(*finder, &row);
+    (*finder)->sought = status == OK ? number : 0;
+    if (status != OK || row->line != number)
+        return status == OK ? NOT_FOUND : status;
+    *out_row = row;
+    *out_line = line_of(*finder);
+    return OK;
 }
 
 /* --- opening ------------------------------------------------------------------------------ */
@@ -403,7 +450,7 @@ static void take_separator_line(struct csv_reader *reader)
         return;
     reader->separator = text[quote + 4];
     reader->begin += at;
-    reader->begin_line = 2;
+    reader->names_separator = true;
 }
 
 static enum status skip_mark(struct csv_reader *reader)
@@ -427,7 +474,6 @@ static enum status begin_reading(struct csv_reader *reader, char *out_reason)
 
     if (status != OK)
         return status;
-    reader->begin_line = 1;
     if (!reader->numbered)
         take_separator_line(reader);
     return take_top(reader, out_reason);

@@ -13,7 +13,7 @@
 struct csv_lines {
     struct csv_source source;
     uint64_t offset;     /* of buffer[0] in the source */
-    uint64_t line;       /* of the next byte */
+    uint64_t line;       /* of the next byte; the reader takes back the lines within a cell */
     uint64_t piece_line; /* of the piece taken last */
     size_t at;
     size_t filled;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* reader.c - Parse the rows.
  *
- * libcsv gets one line at a time.  That gives every row a line number, bounds the size of a
+ * libcsv gets one line at a time.  That gives every row a number, bounds the size of a
  * row, and lets reading continue after a broken row. */
 #include "client/csv/reader.h"
 
@@ -54,7 +54,6 @@ static void begin_row(struct csv_reader *reader)
 {
     reader->row.line = reader->lines.line;
     reader->row.broken[0] = '\0';
-    reader->row.one_line = false;
     reader->row.count = 0;
     reader->cells_size = 0;
     reader->row_ended = false;
@@ -106,7 +105,6 @@ static void take_plain(struct csv_reader *reader, const struct csv_piece *piece)
     const uint8_t *const line_end = cell + piece->text_size;
     struct csv_row *const row = &reader->row;
 
-    row->one_line = true;
     reader->ascii = ascii_size == piece->text_size;
     reader->cells_size = whole ? piece->text_size : 0;
     for (;;) {
@@ -184,11 +182,24 @@ static void unmark_cells(struct csv_reader *reader)
                 reader->cells + (row->cells[i].data - reader->cells), row->cells[i].size);
 }
 
+/* Let a row that has taken several lines count as one. */
+static void count_as_one(struct csv_reader *reader)
+{
+    const uint64_t next = reader->row.line + 1;
+
+    if (reader->lines.line > next) {
+        reader->extra_lines += reader->lines.line - next;
+        reader->lines.line = next;
+    }
+}
+
 static enum status read_row(struct csv_reader *reader)
 {
     const enum status status = read_line_by_line(reader);
 
     reader->row_line = reader->row.line;
+    reader->source_line = reader->row.line + reader->extra_lines;
+    count_as_one(reader);
     if (status == OK)
         unmark_cells(reader);
     if (status == OK && reader->numbered && reader->row.count > 0)
@@ -212,7 +223,7 @@ enum status csv_reader_next(struct csv_reader *reader, const struct csv_row **ou
         if ((status = read_row(reader)) != OK)
             return status;
     } while (row_is_empty(&reader->row));
-    if (reader->row.line > reader->suspect_from && reader->row.line <= reader->suspect_to &&
+    if (reader->row_line > reader->suspect_from && reader->row_offset < reader->suspect_end &&
         reader->row.count != reader->header.count && reader->row.broken[0] == '\0')
         (void)snprintf(reader->row.broken, sizeof reader->row.broken, _(CSV_REMNANT),
                        (unsigned long long)reader->suspect_from);
@@ -223,7 +234,7 @@ enum status csv_reader_next(struct csv_reader *reader, const struct csv_row **ou
 enum status csv_reader_rewind(struct csv_reader *reader)
 {
     reader->suspect_from = 0;
-    reader->suspect_to = 0;
+    reader->suspect_end = 0;
     csv_lines_seek(&reader->lines, reader->rows_at, reader->rows_line);
     return csv_cells_begin(reader);
 }

@@ -4,7 +4,7 @@
  * The import reads every file through this module.  Rows follow RFC 4180 with strict quoting.
  * They are in UTF-8, with or without a byte order mark, and end with LF, CRLF or CR.
  *
- * A malformed row is returned as broken, with its line and the reason.  Reading continues at
+ * A malformed row is returned as broken, with its number and the reason.  Reading continues at
  * the line after the row's first line, so an unclosed quote costs one row and not the rest of
  * the file. */
 #ifndef CHAPTERCTL_READER_H
@@ -40,7 +40,7 @@ char csv_reader_separator(const struct csv_reader *reader);
 const struct csv_row *csv_reader_header(const struct csv_reader *reader);
 /* Check whether the names of the columns come from the file. */
 bool csv_reader_has_header(const struct csv_reader *reader);
-/* Take the row in this line for the header.  With line 0, the row that was taken for the header
+/* Take the row in this line of the file for the header.  With line 0, the row that was taken for the header
  * becomes the first member.  Return NOT_FOUND if no intact row begins in the line, NO_MEMORY,
  * or IO with errno. */
 enum status csv_reader_set_header(struct csv_reader *reader, uint64_t line) MUST_CHECK;
@@ -51,6 +51,13 @@ uint64_t csv_reader_offset(const struct csv_reader *reader);
 /* Read the next non-empty row.  Return NOT_FOUND at the end, NO_MEMORY, or IO with errno. */
 enum status csv_reader_next(struct csv_reader *reader,
                             const struct csv_row **out_row) MUST_CHECK;
+/* Find the row with this number, and the line of the file in which it begins.  A pass of the
+ * reader may be in progress, because *finder does the reading.  It starts as NULL and is closed
+ * like any reader.  Asking in ascending order reads the file only once.  Return NOT_FOUND if
+ * the row is empty or missing, NO_MEMORY, or IO with errno. */
+enum status csv_reader_find(const struct csv_reader *reader, struct csv_reader **finder,
+                            uint64_t number, const struct csv_row **out_row,
+                            uint64_t *out_line) MUST_CHECK;
 /* Go back to the first row after the header. */
 enum status csv_reader_rewind(struct csv_reader *reader) MUST_CHECK;
 /* Go back to the very first row, which may be a title above the header. */

@@ -18,7 +18,7 @@
 #define CSV_MEMORY (256 * 1024)
 
 /* The reason given for a row that seems to be the rest of a broken row. */
-#define CSV_REMNANT N_("seems to belong to the broken row in line %llu")
+#define CSV_REMNANT N_("seems to belong to the broken row %llu")
 
 /* U+FFFD marks the lost part of a broken row.  A cell that contains it is not imported. */
 #define CSV_LOST "\xef\xbf\xbd"
@@ -31,10 +31,11 @@ struct csv_source {
 
 /* The cells belong to the reader and are valid until it reads the next row. */
 struct csv_row {
-    uint64_t line; /* the row's first line, counted from 1 */
+    /* The number that a spreadsheet shows beside the row, however many lines its cells have.
+     * For the line of the file, see csv_reader_find(). */
+    uint64_t line;
     /* Why the row is malformed, or "".  A malformed row has the cells that could be read. */
     char broken[CSV_REASON_SIZE];
-    bool one_line; /* it is known that no cell has a line break */
     size_t count;
     struct slice cells[CSV_COLUMNS_MAX];
 };

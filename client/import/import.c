@@ -246,6 +246,7 @@ static enum exit_code attempt(struct session *session, const struct import_setti
     preview_free(&import->preview);
     values_free(&import->row_values);
     csv_reader_close(&import->reader);
+    csv_reader_close(&import->finder);
     csv_input_close(&import->input);
     join_done(&import->join);
     existing_done(&import->members);

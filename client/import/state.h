@@ -85,6 +85,7 @@ struct import {
     struct csv_input input;
     struct sheet sheet; /* count is 0 if the file is CSV */
     struct csv_reader *reader;
+    struct csv_reader *finder; /* see row_place.h */
     struct garbled garbled_header;
     struct garbled garbled;
     struct earlier_match earlier;

@@ -29,3 +29,8 @@ char *text_whole(struct slice text)
     whole[size] = '\0';
     return whole;
 }
+
+bool text_names_command(const char *text)
+{
+    return strstr(text, "chapterctl") != NULL || strstr(text, " --") != NULL;
+}

@@ -11,6 +11,8 @@
 /* Copy text to a valid UTF-8 string, replacing invalid bytes and NUL with U+FFFD.  The caller
  * frees the result.  Return NULL only if memory runs out. */
 char *text_whole(struct slice text);
+/* Check whether a message names a command or an option, which a page must not show. */
+bool text_names_command(const char *text);
 
 static inline bool text_is_digit(uint8_t byte)
 {

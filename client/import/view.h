@@ -44,9 +44,9 @@ struct import_view {
      * matches. */
     void (*planned)(void *context, struct import *import, const struct csv_row *row,
                     const struct import_member *member);
-    /* Called when the daemon refuses a row. */
+    /* Called when the daemon refuses a row.  cause is its code for the reason, or "". */
     void (*refused)(void *context, struct import *import, const struct csv_row *row,
-                    const char *reason);
+                    const char *reason, const char *cause);
     /* Called for each difference, only when comparing. */
     void (*differs)(void *context, struct import *import, const struct difference *difference);
     /* Called on success, when import->counts is final. */

@@ -8,6 +8,7 @@
 
 #include "client/csv/reader.h"
 #include "client/import/questions/remember.h"
+#include "client/import/read/row_place.h"
 #include "client/import/text.h"
 #include "client/output/json.h"
 
@@ -50,12 +51,11 @@ static void note_header(void *context, struct import *import)
 }
 
 static void note_reject(void *context, struct import *import, const struct csv_row *row,
-                        const char *reason)
+                        const char *reason, const char *cause)
 {
-    (void)import;
-    list(
-        context, "rejects",
-        json_pack("{s:I, s:o?}", "line", (json_int_t)row->line, "reason", json_string(reason)));
+    list(context, "rejects",
+         row_place_add(import, row->line,
+                       json_pack("{s:o?, s:s}", "reason", json_string(reason), "code", cause)));
 }
 
 static void hash_text(crypto_generichash_state *state, struct slice text)
@@ -84,7 +84,7 @@ static void note_row(void *context, struct import *import, const struct csv_row 
     sodium_add(pass->content, hash, sizeof hash);
     pass->active = import->members.active_count;
     if (import->plan.action == PLAN_REJECT)
-        note_reject(pass, import, row, import->plan.reason);
+        note_reject(pass, import, row, import->plan.reason, "");
 }
 
 static void note_absent(void *context, struct import *import,
@@ -115,8 +115,8 @@ static void note_result(void *context, struct import *import)
     pass->erased_unknown = import->erased_unknown;
     while (notices_next(&import->notices, &offset, &notice) == OK)
         list(pass, "notices",
-             json_pack("{s:I, s:s, s:s}", "line", (json_int_t)notice.line, "code", notice.code,
-                       "text", notice.text));
+             row_place_add(import, notice.line,
+                           json_pack("{s:s, s:s}", "code", notice.code, "text", notice.text)));
 }
 
 /* A new category costs only its own rows, and a notice gives the answers. */

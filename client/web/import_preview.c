@@ -9,6 +9,7 @@
 #include "client/csv/reader.h"
 #include "client/csv/write.h"
 #include "client/import/plan/preview.h"
+#include "client/import/read/row_place.h"
 #include "client/import/state.h"
 #include "client/import/text.h"
 #include "client/import/totals.h"
@@ -144,17 +145,18 @@ static void on_question(void *context, struct import *import)
 
 /* --- notices ------------------------------------------------------------------------------ */
 
-static void add_notice(struct import_preview *preview, const struct notice *notice)
+static void add_notice(struct import_preview *preview, struct import *import,
+                       const struct notice *notice)
 {
     json_t *notices = json_object_get(preview->object, "notices");
     json_t *counts = json_object_get(preview->object, "notice_counts");
 
     add_one(counts, notice->code);
     if (json_count(counts, notice->code) <= NOTICES_MAX)
-        (void)json_array_append_new(notices, json_pack("{s:I, s:s?, s:s, s:s}", "line",
-                                                       (json_int_t)notice->line, "column",
-                                                       notice->column, "code", notice->code,
-                                                       "text", notice->text));
+        (void)json_array_append_new(
+            notices, row_place_add(import, notice->line,
+                                   json_pack("{s:s?, s:s, s:s}", "column", notice->column,
+                                             "code", notice->code, "text", notice->text)));
 }
 
 static void on_notices(void *context, struct import *import)
@@ -163,7 +165,7 @@ static void on_notices(void *context, struct import *import)
     struct notice notice;
 
     while (notices_next(&import->notices, &preview->noticed, &notice) == OK)
-        add_notice(preview, &notice);
+        add_notice(preview, import, &notice);
 }
 
 /* Warn if a new member is one who was removed here after the file was saved. */
@@ -173,7 +175,7 @@ static void check_removed(struct import_preview *preview, struct import *import,
     if (removed_fetch(import, &preview->removed) != EXIT_OK)
         preview->failed = true;
     if (removed_match(&preview->removed, import, row) != NULL)
-        add_notice(preview, &(struct notice){ row->line, NULL, "adds-removed", "" });
+        add_notice(preview, import, &(struct notice){ row->line, NULL, "adds-removed", "" });
 }
 
 /* --- rows --------------------------------------------------------------------------------- */
@@ -193,7 +195,7 @@ static json_t *draw_fields(const struct import *import)
     return fields;
 }
 
-/* Strip the "review: " prefix, in any language, from a reason. */
+/* Strip the "possible duplicate: " prefix, in any language, from a reason. */
 static const char *question_of(const char *reason)
 {
     const char *colon = strstr(reason, ": ");
@@ -249,26 +251,26 @@ static void on_row(void *context, struct import *import, const struct csv_row *r
         uuid_format(member->id, id);
     if (member != NULL && name.size == 0)
         name = import->values[import->columns.name];
-    drawn =
-        json_pack("{s:s, s:I, s:s, s:o, s:s, s:o}", "action", asks ? "ask" : words[action],
-                  "line", (json_int_t)row->line, "id", id, "name", text_of(name), "reason",
-                  asks ? question_of(reason) : reason, action == PLAN_ADD ? "stored" : "fields",
-                  action == PLAN_ADD ? preview_fields(import, NULL) : draw_fields(import));
-    if (json_array_append_new(json_object_get(preview->object, "rows"), drawn) != 0)
+    drawn = json_pack("{s:s, s:s, s:o, s:s, s:o}", "action", asks ? "ask" : words[action], "id",
+                      id, "name", text_of(name), "reason", asks ? question_of(reason) : reason,
+                      action == PLAN_ADD ? "stored" : "fields",
+                      action == PLAN_ADD ? preview_fields(import, NULL) : draw_fields(import));
+    if (json_array_append_new(json_object_get(preview->object, "rows"),
+                              row_place_add(import, row->line, drawn)) != 0)
         preview->failed = true;
 }
 
 /* Record that the daemon refused to add or change a row. */
 static void on_refusal(void *context, struct import *import, const struct csv_row *row,
-                       const char *reason)
+                       const char *reason, const char *cause)
 {
     struct import_preview *preview = context;
     json_t *refused = json_object_get(preview->object, "refused");
 
-    (void)import;
     if (json_array_size(refused) < ROWS_MAX)
         (void)json_array_append_new(
-            refused, json_pack("{s:I, s:s}", "line", (json_int_t)row->line, "reason", reason));
+            refused, row_place_add(import, row->line,
+                                   json_pack("{s:s, s:s}", "reason", reason, "code", cause)));
 }
 
 /* --- the end ------------------------------------------------------------------------------ */
@@ -291,7 +293,8 @@ static void on_finished(void *context, struct import *import)
     set_count(object, "read", counts->rows);
     set_count(object, "added", counts->added);
     set_count(object, "changed", counts->changed);
-    set_count(object, "same", counts->same);
+    set_count(object, "same", counts->same - counts->superseded);
+    set_count(object, "repeated", counts->superseded);
     set_count(object, "rejected", counts->rejected);
     set_count(object, "absent", counts->absent);
     set_count(object, "import", import->number);

@@ -5,6 +5,7 @@ import glob
 import json
 import os
 import re
+import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
 from federation import Federation, check, main
@@ -114,6 +115,10 @@ def save(federation, code):
     return path
 
 
+# An option, a command, a line of a map, or a name such as external_id.
+TERMINAL_WORDS = re.compile(r"(?<![\w-])--?[a-z]|chapterctl|\b[a-z]+_[a-z]+\b|\w ?= ?[\w%]|\bmap\b")
+
+
 def add_known(federation):
     federation.hq.apply([{"op": "put", "fields": {
         "name": name, "email": address(name), "external_id": str(101 + i)}}
@@ -131,6 +136,8 @@ def try_choices(federation, code):
     path, options = save(federation, code), LISTS[code][1:]
     questions = [q for q in asked(federation, path, *options) if q["code"] == code]
     check(questions, "%s is not asked" % code)
+    for text in [questions[0]["text"]] + [choice["label"] for choice in questions[0]["choices"]]:
+        check(not TERMINAL_WORDS.search(text.replace(path, "")), text)
     for choice in questions[0]["choices"]:
         left = asked(federation, path, *options, "--answer", choice["answer"])
         check(not any((q["code"], q["column"]) == (code, questions[0]["column"])
@@ -155,5 +162,20 @@ def test_the_manual_lists_every_code():
         check(raised <= codes, "%s: %s" % (path, raised - codes))
 
 
+def test_no_text_is_for_the_terminal():
+    """Pages show every question, notice and reason, so only the commands may add options."""
+    sources = [path for folder in ("import", "csv", "sheet")
+               for path in glob.glob(os.path.join(CLIENT, folder, "**", "*.[ch]"), recursive=True)
+               if os.path.basename(path) not in ("map.c", "kind.c")]  # errors of options
+    found = subprocess.run(
+        ["xgettext", "--from-code=UTF-8", "--no-wrap", "-o", "-", "-k", "-k_", "-kN_",
+         "-kngettext:1,2", "-knotices_add:5", "-kquestions_add:4", "-kquestions_choice:4",
+         "-kquestions_choice_accept:2", *sources], capture_output=True, text=True, check=True)
+    texts = re.findall(r'^msgid(?:_plural)? "(.+)"$', found.stdout, re.M)
+    wrong = [text for text in texts if TERMINAL_WORDS.search(text)]
+    check(len(texts) > 300 and not wrong, (len(texts), wrong))
+
+
 if __name__ == "__main__":
-    main(test_every_choice_settles_its_question, test_the_manual_lists_every_code)
+    main(test_every_choice_settles_its_question, test_the_manual_lists_every_code,
+         test_no_text_is_for_the_terminal)

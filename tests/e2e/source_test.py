@@ -98,7 +98,7 @@ def test_a_new_category_costs_only_its_rows():
         runs(f.hq, added=3)
         serve(b"Oaks", b"Oaks", b"Elms", b"Oaks")
         told = runs(f.hq, status=4, added=1, rejected=1)["notices"]
-        check("left = Elms in Group" in str(told) and alarms(f.hq), told)
+        check('"Elms in Group"' in str(told) and alarms(f.hq), told)
         runs(f.hq, "--answer", "left = Elms in Group", "--answer", "active = Oaks in Group")
         check(f.hq.ask("counts")["memberships"] == 3, "the answers")
 

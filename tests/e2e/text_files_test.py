@@ -54,7 +54,7 @@ def encodings(desk):
     desk.give("c.csv", "name\n越颖\n益建军\n".encode("gbk"), OK, "--apply")
     desk.give("d.csv", "氏名\tcity\r\n吉田 誠\t東京\r\n".encode("utf-16-le"), OK, "--apply")
     said = desk.give("e.csv", "name\nИван Орлов\n".encode(), OK, "--apply", "--encoding", "Big5")
-    check("--encoding Big5 was not used" in said, said)
+    check("the encoding Big5 was not used" in said, said)
     garbled = "name\nОльга Волкова\n".encode().decode("cp1251")
     desk.give("f.csv", garbled.encode(), OK, "--apply")
     desk.give("g.csv", "name\nJAN PÄŤ\nРі Сі\nMarko Ć\n".encode(), OK, "--apply")

@@ -107,18 +107,27 @@ def check_older_file(node, browser):
     check(node.ask("members.get", id=known)["member"]["city"] == "Lille", "the edit is kept")
 
 
+def answer(browser, label):
+    """Answer the first question that offers its choices as a list."""
+    browser.press(label, ".question .tools option")
+    browser.press("Use this answer", ".question button:enabled")
+
+
 def check_questions(node, browser):
     browser.drop("words.csv", "Name,Country,Status,Expires\nAnn Abel,Congo,<b>zork</b>,\n"
                  "Eve Roy,Suisse,<b>zork</b>,2020\nBob Ito,Hexagone,active,\n".encode())
     browser.sees(".question", "<b>zork</b>")
-    browser.press("Suspended")
+    check(len(browser.all(".question button")) == 1, "one list instead of eight buttons")
+    browser.sees(".question option", "Resigned")
+    browser.fits("import-value")
+    answer(browser, "Suspended")
     browser.sees(".file-totals", "Suspended")
     browser.press("Reset")
-    browser.press("Lapsed")
+    answer(browser, "Lapsed")
     browser.sees(".answers", "Lapsed")
     browser.sees(".examples li", "<b>zork</b>")
     browser.sees(".added tr", "Switzerland")
-    browser.sees(".findings", '"Paid until" is 2020')
+    browser.sees(".findings", "Expires is 2020")
     browser.sees(".sums", "with errors")
     for spelling, code in (("Hexagone", "FR"), ("Congo", "CD")):
         choice = "select[aria-label=%s]" % spelling

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "client/base/language.h"
+#include "client/import/read/row_place.h"
 #include "client/import/state.h"
 #include "client/import/text.h"
 #include "client/output/print.h"
@@ -16,13 +17,15 @@
 
 static const struct table_column columns[] = {
     { N_("DIFFERENCE"), "difference", NULL, 0, 0 },
-    { N_("LINE"), "line", NULL, COLUMN_RIGHT, 2 },
+    { N_("LINE"), "line", NULL, COLUMN_RIGHT | COLUMN_VERBOSE, 2 },
     { N_("ID"), "id", NULL, COLUMN_VERBOSE, 3 },
     { N_("NAME"), "name", NULL, COLUMN_SHRINKS, 0 },
     { N_("FIELD"), "field", NULL, 0, 0 },
     { N_("IN THE FILE"), "file", NULL, COLUMN_SHRINKS, 0 },
     { N_("HERE"), "here", NULL, COLUMN_SHRINKS, 0 },
     { N_("WHY"), "reason", NULL, COLUMN_SHRINKS, 1 },
+    { N_("ROW"), "row", NULL, COLUMN_RIGHT,
+      2 }, /* last, since programs read the CSV by position */
 };
 #define COLUMN_COUNT (sizeof columns / sizeof columns[0])
 
@@ -69,6 +72,8 @@ static void print_difference(void *context, struct import *import,
         print->code = state_no_memory(import);
         return;
     }
+    if (difference->line != 0)
+        (void)row_place_add(import, difference->line, object);
     print->total++;
     if (form == OUTPUT_JSON) {
         (void)putchar(print->total == 1 ? '[' : ',');

@@ -109,6 +109,9 @@ static const char *remedy_for(const json_t *question, const char *given)
     const char *answer =
         json_text(json_array_get(json_object_get(question, "choices"), 0), "answer");
 
+    if (strcmp(json_text(question, "code"), "unusable-header") == 0)
+        return _("fix the file, or add options such as --answer 'name = COLUMN' and --answer "
+                 "'nothing = COLUMN'");
     if (answer[0] == '\0')
         return _("fix the file, then run the command again");
     if (given != NULL)

@@ -10,11 +10,13 @@
 #include <unistr.h>
 
 #include "client/base/language.h"
+#include "client/commands/import_export/import_hints.h"
 #include "client/commands/import_export/preview_print.h"
 #include "client/csv/reader.h"
 #include "client/csv/write.h"
 #include "client/import/plan/preview.h"
 #include "client/import/plan/row_dates.h"
+#include "client/import/read/row_place.h"
 #include "client/import/state.h"
 #include "client/import/totals.h"
 #include "client/output/print.h"
@@ -27,6 +29,13 @@
 static bool for_people(const struct import_print *print)
 {
     return print->options->form == OUTPUT_TEXT && !print->options->quiet;
+}
+
+static const char *place_of(struct import *import, uint64_t row, char out[IMPORT_HINT_SIZE])
+{
+    json_auto_t *place = row_place_add(import, row, json_object());
+
+    return import_hint_place(place, out);
 }
 
 /* --- notices ------------------------------------------------------------------------------ */
@@ -62,6 +71,8 @@ static bool is_in_preview(const struct import_print *print, const struct import 
 
 void import_print_notices(struct import_print *print, struct import *import)
 {
+    char place[IMPORT_HINT_SIZE];
+    char hint[IMPORT_HINT_SIZE];
     struct notice notice;
 
     while (notices_next(&import->notices, &print->noticed, &notice) == OK) {
@@ -69,10 +80,10 @@ void import_print_notices(struct import_print *print, struct import *import)
             (count_notice(print, notice.code) > NOTICES_MAX && !print->verbose))
             continue;
         progress_hide(&import->progress);
-        if (notice.line == 0)
-            report_notice(print->options, "%s", notice.text);
-        else
-            report_notice(print->options, "line %" PRIu64 ": %s", notice.line, notice.text);
+        report_notice(print->options, "%s%s%s%s",
+                      notice.line == 0 ? "" : place_of(import, notice.line, place),
+                      notice.line == 0 ? "" : ": ", notice.text,
+                      import_hint(print->options, notice.code, hint));
     }
 }
 
@@ -108,8 +119,9 @@ static void print_notice_list(struct import *import, const char *key, bool warni
 
         if (warnings && !row_dates_is_warning(notice.code))
             continue;
-        one = json_pack("{s:I, s:s?, s:s, s:s}", "line", (json_int_t)notice.line, "column",
-                        notice.column, "code", notice.code, "text", notice.text);
+        one = row_place_add(import, notice.line,
+                            json_pack("{s:s?, s:s, s:s}", "column", notice.column, "code",
+                                      notice.code, "text", notice.text));
         if (one == NULL || (text = json_dumps(one, JSON_COMPACT)) == NULL)
             continue;
         fputs(before, stdout);
@@ -182,6 +194,7 @@ static void print_row(void *context, struct import *import, const struct csv_row
     char id[UUID_TEXT_SIZE] = "";
     struct import_print *print = context;
     char shown[VALUE_SHOWN + 8];
+    char place[IMPORT_HINT_SIZE];
 
     if (!for_people(print) || action == PLAN_SAME)
         return;
@@ -189,7 +202,7 @@ static void print_row(void *context, struct import *import, const struct csv_row
         return;
     progress_hide(&import->progress);
     if (action == PLAN_REJECT) {
-        print_line("%-8s line %" PRIu64 ": %s", _(words[action]), row->line,
+        print_line("%-8s %s: %s", _(words[action]), place_of(import, row->line, place),
                    import->plan.reason);
         return;
     }
@@ -197,21 +210,27 @@ static void print_row(void *context, struct import *import, const struct csv_row
         uuid_format(member->id, id);
     if (member != NULL && name.size == 0)
         name = import->values[import->columns.name];
-    print_line("%-8s line %" PRIu64 ": %s%s%s", _(words[action]), row->line,
+    /* The name is shown as it will be stored. */
+    json_auto_t *unnamed = row_place_add(import, row->line, json_pack("{s:s}", "name", ""));
+
+    print_line("%-8s %s: %s%s%s", _(words[action]), import_hint_place(unnamed, place),
                shorten(name, shown, sizeof shown), member == NULL ? "" : "  ", id);
     if (action == PLAN_CHANGE)
         show_changes(import);
 }
 
 static void print_refusal(void *context, struct import *import, const struct csv_row *row,
-                          const char *reason)
+                          const char *reason, const char *cause)
 {
     struct import_print *print = context;
+    char place[IMPORT_HINT_SIZE];
+    char hint[IMPORT_HINT_SIZE];
 
     if (!for_people(print) || (print->refusals_shown++ >= SHOWN_MAX && !print->verbose))
         return;
     progress_hide(&import->progress);
-    print_line("%-8s line %" PRIu64 ": %s", _("refused"), row->line, reason);
+    print_line("%-8s %s: %s%s", _("refused"), place_of(import, row->line, place), reason,
+               import_hint(print->options, cause, hint));
 }
 
 /* --- sums --------------------------------------------------------------------------------- */
@@ -317,7 +336,12 @@ static void print_sums(const struct import_print *print, const struct import *im
                                  " unchanged, %" PRIu64 " rejected")
                              : _("%" PRIu64 " to add, %" PRIu64 " to change, %" PRIu64
                                  " unchanged, %" PRIu64 " rejected"),
-               counts->added, counts->changed, counts->same, counts->rejected);
+               counts->added, counts->changed, counts->same - counts->superseded,
+               counts->rejected);
+    if (counts->superseded > 0)
+        print_line(ngettext("%" PRIu64 " repeated row", "%" PRIu64 " repeated rows",
+                            counts->superseded),
+                   counts->superseded);
     print_absent(import);
     print_rejects(import);
     if (import->number != 0)

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "client/base/language.h"
+#include "client/commands/import_export/import_hints.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/terminal.h"
@@ -265,14 +266,16 @@ void preview_print_rows(const json_t *preview)
     {
         json_t *fields = json_object_get(row, "fields");
         size_t left = json_object_size(fields);
+        json_auto_t *place = json_copy((json_t *)row);
+        char lead[IMPORT_HINT_SIZE];
         char shown[PIECE_SIZE];
         char value[PIECE_SIZE];
         const char *field;
         const json_t *text;
         struct flow flow;
 
-        (void)snprintf(shown, sizeof shown, _("line %lld"), (long long)json_count(row, "line"));
-        flow = flow_begin(shown, 14);
+        (void)json_object_del(place, "name"); /* it is among the fields */
+        flow = flow_begin(import_hint_place(place, lead), 14);
         json_object_foreach(fields, field, text)
         {
             const size_t room = flow.width - flow.indent - strlen("=;");

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "client/base/time.h"
+#include "client/commands/import_export/import_hints.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -113,18 +114,21 @@ static void print_entries(const struct options *options, const char *label,
 {
     for (size_t i = 0; i < json_array_size(entries); i++) {
         const json_t *entry = json_array_get(entries, i);
+        char place[IMPORT_HINT_SIZE];
+        char hint[IMPORT_HINT_SIZE];
 
         if (i == SHOWN_MAX && !options->verbose) {
             print_line("... and more. Add -v to show up to %d", PASS_LISTED_MAX);
             return;
         }
-        if (json_count(entry, "line") != 0)
-            print_line("%-8s line %" JSON_INTEGER_FORMAT ": %s", label,
-                       json_count(entry, "line"), json_text(entry, key));
+        (void)import_hint(options, json_text(entry, "code"), hint);
+        if (json_count(entry, "row") != 0)
+            print_line("%-8s %s: %s%s", label, import_hint_place(entry, place),
+                       json_text(entry, key), hint);
         else if (json_text(entry, "id")[0] != '\0')
             print_line("%-8s %s  %s", label, json_text(entry, "id"), json_text(entry, key));
         else
-            print_line("%-8s %s", label, json_text(entry, key));
+            print_line("%-8s %s%s", label, json_text(entry, key), hint);
     }
 }
 
@@ -159,7 +163,8 @@ static void print_success(const struct options *options, const struct source_run
         print_line("%" PRIu64 " added, %" PRIu64 " changed, %" PRIu64 " %s, %" PRIu64
                    " unchanged, %" PRIu64 " rejected",
                    counts->added, counts->changed, mirrors ? counts->removed : counts->lapsed,
-                   mirrors ? "removed" : "lapsed", counts->same, counts->rejected);
+                   mirrors ? "removed" : "lapsed", counts->same - counts->superseded,
+                   counts->rejected);
     if (run->unchanged && differing > 0)
         print_line(
             "%" PRIu64

@@ -5,22 +5,60 @@
 #include <stdio.h>
 #include <string.h>
 
-struct refusal {
-    uint64_t line;
-    char reason[REFUSAL_REASON_SIZE];
+#include "client/base/language.h"
+#include "client/import/text.h"
+
+#define BY_HAND N_("If they have rejoined or this is someone else, add the person by hand")
+
+/* The daemon writes for the terminal, and only in English. */
+static const struct {
+    const char *cause;
+    const char *reason;
+    const char *advice;
+} reasons[] = {
+    { "chapter-full", N_("this chapter has reached the size limit that HQ set"),
+      N_("Ask HQ to raise it") },
+    { "erased", N_("the row has the ID of an erased member"), BY_HAND },
+    { "matches-erased", N_("the row matches a person who was erased"), BY_HAND },
+    { "moved-away", N_("this member was transferred to another chapter"), BY_HAND },
 };
 
-enum status refusals_add(struct import_refusals *refusals, uint64_t line, struct slice reason)
+static void explain(struct slice failed, struct refused_row *row)
+{
+    struct slice text = SLICE_NONE;
+
+    if (mp_map_get_text(failed, "cause", &text))
+        (void)slice_copy_text(text, row->cause, sizeof row->cause);
+    for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++)
+        if (strcmp(reasons[i].cause, row->cause) == 0) {
+            (void)snprintf(row->reason, sizeof row->reason, "%s. %s", _(reasons[i].reason),
+                           _(reasons[i].advice));
+            return;
+        }
+    if (strcmp(row->cause, "transferred") == 0 &&
+        mp_map_get_text(mp_map_get(failed, "values"), "chapter", &text))
+        (void)snprintf(
+            row->reason, sizeof row->reason,
+            _("this member was transferred to chapter %.*s and is not added again. %s"),
+            (int)text.size, (const char *)text.data, _(BY_HAND));
+    else if (mp_map_get_text(failed, "error", &text))
+        (void)snprintf(row->reason, sizeof row->reason, "%.*s", (int)text.size,
+                       (const char *)text.data);
+    if (row->reason[0] == '\0' || text_names_command(row->reason))
+        (void)snprintf(row->reason, sizeof row->reason, "%s",
+                       _("the row was refused. Enter it by hand to see why"));
+}
+
+enum status refusals_add(struct import_refusals *refusals, uint64_t line, struct slice failed)
 {
     const struct sort_record place = { .high = line, .value = refusals->spool.size };
-    struct refusal refusal = { .line = line };
+    struct refused_row refusal = { .line = line };
     enum status status;
 
     if (refusals->by_line == NULL &&
         (status = sorter_new(SORTER_MEMORY, &refusals->by_line)) != OK)
         return status;
-    (void)snprintf(refusal.reason, sizeof refusal.reason, "%.*s", (int)reason.size,
-                   (const char *)reason.data);
+    explain(failed, &refusal);
     if ((status = spool_add(&refusals->spool, &refusal, sizeof refusal)) != OK ||
         (status = sorter_add(refusals->by_line, place)) != OK)
         return status;
@@ -28,24 +66,20 @@ enum status refusals_add(struct import_refusals *refusals, uint64_t line, struct
     return OK;
 }
 
-enum status refusals_take(struct import_refusals *refusals, uint64_t *out_line,
-                          char out_reason[REFUSAL_REASON_SIZE])
+enum status refusals_take(struct import_refusals *refusals, struct refused_row *out_refusal)
 {
     const uint8_t *bytes = NULL;
     struct sort_record place;
-    struct refusal refusal;
     enum status status;
 
     if (refusals->count == 0)
         return NOT_FOUND;
     if ((status = sorter_next(refusals->by_line, &place)) != OK)
         return status;
-    status = spool_pick(&refusals->spool, place.value, sizeof refusal, &bytes);
+    status = spool_pick(&refusals->spool, place.value, sizeof *out_refusal, &bytes);
     if (status != OK)
         return status;
-    memcpy(&refusal, bytes, sizeof refusal);
-    *out_line = refusal.line;
-    memcpy(out_reason, refusal.reason, sizeof refusal.reason);
+    memcpy(out_refusal, bytes, sizeof *out_refusal);
     return OK;
 }
 

@@ -19,14 +19,20 @@ struct import_refusals {
     struct sorter *by_line; /* NULL until the first refusal */
 };
 
-/* Add a refusal, truncating a reason that is too long.  This and the next function may return
- * NO_MEMORY, or NO_SPACE or IO with errno. */
+struct refused_row {
+    uint64_t line;
+    char cause[32]; /* the daemon's code */
+    char reason[REFUSAL_REASON_SIZE];
+};
+
+/* Add a failed operation of the daemon's reply, with a reason that a page can show.  This and
+ * the next function may return NO_MEMORY, or NO_SPACE or IO with errno. */
 enum status refusals_add(struct import_refusals *refusals, uint64_t line,
-                         struct slice reason) MUST_CHECK;
+                         struct slice failed) MUST_CHECK;
 /* Take the next refusal in line order.  Return NOT_FOUND after the last.  Nothing may be added
  * after the first call. */
-enum status refusals_take(struct import_refusals *refusals, uint64_t *out_line,
-                          char out_reason[REFUSAL_REASON_SIZE]) MUST_CHECK;
+enum status refusals_take(struct import_refusals *refusals,
+                          struct refused_row *out_refusal) MUST_CHECK;
 void refusals_done(struct import_refusals *refusals);
 
 #endif

@@ -61,13 +61,9 @@ enum exit_code reviews_send(struct import *import)
         return EXIT_OK;
     mp_writer_init_heap(&rows, CONTROL_SIZE_MAX);
     if ((exit_code = send_all(import, &rows)) == EXIT_OK)
-        notices_add(
-            &import->notices, 0, NULL, "reviews-wait",
-            ngettext("%" PRIu64
-                     " row may match an existing member. To decide, run: %s import review",
-                     "%" PRIu64
-                     " rows may match existing members. To decide, run: %s import review",
-                     total),
-            total, import->options->program);
+        notices_add(&import->notices, 0, NULL, "reviews-wait",
+                    ngettext("%" PRIu64 " row may match an existing member",
+                             "%" PRIu64 " rows may match existing members", total),
+                    total);
     return exit_code;
 }

@@ -77,7 +77,6 @@ static bool is_overtaken(struct slice cause)
 static enum exit_code take_refusal(struct application *application, const struct batch *batch,
                                    struct slice failed)
 {
-    struct slice error = slice_of_text("refused by the daemon");
     struct import *import = application->import;
     struct slice cause = SLICE_NONE;
     const struct operation *operation;
@@ -100,11 +99,10 @@ static enum exit_code take_refusal(struct application *application, const struct
         json_object_setn_new(application->listed, (const char *)member.data, member.size,
                              json_true()) != 0)
         return state_no_memory(import);
-    (void)mp_map_get_text(failed, "error", &error);
     status = refusals_add(slice_is_text(cause, "plan-stale") && import->replans < REPLANS_MAX
                               ? &import->stale
                               : &application->refusals,
-                          operation->line, error);
+                          operation->line, failed);
     return status == OK ? EXIT_OK : state_spool_failed(application->import, status);
 }
 
@@ -287,13 +285,12 @@ static enum exit_code send_all(struct application *application)
 struct refusal_pass {
     struct import_refusals *refusals;
     bool any;
-    uint64_t line;
-    char reason[REFUSAL_REASON_SIZE];
+    struct refused_row next;
 };
 
 static enum exit_code take_next(struct import *import, struct refusal_pass *pass)
 {
-    const enum status status = refusals_take(pass->refusals, &pass->line, pass->reason);
+    const enum status status = refusals_take(pass->refusals, &pass->next);
 
     pass->any = status == OK;
     return status == OK || status == NOT_FOUND ? EXIT_OK : state_spool_failed(import, status);
@@ -306,13 +303,14 @@ static enum exit_code write_refusal(struct import *import, const struct csv_row 
     enum exit_code exit_code;
     enum status status;
 
-    if (!pass->any || pass->line != row->line)
+    if (!pass->any || pass->next.line != row->line)
         return EXIT_OK;
     if ((status = preview_withdraw(import)) != OK)
         return state_spool_failed(import, status);
     if (import->view.refused != NULL)
-        import->view.refused(import->view.context, import, row, pass->reason);
-    exit_code = rejects_add(import, row, pass->reason);
+        import->view.refused(import->view.context, import, row, pass->next.reason,
+                             pass->next.cause);
+    exit_code = rejects_add(import, row, pass->next.reason);
     return exit_code == EXIT_OK ? take_next(import, pass) : exit_code;
 }
 

@@ -71,11 +71,8 @@ static void note_open(const struct reading *reading, const struct status_column 
     char right[SPELLING_SIZE];
 
     spelling_write(meaning_phrase(&column->kind, value, phrase), right);
-    notices_add(
-        reading->notices, 0, "status", "category-unknown",
-        "it is not known whether \"%.*s\" are members. Give the answer \"active = %s\" or "
-        "\"left = %s\"",
-        READING_TEXT(value), right, right);
+    notices_add(reading->notices, 0, "status", "category-unknown",
+                "it is not known whether \"%s\" are members", right);
 }
 
 static void ask(const struct reading *reading, const struct status_column *column,

@@ -230,7 +230,7 @@ enum status columns_finish(struct import_columns *columns, char out_reason[COLUM
              strcmp(column->name, columns->column[first].name) == 0)) {
             (void)snprintf(out_reason, COLUMNS_REASON_SIZE,
                            _("columns %zu and %zu both contain the field %s"), first + 1, i + 1,
-                           column->folded);
+                           column->label[0] == '\0' ? column->header : column->label);
             return INVALID;
         }
         if (column->role == COLUMN_FIELD)

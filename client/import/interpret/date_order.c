@@ -3,6 +3,7 @@
 #include "client/import/interpret/date_order.h"
 
 #include "client/base/language.h"
+#include "client/import/interpret/columns.h"
 
 #define PERSIAN_LAG 621 /* years behind the Gregorian calendar */
 
@@ -82,7 +83,7 @@ static void ask_order(struct date_columns *columns, const struct date_column *co
         look--;
     questions_add(questions, "date-order", name,
                   "Column \"%.*s\" has dates such as %.*s, and the file does not settle their "
-                  "order. Does the day (--dates dmy) or the month (--dates mdy) come first?",
+                  "order. Does the day or the month come first?",
                   READING_TEXT(name), READING_TEXT(date_sample_text(&column->of_look[look])));
     for (look = DATE_OPEN; look >= DATE_DAY_FIRST; look--)
         questions_sample(questions, date_sample_text(&column->of_look[look]));
@@ -113,10 +114,12 @@ static void decide_order(struct date_columns *columns, struct date_column *colum
         column->rules.order = day > 0 ? DATES_DAY_FIRST : DATES_MONTH_FIRST;
         if (column->looks[DATE_OPEN] > 0 &&
             date_of_membership(date_counts_holds(columns, column->at)))
-            notices_add(columns->reading->notices, 0, field, "dates-decided",
-                        "%s: %.*s is read with the %s first, like the other dates in the file",
-                        field, READING_TEXT(date_sample_text(&column->of_look[DATE_OPEN])),
-                        day > 0 ? _("day") : _("month"));
+            notices_add(
+                columns->reading->notices, 0, field, "dates-decided",
+                "%.*s: %.*s is read with the %s first, like the other dates in the file",
+                READING_TEXT(columns_cell(columns->reading->header, column->at)),
+                READING_TEXT(date_sample_text(&column->of_look[DATE_OPEN])),
+                day > 0 ? _("day") : _("month"));
     } else if (usual)
         column->rules.order = columns->usual;
     else if (date_of_membership(date_counts_holds(columns, column->at)))
@@ -150,7 +153,6 @@ static const struct date_sample *find_objection(const struct date_columns *colum
 static void check_remembered(struct date_columns *columns, const struct date_column *year_first)
 {
     const struct reading *reading = columns->reading;
-    const struct slice order = map_setting(reading->map, "dates");
 
     for (size_t i = 0; i < columns->count; i++) {
         const struct date_column *column = &columns->column[i];
@@ -162,10 +164,9 @@ static void check_remembered(struct date_columns *columns, const struct date_col
             continue;
         columns->order_asked = true;
         questions_add(reading->questions, "date-order", name,
-                      "An earlier answer says \"dates = %.*s\", but column \"%.*s\" has dates "
-                      "such as %.*s, which suggest another order. Which number comes first?",
-                      READING_TEXT(order), READING_TEXT(name),
-                      READING_TEXT(date_sample_text(sample)));
+                      "Column \"%.*s\" has dates such as %.*s, which suggest another order "
+                      "than an earlier answer gave. Which number comes first?",
+                      READING_TEXT(name), READING_TEXT(date_sample_text(sample)));
         questions_sample(reading->questions, date_sample_text(sample));
         if (column == year_first)
             questions_choice(reading->questions, "dates", slice_of_text("ymd"),

@@ -264,11 +264,10 @@ static void note_remembered(const struct date_columns *columns, enum calendar ca
                 CALENDAR_GREGORIAN ||
             !(date_days(text, &rules, &days) || date_period(text, &rules, &days)))
             continue;
-        notices_add(
-            columns->reading->notices, 0, NULL, "calendar-remembered",
-            "%.*s is read as %s, because an earlier answer says \"calendar = %s\". If this "
-            "list has Gregorian dates, use --answer 'calendar = gregorian'",
-            READING_TEXT(text), date_format(days, date), calendar_name(calendar));
+        notices_add(columns->reading->notices, 0, NULL, "calendar-remembered",
+                    "%.*s is read as %s, because an earlier answer chose another calendar than "
+                    "the Gregorian one",
+                    READING_TEXT(text), date_format(days, date));
         return;
     }
 }
@@ -290,7 +289,7 @@ enum calendar date_years_calendar(const struct date_columns *columns)
     }
     if (given.size > 0) {
         questions_add(reading->questions, "which-calendar", SLICE_NONE,
-                      "The map names the calendar \"%.*s\", which the import cannot convert. "
+                      "An answer names the calendar \"%.*s\", which the import cannot convert. "
                       "Convert such dates in the file. Which calendar does the list use?",
                       READING_TEXT(given));
         for (enum calendar other = CALENDAR_GREGORIAN; other < CALENDAR_COUNT; other++)

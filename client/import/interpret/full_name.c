@@ -2,7 +2,9 @@
 /* full_name.c - Order the parts of a name. */
 #include "client/import/interpret/full_name.h"
 
+#include <stdio.h>
 #include <string.h>
+#include <unistr.h>
 
 #include "client/import/interpret/columns.h"
 #include "client/import/text.h"
@@ -114,4 +116,33 @@ struct slice full_name_join(const struct survey *survey, const struct csv_row *r
     }
     return size > 0 ? slice_of(buffer, size)
                     : columns_cell(row, survey_find(survey, HOLDS_ORGANIZATION_NAME));
+}
+
+void full_name_show(const struct survey *survey, const struct csv_row *row,
+                    char out[FULL_NAME_SHOWN_SIZE])
+{
+    struct slice name = columns_cell(row, survey_find(survey, HOLDS_NAME));
+    uint8_t buffer[CELL_SIZE];
+    size_t size = 0;
+
+    if (name.size == 0)
+        name = full_name_join(survey, row, buffer);
+    for (size_t at = 0; at < name.size && size + 4 < FULL_NAME_SHOWN_SIZE;) {
+        ucs4_t character;
+
+        at += (size_t)u8_mbtouc(&character, name.data + at, name.size - at);
+        size += (size_t)u8_uctomb((uint8_t *)out + size, character < ' ' ? ' ' : character, 4);
+    }
+    out[size] = '\0';
+}
+
+const char *full_name_label(const struct survey *survey, const struct csv_row *row,
+                            char out[FULL_NAME_LABEL_SIZE])
+{
+    char name[FULL_NAME_SHOWN_SIZE];
+
+    full_name_show(survey, row, name);
+    (void)snprintf(out, FULL_NAME_LABEL_SIZE, "%llu%s%s%s", (unsigned long long)row->line,
+                   name[0] == '\0' ? "" : " (", name, name[0] == '\0' ? "" : ")");
+    return out;
 }

@@ -63,12 +63,10 @@ enum exit_code note_followed(struct import *import)
             notices_add(
                 &import->notices, 0, name, "tier-followed",
                 "since the recovery, column %s is shared no further than %s, because no "
-                "member's value was shared more widely at that time. To choose how widely it "
-                "is shared, run: %s tiers set %s=TIER",
+                "member's value was shared more widely at that time",
                 name,
                 strcmp(json_text(field, "tier"), "hq") == 0 ? _("headquarters")
-                                                            : _("this chapter"),
-                import->options->program, name);
+                                                            : _("this chapter"));
     }
     json_decref(result);
     json_decref(args);
@@ -80,15 +78,14 @@ void note_erased_unknown(struct import *import)
     if (import->erased_unknown && import->counts.added > 0)
         notices_add(
             &import->notices, 0, NULL, "erased-unknown",
-            ngettext(
-                "this node was restored from an older copy, so it cannot recognize people who "
-                "joined after that copy was made and were erased later. Check the %" PRIu64
-                " new member. Take erased people out of the file before --apply, or erase them "
-                "again with: %s members erase ID",
-                "this node was restored from an older copy, so it cannot recognize people who "
-                "joined after that copy was made and were erased later. Check the %" PRIu64
-                " new members. Take erased people out of the file before --apply, or erase "
-                "them again with: %s members erase ID",
-                import->counts.added),
-            import->counts.added, import->options->program);
+            ngettext("this computer was restored from an older copy, so it cannot recognize "
+                     "people who "
+                     "joined after that copy was made and were erased later. Check the %" PRIu64
+                     " new member. Take erased people out of the file, or erase them again",
+                     "this computer was restored from an older copy, so it cannot recognize "
+                     "people who "
+                     "joined after that copy was made and were erased later. Check the %" PRIu64
+                     " new members. Take erased people out of the file, or erase them again",
+                     import->counts.added),
+            import->counts.added);
 }

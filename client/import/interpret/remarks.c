@@ -8,6 +8,7 @@
 #include "client/base/language.h"
 #include "client/import/interpret/claims.h"
 #include "client/import/interpret/columns.h"
+#include "client/import/interpret/full_name.h"
 #include "client/import/interpret/sections.h"
 #include "client/import/text.h"
 
@@ -213,6 +214,7 @@ static void ask_about(struct remarks *remarks, const struct csv_row *row, size_t
     const struct slice text = columns_cell(row, at);
     struct questions *questions = reading->questions;
     char phrase[MEANING_PHRASE_SIZE];
+    char label[FULL_NAME_LABEL_SIZE];
     const struct slice value = kind.name.size == 0 ? text : meaning_phrase(&kind, text, phrase);
 
     if (distinct_find(&remarks->asked, value) < DISTINCT_MAX ||
@@ -220,13 +222,12 @@ static void ask_about(struct remarks *remarks, const struct csv_row *row, size_t
         return;
     distinct_add(&remarks->asked, value);
     questions_add(questions, "remark", kind.name,
-                  "Line %" PRIu64
-                  " has the remark \"%.*s\", which may matter for who is counted "
+                  "Row %s has the remark \"%.*s\", which may matter for who is counted "
                   "or gets e-mail. What does it mean?",
-                  row->line, READING_TEXT(text));
+                  full_name_label(reading->survey, row, label), READING_TEXT(text));
     questions_sample(questions, text);
     if ((suggested & REMARK_LEFT) != 0) {
-        questions_choice_person(questions, "left", value, N_("Left: no longer a member"));
+        questions_choice_person(questions, "left", value, N_("Resigned: no longer a member"));
         questions_choice_person(questions, "lapsed", value,
                                 N_("Lapsed: the membership has run out"));
         questions_choice_person(questions, "suspended", value,

@@ -11,6 +11,7 @@
 #include "client/import/interpret/categories.h"
 #include "client/import/interpret/columns.h"
 #include "client/import/interpret/date_years.h"
+#include "client/import/interpret/full_name.h"
 #include "client/import/languages/vocabulary.h"
 #include "proto/date.h"
 
@@ -54,7 +55,7 @@ static void offer_meanings(const struct status_columns *columns,
         [MEMBER_PENDING] = N_("Pending: not a member yet"),
         [MEMBER_LAPSED] = N_("Lapsed: the membership has run out"),
         [MEMBER_SUSPENDED] = N_("Suspended: not counted for the time being"),
-        [MEMBER_LEFT] = N_("Left: no longer a member"),
+        [MEMBER_LEFT] = N_("Resigned: no longer a member"),
     };
     struct questions *questions = columns->reading->questions;
     const enum column_holds holds = column->kind.holds;
@@ -129,12 +130,13 @@ static void ask_conflict(const struct status_columns *columns,
     const size_t status = survey_find(reading->survey, HOLDS_STATUS);
     const struct slice first = columns_cell(reading->header, status);
     const struct slice name = column->kind.name;
+    char label[FULL_NAME_LABEL_SIZE];
 
-    questions_add(
-        reading->questions, "columns-disagree", name,
-        "In line %llu, column \"%.*s\" and column \"%.*s\" disagree about whether the "
-        "person is a member. Which column is right?",
-        (unsigned long long)row->line, READING_TEXT(first), READING_TEXT(name));
+    questions_add(reading->questions, "columns-disagree", name,
+                  "In row %s, column \"%.*s\" and column \"%.*s\" disagree about whether the "
+                  "person is a member. Which column is right?",
+                  full_name_label(reading->survey, row, label), READING_TEXT(first),
+                  READING_TEXT(name));
     questions_sample(reading->questions, columns_cell(row, status));
     questions_sample(reading->questions, columns_cell(row, column->at));
     questions_choice(reading->questions, "own", name, "Go by \"%.*s\"", READING_TEXT(first));
@@ -212,10 +214,10 @@ static void check_file_name(struct status_columns *columns)
         questions_choice(reading->questions, "empty", name, "The name means nothing");
     } else if (given == NULL || strcmp(given, "no_mail") == 0) {
         columns->sets_mail = columns->no_mail_for_all = true;
-        notices_add(
-            reading->notices, 0, NULL, "no-mail-for-all",
-            "everyone in this file gets mail=no, because the file's name says that they "
-            "are not subscribed");
+        notices_add(reading->notices, 0, NULL, "no-mail-for-all",
+                    "everyone in this file is marked as unsubscribed, because the file's name "
+                    "says that they "
+                    "are not subscribed");
     }
 }
 
@@ -552,6 +554,8 @@ bool row_status_ends_mail(const struct status_column *column, const struct csv_r
 static void note_blank(struct status_columns *columns, const struct status_column *column,
                        const struct csv_row *row)
 {
+    char label[FULL_NAME_LABEL_SIZE];
+
     if (columns->blank_told || column->kind.of_newsletter ||
         columns_cell(row, column->at).size > 0 ||
         columns->reading->values[column->at].count == 0 ||
@@ -560,9 +564,10 @@ static void note_blank(struct status_columns *columns, const struct status_colum
         return;
     columns->blank_told = true;
     notices_add(columns->reading->notices, 0, "status", "status-empty",
-                "column %.*s is empty in some rows, first in line %llu. A new member without a "
+                "column %.*s is empty in some rows, first in row %s. A new member without a "
                 "status is active, and an existing member keeps the status",
-                READING_TEXT(column->kind.name), (unsigned long long)row->line);
+                READING_TEXT(column->kind.name),
+                full_name_label(columns->reading->survey, row, label));
 }
 
 /* Return a category of the row that must be explained before the person can be counted. */

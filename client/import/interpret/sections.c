@@ -268,19 +268,6 @@ static bool is_footer(struct slice text, bool apart)
            (apart && (spaces > 5 || (digits && spaces > 1)));
 }
 
-/* A cell may have several lines, which are no empty lines between the rows. */
-static uint64_t last_line_of(const struct csv_row *row)
-{
-    uint64_t line = row->line;
-
-    for (size_t i = 0; i < row->count && !row->one_line; i++)
-        if (row->cells[i].size > 0 &&
-            memchr(row->cells[i].data, '\n', row->cells[i].size) != NULL)
-            for (size_t at = 0; at < row->cells[i].size; at++)
-                line += row->cells[i].data[at] == '\n';
-    return line;
-}
-
 bool sections_look(struct survey *survey, const struct csv_row *row)
 {
     struct sections *sections = &survey->sections;
@@ -295,7 +282,7 @@ bool sections_look(struct survey *survey, const struct csv_row *row)
     const uint64_t footer = sections->footer;
     bool data;
 
-    sections->last_line = last_line_of(row);
+    sections->last_line = row->line;
     sections->after_single = false;
     if (sections->end_line != 0 || filled == 0 || stray_repeats(survey->header, row))
         return false;
@@ -370,7 +357,7 @@ static void offer_member(struct questions *questions, const char *text)
 static void ask_about_heading(struct questions *questions, const struct section *section)
 {
     static const char *const choices[][2] = {
-        { "left", N_("The people below it have left") },
+        { "left", N_("The people below it have resigned") },
         { "lapsed", N_("Their memberships have lapsed") },
         { "suspended", N_("Their memberships are suspended") },
         { "pending", N_("They have applied and are not members yet") },
@@ -378,7 +365,7 @@ static void ask_about_heading(struct questions *questions, const struct section 
     };
 
     questions_add(questions, "section-heading", SLICE_NONE,
-                  "Line %" PRIu64
+                  "Row %" PRIu64
                   " has only \"%s\", which may be a heading for the people below "
                   "it. What does it mean?",
                   section->line, section->text);
@@ -434,8 +421,8 @@ void sections_finish(struct survey *survey)
         decide_headings(survey);
     if (sections->total.sum && !survey->verbatim && !take_answer(survey, &sections->total)) {
         questions_add(questions, "total-row", SLICE_NONE,
-                      "The last row, \"%s\" in line %" PRIu64 ", may be a total. What is it?",
-                      sections->total.text, sections->total.line);
+                      "Row %" PRIu64 " (%s) is the last one, and may be a total. What is it?",
+                      sections->total.line, sections->total.text);
         questions_choice(questions, "empty", slice_of_text(sections->total.text),
                          "A total. Skip the row");
         offer_member(questions, sections->total.text);
@@ -451,11 +438,11 @@ void sections_finish(struct survey *survey)
         !questions_accepted(questions, survey->map, "second-header")) {
         questions_add(
             questions, "second-header", SLICE_NONE,
-            "Line %" PRIu64 " looks like the header of a second table with other "
+            "Row %" PRIu64 " looks like the header of a second table with other "
             "columns. To import that table, move it to a file of its own. What should "
             "happen here?",
             sections->end_line);
-        questions_choice_accept(questions, N_("Import only the rows above that line"));
+        questions_choice_accept(questions, N_("Import only the rows above it"));
         if (sections->end_text[0] != '\0')
             offer_member(questions, sections->end_text);
     }

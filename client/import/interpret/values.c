@@ -8,6 +8,7 @@
 
 #include "client/base/language.h"
 #include "client/import/interpret/countries.h"
+#include "client/import/interpret/deceased.h"
 #include "client/import/interpret/look.h"
 #include "client/import/interpret/secrets.h"
 #include "client/import/interpret/values_state.h"
@@ -126,10 +127,28 @@ static bool derive(struct layout *layout, bool wanted, enum column_holds holds)
     return true;
 }
 
+/* Add a column that is not in the file and has no type.  Return NULL if its name is taken or
+ * there is no room. */
+static struct layout_column *add_named(struct layout *layout, const char *name)
+{
+    struct layout_column *column = &layout->column[layout->count];
+
+    for (size_t i = 0; i < layout->count; i++)
+        if (claims_is_named(slice_of_text(layout->column[i].name), name))
+            return NULL;
+    if (layout->count == CSV_COLUMNS_MAX)
+        return NULL;
+    *column = (struct layout_column){ .holds = HOLDS_OWN, .from = COLUMN_NONE };
+    (void)snprintf(column->name, sizeof column->name, "%s", name);
+    layout->count++;
+    return column;
+}
+
 enum status values_decide(struct values *values, struct values_question *out_question)
 {
     const struct survey *survey = &values->survey;
     struct csv_row *header = &values->canonical_header;
+    struct layout_column *added;
     enum status status;
 
     values->rules.exported = survey_has_ids(survey);
@@ -164,6 +183,9 @@ enum status values_decide(struct values *values, struct values_question *out_que
                        _("the file has too many columns"));
         return INVALID;
     }
+    if (deceased_among_statuses(&values->reading) &&
+        (added = add_named(&values->layout, DECEASED_FIELD)) != NULL)
+        added->of_deceased = true;
     header->line = values->header->line;
     header->count = values->layout.count;
     for (size_t i = 0; i < header->count; i++)
@@ -199,6 +221,11 @@ bool values_exported(const struct values *values)
 const struct status_columns *values_status_columns(const struct values *values)
 {
     return &values->status_columns;
+}
+
+const struct survey *values_survey(const struct values *values)
+{
+    return &values->survey;
 }
 
 const struct layout *values_layout(const struct values *values)

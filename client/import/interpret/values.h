@@ -51,6 +51,7 @@ enum status values_decide(struct values *values,
                           struct values_question *out_question) MUST_CHECK;
 
 const struct status_columns *values_status_columns(const struct values *values);
+const struct survey *values_survey(const struct values *values);
 const struct layout *values_layout(const struct values *values);
 /* Return the canonical header row. */
 const struct csv_row *values_header(const struct values *values);

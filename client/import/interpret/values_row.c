@@ -8,6 +8,7 @@
 #include "client/base/language.h"
 #include "client/csv/write.h"
 #include "client/import/interpret/countries.h"
+#include "client/import/interpret/deceased.h"
 #include "client/import/interpret/full_name.h"
 #include "client/import/interpret/sections.h"
 #include "client/import/languages/choices.h"
@@ -15,6 +16,12 @@
 #include "proto/date.h"
 
 /* --- notices about a row ------------------------------------------------------------------ */
+
+/* Return the file's heading for a column, by which users can find it. */
+static struct slice heading_of(const struct values *values, size_t column)
+{
+    return columns_cell(values->header, values->layout.column[column].from);
+}
 
 static void note_loss(struct values *values, size_t column, struct slice text,
                       enum cell_loss loss)
@@ -26,13 +33,13 @@ static void note_loss(struct values *values, size_t column, struct slice text,
         return;
     if (loss == CELL_NUMBER_LOST)
         notices_add(values->notices, values->row.line, name, "number-lost",
-                    "%s is %.*s, a number that a spreadsheet program has damaged. It is not "
+                    "%.*s is %.*s, a number that a spreadsheet program has damaged. It is not "
                     "imported. Look up the original number and type it again",
-                    name, size, (const char *)text.data);
+                    READING_TEXT(heading_of(values, column)), size, (const char *)text.data);
     else
         notices_add(values->notices, values->row.line, name, "no-value",
-                    "%s is %.*s, which is treated as an empty cell", name, size,
-                    (const char *)text.data);
+                    "%.*s is %.*s, which is treated as an empty cell",
+                    READING_TEXT(heading_of(values, column)), size, (const char *)text.data);
 }
 
 static void note_country(struct values *values, struct slice text, struct slice code)
@@ -67,7 +74,8 @@ static void note_period(struct values *values, size_t column, struct slice text,
 
     if (values->telling)
         notices_add(values->notices, values->row.line, name, "date-completed",
-                    "%s is %.*s, which is read as %.*s", name, (int)text.size,
+                    "%.*s is %.*s, which is read as %.*s",
+                    READING_TEXT(heading_of(values, column)), (int)text.size,
                     (const char *)text.data, (int)value.size, (const char *)value.data);
 }
 
@@ -252,8 +260,8 @@ static struct slice read_cell(struct values *values, const struct csv_row *row, 
 
     if (rest.size > 0 && values->telling)
         notices_add(values->notices, row->line, known->name, "values-left-out",
-                    "%s has several values. Only the first is imported, and %.*s is left out",
-                    known->name, READING_TEXT(rest));
+                    "%.*s has several values. Only the first is imported, and %.*s is left out",
+                    READING_TEXT(heading_of(values, column)), READING_TEXT(rest));
     if (values->all_seen && !values->telling && !values->converted[column])
         return cell;
     kept = kept_of(values, column, cell);
@@ -387,6 +395,8 @@ static struct slice make_cell(struct values *values, const struct csv_row *row, 
 
     if (row->broken[0] != '\0')
         return known->from < row->count ? row->cells[known->from] : SLICE_NONE;
+    if (known->of_deceased)
+        return deceased_word(&values->reading, row);
     if (known->holds == HOLDS_OWN && known->name[0] != '\0' && known->from < row->count &&
         cell_is_verbatim(columns_cell(row, known->from)))
         return row->cells[known->from];
@@ -411,6 +421,8 @@ static void read_row_status(struct values *values, const struct csv_row *row)
         remarks_read(&values->remarks, values->dates, row, values->telling,
                      &values->row_status);
     }
+    if (values->telling && values->row_status.status == MEMBER_LEFT)
+        deceased_tell(&values->status_columns, row);
     if (values->row_status.invalid_date != COLUMN_NONE)
         (void)snprintf(values->row.broken, sizeof values->row.broken,
                        _("the date of leaving is not a valid date"));

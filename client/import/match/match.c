@@ -54,16 +54,16 @@ static void ask(struct match_verdict *verdict, uint64_t candidate, const char *r
     verdict->number = 0;
     verdict->review = true;
     verdict->candidate = candidate == MEMBER_AMBIGUOUS ? 0 : candidate;
-    (void)snprintf(verdict->reason, sizeof verdict->reason, _("review: %s"),
+    (void)snprintf(verdict->reason, sizeof verdict->reason, _("possible duplicate: %s"),
                    language_text(reason));
 }
 
-/* The reasons for reject_as_duplicate(), which appends a line number. */
-#define SAME_MEMBER N_("duplicate: same member as line")
-#define SAME_ID N_("duplicate: same id as line")
-#define SAME_EXTERNAL_ID N_("duplicate: same external id as line")
-#define SAME_PERSON N_("duplicate: same e-mail address and name as line")
-#define SAME_NAME N_("duplicate: no detail distinguishes this row from the same name on line")
+/* The reasons for reject_as_duplicate(), which appends a row's number. */
+#define SAME_MEMBER N_("duplicate: same member as row")
+#define SAME_ID N_("duplicate: same ID as row")
+#define SAME_EXTERNAL_ID N_("duplicate: same member number as row")
+#define SAME_PERSON N_("duplicate: same e-mail address and name as row")
+#define SAME_NAME N_("duplicate: no detail distinguishes this row from the same name in row")
 
 static void reject_as_duplicate(struct match_verdict *verdict, const char *reason,
                                 uint64_t line)
@@ -121,13 +121,14 @@ static void find_by_ids(const struct row_keys *keys, const struct findings *find
     else if (!shared && external_id->first != findings->line)
         reject_as_duplicate(verdict, SAME_EXTERNAL_ID, external_id->first);
     else if (id->member == 0 && external_id->member == MEMBER_AMBIGUOUS)
-        ask(verdict, 0, N_("two members have this external id"));
+        ask(verdict, 0, N_("two members have this member number"));
     else if (id->member == 0 && external_id->member != 0 && keys->has_id)
         ask(verdict, external_id->member,
-            N_("the member with this external id has a different id"));
+            N_("the member with this member number has a different ID"));
     else if (id->member != 0 && external_id->member != 0 && external_id->member != id->member &&
              !shared)
-        ask(verdict, external_id->member, N_("this external id belongs to a different member"));
+        ask(verdict, external_id->member,
+            N_("this member number belongs to a different member"));
     else
         verdict->number = id->member != 0 ? id->member : external_id->member;
 }
@@ -142,12 +143,12 @@ static void check_mailbox(const struct row_keys *keys, const struct findings *fi
     if (findings->has[FINDING_MEMBERS_MAILBOX]) {
         verdict->same_mailbox = true;
         ask(verdict, findings->by[FINDING_MEMBERS_MAILBOX].member,
-            N_("a member with a different name has this e-mail address; to say whether it is "
-               "the same person, import with --apply and then run chapterctl import review"));
+            N_("a member with a different name has this e-mail address; is it the same "
+               "person?"));
     } else if (findings->has[FINDING_FILES_MAILBOX])
         ask(verdict, 0,
             N_("the file has this e-mail address under different names; if they are different "
-               "people, give each row its own member number (external_id)"));
+               "people, give each row its own member number"));
 }
 
 /* Match a member who has the row's address and spells the name differently. */
@@ -194,7 +195,7 @@ static enum status find_by_person(struct import_members *members, const struct r
         status = find_respelled(members, keys, findings, verdict);
     } else if (keys->has_id) {
         ask(verdict, person->member,
-            N_("the member with this e-mail address and name has a different id"));
+            N_("the member with this e-mail address and name has a different ID"));
     } else if (person->member == MEMBER_AMBIGUOUS) {
         ask(verdict, 0, N_("two members have this e-mail address and name"));
     } else {
@@ -212,13 +213,22 @@ static enum status find_by_person(struct import_members *members, const struct r
 
 /* --- by name alone ------------------------------------------------------------------------ */
 
+static const char *trait_words(enum trait trait)
+{
+    static const char *const words[] = { [TRAIT_PHONE] = N_("the phone number"),
+                                         [TRAIT_JOINED] = N_("the join date"),
+                                         [TRAIT_CITY] = N_("the city") };
+
+    return _(words[trait]);
+}
+
 static void ask_about(const struct candidate *candidate, struct match_verdict *verdict)
 {
-    char reason[MATCH_REASON_SIZE - 8];
-    const char *differs = candidate->other_number ? "external_id"
+    char reason[MATCH_REASON_SIZE - 32];
+    const char *differs = candidate->other_number ? _("the member number")
                           : candidate->likeness.differ > 0
-                              ? trait_field(candidate->likeness.other)
-                          : candidate->other_email ? "e-mail"
+                              ? trait_words(candidate->likeness.other)
+                          : candidate->other_email ? _("the e-mail address")
                                                    : NULL;
 
     verdict->number_differs = candidate->other_number;
@@ -322,7 +332,7 @@ static enum status compare_with_earlier(struct import_members *members,
                                         struct match_verdict *verdict)
 {
     const struct same_key *name = &findings->by[FINDING_NAME];
-    char reason[MATCH_REASON_SIZE - 8];
+    char reason[MATCH_REASON_SIZE - 32];
 
     if (name->member != 0) {
         struct match_verdict own = { 0 };
@@ -337,10 +347,10 @@ static enum status compare_with_earlier(struct import_members *members,
         reject_as_duplicate(verdict, SAME_NAME, name->first);
     } else {
         (void)snprintf(reason, sizeof reason,
-                       _("line %llu has the same name but a different value for %s; is it the "
+                       _("row %llu has the same name but a different value for %s; is it the "
                          "same person?"),
                        (unsigned long long)name->first,
-                       trait_field((enum trait)(name->member - 1)));
+                       trait_words((enum trait)(name->member - 1)));
         ask(verdict, 0, reason);
     }
     for (size_t i = 0; i < findings->namesake_count && i < NAMESAKES_MAX; i++) {
@@ -447,7 +457,7 @@ static enum status take_by_id(struct import_members *members, const struct row_k
     if (candidate.names != NAMES_DIFFERENT || !candidate.other_email || keys->confirmed)
         return take(members, verdict->number, findings->line, verdict);
     ask(verdict, verdict->number,
-        N_("the member with this id has a different name and a different e-mail address; is it "
+        N_("the member with this ID has a different name and a different e-mail address; is it "
            "the same person?"));
     return OK;
 }

@@ -24,7 +24,7 @@ enum match_result { MATCH_NONE, MATCH_MEMBER, MATCH_REJECT };
     N_("duplicate: this row still matches an existing member. To update that member, clear "   \
        "this cell")
 
-#define MATCH_REASON_SIZE 240
+#define MATCH_REASON_SIZE 256
 struct match_verdict {
     enum match_result result;
     uint64_t number;     /* the member's number, or 0 if there is none */

@@ -270,7 +270,7 @@ enum exit_code absent_check(struct import *import)
         return EXIT_OK;
     if (!import->apply) {
         notices_add(&import->notices, 0, NULL, "needs-force",
-                    "--apply will also need --force, because %s",
+                    "the import will need a confirmation, because %s",
                     !many     ? _("rejected rows may belong to members who seem to be absent")
                     : mirrors ? _("more than a tenth of the members would be removed")
                               : _("more than a tenth of the active members would lapse"));

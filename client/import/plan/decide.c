@@ -241,7 +241,7 @@ static void reject_as_unclear(struct match_verdict *verdict, uint64_t other_line
                                        .candidate = number,
                                        .same_mailbox = number != 0 };
     (void)snprintf(verdict->reason, sizeof verdict->reason,
-                   _("line %llu may be the same person, with another status, date or consent "
+                   _("row %llu may be the same person, with another status, date or consent "
                      "to mail. Keep the "
                      "right row, or give different people their own member numbers"),
                    (unsigned long long)other_line);
@@ -284,7 +284,7 @@ static enum status decide(struct import *import, const struct repeat *repeat, bo
 
     memset(verdict, 0, sizeof *verdict);
     if (row->broken[0] == '\0' && match_keys_of(&import->columns, row, &keys) != OK)
-        plan_reject(&import->plan, N_("id is not a UUID"));
+        plan_reject(&import->plan, N_("the ID is not one that chapterd has assigned"));
     else {
         if (row->broken[0] == '\0')
             status = match(import, row, &keys, verdict);
@@ -393,8 +393,8 @@ struct checks {
     struct reverts reverts;
     struct symptoms symptoms;
     struct row_notes notes;
-    struct removed removed; /* the members whom a mirror can bring back */
-    uint64_t stale_line;    /* the next row to plan again */
+    struct removed removed;   /* the members whom a mirror can bring back */
+    struct refused_row stale; /* the next row to plan again */
 };
 
 static void count_superseded(struct import *import, uint64_t line, uint64_t latest_line)
@@ -403,7 +403,7 @@ static void count_superseded(struct import *import, uint64_t line, uint64_t late
     import->counts.same++;
     import->counts.superseded++;
     notices_add(&import->notices, line, NULL, "superseded",
-                "line %" PRIu64
+                "row %" PRIu64
                 " is the latest row for this person, and is imported in place of this row",
                 latest_line);
 }
@@ -426,6 +426,11 @@ static void count_row(struct import *import, struct checks *checks, const struct
                     "the member %.*s is renamed to %.*s. Check that this is the same person",
                     (int)name->old.size, (const char *)name->old.data, (int)name->text.size,
                     (const char *)name->text.data);
+    if (action == PLAN_ADD && verdict->copy && !verdict->namesake &&
+        import->mode != PLAN_MIRROR)
+        notices_add(&import->notices, row->line, NULL, "same-name",
+                    "a member has the same name but other details, so this row adds a second "
+                    "person. If it is the same person, edit the member and delete the row");
     row_dates_note_row(import, row->line, member != NULL);
     if (member != NULL && action == PLAN_CHANGE && import->mode != PLAN_MIRROR)
         reverts_check(&checks->reverts, import, row, member);
@@ -527,17 +532,16 @@ enum exit_code decide_rows(struct import *import)
 static enum exit_code check_stale_row(struct import *import, const struct csv_row *row,
                                       void *context)
 {
-    char reason[REFUSAL_REASON_SIZE];
     struct import_member member = { 0 };
     struct checks *checks = context;
     struct match_verdict verdict;
     struct repeat repeat;
     enum status status = OK;
 
-    if (checks->stale_line < row->line &&
-        (status = refusals_take(&import->stale, &checks->stale_line, reason)) == NOT_FOUND)
-        checks->stale_line = UINT64_MAX;
-    if (checks->stale_line == UINT64_MAX)
+    if (checks->stale.line < row->line &&
+        (status = refusals_take(&import->stale, &checks->stale)) == NOT_FOUND)
+        checks->stale.line = UINT64_MAX;
+    if (checks->stale.line == UINT64_MAX)
         return EXIT_OK;
     if (status != OK || (status = repeats_take(import->repeats, row, &repeat)) != OK)
         return state_spool_failed(import, status);
@@ -545,7 +549,7 @@ static enum exit_code check_stale_row(struct import *import, const struct csv_ro
         return EXIT_OK;
     if ((status = decide(import, &repeat, false, &verdict, &member)) != OK)
         return state_spool_failed(import, status);
-    if (row->line != checks->stale_line)
+    if (row->line != checks->stale.line)
         return EXIT_OK;
     /* The other writer's change is newer than the file, even within the same second. */
     if (import->plan.loss != PAID_TIME_SAFE && !checks->lapses_accepted) {
@@ -557,7 +561,7 @@ static enum exit_code check_stale_row(struct import *import, const struct csv_ro
         reverts_check(&checks->reverts, import, repeat.row, &member);
     import->counts.same += import->plan.action == PLAN_SAME;
     if (import->plan.action == PLAN_REJECT && import->view.refused != NULL)
-        import->view.refused(import->view.context, import, repeat.row, import->plan.reason);
+        import->view.refused(import->view.context, import, repeat.row, import->plan.reason, "");
     return queue_row(import, checks, repeat.row, &verdict, &member);
 }
 

@@ -202,7 +202,7 @@ static void add_question(struct import *import, enum symptom symptom, const char
     if (symptom == SYMPTOM_LAPSES)
         questions_add(questions, code, SLICE_NONE,
                       "According to this file, %" PRIu64 " of the %" PRIu64
-                      " active members have lapsed or left. The "
+                      " active members have lapsed or resigned. The "
                       "file may be an old list. Should their memberships end?",
                       found, total);
     else if (symptom == SYMPTOM_EXPIRED)

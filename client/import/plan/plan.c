@@ -15,6 +15,8 @@
 #include "client/import/match/alike.h"
 #include "client/import/text.h"
 
+#define UNEXPLAINED N_("has an unknown value. Answer the question about it, or correct the row")
+
 static void reject(struct plan *plan, const char *field, const char *objection)
 {
     plan->action = PLAN_REJECT;
@@ -81,9 +83,14 @@ const char *plan_objection(const struct import_column *column, struct slice text
     if (column->rule != NULL && column->rule->form == FIELD_EMAIL &&
         (objection = email_objection(text)) != NULL)
         return objection;
-    if (column->rule != NULL)
-        return field_check(column->rule, text, &objection) == OK ? NULL : objection;
-    return text.size > PLAN_UNKNOWN_SIZE_MAX ? N_("is longer than 4096 bytes") : NULL;
+    if (column->rule == NULL)
+        return text.size > PLAN_UNKNOWN_SIZE_MAX ? N_("is longer than 4096 bytes") : NULL;
+    if (field_check(column->rule, text, &objection) == OK)
+        return NULL;
+    /* The rule names the stored form of these values, but a list may write them in any way. */
+    if (column->rule->form == FIELD_DATE)
+        return N_("is not a valid date. Check the day, the month and the year");
+    return column->rule->form == FIELD_STATUS ? UNEXPLAINED : objection;
 }
 
 /* Check whether the field records an unsubscription.  A list reverses only its own, because it

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "client/import/plan/preview_columns.h"
+#include "client/import/read/row_place.h"
 #include "client/import/state.h"
 #include "client/import/text.h"
 #include "proto/mirrored.h"
@@ -249,9 +250,9 @@ static void keep_sample(struct import *import, const struct facts *facts,
     preview->sorts |= 1ULL << sort;
     preview->samples[preview->sample_count++] =
         (struct sample){ facts->line, sort,
-                         json_pack("{s:I, s:s, s:o}", "line", (json_int_t)facts->line, "action",
-                                   add ? "add" : "change", "fields",
-                                   preview_fields(import, member)) };
+                         row_place_add(import, facts->line,
+                                       json_pack("{s:s, s:o}", "action", add ? "add" : "change",
+                                                 "fields", preview_fields(import, member))) };
 }
 
 /* Prefer rows of different sorts, because they show more. */

@@ -217,7 +217,6 @@ void reverts_check(struct reverts *reverts, struct import *import, const struct 
     import->counts.warnings++;
     notices_add(&import->notices, row->line, NULL, REVERTS_EDIT,
                 "this row is older than a change to %.*s, and replaces values that may be "
-                "newer (%s). To keep "
-                "them, remove the row or import with --mode fill",
+                "newer (%s)",
                 (int)name.size, (const char *)name.data, fields);
 }

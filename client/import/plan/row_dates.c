@@ -70,7 +70,7 @@ static void note_older_dates(struct import *import, uint64_t line)
         notices_add(&import->notices, line, label_of(import, columns->joined), "joined-kept",
                     "the member keeps the earlier join date %.*s. To correct a join date, edit "
                     "the member, "
-                    "or change the date in a file from chapterctl export and import that file",
+                    "or change the date in an exported list and import that list",
                     (int)import->values[columns->joined].size,
                     (const char *)import->values[columns->joined].data);
     if (import->plan.kept_expires) {
@@ -82,8 +82,8 @@ static void note_older_dates(struct import *import, uint64_t line)
             RENEWAL_KEPT,
             "the row seems older than a renewal. The member keeps the status and the end date "
             "%.*s. "
-            "To shorten a membership, edit the member, or change the date in a new file from "
-            "chapterctl export and import that file",
+            "To shorten a membership, edit the member, or change the date in a newly exported "
+            "list and import that list",
             (int)stored.size, (const char *)stored.data);
     } else if (import->plan.loss == PAID_TIME_EARLIER_TERM &&
                plan_change_of(&import->plan, columns->expires) != NULL) {
@@ -126,7 +126,7 @@ void row_dates_note_row(struct import *import, uint64_t line, bool known)
         import->counts.warnings++;
         notices_add(
             &import->notices, line, label_of(import, columns->joined), JOINS_LATER,
-            "the date in \"joined\" is in the future, but an active member is counted from "
+            "the join date is in the future, but an active member is counted from "
             "today on. To avoid that, set the status to pending, and change it to active "
             "on that date");
     }

@@ -6,10 +6,12 @@
 
 #include "client/base/language.h"
 
-static void count_if(struct row_notes *notes, enum row_note note, bool holds, uint64_t line)
+static void count_if(struct row_notes *notes, enum row_note note, bool holds,
+                     const struct import *import)
 {
     if (holds && notes->count[note]++ == 0)
-        notes->first_line[note] = line;
+        (void)full_name_label(values_survey(import->row_values), import->file_row,
+                              notes->first[note]);
 }
 
 /* Check whether neither the row's own status cell nor the plan has a status for the member. */
@@ -32,8 +34,8 @@ void row_notes_count(struct row_notes *notes, const struct import *import,
 
     if (plan->action == PLAN_REJECT)
         return;
-    count_if(notes, ROW_GUESSED, verdict->by_guess, row->line);
-    count_if(notes, ROW_NAMESAKE, verdict->namesake && plan->action == PLAN_ADD, row->line);
+    count_if(notes, ROW_GUESSED, verdict->by_guess, import);
+    count_if(notes, ROW_NAMESAKE, verdict->namesake && plan->action == PLAN_ADD, import);
     if (member == NULL)
         return;
     count_if(notes, ROW_UNSUBSCRIBED,
@@ -41,73 +43,68 @@ void row_notes_count(struct row_notes *notes, const struct import *import,
                  slice_is_text(import->values[columns->mail], "no") &&
                  !slice_is_text(columns_cell(row, columns->mail), "no") &&
                  plan_change_of(plan, columns->mail) == NULL,
-             row->line);
+             import);
     if (member->active || import->mode == PLAN_MIRROR || !keeps_status(import))
         return;
     const enum member_status status = member_status_of(existing_term(member).status);
 
-    count_if(notes, ROW_PENDING, status == MEMBER_PENDING, row->line);
+    count_if(notes, ROW_PENDING, status == MEMBER_PENDING, import);
     count_if(notes, ROW_LAPSED,
-             status == MEMBER_LAPSED && plan_change_of(plan, columns->expires) == NULL,
-             row->line);
+             status == MEMBER_LAPSED && plan_change_of(plan, columns->expires) == NULL, import);
 }
 
 void row_notes_tell(const struct row_notes *notes, struct import *import)
 {
     const uint64_t *count = notes->count;
-    const uint64_t *line = notes->first_line;
 
     if (count[ROW_GUESSED] > 0)
         notices_add(&import->notices, 0, NULL, "matched-by-name",
                     ngettext("%" PRIu64 " row has no known e-mail address and was matched to a "
-                             "member by name and other details (line %" PRIu64 ")",
+                             "member by name and other details, in row %s",
                              "%" PRIu64
                              " rows have no known e-mail address and were matched to members "
-                             "by name and other details (the first is on line %" PRIu64 ")",
+                             "by name and other details, first in row %s",
                              count[ROW_GUESSED]),
-                    count[ROW_GUESSED], line[ROW_GUESSED]);
+                    count[ROW_GUESSED], notes->first[ROW_GUESSED]);
     if (count[ROW_LAPSED] > 0)
         notices_add(
             &import->notices, 0, NULL, "still-lapsed",
-            ngettext(
-                "%" PRIu64 " row matches a lapsed member, who stays lapsed (line %" PRIu64
-                "). To record a renewal, add an end date or a status to the list",
-                "%" PRIu64
-                " rows match lapsed members, who stay lapsed (the first is on line %" PRIu64
-                "). To record renewals, add an end date or a status to the list",
-                count[ROW_LAPSED]),
-            count[ROW_LAPSED], line[ROW_LAPSED]);
+            ngettext("%" PRIu64 " row matches a lapsed member, who stays lapsed, in row %s. To "
+                     "record a renewal, add an end date or a status to the list",
+                     "%" PRIu64 " rows match lapsed members, who stay lapsed, first in row %s. "
+                     "To record renewals, add an end date or a status to the list",
+                     count[ROW_LAPSED]),
+            count[ROW_LAPSED], notes->first[ROW_LAPSED]);
     if (count[ROW_NAMESAKE] > 0)
         notices_add(
             &import->notices, 0, NULL, "namesakes",
             ngettext(
                 "%" PRIu64 " new member has the same name as an existing member, but there are "
-                "too few details to compare them (line %" PRIu64
-                "). A phone, joined or city column can show whether they are the same person",
+                "too few details to compare them, in row %s. A column with the phone number, "
+                "the join date or the city can show whether they are the same person",
                 "%" PRIu64 " new members have the same names as existing members, but there "
-                "are too few details to compare them (the first is on line %" PRIu64
-                "). A phone, joined or city column can show whether they are the same people",
+                "are too few details to compare them, first in row %s. A column with the phone "
+                "number, the join date or the city can show whether they are the same people",
                 count[ROW_NAMESAKE]),
-            count[ROW_NAMESAKE], line[ROW_NAMESAKE]);
+            count[ROW_NAMESAKE], notes->first[ROW_NAMESAKE]);
     if (count[ROW_PENDING] > 0)
-        notices_add(
-            &import->notices, 0, NULL, "still-pending",
-            ngettext("%" PRIu64 " row matches an applicant, who stays pending (line %" PRIu64
-                     "). To accept applicants, add a status to the list",
-                     "%" PRIu64
-                     " rows match applicants, who stay pending (the first is on line %" PRIu64
-                     "). To accept applicants, add a status to the list",
-                     count[ROW_PENDING]),
-            count[ROW_PENDING], line[ROW_PENDING]);
+        notices_add(&import->notices, 0, NULL, "still-pending",
+                    ngettext("%" PRIu64 " row matches an applicant, who stays pending, in row "
+                             "%s. To accept applicants, add a status to the list",
+                             "%" PRIu64
+                             " rows match applicants, who stay pending, first in row %s. To "
+                             "accept applicants, add a status to the list",
+                             count[ROW_PENDING]),
+                    count[ROW_PENDING], notes->first[ROW_PENDING]);
     if (count[ROW_UNSUBSCRIBED] > 0)
         notices_add(
             &import->notices, 0, NULL, "still-unsubscribed",
             ngettext("%" PRIu64
-                     " row accepts mail, but the member stays unsubscribed (line %" PRIu64
-                     "). If they have subscribed again, remove their field mail",
-                     "%" PRIu64 " rows accept mail, but the members stay unsubscribed (the "
-                     "first is on line %" PRIu64
-                     "). If they have subscribed again, remove their field mail",
+                     " row accepts mail, but the member stays unsubscribed, in row %s. If they "
+                     "have subscribed again, edit the member to accept mailings",
+                     "%" PRIu64
+                     " rows accept mail, but the members stay unsubscribed, first in row %s. "
+                     "If they have subscribed again, edit the member to accept mailings",
                      count[ROW_UNSUBSCRIBED]),
-            count[ROW_UNSUBSCRIBED], line[ROW_UNSUBSCRIBED]);
+            count[ROW_UNSUBSCRIBED], notes->first[ROW_UNSUBSCRIBED]);
 }

@@ -5,6 +5,7 @@
 #ifndef CHAPTERCTL_PLAN_ROW_NOTES_H
 #define CHAPTERCTL_PLAN_ROW_NOTES_H
 
+#include "client/import/interpret/full_name.h"
 #include "client/import/match/match.h"
 #include "client/import/state.h"
 
@@ -20,7 +21,7 @@ enum row_note {
 /* A zeroed struct is empty. */
 struct row_notes {
     uint64_t count[ROW_NOTE_COUNT];
-    uint64_t first_line[ROW_NOTE_COUNT];
+    char first[ROW_NOTE_COUNT][FULL_NAME_LABEL_SIZE];
 };
 
 /* Count the row in import->plan.  member is NULL if no member matches. */

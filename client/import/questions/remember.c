@@ -117,9 +117,7 @@ enum exit_code remember_begin(struct import *import)
 static void note_summary(struct import *import, const char *summary)
 {
     notices_add(&import->notices, 0, NULL, "map-remembered",
-                "using the answers remembered for files with these columns: %s. To change one, "
-                "give its new line with --answer. To start afresh, use --map /dev/null",
-                summary);
+                "using the answers remembered for files with these columns: %s", summary);
 }
 
 static enum exit_code note_remembered(struct import *import)
@@ -163,7 +161,7 @@ static void ask_about_unreadable(struct import *import)
             if (questions_accepted(&import->questions, import->map, unreadable_code))
                 return;
             questions_add(&import->questions, unreadable_code, SLICE_NONE,
-                          "This version of chapterctl cannot read some of the answers that are "
+                          "This version cannot read some of the answers that are "
                           "remembered for files with these columns. Go on without them?");
             questions_choice_accept(&import->questions, N_("Go on without these answers"));
             asked = true;
@@ -195,9 +193,9 @@ static void bind_columns(struct import *import)
 
         if (line->topic == MAP_COLUMN && !line->replaced && !line->has_column)
             notices_add(&import->notices, 0, NULL, "map-line-unused",
-                        "the map line \"%.*s\" has no effect, because the file has no column "
-                        "with that name",
-                        (int)line->size, map->text + line->at);
+                        "the answer about the column \"%.*s\" has no effect, because the file "
+                        "has no column with that name",
+                        (int)line->cell_size, (const char *)map->cells + line->at);
     }
 }
 

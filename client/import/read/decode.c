@@ -39,7 +39,7 @@ static enum exit_code ask(struct import *import)
 
     questions_add(&import->questions, "encoding", SLICE_NONE,
                   "The character encoding of %s is not clear. If no spelling is right, save "
-                  "the file as \"CSV UTF-8\" or use --encoding NAME. Which spelling is right?",
+                  "the file as \"CSV UTF-8\". Which spelling is right?",
                   import->path);
     for (size_t i = 0; i < guess->count; i++)
         questions_choice(&import->questions, "encoding",
@@ -81,8 +81,7 @@ enum exit_code decode_choose(struct import *import, const struct csv_source *tex
     if (!guess->certain)
         return open_declared(import, out_encoding) ? EXIT_OK : ask(import);
     notices_add(&import->notices, 0, NULL, "encoding-guessed",
-                "the file was read in the encoding %s, which gives text such as \"%s\". If "
-                "that looks wrong, choose the encoding with --encoding",
+                "the file was read in the encoding %s, which gives text such as \"%s\"",
                 reading->encoding, reading->example);
     return open_named(import, reading->encoding, false, out_encoding);
 }
@@ -97,7 +96,7 @@ static const char *weigh_option(struct import *import, const struct csv_found *f
         return found->name;
     if (found->sure && strncasecmp(given, "UTF", 3) != 0) {
         notices_add(&import->notices, 0, NULL, "encoding-ignored",
-                    "the file is in %s, so --encoding %s was not used", found->name, given);
+                    "the file is in %s, so the encoding %s was not used", found->name, given);
         return found->name;
     }
     if (strcasecmp(given, "UTF-16") != 0)

@@ -82,7 +82,7 @@ void ending_ask_cut(struct import *import)
     if (questions_accepted(&import->questions, import->map, CUT_OFF))
         return;
     questions_add(&import->questions, CUT_OFF, SLICE_NONE,
-                  "The list seems to break off in line %" PRIu64
+                  "The list seems to break off in row %" PRIu64
                   ". That row may be incomplete, and further members may be missing. Is the "
                   "list complete?",
                   import->ending.last_line);
@@ -104,7 +104,7 @@ bool ending_ask(struct import *import)
             ending_ask_cut(import);
     } else if (!questions_accepted(&import->questions, import->map, ERROR_TEXT)) {
         questions_add(&import->questions, ERROR_TEXT, SLICE_NONE,
-                      "The list ends with what looks like an error message, in line %" PRIu64
+                      "The list ends with what looks like an error message, in row %" PRIu64
                       ". The export may have failed, so members may be missing. Is the list "
                       "complete?",
                       ending->error_line);

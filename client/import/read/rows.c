@@ -16,10 +16,10 @@
 
 enum exit_code rows_report_columns(struct import *import, const char *reason)
 {
-    questions_add(&import->questions, "unusable-header", SLICE_NONE,
-                  "The header row of %s cannot be used: %s. Fix it, or use map lines such as "
-                  "\"name = COLUMN\" and \"nothing = COLUMN\".",
-                  import->path, reason);
+    questions_add(
+        &import->questions, "unusable-header", SLICE_NONE,
+        "The header row of %s cannot be used: %s. Fix it, or say what each column holds.",
+        import->path, reason);
     return state_check_questions(import);
 }
 

@@ -52,17 +52,23 @@ static void ask_hidden_rows(struct import *import, const struct sheet_findings *
 {
     const struct sheet_finding *rows = &findings->hidden_rows;
     const unsigned long long count = rows->count;
+    const struct slice name = sheet_label_text(&rows->names[0]);
     struct questions *questions = &import->questions;
 
     if (count == 0)
         return;
+    if (findings->hidden_rows_answer ==
+        SHEET_SKIP) { /* row_place.h cannot find the name of a row that is skipped */
+        notices_add(&import->notices, rows->first_line, NULL, "hidden-rows",
+                    ngettext("%llu hidden row is skipped (%.*s)",
+                             "%llu hidden rows are skipped, starting with %.*s", count),
+                    count, (int)name.size, (const char *)name.data);
+        return;
+    }
     if (findings->hidden_rows_answer != SHEET_UNANSWERED) {
         notices_add(
             &import->notices, rows->first_line, NULL, "hidden-rows",
-            findings->hidden_rows_answer == SHEET_SKIP
-                ? ngettext("%llu hidden row is skipped", "%llu hidden rows are skipped", count)
-                : ngettext("%llu hidden row is imported", "%llu hidden rows are imported",
-                           count),
+            ngettext("%llu hidden row is imported", "%llu hidden rows are imported", count),
             count);
         return;
     }
@@ -86,19 +92,25 @@ static void ask_struck_rows(struct import *import, const struct sheet_head *head
     const enum sheet_answer answer = findings->struck_rows_answer;
     const struct sheet_finding *rows = &findings->struck_rows;
     const unsigned long long count = rows->count;
+    const struct slice name = sheet_label_text(&rows->names[0]);
     struct questions *questions = &import->questions;
 
     if (count == 0)
         return;
+    if (answer == SHEET_SKIP) { /* row_place.h cannot find the name of a row that is skipped */
+        notices_add(&import->notices, rows->first_line, NULL, "struck-rows",
+                    ngettext("%llu struck-out row is skipped (%.*s)",
+                             "%llu struck-out rows are skipped, starting with %.*s", count),
+                    count, (int)name.size, (const char *)name.data);
+        return;
+    }
     if (answer != SHEET_UNANSWERED) {
         notices_add(&import->notices, rows->first_line, NULL, "struck-rows",
-                    answer == SHEET_SKIP ? ngettext("%llu struck-out row is skipped",
-                                                    "%llu struck-out rows are skipped", count)
-                    : answer == SHEET_IMPORT
+                    answer == SHEET_IMPORT
                         ? ngettext("%llu struck-out row is imported",
                                    "%llu struck-out rows are imported", count)
-                        : ngettext("%llu struck-out row gets the status left",
-                                   "%llu struck-out rows get the status left", count),
+                        : ngettext("%llu struck-out row gets the status Resigned",
+                                   "%llu struck-out rows get the status Resigned", count),
                     count);
         return;
     }
@@ -112,7 +124,7 @@ static void ask_struck_rows(struct import *import, const struct sheet_head *head
     add_names(questions, rows);
     if (can_mark(head))
         questions_choice(questions, "struck_rows", word(SHEET_LEFT),
-                         "These people have left: give them the status left");
+                         "These people have left: give them the status Resigned");
     questions_choice(questions, "struck_rows", word(SHEET_SKIP), "Skip struck-out rows");
     questions_choice(questions, "struck_rows", word(SHEET_IMPORT),
                      "Import struck-out rows like the others");

@@ -240,8 +240,7 @@ static enum status convert(struct workbook *workbook)
         return status;
     if (import->sheet.count > 1)
         notices_add(&import->notices, 0, NULL, "sheet-chosen",
-                    "the file has %zu sheets, and the members were read from the sheet %s. To "
-                    "use a different sheet, add --answer \"sheet = NAME\"",
+                    "the file has %zu sheets, and the members were read from the sheet %s",
                     import->sheet.count, import->sheet.name);
     sheet_questions_read_answers(import, head, &workbook->findings);
     if ((status = write_sheet(workbook, workbook->cells)) == OK)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* import_notices.js - Show the importer's notices: warnings above the rows, and the rest below. */
 import { button, el, fill } from "./dom.js";
-import { fieldName, standardFields } from "./fields.js";
+import { fieldName } from "./fields.js";
 import { _, language, n_, number } from "./language.js";
 import { warnings } from "./written.js";
 
@@ -9,24 +9,22 @@ const SHOWN = 3; /* notices of one kind, before the others are folded */
 
 /* Notices that the page shows in another way, or that ask nothing of the user. */
 const shownElsewhere = new Set(["encoding-guessed", "columns-read", "column-kept", "column-not-read", "country-read",
-                                "map-remembered", "reviews-wait", "reverts-edit", "sheet-chosen"]);
+                                "map-remembered", "reviews-wait", "reverts-edit", "sheet-chosen",
+                                "category-unknown"]);
 /* Notices that only explain.  Any other one is a warning, so that a new kind is not missed. */
 const harmless = new Set(["names-joined", "names-turned", "dates-decided", "date-completed", "calendar-read",
                           "text-repaired", "status-empty", "matched-by-name", "column-shortened", "joined-kept",
-                          "row-is-header", "encoding-ignored"]);
+                          "row-is-header", "encoding-ignored", "superseded"]);
 
-/* The importer's own texts for these are missing, or are written for the command line. */
+/* The page has its own texts for these. */
 const texts = {
     "adds-removed": _("This person was removed here after the file was saved, and would be added again. To avoid"
       + " that, delete the row from your file."),
     "joins-later": warnings["joins-later"],
-    "joined-kept": _("The file has a later date in \"Member since\". The earlier date is kept."),
-    "renewal-kept": _("This row seems older than a renewal. The renewal is kept."),
     "calendar-remembered": _("The dates are not read in the Gregorian calendar, because of an earlier answer."
       + " You can change it under \"Your answers\"."),
-    "no-mail-for-all": _("Everyone in this file is marked as unsubscribed, because of the file's name."),
-    "erased-unknown": _("This computer was restored from an older copy, so it may not recognize people who were"
-      + " erased since. Check that the file does not add them again."),
+    "joined-kept": _("The file has a later date in \"Member since\". The earlier date is kept."),
+    "renewal-kept": _("This row seems older than a renewal. The renewal is kept."),
 };
 
 export const revertCount = (picture) => picture.notice_counts["reverts-edit"] ?? 0;
@@ -36,28 +34,14 @@ const listOf = (items) => new Intl.ListFormat(language).formatToParts(items)
 const moreOf = (count) => fill(n_("and {count} more row", "and {count} more rows", count),
                                { count: number(count) });
 
-/* Leave out the importer's closing advice if it is for the command line. */
-export function withoutCommands(text) {
-    const sentences = text.split(". ");
-
-    return sentences.length > 1 && /chapterctl | --\w/.test(sentences.at(-1)) ? sentences.slice(0, -1).join(". ") : text;
-}
-
-/* A text about a cell begins with its field, under the name that the command line uses. */
-export const withFieldName = (text) => text.replace(/^\w+(?=[ :])/, (field) =>
-    standardFields.includes(field) ? _("\"{field}\"").replace("{field}", fieldName(field)) : field);
-
-const textOf = ({ code, column, text }) => texts[code] ?? withoutCommands(column ? withFieldName(text) : text);
+const textOf = ({ code, text }) => texts[code] ?? text;
 
 /* Notices of one kind with the same text become one line, which names their rows. */
 function drawKind(picture, code, notices) {
     const total = picture.notice_counts[code];
     const drawText = (notice) => el("span", { class: "sentence" }, textOf(notice));
-    const drawPlace = ({ line }) => {
-        const name = picture.rows.find((row) => row.line === line)?.name;
-
-        return [fill(_("Row {line}"), { line: number(line) }), name ? [" · ", el("bdi", {}, name)] : null];
-    };
+    const drawPlace = ({ row, name }) =>
+        [fill(_("Row {line}"), { line: number(row) }), name ? [" · ", el("bdi", {}, name)] : null];
     const drawOne = (notice) => el("li", {},
         notice.line > 0 && el("span", { class: "where" }, drawPlace(notice)), drawText(notice));
     const fold = (summary, items) => el("details", {}, el("summary", {}, el("span", {}, summary)),

@@ -8,6 +8,8 @@ import { busy, button, el, fillText } from "./dom.js";
 import { kinds, statuses } from "./fields.js";
 import { _, country } from "./language.js";
 
+const BUTTONS_MAX = 4; /* more choices become a list */
+
 const capitalized = (text) => text.replace(/^\p{Ll}/u, (letter) => letter.toUpperCase());
 
 /* Let the user tick the categories that are members.  Each value gets a line of the map. */
@@ -23,13 +25,25 @@ function drawValues(list, values) {
     ];
 }
 
+/* Offer many choices as one list.  Choosing is not yet answering, since arrow keys change a list. */
+function drawList(id, choices, answer) {
+    const select = el("select", { "aria-labelledby": id, onchange: () => { confirm.disabled = false; } },
+                      el("option", { value: "", selected: true, disabled: true }, _("Choose an answer")),
+                      choices.map(({ label }, at) => el("option", { value: String(at) }, capitalized(label))));
+    const confirm = button(_("Use this answer"), (event) => answer(choices[Number(select.value)], event));
+
+    confirm.disabled = true;
+    return [select, confirm];
+}
+
 function drawQuestion(list, { text, samples, choices, values, blocking }, at) {
     const id = `question-${at}`;
     const saysMore = samples.length > 1 || samples.some((sample) => !text.includes(sample));
-    const drawChoice = ({ label, answer }) => button(capitalized(label), (event) => {
-        list.draft.labels.set(answer, capitalized(label));
-        return busy(event.currentTarget, () => list.answer(answer));
-    });
+    const answer = (choice, event) => {
+        list.draft.labels.set(choice.answer, capitalized(choice.label));
+        return busy(event.currentTarget, () => list.answer(choice.answer));
+    };
+    const offered = values ? choices.slice(-1) : choices;
     const [boxes, confirm] = values ? drawValues(list, values) : [];
 
     return el("div", { class: "card question", role: "group", "aria-labelledby": id },
@@ -38,7 +52,8 @@ function drawQuestion(list, { text, samples, choices, values, blocking }, at) {
                   samples.map((sample) => el("li", {}, el("bdi", {}, sample)))),
               boxes,
               !blocking && el("p", { class: "hint" }, _("Some rows are left out unless you answer.")),
-              el("div", { class: "tools" }, confirm, (values ? choices.slice(-1) : choices).map(drawChoice)));
+              el("div", { class: "tools" }, confirm, offered.length > BUTTONS_MAX ? drawList(id, offered, answer)
+                  : offered.map((choice) => button(capitalized(choice.label), (event) => answer(choice, event)))));
 }
 
 export function drawQuestions(list, picture) {

@@ -2,7 +2,6 @@
 /* understood.js - Show what an import does with each row, and the totals. */
 import { button, el, fill, replace } from "./dom.js";
 import { drawStatus, fieldName, fieldValue, fieldsOf, textOf } from "./fields.js";
-import { withFieldName, withoutCommands } from "./import_notices.js";
 import { _, country, n_, number } from "./language.js";
 import { figures } from "./pieces.js";
 import { table } from "./table.js";
@@ -13,17 +12,17 @@ const COUNTRIES_SHOWN = 5;
 const rowsOf = (picture, action) => picture.rows.filter((row) => row.action === action);
 const acceptedRows = (picture, action) =>
     rowsOf(picture, action).filter((row) => !picture.refused.some(({ line }) => line === row.line));
-const lineColumn = [_("Row"), (row) => number(row.line), "line"];
+const lineColumn = [_("Row"), (row) => number(row.row), "line"];
 const nameColumn = [_("Name"), (row) => el("bdi", {}, row.name)];
-const reasonColumn = [_("Reason"),
-                      (row) => el("span", { class: "sentence" }, withoutCommands(withFieldName(row.reason))), "long"];
+const reasonColumn = [_("Reason"), (row) => el("span", { class: "sentence" }, row.reason), "long"];
 
-export function drawSums({ added, changed, same, doubtful, rejected }) {
+export function drawSums({ added, changed, same, repeated, doubtful, rejected }) {
     const wrong = rejected - doubtful;
     const sums = [
         [added, n_("{count} new member", "{count} new members", added), "active"],
         [changed, n_("{count} updated", "{count} updated", changed), "pending"],
         [same, n_("{count} unchanged", "{count} unchanged", same), ""],
+        [repeated, n_("{count} repeated row", "{count} repeated rows", repeated), ""],
         [doubtful, n_("{count} possible duplicate", "{count} possible duplicates", doubtful), "lapsed"],
         [wrong, n_("{count} row with errors", "{count} rows with errors", wrong), "suspended"],
     ];
@@ -86,9 +85,7 @@ export const drawDoubtful = (picture) => drawRows(
 
 /* The daemon may refuse a row that passed the importer's own checks. */
 export function drawRejected(picture, tool) {
-    const names = new Map(picture.rows.map(({ line, name }) => [line, name]));
-    const rows = [...rowsOf(picture, "reject"),
-                  ...picture.refused.map((row) => ({ ...row, name: names.get(row.line) ?? "" }))];
+    const rows = [...rowsOf(picture, "reject"), ...picture.refused];
 
     return drawRows({ look: "rejected", title: _("Rows with errors"), tool,
                       hint: _("These rows are left out. Correct them in your file and import it again.") },

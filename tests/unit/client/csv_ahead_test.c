@@ -85,7 +85,6 @@ static size_t compare(size_t rows_max, enum status ending)
         assert_int_equal(next.offset, csv_reader_offset(alone));
         assert_int_equal(next.ascii, csv_reader_is_ascii(alone));
         assert_int_equal(next.row->line, row->line);
-        assert_int_equal(next.row->one_line, row->one_line);
         assert_string_equal(next.row->broken, row->broken);
         assert_int_equal(next.row->count, row->count);
         for (size_t i = 0; i < row->count; i++)

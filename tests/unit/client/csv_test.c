@@ -122,7 +122,7 @@ static const struct {
     { TEXT("name,email\n,\n \t,\nA,\n"), ',', "1:name|email\n4:A|\n" },
     { TEXT("name"), ',', "1:name\n" },
     /* quotes */
-    { TEXT("name,n\n\"a\nb\r\nc\",d\nE,f\n"), ',', "1:name|n\n2:a\nb\r\nc|d\n5:E|f\n" },
+    { TEXT("name,n\n\"a\nb\r\nc\",d\nE,f\n"), ',', "1:name|n\n2:a\nb\r\nc|d\n3:E|f\n" },
     { TEXT("name,n\n\" a \" , b \n"), ',', "1:name|n\n2: a |b\n" },
     { TEXT("name,n\n\"\",\"\"\"\"\n"), ',', "1:name|n\n2:|\"\n" },
     { TEXT("name,n\nA\"B,c\nD,e\n"), ',',
@@ -137,7 +137,7 @@ static const struct {
      * may be the rest of the broken row is not taken for one */
     { TEXT("name,n\nA,\"b\nC,d\nrest\nE,\"f\"\nG\n"), ',',
       "1:name|n\n2!the row has a misplaced quotation mark\n3:C|d\n"
-      "4!seems to belong to the broken row in line 2\n5:E|f\n6:G\n" },
+      "4!seems to belong to the broken row 2\n5:E|f\n6:G\n" },
     { TEXT("name,n\n\"A\"B,c\nshort\n"), ',',
       "1:name|n\n2!the row has a misplaced quotation mark\n3:short\n" },
     /* a broken row within what a broken row reached */
@@ -367,7 +367,7 @@ static void test_huge_fields_take_no_memory(void **state)
     static const char *const expected[] = {
         "2" TOO_LARGE_TEXT "3:C|d\n",
         "2" TOO_LARGE_TEXT "3:C|d\n",
-        "2" TOO_LARGE_TEXT "131075:C|d\n",
+        "2" TOO_LARGE_TEXT "3:C|d\n",
         "2" TOO_LARGE_TEXT,
         "2" TOO_LARGE_TEXT,
         "2!the row has a misplaced quotation mark\n3!the row has a misplaced quotation "

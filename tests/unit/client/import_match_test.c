@@ -155,14 +155,16 @@ static void test_matching(void **state)
     check_rows(members, (const char *[]){ "|a-1|Zoé Durand|", NULL }, (const char *[]){ "7" });
     check_rows(
         members, (const char *[]){ "|a-1|X|", NULL },
-        (const char *[]){ "review: the member with this member number has a different name" });
+        (const char *[]){
+            "possible duplicate: the member with this member number has a different name" });
     check_rows(members, (const char *[]){ "|A-1|X|", NULL }, (const char *[]){ "new" });
     /* a list that was numbered anew: whoever has the e-mail and the name, or a question */
     check_rows(members, (const char *[]){ "|c-3|Zoé Durand|zoe@example.org", NULL },
                (const char *[]){ "7" });
     check_rows(
         members, (const char *[]){ "|c-3|Luc Roy|luc@example.org", NULL },
-        (const char *[]){ "review: the member with this member number has a different name" });
+        (const char *[]){
+            "possible duplicate: the member with this member number has a different name" });
     check_rows(members, (const char *[]){ "|c-3|Office|new@example.org", NULL },
                (const char *[]){ "9" });
     check_rows(members, (const char *[]){ "||ZOE\xcc\x81 durand | zoe@example.ORG", NULL },
@@ -170,23 +172,26 @@ static void test_matching(void **state)
     check_rows(members, (const char *[]){ "||Jean Martin|", NULL }, (const char *[]){ "8" });
     check_rows(
         members, (const char *[]){ "||Office|", NULL },
-        (const char *[]){ "review: a member has the same name, and no other detail shows" });
+        (const char *[]){
+            "possible duplicate: a member has the same name, and no other detail shows" });
     check_rows(members, (const char *[]){ "||Jean Martin|jean@example.org", NULL },
                (const char *[]){ "new" });
     check_rows(members, (const char *[]){ "|x-9|Jean Martin|", NULL },
                (const char *[]){ "new" });
     /* keys that contradict each other */
     check_rows(members, (const char *[]){ ID_A "|c-3|X|", NULL },
-               (const char *[]){ "review: this external id belongs to a different member" });
+               (const char *[]){
+                   "possible duplicate: this member number belongs to a different member" });
     check_rows(
         members, (const char *[]){ "01890a5d-ac96-774b-bcce-b302099a8050|c-3|X|", NULL },
-        (const char *[]){ "review: the member with this external id has a different id" });
+        (const char *[]){
+            "possible duplicate: the member with this member number has a different ID" });
     check_rows(members,
                (const char *[]){ "01890a5d-ac96-774b-bcce-b302099a8050||Zoé Durand|"
                                  "zoe@example.org",
                                  NULL },
-               (const char *[]){
-                   "review: the member with this e-mail address and name has a different id" });
+               (const char *[]){ "possible duplicate: the member with this e-mail address and "
+                                 "name has a different ID" });
 }
 
 static void test_shared_mailboxes_are_never_merged(void **state)
@@ -198,9 +203,11 @@ static void test_shared_mailboxes_are_never_merged(void **state)
 
     (void)state;
     check_rows(members, (const char *[]){ "||Léa Durand|ZOE@example.org", NULL },
-               (const char *[]){ "review: a member with a different name has this e-mail" });
+               (const char *[]){
+                   "possible duplicate: a member with a different name has this e-mail" });
     check_rows(members, (const char *[]){ "|x-1|Léa Durand|zoe@example.org", NULL },
-               (const char *[]){ "review: a member with a different name has this e-mail" });
+               (const char *[]){
+                   "possible duplicate: a member with a different name has this e-mail" });
     /* a fresh id says that it is another person */
     check_rows(members, (const char *[]){ ID_B "||Léa Durand|zoe@example.org", NULL },
                (const char *[]){ "new" });
@@ -208,13 +215,14 @@ static void test_shared_mailboxes_are_never_merged(void **state)
     check_rows(
         members,
         (const char *[]){ "||A|info@example.org", "||B|Info@example.org", "||C|c@x", NULL },
-        (const char *[]){ "review: the file has this e-mail address under different names",
-                          "review: the file has this e-mail address under different names",
-                          "new" });
-    check_rows(
-        members,
-        (const char *[]){ "||Zoé Durand|zoe@example.org", "||B|zoe@example.org", NULL },
-        (const char *[]){ "7", "review: a member with a different name has this e-mail" });
+        (const char *[]){
+            "possible duplicate: the file has this e-mail address under different names",
+            "possible duplicate: the file has this e-mail address under different names",
+            "new" });
+    check_rows(members,
+               (const char *[]){ "||Zoé Durand|zoe@example.org", "||B|zoe@example.org", NULL },
+               (const char *[]){
+                   "7", "possible duplicate: a member with a different name has this e-mail" });
 }
 
 /* A couple or a club: who has a number of their own is nobody else. */
@@ -231,9 +239,10 @@ static void test_one_mailbox_and_own_numbers(void **state)
     check_rows(members, (const char *[]){ "|1|Zoé Durand|d@x", "|2|Léa Durand|d@x", NULL },
                (const char *[]){ "7", "new" });
     check_rows(members, (const char *[]){ "|2|A|a@x", "||B|a@x", NULL },
-               (const char *[]){ "new", "review: the file has this e-mail" });
+               (const char *[]){ "new", "possible duplicate: the file has this e-mail" });
     check_rows(members, (const char *[]){ "||Léa Durand|d@x", NULL },
-               (const char *[]){ "review: a member with a different name has this e-mail" });
+               (const char *[]){
+                   "possible duplicate: a member with a different name has this e-mail" });
 }
 
 /* However a name is written; but the mailbox must be the same. */
@@ -252,7 +261,8 @@ static void test_spellings_of_a_name(void **state)
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
         check_rows(members, (const char *[]){ names[i], NULL }, (const char *[]){ "7" });
     check_rows(members, (const char *[]){ "||Zoé Petit|z@x", NULL },
-               (const char *[]){ "review: a member with a different name has this e-mail" });
+               (const char *[]){
+                   "possible duplicate: a member with a different name has this e-mail" });
 }
 
 /* A list without e-mail addresses, or with new ones: by name and what else agrees. */
@@ -269,14 +279,14 @@ static void test_names_with_what_else_agrees(void **state)
     check_rows(members, (const char *[]){ "||Zoé Petit||||Lyon", NULL },
                (const char *[]){ "7" });
     check_rows(members, (const char *[]){ "||Zoé Petit||||Nice", NULL },
-               (const char *[]){
-                   "review: a member has the same name but a different value for city" });
+               (const char *[]){ "possible duplicate: a member has the same name but a "
+                                 "different value for the city" });
     check_rows(members, (const char *[]){ "||Zoé Petit|||2015-01-01|Nice", NULL },
                (const char *[]){ "new" });
     /* a new address: a town is too little, a phone number is enough */
     check_rows(members, (const char *[]){ "||Zoé Petit|new@x|||Lyon", NULL },
-               (const char *[]){
-                   "review: a member has the same name but a different value for e-mail" });
+               (const char *[]){ "possible duplicate: a member has the same name but a "
+                                 "different value for the e-mail" });
     check_rows(members, (const char *[]){ "||Zoé Petit|new@x|06 39 98 00 12||", NULL },
                (const char *[]){ "7" });
     check_rows(members, (const char *[]){ "||Zoé Petit|new@x|||Nice", NULL },
@@ -290,14 +300,13 @@ static void test_names_with_what_else_agrees(void **state)
                                  "||Marie Martin||0199000001|2001-02-03|Lyon", NULL },
                (const char *[]){ "9", "8" });
     check_rows(members, (const char *[]){ "||Marie Martin|", NULL },
-               (const char *[]){ "review: two members have this name" });
+               (const char *[]){ "possible duplicate: two members have this name" });
     /* two of one name in one file */
     check_rows(members, (const char *[]){ "||A||1|2001-01-01|", "||A||2|2002-02-02|", NULL },
                (const char *[]){ "new", "new" });
-    check_rows(
-        members, (const char *[]){ "||A||1|2001-01-01|", "||A||1|2002-02-02|", NULL },
-        (const char *[]){
-            "new", "review: line 2 has the same name but a different value for joined" });
+    check_rows(members, (const char *[]){ "||A||1|2001-01-01|", "||A||1|2002-02-02|", NULL },
+               (const char *[]){ "new", "possible duplicate: row 2 has the same name but a "
+                                        "different value for the join date" });
 }
 
 /* A rejected row stands for a member only if another row certainly took that member. */
@@ -351,18 +360,18 @@ static void test_duplicates_in_a_file(void **state)
 
     (void)state;
     check_rows(members, (const char *[]){ ID_B "||A|", ID_B "||B|", NULL },
-               (const char *[]){ "new", "duplicate: same id as line 2" });
+               (const char *[]){ "new", "duplicate: same ID as row 2" });
     check_rows(members, (const char *[]){ "|x|A|", "|y|A|", "|x|B|", NULL },
-               (const char *[]){ "new", "new", "duplicate: same external id as line 2" });
+               (const char *[]){ "new", "new", "duplicate: same member number as row 2" });
     check_rows(members, (const char *[]){ "||A|a@x", "||a|A@X", NULL },
-               (const char *[]){ "new", "duplicate: same e-mail address and name as line 2" });
+               (const char *[]){ "new", "duplicate: same e-mail address and name as row 2" });
     check_rows(
         members, (const char *[]){ "||A|", "||B|", "||A|", NULL },
         (const char *[]){ "new", "new",
                           "duplicate: no detail distinguishes this row from the same name" });
     /* one member by two keys */
     check_rows(members, (const char *[]){ ID_A "||X|", "|a-1|Zoé Durand|", NULL },
-               (const char *[]){ "7", "duplicate: same member as line 2" });
+               (const char *[]){ "7", "duplicate: same member as row 2" });
 }
 
 /* Two members that rows cannot tell apart; ids still can. */
@@ -376,9 +385,10 @@ static void test_ambiguous_members(void **state)
 
     (void)state;
     check_rows(members, (const char *[]){ "|e|Zoé|z@x", NULL },
-               (const char *[]){ "review: two members have this external id" });
+               (const char *[]){ "possible duplicate: two members have this member number" });
     check_rows(members, (const char *[]){ "||Zoé|z@x", NULL },
-               (const char *[]){ "review: two members have this e-mail address and name" });
+               (const char *[]){
+                   "possible duplicate: two members have this e-mail address and name" });
     check_rows(members, (const char *[]){ ID_A "|e|Zoé|z@x", ID_B "|e|Zoé|z@x", NULL },
                (const char *[]){ "7", "8" });
 }
@@ -408,10 +418,11 @@ static void test_a_member_that_comes_twice(void **state)
                (const char *[]){ "7", "new" });
     check_rows(members, (const char *[]){ "||Zoé|new@x", "||Zoé|old@x", NULL },
                (const char *[]){ "7", "new" });
-    check_rows(
-        members, (const char *[]){ "||Bob|old@x", "||Bob|new@x", NULL },
-        (const char *[]){ "review: a member has the same name but a different value for e-mail",
-                          "review: a member with a different name has this e-mail" });
+    check_rows(members, (const char *[]){ "||Bob|old@x", "||Bob|new@x", NULL },
+               (const char *[]){
+                   "possible duplicate: a member has the same name but a different value for "
+                   "the e-mail",
+                   "possible duplicate: a member with a different name has this e-mail" });
     /* what it was before may be another's by now, and is not ambiguous */
     assert_int_equal(join_init(&join, SORT_MEMORY), OK);
     for (size_t i = 0; members[i].id != NULL; i++)
@@ -429,7 +440,7 @@ static void test_a_member_that_comes_twice(void **state)
     free(columns);
     check_rows((const struct known[]){ members[0], members[2], other, { 0 } },
                (const char *[]){ "|a-1|Zoé|", "||Zoé|old@x", NULL },
-               (const char *[]){ "9", "duplicate: same member as line 2" });
+               (const char *[]){ "9", "duplicate: same member as row 2" });
 }
 
 static void test_values_of_members(void **state)

@@ -187,7 +187,7 @@ static void test_headers_of_people(void **state)
           .canonical = "name|E-mail 1 - Value|email|Do Not Email|No Bulk Emails|Is Deceased|"
                        "Suspended member|mail|status/A||a@x.org|Yes||No|No|no|/"
                        "B|b@x.org|b@x.org|No|No|Yes|No||left/C||||||Yes||suspended/",
-          .notices = "columns-read " },
+          .notices = "columns-read deceased " },
         /* what a column is called does not matter if it is full of addresses */
         { .lines = { "Имя|Почта", "Иван|i@x.org", "Анна|" },
           .canonical = "name|email/Иван|i@x.org/Анна|/",

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* row_place.c - Look a row up again, so that no step has to carry its name and line along. */
+#include "client/import/read/row_place.h"
+
+#include "client/csv/reader.h"
+#include "client/import/interpret/full_name.h"
+#include "client/import/state.h"
+
+json_t *row_place_add(struct import *import, uint64_t row, json_t *object)
+{
+    char name[FULL_NAME_SHOWN_SIZE] = "";
+    const struct csv_row *found;
+    uint64_t line = row;
+
+    if (row != 0 && import->row_values != NULL &&
+        csv_reader_find(import->reader, &import->finder, row, &found, &line) == OK)
+        full_name_show(values_survey(import->row_values), found, name);
+    (void)json_object_set_new(object, "line", json_integer((json_int_t)line));
+    (void)json_object_set_new(object, "row", json_integer((json_int_t)row));
+    if (json_object_get(object, "name") == NULL)
+        (void)json_object_set_new(object, "name", json_string(name));
+    return object;
+}
