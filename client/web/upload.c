@@ -123,6 +123,8 @@ static void run(struct reply *reply, struct import_settings *settings, bool want
     if (!import_preview_init(&preview))
         return;
     exit_code = upload_import(reply, settings, &preview, &rejects, &size);
+    if (text_names_command(json_text(reply->error, "remedy")))
+        (void)json_object_del(reply->error, "remedy");
     if (exit_code != EXIT_OK && exit_code != EXIT_DIFFERENCES)
         reply_failed(reply, exit_code, json_incref(preview.object), out);
     else if (wants_rejects) /* in the file's own encoding, for a spreadsheet */
