@@ -12,8 +12,10 @@
 #include "client/import/apply/rejects.h"
 #include "client/import/apply/reviews.h"
 #include "client/import/apply/send.h"
+#include "client/import/interpret/class_column.h"
 #include "client/import/interpret/notes.h"
 #include "client/import/match/load.h"
+#include "client/import/match/own.h"
 #include "client/import/match/repeats.h"
 #include "client/import/plan/absent.h"
 #include "client/import/plan/decide.h"
@@ -56,6 +58,7 @@ static enum exit_code read_and_interpret(struct import *import)
         return state_no_memory(import);
     if ((exit_code = absent_check_daemon(import)) != EXIT_OK ||
         (exit_code = open_list(import)) != EXIT_OK ||
+        (exit_code = own_classes(import->session, &import->classes)) != EXIT_OK ||
         (exit_code = rows_decide(import)) != EXIT_OK)
         return exit_code;
     return lock_and_load(import, import->lapse || import->settings->compare ||
@@ -73,8 +76,12 @@ static enum exit_code match_and_plan(struct import *import)
     if (preview_new(import, &import->preview) != OK)
         return state_no_memory(import);
     tell_notices_early(import);
-    if ((exit_code = decide_matches(import)) != EXIT_OK ||
-        (exit_code = decide_rows(import)) != EXIT_OK ||
+    if ((exit_code = decide_matches(import)) != EXIT_OK)
+        return exit_code;
+    /* Only now is it known whether a question about categories asks for the classes too. */
+    if (class_column_ask(values_reading(import->row_values), import->settings->by_person))
+        return state_check_questions(import);
+    if ((exit_code = decide_rows(import)) != EXIT_OK ||
         (exit_code = state_check_questions(import)) != EXIT_OK ||
         (exit_code = suspended_check(import)) != EXIT_OK)
         return exit_code;

@@ -92,6 +92,7 @@ struct import {
     struct ending ending;
     struct values *row_values;
     const struct csv_row *file_row; /* the current row, as written in the file */
+    struct classes classes;         /* that HQ has declared */
     struct import_columns columns;
     struct import_members members;
     struct import_join join;

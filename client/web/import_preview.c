@@ -8,6 +8,7 @@
 
 #include "client/csv/reader.h"
 #include "client/csv/write.h"
+#include "client/import/interpret/reading.h"
 #include "client/import/plan/preview.h"
 #include "client/import/read/row_place.h"
 #include "client/import/state.h"
@@ -94,6 +95,7 @@ static json_t *draw_countries(struct import *import, size_t column)
 static void draw_columns(struct import_preview *preview, struct import *import)
 {
     const struct csv_row *header = csv_reader_header(import->reader);
+    const size_t class_at = values_reading(import->row_values)->class_at;
     json_t *columns = json_array();
     const struct csv_row *row;
 
@@ -109,6 +111,10 @@ static void draw_columns(struct import_preview *preview, struct import *import)
             if (row->broken[0] == '\0')
                 add_examples(values_hide_secrets(import->row_values, row), columns);
     (void)json_object_set_new(preview->object, "columns", columns);
+    if (import->classes.count > 0) /* -1: no column has them */
+        (void)json_object_set_new(
+            preview->object, "class_column",
+            json_integer(class_at == COLUMN_NONE ? -1 : (json_int_t)class_at));
     (void)json_object_set_new(preview->object, "map", map_lines(import->map));
 }
 

@@ -160,7 +160,7 @@ static const char *text_or_null(const json_t *choices, const char *key)
 void upload_answer(struct reply *reply, const struct http_request *request, bool read_only,
                    struct http_answer *out)
 {
-    struct import_settings settings = { .mode = PLAN_UPDATE };
+    struct import_settings settings = { .mode = PLAN_UPDATE, .by_person = true };
     char reason[MAP_REASON_SIZE] = "";
     struct slice file = SLICE_NONE;
     json_t *choices = read_choices(request, &file);

@@ -84,28 +84,37 @@ def check_words(f, page):
     text = ("Name,Email,Member since,Status,Member number,Phone\n"
             "Ann One,other@example.org,2024-05-06,,,\nGus Gone,gus@example.org,,,,\n"
             "Bob Two,,,,8,555 0101\nCy Fox,both@example.org,,,,\nDi Fox,both@example.org,,,,\n"
-            "Ed Late,ed@example.org,,Deceased,,\nFay Moss,fay@example.org,,active,,\n"
-            "Fay Moss,fay@example.org,,active,,\nHal Iver,hal@example.org,,zork,,\n")
+            "Ed Late,ed@example.org,,Deceased,,\nHal Iver,hal@example.org,,zork,,\n")
     _, preview = page.send_list(text.encode())
     told = {x["code"]: (x["name"], x["row"]) for x in preview["notices"]}
     check(told["same-name"] == ("Ann One", 2) and told["deceased"] == ("Ed Late", 7), told)
-    check((preview["same"], preview["repeated"]) == (0, 1), preview)
     check(places(preview["refused"]) == [("Gus Gone", 3, 3)], preview["refused"])
     reasons = [x["reason"] for x in rejects_of(page, text)]
     check(len(reasons) == 5 and not any(map(TERMINAL_WORDS.search, reasons)), reasons)
 
     path = save(f, "words.csv", text)
     _, out, err = f.hq.ctl("import", path, "--apply", check=False)
-    check("members add --again" in out and "import review" in err and " 0 unchanged" in out, out + err)
+    check("members add --again" in out and "import review" in err, out + err)
     late, = [x for x in f.hq.json("members", "list") if x["name"] == "Ed Late"]
     late = f.hq.ask("members.get", id=late["id"])["member"]
     check((late["status"], late["Reason for leaving"]) == ("left", "Deceased"), late)
+
+
+def check_repeated_row(f, page):
+    text = "Name,Email,Expires\nFay Moss,fay@example.org,2040-12-31\nFay Moss,fay@example.org,2041-12-31\n"
+    _, preview = page.send_list(text.encode())
+    check((preview["added"], preview["same"], preview["repeated"]) == (1, 0, 1), preview)
+    told, = [x for x in preview["notices"] if x["code"] == "superseded"]
+    check(told["row"] == 2 and told["text"].startswith("row 3 is the latest"), told)
+    _, out, _ = f.hq.ctl("import", save(f, "twice.csv", text), check=False)
+    check("0 unchanged, 0 rejected\n1 repeated row" in out, out)
 
 
 def test_rows():
     with Federation() as f, page_of(f.hq) as page:
         page.enter()
         check_numbers(f, page)
+        check_repeated_row(f, page)
         check_words(f, page)
 
 

@@ -73,6 +73,7 @@ LISTS = {
     "formula-unsaved": [book(row(NEW[3], address(NEW[3]), "<c><f>C2</f></c>"))],
     "unknown-value": [listed("Status", "active", "zork", "zork")],
     "which-members": [listed("Group", "Members", "Friends")],
+    "unknown-class": [listed("member_class", "zork")],
     "empty-cells": [listed("Newsletter", "yes", "")],
     "columns-disagree": [listed("Status,Date left", "active,", "active,2020-01-31")],
     "on-hold": [listed("On Hold", "no", "yes")],

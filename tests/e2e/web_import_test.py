@@ -152,6 +152,32 @@ def check_questions(node, browser):
     undo(browser)
 
 
+def check_classes(node, browser):
+    def classes():
+        return [node.ask("members.get", id=x["id"])["member"].get("member_class")
+                for x in node.json("members", "list") if x["name"].endswith("Oak")]
+
+    node.ctl("classes", "set", "student=no-vote", "senior=vote")
+    browser.drop("kinds.csv", b"Name,Category\nAl Oak,Pupils\nBo Oak,Adults\nCy Oak,Friends\n")
+    browser.choose("select[aria-label='Class of Pupils']", "student")
+    browser.fits("import-classes")
+    browser.press("The ticked values are members")
+    browser.sees(".answers", "Student")
+    browser.fits("import-classes-preview")
+    browser.press("Import 3 members")
+    browser.sees(".receipt h2", "kinds.csv was imported")
+    check(classes() == ["student", None, None], classes())
+
+    browser.drop("teams.csv", b"Name,Team\nDi Oak,Veterans\n")
+    browser.sees(".question", "Which column has the class?")
+    browser.fits("import-class-column")
+    browser.press("Team, such as")
+    browser.press("Senior")
+    browser.press("Import 1 member")
+    browser.sees(".receipt h2", "teams.csv was imported")
+    check(classes()[3] == "senior", classes())
+
+
 def check_other_programs(node, browser):
     for name, text in EXPORTS.items():
         browser.drop(name, text.encode())
@@ -174,6 +200,7 @@ def test_import_page():
         check_questions(f.hq, browser)
         check_preview_and_undo(f.hq, browser)
         check_older_file(f.hq, browser)
+        check_classes(f.hq, browser)
 
 
 def test_warnings():

@@ -14,6 +14,7 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
+#include "proto/classes.h"
 #include "proto/words.h"
 
 #define TYPED_SIZE 1024
@@ -89,6 +90,31 @@ static void print_values(const json_t *values)
     }
 }
 
+/* Say how the values of a question about categories can get classes. */
+static void print_classes(const json_t *classes)
+{
+    const json_t *names = json_object_get(classes, "names");
+    char line[TYPED_SIZE];
+
+    if (classes == NULL)
+        return;
+    print_wrapped_error("  ", _("If this column has the members' classes, add the first answer "
+                                "below, and one of the others for each value:"));
+    for (size_t i = 0; i <= json_array_size(names) + 1; i++) {
+        if (i == 0)
+            (void)snprintf(line, sizeof line, CLASS_FIELD " = %s",
+                           json_text(classes, "column"));
+        else
+            (void)snprintf(line, sizeof line, MAP_CLASS_PREFIX "%s = VALUE",
+                           i > json_array_size(names)
+                               ? MAP_NONE
+                               : json_string_value(json_array_get(names, i - 1)));
+        fputs("     ", stderr);
+        print_option(line);
+        fputc('\n', stderr);
+    }
+}
+
 static void print_with_options(const json_t *questions)
 {
     for (size_t i = 0; i < json_array_size(questions); i++) {
@@ -100,6 +126,7 @@ static void print_with_options(const json_t *questions)
             print_wrapped_error(
                 "  ", _("Give one answer for each value below, or the last answer alone:"));
         print_choices(json_object_get(json_array_get(questions, i), "choices"));
+        print_classes(json_object_get(json_array_get(questions, i), "classes"));
     }
     fputc('\n', stderr);
 }
@@ -347,6 +374,64 @@ static enum reply prompt(struct dialog *dialog, const json_t *question)
     }
 }
 
+static json_t *class_choice(const char *label, const char *name, const json_t *value)
+{
+    return json_pack("{s:s, s:s+++}", "label", label, "answer", MAP_CLASS_PREFIX, name, " = ",
+                     json_text(value, "word"));
+}
+
+static json_t *class_question(const json_t *names, const json_t *value)
+{
+    json_t *choices = json_array();
+
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+
+        (void)json_array_append_new(choices, class_choice(name, name, value));
+    }
+    (void)json_array_append_new(choices, class_choice(_("No class"), MAP_NONE, value));
+    return json_pack("{s:o, s:o, s:b}", "text",
+                     json_sprintf(_("Which class do \"%s\" have?"), json_text(value, "value")),
+                     "choices", choices, "blocking", true);
+}
+
+/* Go on from the categories that are members to their classes.  If none gets a class, the
+ * column is not taken for that of the classes. */
+static enum reply prompt_classes(struct dialog *dialog, const json_t *question)
+{
+    const json_t *classes = json_object_get(question, "classes");
+    const json_t *values = json_object_get(question, "values");
+    struct dialog own = { .typed = json_array() };
+    enum reply reply = REPLY_CHOICE;
+    bool any = json_is_true(json_object_get(classes, "chosen"));
+
+    for (size_t i = 0; i < json_array_size(values) && reply != REPLY_NONE; i++) {
+        const json_t *value = json_array_get(values, i);
+        json_auto_t *asked = class_question(json_object_get(classes, "names"), value);
+
+        if (json_object_get(value, "word") == NULL)
+            continue;
+        if (json_text(value, "class")[0] != '\0')
+            any |= strcmp(json_text(value, "class"), MAP_NONE) != 0;
+        else if (map_listed(dialog->typed, json_text(value, "if_member")))
+            reply = prompt(&own, asked);
+        else
+            (void)json_array_append_new(
+                own.typed,
+                json_sprintf(MAP_CLASS_PREFIX MAP_NONE " = %s", json_text(value, "word")));
+    }
+    for (size_t i = 0; i < json_array_size(own.typed); i++)
+        any |= !map_line_is(json_string_value(json_array_get(own.typed, i)),
+                            MAP_CLASS_PREFIX MAP_NONE);
+    if (any) {
+        (void)json_array_extend(dialog->typed, own.typed);
+        (void)json_array_append_new(
+            dialog->typed, json_sprintf(CLASS_FIELD " = %s", json_text(classes, "column")));
+    }
+    json_decref(own.typed);
+    return reply == REPLY_NONE ? REPLY_NONE : REPLY_CHOICE;
+}
+
 /* Check whether a prompt can help.  It cannot if only a change to the file settles a question,
  * or if a question has come back although it was answered. */
 static bool can_prompt(const struct options *options, const struct dialog *dialog,
@@ -373,8 +458,8 @@ static bool is_local(const struct dialog *dialog)
 {
     const json_t *last = json_array_get(dialog->typed, json_array_size(dialog->typed) - 1);
 
-    return (map_topic_of(json_string_value(last)) & (MAP_VALUES | MAP_COUNTRY | MAP_ACCEPT)) !=
-           0;
+    return (map_topic_of(json_string_value(last)) &
+            (MAP_VALUES | MAP_CLASS | MAP_COUNTRY | MAP_ACCEPT)) != 0;
 }
 
 /* Ask one round of questions.  Return false if the user gives up. */
@@ -388,7 +473,10 @@ static bool prompt_all(struct dialog *dialog, const json_t *questions)
             (is_among(dialog->skipped, question) || is_among(dialog->answered, question) ||
              json_array_size(json_object_get(question, "choices")) == 0))
             continue;
-        if ((reply = prompt(dialog, question)) == REPLY_NONE)
+        reply = prompt(dialog, question);
+        if (reply == REPLY_CHOICE && json_object_get(question, "classes") != NULL)
+            reply = prompt_classes(dialog, question);
+        if (reply == REPLY_NONE)
             return false;
         if (reply == REPLY_OWN_LINE)
             break;
@@ -439,6 +527,7 @@ enum exit_code import_ask_run(struct session *session, const struct import_setti
     enum exit_code exit_code;
 
     run.prompts = has_terminal(options);
+    run.by_person = run.prompts;
     run.asks_all |= run.prompts;
     run.typed = dialog.typed;
     interrupt_catch();

@@ -2,6 +2,7 @@
 /* categories.c - Decide whether an unknown category matters, and list the values to choose. */
 #include "client/import/interpret/categories.h"
 
+#include "client/import/interpret/class_column.h"
 #include "client/import/interpret/columns.h"
 #include "client/import/languages/vocabulary.h"
 
@@ -99,6 +100,7 @@ static void ask(const struct reading *reading, const struct status_column *colum
         offer(reading, column, value, 1, &(struct meaning){ .understood = false });
     if (blank > 0)
         offer(reading, column, SLICE_NONE, blank, &column->of_blank);
+    class_column_offer(reading, column->at);
     questions_choice(reading->questions, "own", slice_of_text(column->label),
                      "The column does not say who is a member");
     if (!column->kind.answered && (!reading->scheduled || open * 2 > rows))

@@ -8,6 +8,7 @@
 
 #include "client/csv/reader.h"
 #include "client/import/interpret/columns.h"
+#include "proto/classes.h"
 #include "proto/fold.h"
 
 #define RANK_CHOSEN (-2)
@@ -172,6 +173,8 @@ void claims_read(struct survey *survey)
                             (meaning.holds == HOLDS_EMAIL || meaning.holds == HOLDS_PHONE ||
                              meaning.holds == HOLDS_CITY || meaning.holds == HOLDS_COUNTRY);
         survey->family_first |= vocabulary_has("family_first", header);
+        if (slice_is_text(header, CLASS_FIELD)) /* see class_column.h */
+            meaning = (struct header_meaning){ .holds = HOLDS_OWN, .match = HEADER_EXACT };
         column->known = meaning.match != HEADER_UNKNOWN;
         column->chosen = is_mapped(survey, i, &meaning.holds);
         column->canonical =

@@ -56,6 +56,9 @@ static enum status fold_name(struct slice text, char out[FIELD_NAME_MAX + 1])
             lower[i] = '_';
     fits = slice_copy_text(slice_of(lower, text.size == 0 ? 0 : size), out, FIELD_NAME_MAX + 1);
     free(lower);
+    /* Lists had columns such as "Member class" before there were classes. */
+    if (fits && strcmp(out, CLASS_FIELD) == 0 && !slice_is_text(text, CLASS_FIELD))
+        *strchr(out, '_') = ' ';
     return fits ? OK : TOO_LARGE;
 }
 

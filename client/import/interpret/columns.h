@@ -8,6 +8,7 @@
 #define CHAPTERCTL_COLUMNS_H
 
 #include "client/csv/row.h"
+#include "proto/classes.h"
 #include "proto/record.h"
 
 enum column_role {
@@ -32,6 +33,7 @@ struct import_column {
     bool fill_only;                /* the values are weak and only fill an empty field */
     bool shortens_only;            /* dates of leaving, which never extend a membership */
     bool counts_rows;              /* the values are 1, 2, 3 and may not be member numbers */
+    const struct classes *classes; /* the valid values if this is the class, or else NULL */
     const struct field_rule *rule; /* NULL: a field that this version does not know */
 };
 

@@ -4,10 +4,13 @@
 
 #include "client/import/interpret/columns.h"
 
-bool deceased_among_statuses(const struct reading *reading)
+bool deceased_needs_field(const struct reading *reading)
 {
     const size_t at = survey_find(reading->survey, HOLDS_STATUS);
 
+    for (size_t i = 0; i < reading->survey->count; i++)
+        if (claims_is_named(columns_cell(reading->header, i), DECEASED_FIELD))
+            return false;
     for (size_t i = 0; at != COLUMN_NONE && i < reading->values[at].count; i++)
         if (vocabulary_has("deceased", distinct_text(&reading->values[at], i)))
             return true;

@@ -11,8 +11,8 @@
 /* The custom field for the word, since the column of statuses is not kept. */
 #define DECEASED_FIELD "Reason for leaving"
 
-/* Check whether the column of statuses says of someone that they have died. */
-bool deceased_among_statuses(const struct reading *reading);
+/* Check whether a status says that someone has died, and the file has no such column. */
+bool deceased_needs_field(const struct reading *reading);
 /* Return the row's status as written if it says so, or else an empty text. */
 struct slice deceased_word(const struct reading *reading, const struct csv_row *row);
 /* Add a notice if the row of someone who has left says so in any column. */

@@ -14,6 +14,7 @@
 #include "client/import/interpret/secrets.h"
 #include "client/import/interpret/sections.h"
 #include "client/import/text.h"
+#include "proto/classes.h"
 
 /* --- names of people ---------------------------------------------------------------------- */
 
@@ -91,10 +92,11 @@ static void copy_header(struct slice header, char out[FIELD_NAME_MAX + 1])
 }
 
 /* An export can have both the field "tags" and an imported column "Tags", and must come back
- * unchanged. */
-static bool is_other_tags(const char *name, const char *other)
+ * unchanged.  The same holds for the class and a column "Member class". */
+static bool is_other_field(const char *name, const char *other)
 {
-    return (strcmp(name, "tags") == 0) != (strcmp(other, "tags") == 0);
+    return (strcmp(name, "tags") == 0) != (strcmp(other, "tags") == 0) ||
+           (strcmp(name, CLASS_FIELD) == 0) != (strcmp(other, CLASS_FIELD) == 0);
 }
 
 static bool is_taken(const struct layout *layout, const char *name)
@@ -102,7 +104,7 @@ static bool is_taken(const struct layout *layout, const char *name)
     for (size_t i = 0; i < layout->count; i++)
         if (strlen(layout->column[i].name) == strlen(name) &&
             claims_is_named(slice_of_text(layout->column[i].name), name) &&
-            !is_other_tags(layout->column[i].name, name))
+            !is_other_field(layout->column[i].name, name))
             return true;
     return false;
 }

@@ -17,6 +17,7 @@ struct layout_column {
     size_t from;    /* the file's column; COLUMN_NONE if derived from others */
     bool fill_only; /* see struct import_column */
     bool counts_rows;
+    bool of_class;    /* see class_column.h */
     bool of_deceased; /* see deceased.h */
     char name[FIELD_NAME_MAX + 1];
 };

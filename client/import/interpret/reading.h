@@ -10,6 +10,7 @@
 #include "client/import/interpret/survey.h"
 #include "client/import/notices.h"
 #include "client/import/questions/questions.h"
+#include "proto/classes.h"
 
 struct reading {
     const struct csv_row *header;
@@ -18,7 +19,10 @@ struct reading {
     const struct distinct *values; /* of each column */
     struct notices *notices;
     struct questions *questions;
-    const char *path; /* may be NULL */
+    const char *path;              /* may be NULL */
+    const struct classes *classes; /* that HQ has declared; may be NULL */
+    size_t
+        class_at; /* the file's column with the classes, or COLUMN_NONE; known like `exported` */
     int32_t today;
     bool scheduled; /* a program sends the list, so nobody is there to answer */
     bool exported;  /* chapterctl exported the file; known once all rows were seen */

@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "client/base/language.h"
+#include "client/import/interpret/class_column.h"
 #include "client/import/interpret/countries.h"
 #include "client/import/interpret/deceased.h"
 #include "client/import/interpret/look.h"
@@ -35,6 +36,7 @@ enum status values_new(const struct csv_row *header, const struct column_map *ma
                                         .values = values->distinct,
                                         .notices = notices,
                                         .questions = questions,
+                                        .class_at = COLUMN_NONE,
                                         .today = (int32_t)(time(NULL) / DATE_SECONDS) };
     if ((values->dates = date_counts_new(&values->reading, dates)) == NULL) {
         free(values);
@@ -57,6 +59,11 @@ void values_free(struct values **values)
 void values_set_path(struct values *values, const char *path)
 {
     values->reading.path = path;
+}
+
+void values_set_classes(struct values *values, const struct classes *classes)
+{
+    values->reading.classes = classes;
 }
 
 void values_set_scheduled(struct values *values)
@@ -127,15 +134,15 @@ static bool derive(struct layout *layout, bool wanted, enum column_holds holds)
     return true;
 }
 
-/* Add a column that is not in the file and has no type.  Return NULL if its name is taken or
+/* Return the column with exactly this name, and add it if the file has none.  Return NULL if
  * there is no room. */
-static struct layout_column *add_named(struct layout *layout, const char *name)
+static struct layout_column *column_named(struct layout *layout, const char *name)
 {
     struct layout_column *column = &layout->column[layout->count];
 
     for (size_t i = 0; i < layout->count; i++)
-        if (claims_is_named(slice_of_text(layout->column[i].name), name))
-            return NULL;
+        if (strcmp(layout->column[i].name, name) == 0)
+            return &layout->column[i];
     if (layout->count == CSV_COLUMNS_MAX)
         return NULL;
     *column = (struct layout_column){ .holds = HOLDS_OWN, .from = COLUMN_NONE };
@@ -144,11 +151,27 @@ static struct layout_column *add_named(struct layout *layout, const char *name)
     return column;
 }
 
+/* Add the fields that repeat another column.  Return false if there is no room. */
+static bool derive_copies(struct values *values)
+{
+    struct layout_column *column;
+
+    if (deceased_needs_field(&values->reading)) {
+        if ((column = column_named(&values->layout, DECEASED_FIELD)) == NULL)
+            return false;
+        column->of_deceased = true;
+    }
+    if (values->reading.class_at == COLUMN_NONE)
+        return true;
+    if ((column = column_named(&values->layout, CLASS_FIELD)) != NULL)
+        column->of_class = true;
+    return column != NULL;
+}
+
 enum status values_decide(struct values *values, struct values_question *out_question)
 {
     const struct survey *survey = &values->survey;
     struct csv_row *header = &values->canonical_header;
-    struct layout_column *added;
     enum status status;
 
     values->rules.exported = survey_has_ids(survey);
@@ -158,6 +181,7 @@ enum status values_decide(struct values *values, struct values_question *out_que
     if (status != OK)
         return status;
     values->reading.exported = values->rules.exported;
+    values->reading.class_at = class_column_find(&values->reading, &values->layout);
     row_status_settle_on_hold(&values->survey);
     date_columns_decide(values->dates);
     row_status_decide(&values->status_columns, &values->reading, values->dates);
@@ -178,14 +202,12 @@ enum status values_decide(struct values *values, struct values_question *out_que
         !derive(&values->layout,
                 values->status_columns.sets_expires ||
                     (values->wants_status && survey_find(survey, HOLDS_LEFT_ON) != COLUMN_NONE),
-                HOLDS_EXPIRES)) {
+                HOLDS_EXPIRES) ||
+        !derive_copies(values)) {
         (void)snprintf(out_question->text, sizeof out_question->text,
                        _("the file has too many columns"));
         return INVALID;
     }
-    if (deceased_among_statuses(&values->reading) &&
-        (added = add_named(&values->layout, DECEASED_FIELD)) != NULL)
-        added->of_deceased = true;
     header->line = values->header->line;
     header->count = values->layout.count;
     for (size_t i = 0; i < header->count; i++)
@@ -223,9 +245,9 @@ const struct status_columns *values_status_columns(const struct values *values)
     return &values->status_columns;
 }
 
-const struct survey *values_survey(const struct values *values)
+const struct reading *values_reading(const struct values *values)
 {
-    return &values->survey;
+    return &values->reading;
 }
 
 const struct layout *values_layout(const struct values *values)

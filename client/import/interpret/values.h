@@ -17,6 +17,7 @@
 #include "client/import/questions/map.h"
 #include "client/import/questions/questions.h"
 
+struct reading;
 struct status_columns;
 struct values;
 
@@ -29,6 +30,8 @@ void values_free(struct values **values);
 /* Give the name of the file, which can say that its people are unsubscribed.  path must stay
  * valid. */
 void values_set_path(struct values *values, const char *path);
+/* Give the classes that HQ has declared, which must stay valid. */
+void values_set_classes(struct values *values, const struct classes *classes);
 /* Say that a program sends the list, so that a new category costs only its own rows. */
 void values_set_scheduled(struct values *values);
 /* Say that the last column is not from the file.  It sets the status and becomes no field. */
@@ -51,7 +54,7 @@ enum status values_decide(struct values *values,
                           struct values_question *out_question) MUST_CHECK;
 
 const struct status_columns *values_status_columns(const struct values *values);
-const struct survey *values_survey(const struct values *values);
+const struct reading *values_reading(const struct values *values);
 const struct layout *values_layout(const struct values *values);
 /* Return the canonical header row. */
 const struct csv_row *values_header(const struct values *values);

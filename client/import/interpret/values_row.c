@@ -7,6 +7,7 @@
 
 #include "client/base/language.h"
 #include "client/csv/write.h"
+#include "client/import/interpret/class_column.h"
 #include "client/import/interpret/countries.h"
 #include "client/import/interpret/deceased.h"
 #include "client/import/interpret/full_name.h"
@@ -395,6 +396,10 @@ static struct slice make_cell(struct values *values, const struct csv_row *row, 
 
     if (row->broken[0] != '\0')
         return known->from < row->count ? row->cells[known->from] : SLICE_NONE;
+    if (known->of_class)
+        return values->reading.class_at < row->count
+                   ? class_column_read(&values->reading, row->cells[values->reading.class_at])
+                   : SLICE_NONE;
     if (known->of_deceased)
         return deceased_word(&values->reading, row);
     if (known->holds == HOLDS_OWN && known->name[0] != '\0' && known->from < row->count &&

@@ -85,6 +85,31 @@ enum exit_code own_chapter(struct session *session, const char *code,
     return EXIT_OK;
 }
 
+enum exit_code own_classes(struct session *session, struct classes *out_classes)
+{
+    static const uint8_t no_arguments[] = { 0x80 };
+    struct classes classes = { 0 };
+    struct slice reply = SLICE_NONE;
+    struct mp_reader reader;
+    enum exit_code exit_code =
+        session_send_raw(session, "classes", slice_of(no_arguments, sizeof no_arguments));
+
+    if (exit_code == EXIT_OK)
+        exit_code = session_receive_if_known(session, &reply);
+    if (exit_code != EXIT_OK && exit_code != EXIT_USAGE)
+        return exit_code;
+    mp_reader_init(&reader, mp_map_get(reply, "rows"));
+    for (size_t left = mp_read_array(&reader, CLASSES_MAX); left > 0; left--) {
+        struct slice name;
+
+        if (!mp_map_get_text(mp_read_raw(&reader, SIZE_MAX), "name", &name) ||
+            !class_name_is_valid(name) || !classes_set(&classes, name, true))
+            return own_malformed(session);
+    }
+    *out_classes = classes;
+    return EXIT_OK;
+}
+
 /* --- pages -------------------------------------------------------------------------------- */
 
 struct walk {

@@ -8,6 +8,7 @@
 
 #include "client/base/options.h"
 #include "client/session/session.h"
+#include "proto/classes.h"
 
 struct own_chapter {
     char code[CODE_SIZE];
@@ -23,6 +24,9 @@ struct own_chapter {
  * other nodes lack the names of its members. */
 enum exit_code own_chapter(struct session *session, const char *code,
                            struct own_chapter *out_own) MUST_CHECK;
+
+/* Get the classes that HQ has declared, without their votes.  An older daemon knows none. */
+enum exit_code own_classes(struct session *session, struct classes *out_classes) MUST_CHECK;
 
 /* Called with each member's map.  Any result other than EXIT_OK stops the listing, and the
  * callback must have reported the failure. */

@@ -21,7 +21,7 @@ static const char *const details[] = { FIELDS_INHERITED };
 #define ANSWERED (1u << DETAIL_COUNT) /* the row says whether the person wants mail */
 
 /* Dates such as 03/04/2024 are read both ways until all rows have been seen. */
-enum reading { DAY_FIRST, MONTH_FIRST, READINGS };
+enum date_reading { DAY_FIRST, MONTH_FIRST, READINGS };
 
 /* The summary of a row, which precedes the row in the spool. */
 struct entry {
@@ -353,7 +353,7 @@ static enum status add_to_group(struct repeats *repeats, struct group *group, ui
 
 /* What to look for in a group, and what was found. */
 struct search {
-    enum reading reading;
+    enum date_reading reading;
     unsigned keys;       /* of recency */
     unsigned has;        /* only rows that have this bit take part, unless it is 0 */
     struct entry latest; /* the last of several equally late rows; line is 0 if there is none */
@@ -394,7 +394,7 @@ static enum status find_winner(struct repeats *repeats, const struct group *grou
         given != DATES_UNDECIDED || repeats->shows[DAY_FIRST] != repeats->shows[MONTH_FIRST];
     const bool month_first =
         given == DATES_UNDECIDED ? repeats->shows[MONTH_FIRST] : given == DATES_MONTH_FIRST;
-    const enum reading reading = decided && month_first ? MONTH_FIRST : DAY_FIRST;
+    const enum date_reading reading = decided && month_first ? MONTH_FIRST : DAY_FIRST;
     struct search turned = { .reading = MONTH_FIRST, .keys = group->known[MONTH_FIRST] };
     struct search recorded = { .reading = reading,
                                .keys = group->known[reading] & RECENCY_TIMESTAMP };

@@ -3,6 +3,7 @@
  *
  * The decision is shown and counted.  It is also saved as a request for the daemon. */
 #include "client/import/plan/decide.h"
+#include "client/import/interpret/class_column.h"
 #include "client/import/plan/preview.h"
 
 #include <inttypes.h>
@@ -393,8 +394,9 @@ struct checks {
     struct reverts reverts;
     struct symptoms symptoms;
     struct row_notes notes;
-    struct removed removed;   /* the members whom a mirror can bring back */
-    struct refused_row stale; /* the next row to plan again */
+    struct distinct class_words; /* that have been asked about */
+    struct removed removed;      /* the members whom a mirror can bring back */
+    struct refused_row stale;    /* the next row to plan again */
 };
 
 static void count_superseded(struct import *import, uint64_t line, uint64_t latest_line)
@@ -421,6 +423,9 @@ static void count_row(struct import *import, struct checks *checks, const struct
     counts->changed += action == PLAN_CHANGE;
     counts->same += action == PLAN_SAME;
     row_notes_count(&checks->notes, import, row, verdict, member);
+    if (action == PLAN_REJECT && import->plan.unknown_class)
+        class_column_ask_word(values_reading(import->row_values), import->file_row,
+                              &checks->class_words);
     if (verdict->renamed && name != NULL)
         notices_add(&import->notices, row->line, NULL, "renamed",
                     "the member %.*s is renamed to %.*s. Check that this is the same person",

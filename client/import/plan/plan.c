@@ -13,6 +13,7 @@
 #include "client/import/interpret/email.h"
 #include "client/import/interpret/plain.h"
 #include "client/import/match/alike.h"
+#include "client/import/questions/map.h"
 #include "client/import/text.h"
 
 #define UNEXPLAINED N_("has an unknown value. Answer the question about it, or correct the row")
@@ -24,6 +25,7 @@ static void reject(struct plan *plan, const char *field, const char *objection)
     plan->kept_joined = false;
     plan->loss = PAID_TIME_SAFE;
     plan->kept_expires = false;
+    plan->unknown_class = false;
     (void)snprintf(plan->reason, sizeof plan->reason, "%s%s%s", field,
                    field[0] == '\0' ? "" : " ", language_text(objection));
 }
@@ -72,6 +74,8 @@ const char *plan_objection(const struct import_column *column, struct slice text
 {
     const char *objection = NULL;
 
+    if (column->classes != NULL)
+        return classes_find(column->classes, text) == NULL ? UNEXPLAINED : NULL;
     if (memchr(text.data, CSV_LOST[0], text.size) != NULL &&
         memmem(text.data, text.size, CSV_LOST, sizeof CSV_LOST - 1) != NULL)
         return N_("contains an unreadable character (U+FFFD)");
@@ -156,8 +160,11 @@ static bool plan_cell(const struct import_columns *columns, enum plan_mode mode,
                       struct slice cell, struct slice old, struct plan *plan)
 {
     const struct import_column *column = &columns->column[at];
-    const struct slice raw = csv_restore(cell);
-    const bool copies = mode == PLAN_MIRROR || (at == columns->expires && plan->end_withdrawn);
+    /* Unlike an empty cell, a word for "no class" takes the member's class away. */
+    const bool no_class = column->classes != NULL && slice_is_text(cell, MAP_NONE);
+    const struct slice raw = no_class ? SLICE_NONE : csv_restore(cell);
+    const bool copies = mode == PLAN_MIRROR || (no_class && mode == PLAN_UPDATE) ||
+                        (at == columns->expires && plan->end_withdrawn);
     struct slice text = text_trim(raw);
     const char *objection;
 
@@ -174,6 +181,7 @@ static bool plan_cell(const struct import_columns *columns, enum plan_mode mode,
         return true;
     if (text.size > 0 && (objection = plan_objection(column, text)) != NULL) {
         reject(plan, column->label[0] == '\0' ? column->name : column->label, objection);
+        plan->unknown_class = column->classes != NULL;
         return false;
     }
     if (mode == PLAN_LEAVE || stays(column, old, plan) ||

@@ -5,12 +5,13 @@
 #include <inttypes.h>
 
 #include "client/base/language.h"
+#include "client/import/interpret/reading.h"
 
 static void count_if(struct row_notes *notes, enum row_note note, bool holds,
                      const struct import *import)
 {
     if (holds && notes->count[note]++ == 0)
-        (void)full_name_label(values_survey(import->row_values), import->file_row,
+        (void)full_name_label(values_reading(import->row_values)->survey, import->file_row,
                               notes->first[note]);
 }
 

@@ -11,6 +11,7 @@
 
 #include "client/base/language.h"
 #include "client/import/text.h"
+#include "proto/classes.h"
 #include "proto/country.h"
 #include "proto/fields.h"
 #include "proto/record.h"
@@ -36,6 +37,7 @@ static const struct left_side {
     { "no_mail", MAP_ANY_COLUMN, NULL },
     { "accept", MAP_ACCEPT, NULL },
     { "dates", MAP_SETTING, "dmy, mdy, ymd" },
+    { CLASS_FIELD, MAP_SETTING, NULL },
     { "calendar", MAP_SETTING, NULL },
     { "names", MAP_SETTING, "last_first, as_written" },
     { "encoding", MAP_OPENING, NULL },
@@ -48,10 +50,20 @@ static const struct left_side {
 
 /* --- one line ----------------------------------------------------------------------------- */
 
+static bool names_class(const char *name)
+{
+    if (strncmp(name, MAP_CLASS_PREFIX, strlen(MAP_CLASS_PREFIX)) != 0)
+        return false;
+    name += strlen(MAP_CLASS_PREFIX);
+    return strcmp(name, MAP_NONE) == 0 || class_name_is_valid(slice_of_text(name));
+}
+
 static struct left_side left_side_of(const char *name)
 {
     enum column_holds holds;
 
+    if (names_class(name))
+        return (struct left_side){ name, MAP_CLASS, NULL };
     for (size_t i = 0; i < sizeof left_sides / sizeof left_sides[0]; i++)
         if (strcmp(left_sides[i].name, name) == 0)
             return left_sides[i];
@@ -413,6 +425,13 @@ const char *map_meaning_in(const struct column_map *map, struct slice cell, unsi
 const char *map_meaning(const struct column_map *map, struct slice cell)
 {
     return map_meaning_in(map, cell, MAP_VALUES);
+}
+
+const char *map_class(const struct column_map *map, struct slice cell)
+{
+    const size_t at = has_topic(map, MAP_CLASS) ? find_exact(map, cell, MAP_CLASS) : 0;
+
+    return at == 0 ? NULL : map->lines[at - 1].left + strlen(MAP_CLASS_PREFIX);
 }
 
 bool map_explains(const struct column_map *map, struct slice column)

@@ -7,6 +7,7 @@
  *     first_name = Nom de baptême
  *     active = aktiv
  *     CD = Congo
+ *     class student = Schüler
  *     dates = dmy
  *
  * If two lines are about the same thing, the later one wins.  spelling.h describes the right
@@ -25,6 +26,8 @@
 #define MAP_LINES_MAX 4096
 #define MAP_BUCKETS 4096
 #define MAP_REASON_SIZE 256
+#define MAP_CLASS_PREFIX "class "
+#define MAP_NONE "none" /* in place of a class, or of the column that has the classes */
 
 /* What a line is about. */
 enum map_topic {
@@ -36,7 +39,8 @@ enum map_topic {
     MAP_ANY_COLUMN = 1 << 5, /* empty, no_mail */
     MAP_SETTING = 1 << 6,
     MAP_OPENING = 1 << 7, /* a setting that is needed before the header is known */
-    MAP_ACCEPT = 1 << 8
+    MAP_ACCEPT = 1 << 8,
+    MAP_CLASS = 1 << 9
 };
 #define MAP_VALUES (MAP_STATUS | MAP_KIND | MAP_YES_NO | MAP_ANY_COLUMN)
 
@@ -99,6 +103,9 @@ const char *map_meaning(const struct column_map *map, struct slice cell);
 /* Like map_meaning(), but consider only some topics, and MAP_ANY_COLUMN.  The same text can
  * then be a status in one column and a yes in another. */
 const char *map_meaning_in(const struct column_map *map, struct slice cell, unsigned topics);
+/* Return the class that a line such as "class student = Schüler" gives a cell, or NULL.  It may
+ * be MAP_NONE. */
+const char *map_class(const struct column_map *map, struct slice cell);
 /* Check whether a line gives a status to a value of this column, as "left = Old in Group"
  * does. */
 bool map_explains(const struct column_map *map, struct slice column);

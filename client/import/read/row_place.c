@@ -4,6 +4,7 @@
 
 #include "client/csv/reader.h"
 #include "client/import/interpret/full_name.h"
+#include "client/import/interpret/reading.h"
 #include "client/import/state.h"
 
 json_t *row_place_add(struct import *import, uint64_t row, json_t *object)
@@ -14,7 +15,7 @@ json_t *row_place_add(struct import *import, uint64_t row, json_t *object)
 
     if (row != 0 && import->row_values != NULL &&
         csv_reader_find(import->reader, &import->finder, row, &found, &line) == OK)
-        full_name_show(values_survey(import->row_values), found, name);
+        full_name_show(values_reading(import->row_values)->survey, found, name);
     (void)json_object_set_new(object, "line", json_integer((json_int_t)line));
     (void)json_object_set_new(object, "row", json_integer((json_int_t)row));
     if (json_object_get(object, "name") == NULL)

@@ -8,6 +8,7 @@
 
 #include "client/base/interrupt.h"
 #include "client/csv/ahead.h"
+#include "client/import/interpret/reading.h"
 #include "client/import/interpret/sections.h"
 #include "client/import/read/ending.h"
 #include "client/import/read/input.h"
@@ -140,8 +141,10 @@ static void look_at_titles(struct import *import)
 static void label_column(struct import *import, size_t place)
 {
     struct import_column *column = &import->columns.column[place];
-    const struct slice name = columns_cell(csv_reader_header(import->reader),
-                                           values_source(import->row_values, place));
+    const struct slice name =
+        columns_cell(csv_reader_header(import->reader),
+                     column->classes != NULL ? values_reading(import->row_values)->class_at
+                                             : values_source(import->row_values, place));
 
     if (column->rule == NULL || !slice_copy_text(name, column->label, sizeof column->label) ||
         strcasecmp(column->label, column->name) == 0)
@@ -157,6 +160,7 @@ enum exit_code rows_decide(struct import *import)
     enum status status;
 
     values_set_path(import->row_values, import->path);
+    values_set_classes(import->row_values, &import->classes);
     if (import->settings->undated)
         values_set_scheduled(import->row_values);
     if (import->sheet.marks_left)
@@ -192,6 +196,8 @@ enum exit_code rows_decide(struct import *import)
         import->columns.column[i].counts_rows = layout->column[i].counts_rows;
         import->columns.column[i].shortens_only =
             layout->column[i].holds == HOLDS_EXPIRES && layout->column[i].from == COLUMN_NONE;
+        import->columns.column[i].classes =
+            layout->column[i].of_class ? &import->classes : NULL;
         label_column(import, i);
     }
     return EXIT_OK;

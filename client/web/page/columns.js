@@ -74,6 +74,15 @@ function drawMeaning(list, { name, holds, at, read }) {
         read?.fill_only && el("p", { class: "hint" }, _("Only fills in an empty field.")));
 }
 
+/* The column of the classes keeps its other meaning, so it is chosen apart from the table. */
+function drawClassColumn(list, { columns, class_column: chosen }) {
+    const options = [[-1, _("No column has the class")], ...columns.map(({ name }, at) => [at, name])]
+        .filter(([, name]) => name !== "");
+
+    return el("label", {}, _("Class"), drawSelect("class-column", _("Class"), drawOptions(options, chosen),
+        (at) => list.answer(mapLine("member_class", columns[at]?.name ?? "none"), "#class-column")));
+}
+
 function drawFormat(list, picture) {
     const { dates = "", encoding = picture.encoding } = list.choices;
     const found = encodings.includes(encoding) ? encodings : [encoding, ...encodings];
@@ -86,6 +95,7 @@ function drawFormat(list, picture) {
         picture.sheet && el("label", {}, _("Sheet"), el("input", { id: "sheet", value: picture.sheet,
             onchange: (event) => list.answer(mapLine("sheet", event.target.value), "#sheet") })),
         drawChoice("dates", _("Dates"), orders, dates),
+        picture.class_column !== undefined && drawClassColumn(list, picture),
         encoding !== undefined && !/\.(xlsx|xlsm|ods)$/i.test(list.draft.name) &&
             drawChoice("encoding", _("Character encoding"), found.map((name) => [name, name]), encoding));
 }

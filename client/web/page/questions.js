@@ -9,17 +9,36 @@ import { kinds, statuses } from "./fields.js";
 import { _, country } from "./language.js";
 
 const BUTTONS_MAX = 4; /* more choices become a list */
+const NO_CLASS = "none";
 
 const capitalized = (text) => text.replace(/^\p{Ll}/u, (letter) => letter.toUpperCase());
+const className = (name) => name === NO_CLASS ? _("No class") : capitalized(name);
 
-/* Let the user tick the categories that are members.  Each value gets a line of the map. */
-function drawValues(list, values) {
-    const boxes = values.map(({ member }) => el("input", { type: "checkbox", checked: member }));
-    const lines = () => values.map((value, at) => boxes[at].checked ? value.if_member : value.if_not);
+function drawClass({ names }, value) {
+    const drawOption = (name) => el("option", { value: name, selected: name === value.class }, className(name));
+
+    return el("select", { "aria-label": fillText(_("Class of {value}"), { value: value.value }), disabled: !value.member },
+              [NO_CLASS, ...names].map(drawOption));
+}
+
+/* Let the user tick the categories that are members, and give them classes if there are any.  Each
+ * choice is a line of the map.  If no value gets a class, the column is not that of the classes. */
+function drawValues(list, values, classes) {
+    const selects = values.map((value) => classes && value.word !== undefined && drawClass(classes, value));
+    const boxes = values.map(({ member }, at) => el("input", { type: "checkbox", checked: member,
+        onchange: (event) => selects[at] && selects[at].toggleAttribute("disabled", !event.target.checked) }));
+    const lines = () => [
+        ...values.map((value, at) => boxes[at].checked ? value.if_member : value.if_not),
+        ...classes?.chosen || selects.some((select) => select && select.value !== NO_CLASS)
+            ? [...values.flatMap(({ word }, at) => selects[at] ? `class ${selects[at].value} = ${word}` : []),
+               `member_class = ${classes.column}`] : [],
+    ];
 
     return [
-        values.map(({ value, rows }, at) => el("label", { class: "choice" }, boxes[at],
-            el("span", {}, el("bdi", {}, value || _("(empty)")), drawRowCount(rows)))),
+        [classes && el("p", { class: "hint" }, _("If a value stands for one of headquarters' classes, choose it too.")),
+         values.map(({ value, rows }, at) => el("div", { class: "category" },
+             el("label", { class: "choice" }, boxes[at],
+                el("span", {}, el("bdi", {}, value || _("(empty)")), drawRowCount(rows))), selects[at]))],
         button(_("The ticked values are members"), (event) =>
             busy(event.currentTarget, () => list.choose({ answers: [...list.choices.answers, ...lines()] }))),
     ];
@@ -36,7 +55,7 @@ function drawList(id, choices, answer) {
     return [select, confirm];
 }
 
-function drawQuestion(list, { text, samples, choices, values, blocking }, at) {
+function drawQuestion(list, { text, samples, choices, values, classes, blocking }, at) {
     const id = `question-${at}`;
     const saysMore = samples.length > 1 || samples.some((sample) => !text.includes(sample));
     const answer = (choice, event) => {
@@ -44,7 +63,7 @@ function drawQuestion(list, { text, samples, choices, values, blocking }, at) {
         return busy(event.currentTarget, () => list.answer(choice.answer));
     };
     const offered = values ? choices.slice(-1) : choices;
-    const [boxes, confirm] = values ? drawValues(list, values) : [];
+    const [boxes, confirm] = values ? drawValues(list, values, classes) : [];
 
     return el("div", { class: "card question", role: "group", "aria-labelledby": id },
               el("p", { id }, capitalized(text)),
@@ -62,8 +81,13 @@ export function drawQuestions(list, picture) {
 
 /* Put a line of the map into words, where its meaning is known. */
 function describe(list, line) {
-    const [, left, text] = line.match(/^(\S+) = (.*)$/s) ?? [];
-    const meaning = meanings.get(left) ?? statuses[left] ?? kinds[left] ?? (/^[A-Z]{2}$/.test(left) && country(left));
+    const [, left, text] = line.match(/^((?:class )?\S+) = (.*)$/s) ?? [];
+
+    if (left === "member_class") {
+        return text === NO_CLASS ? _("No column has the class") : `\u2068${text}\u2069 → ${_("Class")}`;
+    }
+    const meaning = left?.startsWith("class ") ? className(left.slice("class ".length))
+        : meanings.get(left) ?? statuses[left] ?? kinds[left] ?? (/^[A-Z]{2}$/.test(left) && country(left));
 
     return meaning ? `\u2068${text}\u2069 → ${meaning}` : list.draft.labels.get(line) ?? line;
 }

@@ -1,0 +1,126 @@
+# SPDX-License-Identifier: MPL-2.0
+"""An import gives members their classes, and asks for the column only if a person is there."""
+
+import json
+import os
+
+from federation import Federation, check, main
+from list_server import ListServer, runs, stops
+from page_server import page_of
+from terminal_test import Terminal
+
+NAMES = ["Ann Abel", "Bob Ito", "Cid Roy"]
+GRADES = ["member_class = Member class", "class student = Schüler", "class none = Voll"]
+
+
+def listed(header, *values):
+    return "Name,Email,%s\n" % header + "".join(
+        "%s,%s@example.org,%s\n" % (name, name[:3].lower(), value) for name, value in zip(NAMES, values))
+
+
+def graded(*values):
+    return listed("Status,Member class", *("active," + value for value in values))
+
+
+def give(node, text, *answers, options=("--apply",)):
+    path = os.path.join(node.federation.dir, "list.csv")
+    with open(path, "w", encoding="utf-8") as file:
+        file.write(text)
+    _, out, err = node.ctl("--json", "import", path, *options, *("--answer=" + x for x in answers),
+                           check=False)
+    return json.loads(out or err)
+
+
+def stored(node, field="member_class"):
+    members = [node.ask("members.get", id=x["id"])["member"] for x in node.json("members", "list")]
+    return [x.get(field) for x in sorted(members, key=lambda x: x["name"])]
+
+
+def codes(result, key="questions"):
+    return [x["code"] for x in result.get(key, [])]
+
+
+def check_map(node, page):
+    text = graded("Schüler", "Voll", "Senior")
+    result = give(node, text)
+    check(result["added"] == 3 and "no-class-column" in codes(result, "notices"), result)
+    check(stored(node) == [None] * 3, "a script's import goes on as before")
+    _, stop = page.send_list(text.encode())
+    answers = [x["answer"] for x in stop["questions"][0]["choices"]]
+    check(codes(stop) == ["which-class"] and answers == [GRADES[0], "member_class = none"], stop)
+    check(not codes(page.send_list(text.encode(), answers=answers[1:])[1]), "no column is an answer")
+
+    result = give(node, text, GRADES[0])
+    check(codes(result) == ["unknown-class"] * 2 and result["rejected"] == 2, result)
+    check(not codes(give(node, text, *GRADES[1:])), "every word is known")
+    check(stored(node) == ["student", None, "senior"], stored(node))
+    check(stored(node, "Member class") == ["Schüler", "Voll", "Senior"], "the column is kept")
+
+    later = graded("Voll", "Schüler", "")
+    give(node, later, options=("--apply", "--mode=fill"))
+    check(stored(node) == ["student", "student", "senior"], "filling takes no class away")
+    give(node, later)
+    check(stored(node) == [None, "student", "senior"], "only a word takes a class away")
+
+
+def check_export(node, page):
+    node.ctl("classes", "set", "senior=")
+    text = node.ctl("export")[1]
+    _, preview = page.send_list(text.encode())
+    check("member_class" in text and not codes(preview) and preview["same"] == 3, preview)
+    result = give(node, text.replace("student", "studnet"))
+    check(codes(result) == ["unknown-class"] and result["rejected"] == 1, result)
+    node.ctl("classes", "set", "senior=vote")
+
+
+def check_terminal(node):
+    path = os.path.join(node.federation.dir, "groups.csv")
+    with open(path, "w", encoding="utf-8") as file:
+        file.write(listed("Group", "Oaks", "Elms", "Firs"))
+    terminal = Terminal(node, "import", path, "--apply", keys=True)
+    for prompt, keys in (("all that are members", "1 2"), ('"Oaks" have.*Type', "1"),
+                         ('"Elms" have.*Type', "3")):
+        terminal.read(20, prompt)
+        os.write(terminal.master, keys.encode() + b"\n")
+    terminal.read(20, "3 changed")
+    terminal.process.wait()
+    check(stored(node) == ["senior", None, None] and stored(node, "status")[2] == "left", stored(node))
+
+
+def check_source(node):
+    def serve(*values):
+        server.serve(graded(*values).encode())
+
+    with ListServer() as server:
+        serve("Schüler", "Voll", "Senior")
+        node.ctl("source", "set", server.link, "--mode", "mirror")
+        runs(node, outcome="imported")
+        check(stored(node) == ["student", None, "senior"], "the answers are remembered")
+        serve("", "Schüler", "Senior")
+        runs(node, changed=2)
+        check(stored(node) == [None, "student", "senior"], "a mirror copies an empty cell")
+        serve("Gold", "Schüler", "Senior")
+        stops(node, "question")
+
+
+def test_classes():
+    with Federation() as f, page_of(f.hq) as page:
+        page.enter()
+        f.hq.ctl("classes", "set", "student=no-vote", "senior=vote")
+        check_map(f.hq, page)
+        check_export(f.hq, page)
+        check_terminal(f.hq)
+        check_source(f.hq)
+
+
+def test_a_source_is_not_asked():
+    with Federation() as f, ListServer() as server:
+        f.hq.ctl("classes", "set", "student=no-vote")
+        server.serve(graded("Schüler", "Voll", "Student").encode())
+        f.hq.ctl("source", "set", server.link)
+        check("no-class-column" not in str(runs(f.hq, added=3)), "nobody would read it")
+        check(stored(f.hq) == [None] * 3, stored(f.hq))
+
+
+if __name__ == "__main__":
+    main(test_classes, test_a_source_is_not_asked)
