@@ -20,13 +20,51 @@ class Member:
     status: str
     expires: datetime.date | None
     updated: datetime.date
+    member_class: str | None = None
+
+
+@dataclasses.dataclass
+class Terms:
+    """What HQ has declared for a count date."""
+
+    purpose: str
+    no_vote: set[str]
+    paid_up: bool = False
+    rates: dict[str, int] = dataclasses.field(default_factory=dict)  # in cents
+
+
+@dataclasses.dataclass
+class Counted:
+    """An active member at the start of a count date."""
+
+    kind: str
+    member_class: str | None
+    expired: bool
 
 
 @dataclasses.dataclass
 class Tally:
-    kinds: collections.Counter
-    expired: int  # counted although the membership had ended
-    roll: set
+    members: dict[str, Counted]
+
+    @property
+    def kinds(self):
+        return collections.Counter(m.kind for m in self.members.values())
+
+    @property
+    def expired(self):
+        return sum(m.expired for m in self.members.values())
+
+    def billed(self, terms):
+        return {key: m for key, m in self.members.items() if not (terms.paid_up and m.expired)}
+
+    def dues(self, terms):
+        rates = terms.rates
+        return rates.get("chapter", 0) + sum(
+            rates.get(m.member_class, rates[m.kind]) for m in self.billed(terms).values())
+
+    def roll(self, terms):
+        return {key: m for key, m in self.billed(terms).items()
+                if m.member_class not in terms.no_vote}
 
 
 class Chapter:
@@ -87,9 +125,13 @@ class Chapter:
             changed.updated = self.today
             self.members[key] = changed
 
-    def tally(self):
+    def tally(self, classes):
+        """Count the active members.  A class that HQ has dropped counts as none."""
         active = self.active()
-        expired = sum(m.expires is not None and m.expires < self.today for m in active.values())
-        if expired:
-            self.seen["expired members counted"] += 1
-        return Tally(collections.Counter(m.kind for m in active.values()), expired, set(active))
+        tally = Tally({key: Counted(m.kind, m.member_class if m.member_class in classes else None,
+                                    m.expires is not None and m.expires < self.today)
+                       for key, m in active.items()})
+        self.seen["expired members counted"] += tally.expired > 0
+        self.seen["dropped class counted"] += any(
+            m.member_class not in (None, *classes) for m in active.values())
+        return tally

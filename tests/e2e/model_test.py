@@ -2,7 +2,8 @@
 """Random membership operations over three years, compared with membership_model.py.
 
 Two chapters get the same kinds of operations.  One has a grace period, and either may be switched
-off for weeks.  CHAPTERD_MODEL_SEEDS=FIRST-LAST runs other seeds."""
+off for weeks.  HQ declares and drops classes, and bills some dates only for paid-up members.
+CHAPTERD_MODEL_SEEDS=FIRST-LAST runs other seeds."""
 
 import collections
 import datetime
@@ -15,13 +16,17 @@ from fractions import Fraction
 from control import rows
 from dated import Dated
 from federation import HEARD, check, main, wait_until
-from membership_model import DAY, KINDS, Chapter, Member
+from membership_model import DAY, KINDS, Chapter, Member, Terms
 
 START = datetime.date(2031, 6, 20)
 END = datetime.date(2034, 6, 20)
 GRACE_DAYS = {"fr": None, "lu": 20}
+CLASSES = ("student", "senior", "fellow", "honorary")
+NOTICE = 7 * DAY  # who may vote is fixed for this long before an election
 SITUATIONS = ("lapse", "confirmed lapse", "renewal of a lapsed member", "expired members counted",
-              "late tally", "roll", "changed rate", "withdrawn date")
+              "late tally", "roll", "changed rate", "withdrawn date", "dropped class counted",
+              "class in use kept", "class transferred", "class without a vote",
+              "voting right fixed", "expired members not billed", "expired members without a vote")
 
 
 def equal(what, found, wanted):
@@ -34,7 +39,8 @@ class Run:
         self.random = random.Random(seed)
         self.today = START
         self.models = {code: Chapter(START, days) for code, days in GRACE_DAYS.items()}
-        self.declared = {}  # date -> {"for": purpose, "rates": {kind: cents}}
+        self.declared = {}  # date -> Terms
+        self.classes = {}  # name -> whether it votes
         self.unclosed = {}  # date -> {chapter: Tally}
         self.totals = {}  # closed date -> memberships
         self.seen = collections.Counter()
@@ -60,6 +66,9 @@ class Run:
             later, later.replace(day=1), later.replace(day=1) - DAY, self.today, self.today - DAY,
             later.replace(month=12, day=31), later.replace(month=12, day=31)])
 
+    def some_class(self):
+        return self.random.choice([None, *self.classes])
+
     def add(self, node, model, count=None):
         shared = self.random.choice([None, self.expiry()])
         members = []
@@ -69,9 +78,11 @@ class Run:
                 "Member %d" % self.names, "m%d@example.org" % self.names,
                 self.random.choices(KINDS, [8, 1, 1])[0],
                 self.random.choices(["active", "pending"], [9, 1])[0],
-                shared or self.random.choice([None, self.expiry(), self.expiry()]), self.today))
+                shared or self.random.choice([None, self.expiry(), self.expiry()]), self.today,
+                self.some_class()))
         results = node.ask("members.apply", ops=[{"op": "put", "fields": {
             "name": m.name, "email": m.email, "kind": m.kind, "status": m.status,
+            **({"member_class": m.member_class} if m.member_class else {}),
             **({"expires": str(m.expires)} if m.expires else {})}} for m in members])["results"]
         check(all(result["ok"] for result in results), results)
         listed = {m["name"]: m["id"] for m in node.json("members", "list", "--chapter", node.code)}
@@ -81,8 +92,9 @@ class Run:
         for key in self.some(model, 3):
             field, value = self.random.choice([
                 ("expires", self.expiry()), ("kind", self.random.choice(KINDS)),
+                ("member_class", self.some_class()),
                 ("status", self.random.choice(["active", "suspended", "lapsed"]))])
-            node.ctl("members", "edit", key, "%s=%s" % (field, value))
+            node.ctl("members", "edit", key, "%s=%s" % (field, value or ""))
             model.edit(key, **{field: value})
 
     def renew(self, node, model):
@@ -121,25 +133,87 @@ class Run:
         node.ctl("members", "lapse", "--confirm")
         model.lapse(confirmed=True)
 
+    def transfer(self, old, new):
+        key, = self.some(self.models[old.code], 1)
+        member = self.models[old.code].members.pop(key)
+        offer = old.json("members", "transfer", key, "--to", new.code)["id"]
+        self.f.hurry_until(
+            lambda: any(row["id"] == offer for row in new.ask("transfers.list")["transfers"]),
+            HEARD, "the offer arrives")
+        new.ctl("members", "transfers", "accept", offer)
+        key, = self.f.hurry_until(
+            lambda: [m["id"] for m in rows(new.control, chapter=new.code)
+                     if m["name"] == member.name],
+            HEARD, "the member arrives")
+        member.updated = self.today
+        self.models[new.code].members[key] = member
+        self.seen["class transferred"] += member.member_class is not None
+        for node in old, new:
+            self.compare_members(node, self.models[node.code])
+
     # Operations at HQ.
 
+    def no_vote(self):
+        return {name for name, votes in self.classes.items() if not votes}
+
+    def coming(self):
+        return {date: terms for date, terms in self.declared.items() if date > self.today}
+
+    def declare(self, date):
+        terms = self.declared[date]
+        rates = {name: "%.2f" % (terms.rates[name] / 100) if name in terms.rates else ""
+                 for name in (*KINDS, "chapter", *self.classes)}
+        self.f.hq.ctl("days", "declare", str(date), "--for", terms.purpose, "--currency", "EUR",
+                      "--paid-up" if terms.paid_up else "--no-paid-up",
+                      *("--rate=%s=%s" % rate for rate in rates.items()))
+
     def set_rates(self, date):
-        rates = {kind: self.random.randint(-500, 500000) for kind in KINDS}
-        self.declared[date]["rates"] = rates
-        self.f.hq.ctl("days", "declare", str(date), "--for", self.declared[date]["for"],
-                      "--currency", "EUR",
-                      *("--rate=%s=%.2f" % (kind, cents / 100) for kind, cents in rates.items()))
+        terms = self.declared[date]
+        optional = [name for name in ("chapter", *self.classes) if self.random.random() < 0.5]
+        terms.rates = {name: self.random.choice([0, *self.random.sample(range(-500, 500000), 5)])
+                       for name in (*KINDS, *optional)}
+        if terms.purpose != "election" or date >= self.today + NOTICE:
+            terms.paid_up = self.random.random() < 0.5
+        self.declare(date)
+
+    def drop_class(self, name):
+        rated = [date for date, terms in self.coming().items() if name in terms.rates]
+        fixed = any(terms.purpose == "election" and date < self.today + NOTICE and
+                    name in terms.no_vote for date, terms in self.coming().items())
+        if rated or fixed:
+            equal("exit code for dropping %s on %s" % (name, self.today),
+                  self.f.hq.ctl("classes", "set", name + "=", check=False)[0], 1)
+            self.seen["class in use kept"] += 1
+        if not fixed:
+            for date in rated:
+                del self.declared[date].rates[name]
+                self.declare(date)
+            self.f.hq.ctl("classes", "set", name + "=")
+            del self.classes[name]
+
+    def change_class(self, name):
+        """Declare the class, drop it, or reverse its right to vote."""
+        if name in self.classes and self.random.random() < 0.4:
+            self.drop_class(name)
+        else:
+            self.classes[name] = not self.classes.get(name, self.random.random() < 0.5)
+            self.f.hq.ctl("classes", "set", name + ("=vote" if self.classes[name] else "=no-vote"))
+        for date, terms in self.coming().items():
+            if date >= self.today + NOTICE:
+                terms.no_vote = self.no_vote()
+            elif terms.purpose == "election":
+                self.seen["voting right fixed"] += terms.no_vote != self.no_vote()
+        self.f.agree()
 
     def plan_dates(self):
         """Change the calendar.  All nodes run, so that each chapter knows the dates in time."""
         date = self.today + self.random.randint(8, 90) * DAY
         date = self.random.choice([date, (date + 31 * DAY).replace(day=1)])
         if date not in self.declared:
-            self.declared[date] = {"for": self.random.choice(["dues", "election"])}
+            self.declared[date] = Terms(self.random.choice(["dues", "election"]), self.no_vote())
             self.set_rates(date)
-        coming = [date for date in self.declared if date > self.today]
         if self.random.random() < 0.2:
-            date = self.random.choice(coming)
+            date = self.random.choice(list(self.coming()))
             self.f.hq.ctl("days", "withdraw", str(date))
             del self.declared[date]
             self.seen["withdrawn date"] += 1
@@ -148,7 +222,8 @@ class Run:
 
     def compare_members(self, node, model):
         def state(members):
-            return sorted((m["name"], m["kind"], m["status"], m.get("expires")) for m in members)
+            return sorted((m["name"], m["kind"], m["status"], m.get("expires"),
+                           m.get("member_class")) for m in members)
 
         found = state(rows(node.control, chapter=node.code))
         wanted = state({**vars(m), "expires": m.expires and str(m.expires)}
@@ -172,41 +247,56 @@ class Run:
                 equal("tally of %s for %s" % (row["chapter"], date),
                       [[row[kind + "s"] for kind in KINDS], row["lapses_waiting"]],
                       [[tally.kinds[kind] for kind in KINDS], tally.expired])
+        counted = [m for tally in tallies.values() for m in tally.members.values()]
+        if self.classes:
+            equal("figures by class for %s" % date,
+                  {row["class"]: (row["memberships"], row["expired"]) for row in day["classes"]},
+                  {name: (count, sum(m.expired for m in counted if m.member_class == name))
+                   for name, count in collections.Counter(m.member_class for m in counted).items()})
         if date in self.declared and self.random.random() < 0.3:
             self.set_rates(date)
             self.seen["changed rate"] += 1
         self.f.hq.ask("days.close", date=str(date))
-        self.totals[date] = sum(len(tally.roll) for tally in tallies.values())
+        self.totals[date] = len(counted)
         if date in self.declared:
             self.f.agree()
             self.compare_dues(date, tallies)
-            if self.declared[date]["for"] == "election":
+            if self.declared[date].purpose == "election":
                 self.compare_election(date, tallies)
 
     def compare_dues(self, date, tallies):
-        rates = self.declared[date]["rates"]
-        wanted = {code: sum(tally.kinds[kind] * rates[kind] for kind in KINDS)
-                  for code, tally in tallies.items()}
+        terms = self.declared[date]
+        wanted = {code: tally.dues(terms) for code, tally in tallies.items()}
+        expired = any(tally.expired for tally in tallies.values())
         node = self.random.choice(self.f.running())
         dues = node.json("dues", str(date))
         equal("dues for %s" % date, {row["chapter"]: row["amount"] for row in dues["rows"]},
               wanted)
         equal("total dues for %s" % date, dues["total"], sum(wanted.values()))
+        equal("expired members who are billed, and who are not, for %s" % date,
+              {row["chapter"]: (row["lapses_waiting"], row["not_billed"]) for row in dues["rows"]},
+              {code: (0, tally.expired) if terms.paid_up else (tally.expired, 0)
+               for code, tally in tallies.items()})
         equal("warning about expired members for %s" % date,
-              "expired" in "".join(node.ctl("dues", str(date))[1:]),
-              any(tally.expired for tally in tallies.values()))
+              "expired" in "".join(node.ctl("dues", str(date))[1:]), expired)
+        self.seen["expired members not billed"] += terms.paid_up and expired
 
     def compare_election(self, date, tallies):
         share = self.random.choice(["1/3", "2/3", "1/2"])
-        individuals = sum(tally.kinds["individual"] for tally in tallies.values())
-        equal("quorum of %s for %s" % (share, date),
-              self.f.hq.json("roll", "quorum", str(date), share)["quorum"],
-              math.ceil(individuals * Fraction(share)))
+        terms = self.declared[date]
+        voters = sum(m.kind == "individual" for tally in tallies.values()
+                     for m in tally.roll(terms).values())
+        found = self.random.choice(self.f.running()).json("roll", "quorum", str(date), share)
+        equal("voters and quorum of %s for %s" % (share, date), (found["voters"], found["quorum"]),
+              (voters, math.ceil(voters * Fraction(share))))
         for code, tally in tallies.items():
+            wanted = tally.roll(terms)
             roll = self.f.nodes[code].json("roll", "export", str(date))
-            equal("size of the roll of %s for %s" % (code, date), len(roll), len(tally.roll))
+            equal("size of the roll of %s for %s" % (code, date), len(roll), len(wanted))
             equal("roll of %s for %s" % (code, date), {row["id"] for row in roll if "name" in row},
-                  tally.roll & self.models[code].members.keys())
+                  wanted.keys() & self.models[code].members.keys())
+            self.seen["class without a vote"] += wanted != tally.billed(terms)
+            self.seen["expired members without a vote"] += terms.paid_up and tally.expired > 0
         self.seen["roll"] += 1
 
     # The course of the run.
@@ -217,7 +307,8 @@ class Run:
             for model in self.models.values():
                 model.next_day()
             if self.today.day == 1 or self.today in self.declared:
-                self.unclosed[self.today] = {code: m.tally() for code, m in self.models.items()}
+                self.unclosed[self.today] = {code: m.tally(self.classes)
+                                             for code, m in self.models.items()}
                 self.seen["late tally"] += len(self.f.running()) < len(self.f.nodes)
         self.f.pass_to("%s 12:00" % self.today)
 
@@ -242,9 +333,13 @@ class Run:
             for date in sorted(self.unclosed):
                 self.close(date, self.unclosed.pop(date))
             self.plan_dates()
+            if self.random.random() < 0.6:
+                self.change_class(self.random.choice(CLASSES))
         for node in chapters:
             if node.running():
                 self.work_at(node, self.models[node.code])
+        if all(node.running() for node in chapters) and self.random.random() < 0.2:
+            self.transfer(*self.random.sample(chapters, 2))
         self.f.agree()
         if all(node.running() for node in chapters):
             self.compare_counts()
@@ -252,6 +347,8 @@ class Run:
                 self.random.choice(chapters).kill()
 
     def run(self):
+        for name in CLASSES[:2]:
+            self.change_class(name)
         for code, model in self.models.items():
             self.f.nodes[code].ctl("members", "lapse")
             self.add(self.f.nodes[code], model, 40)
