@@ -15,7 +15,8 @@ CHECKER = os.path.abspath(os.path.join(HERE, "..", "..", "proto", "check_certifi
 KEYS = ("memberships", "individuals", "organizations", "affiliates")
 DAY_SECONDS = 86400
 START_SECONDS = 2, 0.1  # for all daemons, and for each
-RATE = 1250
+RATE, STUDENT_RATE = 1250, 500
+STUDENTS = 5
 
 
 def start_ahead(society, nodes, seconds):
@@ -37,11 +38,22 @@ def signed(society, date, missing):
     return society.wait(there, "the signed counts of " + date, pause=0.2)
 
 
+def enroll_students(screen, society):
+    quebec = society.nodes["qc"]
+    with screen.step("classes", "HQ declares a class for students, who pay less and have no vote"):
+        run_shown(screen, society.hq, "classes", "set", "student=no-vote")
+        agree(screen, society)
+        for member in quebec.json("members", "list", "--chapter", "qc", "--status", "active",
+                                  "--limit", str(STUDENTS)):
+            quebec.ctl("members", "edit", member["id"], "member_class=student")
+        screen.say("Québec puts %d of its members in that class." % STUDENTS)
+
+
 def declare(screen, society, date):
     france = society.nodes["fr"]
     with screen.step("declare", "HQ declares a count date for billing dues"):
         run_shown(screen, society.hq, "days", "declare", date, "--currency", "EUR",
-                  "--rate", "individual=%.2f" % (RATE / 100))
+                  "--rate", "individual=%.2f" % (RATE / 100), "--rate", "student=%.2f" % (STUDENT_RATE / 100))
         zoe, = france.json("members", "list", "--search", "zoe.durand@fr.example")
         eve = datetime.date.fromisoformat(date) - datetime.timedelta(1)
         france.ctl("members", "edit", zoe["id"], "expires=%s" % eve)
@@ -66,7 +78,7 @@ def pass_midnight(screen, society, date, midnight, zoe):
         signed(society, date, off)
         society.nodes["fr"].ctl("members", "edit", zoe, "status=active", "expires=2099-12-31")
         screen.say("Zoé renews after midnight, which is too late for this count date.")
-        run_shown(screen, society.hq, "days", "show", date, first=9, last=5)
+        run_shown(screen, society.hq, "days", "show", date, first=9, last=4)
         start_ahead(society, off, ahead)
         day = signed(society, date, [])
         check(all(row["compared"] for row in day["chapters"]),
@@ -97,12 +109,18 @@ def close(screen, society, date):
         screen.say("Two independent programs confirm that the certificate is valid.")
         run_shown(screen, quebec, "dues", date, "qc")
         check(quebec.json("dues", date) == hq.json("dues", date), "Québec and HQ compute different dues.")
+        others = expected["by_chapter"]["qc"] - STUDENTS
+        check(quebec.json("dues", date, "qc")["total"] == STUDENTS * STUDENT_RATE + others * RATE,
+              "Québec's dues differ from the sample data.")
+        screen.say("Québec pays for %d students and %s. HQ computes the same amount." % (
+            STUDENTS, plural(others, "other member")))
         run_shown(screen, hq, "counts", "--trend", first=11, last=6)
 
 
 def play(screen, society):
     midnight = (time.time() // DAY_SECONDS + 8) * DAY_SECONDS
     date = time.strftime("%Y-%m-%d", time.gmtime(midnight))
+    enroll_students(screen, society)
     zoe = declare(screen, society, date)
     pass_midnight(screen, society, date, midnight, zoe)
     close(screen, society, date)

@@ -35,6 +35,7 @@ CLAIMS = (
     "All 4 nodes are in sync again",
     "All 4 signed member counts (tallies) have arrived, and each matches HQ's records",
     "Two independent programs confirm that the certificate is valid",
+    "Québec pays for 5 students and",
     "The IETF appoints 3 trustees, and 1 of them leaves",
     "Luxembourg is at risk because it has no treasurer. It sees the same report as HQ",
     "France has taken over all 100 members of Lyon. None is lost or counted twice",
