@@ -10,7 +10,8 @@ from year_test import DUES, END, NEXT_END, end_of
 
 def read_the_warnings(browser: Browser) -> None:
     browser.sees(".expiring", "32 memberships will have expired by the count on Jan 4, 2032")
-    browser.sees(".expiring", "30 will still be counted, unless you mark them as lapsed")
+    browser.sees(".expiring", "come to €320.00. 30 will still be counted, unless you mark them")
+    browser.sees(".expiring", "Jan 5, 2032. Only paid-up members count")
     browser.sees(".suggestion", "December 31")
     browser.fits("expiring-members")
     browser.open("days")
@@ -84,12 +85,13 @@ def test_new_year() -> None:
         fr = f.join("fr")
         f.hq.ctl("days", "declare", DUES, "--for", "dues", "--currency", "EUR",
                  "--rate", "individual=10")
+        f.hq.ctl("days", "declare", "2032-01-05", "--for", "election", "--paid-up")
         ids = fill(fr, (30, END), (2, "2031-12-20"), (10, NEXT_END), (1, None))
         f.agree()
         with browser_of(fr) as browser:
             read_the_warnings(browser)
             f.pass_to("2032-01-06 12:00")
-            f.signed(DUES)
+            f.signed("2032-01-05")
             mark_as_lapsed(browser, fr)
             set_the_year(browser, fr)
             renew_and_add(browser, fr, ids[0])

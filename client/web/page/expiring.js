@@ -26,6 +26,7 @@ function sayCounted({ in_grace: inGrace, waiting }, { paidUp, cost }) {
         return [_("Only paid-up members count on that date. Unless they renew first, these members are not billed and cannot vote.")];
     }
     return [
+        cost && fill(_("Their dues come to {amount}."), { amount: cost }),
         inGrace > 0 && fill(n_("{count} will still be counted, because of the grace period.",
                                "{count} will still be counted, because of their grace period.", inGrace),
                             { count: number(inGrace) }),
@@ -33,7 +34,6 @@ function sayCounted({ in_grace: inGrace, waiting }, { paidUp, cost }) {
                                "{count} will still be counted, unless you mark them as lapsed first.", waiting),
                             { count: number(waiting) }),
         inGrace + waiting === 0 && _("Members who do not renew will lapse and will not be counted."),
-        cost && fill(_("If all are counted, they add {amount} to the dues."), { amount: cost }),
     ];
 }
 
