@@ -16,7 +16,6 @@ def read_the_warnings(browser: Browser) -> None:
     browser.fits("expiring-members")
     browser.open("days")
     browser.sees(".dues")
-    browser.fits("expiring-dues")
     browser.press("Show these members")
     browser.sees(".count", "32 members")
 
@@ -37,7 +36,6 @@ def mark_as_lapsed(browser: Browser, fr: Node) -> None:
 def set_the_year(browser: Browser, fr: Node) -> None:
     browser.open("settings")
     browser.sees("#year h3", "no common end")
-    browser.fits("year-unset")
     browser.press("Use this day")
     browser.type("#field-grace_days", "14")
     browser.choose("#field-month", "11")

@@ -32,8 +32,8 @@ def check_adding(f: Dated) -> None:
         life = api.expect(201, "POST", "/members", {"name": "Life", "expires": None})["id"]
         api.expect(200, "PATCH", "/members/" + life, {"city": "Metz"})
         equal(end_of(hq, life), None)
-        equal(end_of(hq, api.expect(201, "PUT", "/members/by-external-id/7", {"name": "Put"})["id"]),
-              None)
+        copied = api.expect(201, "PUT", "/members/by-external-id/7", {"name": "Put"})["id"]
+        equal(end_of(hq, copied), None)
     path = os.path.join(f.dir, "list.csv")
     with open(path, "w") as file:
         file.write("name,email\nFrom List,list@example.org\n")
