@@ -40,9 +40,9 @@ char csv_reader_separator(const struct csv_reader *reader);
 const struct csv_row *csv_reader_header(const struct csv_reader *reader);
 /* Check whether the names of the columns come from the file. */
 bool csv_reader_has_header(const struct csv_reader *reader);
-/* Take the row in this line of the file for the header.  With line 0, the row that was taken for the header
- * becomes the first member.  Return NOT_FOUND if no intact row begins in the line, NO_MEMORY,
- * or IO with errno. */
+/* Take the row in this line of the file for the header.  With line 0, the row that was taken
+ * for the header becomes the first member.  Return NOT_FOUND if no intact row begins in the
+ * line, NO_MEMORY, or IO with errno. */
 enum status csv_reader_set_header(struct csv_reader *reader, uint64_t line) MUST_CHECK;
 /* Return true only if the last row is ASCII.  The result is false for any row with quotes. */
 bool csv_reader_is_ascii(const struct csv_reader *reader);

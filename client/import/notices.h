@@ -18,11 +18,11 @@ struct notices {
     enum status status; /* the first failure, after which nothing is added */
 };
 
-/* Add a notice.  line is the row's number, or 0 for the whole file.  column is the column's name in the file, or
- * NULL if the notice is not about one column.  code is a stable identifier for programs, such
- * as "names-joined".  format is English text without a final period.  Pages show it too,
- * so it names no option or command: import_hints.h adds those.  A failure is recorded in
- * notices->status. */
+/* Add a notice.  line is the row's number, or 0 for the whole file.  column is the column's
+ * name in the file, or NULL if the notice is not about one column.  code is a stable identifier
+ * for programs, such as "names-joined".  format is English text without a final period.  Pages
+ * show it too, so it names no option or command: import_hints.h adds those.  A failure is
+ * recorded in notices->status. */
 void notices_add(struct notices *notices, uint64_t line, const char *column, const char *code,
                  const char *format, ...) __attribute__((format(printf, 5, 6)));
 

@@ -19,8 +19,8 @@ from skips import not_applicable
 
 SEED = int(os.environ.get("CHAPTERD_DRY_RUN_SEED", "1"))
 COLUMNS = ["id", "external_id", "name", "email", "country", "status", "expires", "mail", "essay"]
-REASONS = ["email: matches a person who was erased", "external_id: matches a person who was erased",
-           "name: matches a person who was erased", "belonged to an erased member",
+REASONS = ["address matches a person who was erased", "number matches a person who was erased",
+           "name matches a person who was erased", "belonged to an erased member",
            "belongs to another chapter", "larger than 16 KiB", "too many fields", "size limit"]
 # Fields that leave a member almost no room: by size, and by number.
 FULL = [{"old %d" % n: "x" * 4000 for n in range(4)}, {"old %d" % n: "x" for n in range(119)}]

@@ -95,11 +95,11 @@ def test_rows_that_cannot_be_taken():
                       2, "country is not a two-letter country code (ISO 3166)")
         files.rejects("date.csv", b"name,joined,expires\nGus,2021-02-30,\nHal,2021-13-01,\n"
                       b"Ian,1900-02-29,\nJon,2020-02-29,2024-02-29\nKai,yesterday,\n", 4,
-                      "joined is not a valid date", "YYYY-MM-DD")
+                      "joined is not a valid date", "Check the day")
         files.rejects("ids.csv", ("id,name\n%s,Lea\n%s,Other\nno-uuid,Mia\n" % (ID_1, ID_1))
-                      .encode(), 2, "same id as line 2", "id is not a UUID")
+                      .encode(), 2, "same ID as row 2", "the ID is not one")
         files.rejects("twice.csv", b"name,email\nNoa,n@x.example\nNoa,N@X.example\n", 1,
-                      "same e-mail address and name as line 2")
+                      "same e-mail address and name as row 2")
         files.rejects("shared.csv", b"name,email\nOda,o@x.example\nPia,O@x.example\n", 2,
                       "give each row its own member number")
         files.rejects("nul.csv", b"name,city\nQu\0i,Paris\nRob,Lyon\n", 1, "NUL byte")

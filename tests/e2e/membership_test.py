@@ -4,6 +4,7 @@ duplicates, and edits that expect a value."""
 
 import json
 import os
+import re
 import time
 
 from dated import Dated, seconds_of
@@ -263,7 +264,7 @@ def test_warnings():
 
         path = write(f, "name,joined", "Now," + TODAY, "Not Yet," + FUTURE,
                      "Old Hand,2001-02-03", "Founder,1999-02-03")
-        check('line 3: the date in "joined"' in f.hq.ctl("import", path)[2], "the preview")
+        check(re.search('line 3: ".*": the join date', f.hq.ctl("import", path)[2]), "the preview")
         warnings = f.hq.json("import", path)["warnings"]
         check([(x["code"], x["line"]) for x in warnings] == [("joins-later", 3)], warnings)
         with page_of(f.hq) as page, open(path, "rb") as file:

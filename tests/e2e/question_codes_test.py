@@ -73,7 +73,7 @@ LISTS = {
     "formula-unsaved": [book(row(NEW[3], address(NEW[3]), "<c><f>C2</f></c>"))],
     "unknown-value": [listed("Status", "active", "zork", "zork")],
     "which-members": [listed("Group", "Members", "Friends")],
-    "unknown-class": [listed("member_class", "zork")],
+    "unknown-class": [listed("Grade", "zork"), "--answer=member_class = Grade"],
     "empty-cells": [listed("Newsletter", "yes", "")],
     "columns-disagree": [listed("Status,Date left", "active,", "active,2020-01-31")],
     "on-hold": [listed("On Hold", "no", "yes")],
@@ -100,7 +100,8 @@ LISTS = {
         "@", "2@")],
     "second-copy": [listed("Member number", *range(201, 207), names=KNOWN).replace("@", "2@")],
 }
-ELSEWHERE = {"unreadable-map", "same-value"}  # see questions_test.py and source_broken_test.py
+# See questions_test.py, source_broken_test.py and import_classes_test.py.
+ELSEWHERE = {"unreadable-map", "same-value", "which-class"}
 
 
 def save(federation, code):

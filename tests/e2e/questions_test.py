@@ -93,7 +93,7 @@ def test_a_script_pastes_an_option():
     check(code == OK and member("Ann script")["status"] == "pending", err)
     code, _, err = ctl("import", path, "--answer", "phone = Handy")
     check(code == OK and "pending = it's" in err and "left = " not in err, err)
-    check('"phone = Handy" has no effect' in err, err)
+    check('column "Handy" has no effect' in err, err)
     check(ctl("import", path, "--answer", "no = a\nname = b")[0] == USAGE, "two lines")
 
 
@@ -294,7 +294,8 @@ def test_a_name_is_not_remembered():
     applies(path(10), "individual")
     code, _, err = ctl("import", path(20))
     check(code == OK and member("Quennevat") and "individual = " in err, err)
-    check("Quennevat" not in err, "erasing the member would leave the name in the map")
+    remembered = err.split("individual = ")[1].split("To change one")[0]
+    check("Quennevat" not in remembered, "erasing the member would leave the name in the map")
 
 
 def test_answers_that_the_daemon_refuses_are_printed():

@@ -159,14 +159,19 @@ def check_classes(node, browser):
 
     node.ctl("classes", "set", "student=no-vote", "senior=vote")
     browser.drop("kinds.csv", b"Name,Category\nAl Oak,Pupils\nBo Oak,Adults\nCy Oak,Friends\n")
-    browser.choose("select[aria-label='Class of Pupils']", "student")
+    browser.choose(".category select", "student")
     browser.fits("import-classes")
     browser.press("The ticked values are members")
-    browser.sees(".answers", "Student")
+    browser.sees(".answers", "student")
+    check("=" not in browser.sees(".columns").text, "an effect is shown in words")
     browser.fits("import-classes-preview")
     browser.press("Import 3 members")
     browser.sees(".receipt h2", "kinds.csv was imported")
     check(classes() == ["student", None, None], classes())
+
+    browser.drop("list.csv", LIST.encode("cp1252"))
+    browser.sees(".answers", "Dates → \u2068Day first")
+    browser.press("Cancel")
 
     browser.drop("teams.csv", b"Name,Team\nDi Oak,Veterans\n")
     browser.sees(".question", "Which column has the class?")

@@ -17,15 +17,13 @@
 
 static const struct table_column columns[] = {
     { N_("DIFFERENCE"), "difference", NULL, 0, 0 },
-    { N_("LINE"), "line", NULL, COLUMN_RIGHT | COLUMN_VERBOSE, 2 },
+    { N_("ROW"), "line", NULL, COLUMN_RIGHT, 2 },
     { N_("ID"), "id", NULL, COLUMN_VERBOSE, 3 },
     { N_("NAME"), "name", NULL, COLUMN_SHRINKS, 0 },
     { N_("FIELD"), "field", NULL, 0, 0 },
     { N_("IN THE FILE"), "file", NULL, COLUMN_SHRINKS, 0 },
     { N_("HERE"), "here", NULL, COLUMN_SHRINKS, 0 },
     { N_("WHY"), "reason", NULL, COLUMN_SHRINKS, 1 },
-    { N_("ROW"), "row", NULL, COLUMN_RIGHT,
-      2 }, /* last, since programs read the CSV by position */
 };
 #define COLUMN_COUNT (sizeof columns / sizeof columns[0])
 
@@ -74,6 +72,8 @@ static void print_difference(void *context, struct import *import,
     }
     if (difference->line != 0)
         (void)row_place_add(import, difference->line, object);
+    if (difference->line != 0 && form == OUTPUT_TEXT) /* the table is for people */
+        (void)json_object_set(object, "line", json_object_get(object, "row"));
     print->total++;
     if (form == OUTPUT_JSON) {
         (void)putchar(print->total == 1 ? '[' : ',');

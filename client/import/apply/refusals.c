@@ -13,24 +13,33 @@
 /* The daemon writes for the terminal, and only in English. */
 static const struct {
     const char *cause;
+    const char *field; /* NULL: any */
     const char *reason;
     const char *advice;
 } reasons[] = {
-    { "chapter-full", N_("this chapter has reached the size limit that HQ set"),
+    { "chapter-full", NULL, N_("this chapter has reached the size limit that HQ set"),
       N_("Ask HQ to raise it") },
-    { "erased", N_("the row has the ID of an erased member"), BY_HAND },
-    { "matches-erased", N_("the row matches a person who was erased"), BY_HAND },
-    { "moved-away", N_("this member was transferred to another chapter"), BY_HAND },
+    { "erased", NULL, N_("the ID belonged to an erased member"), BY_HAND },
+    { "matches-erased", "email", N_("the e-mail address matches a person who was erased"),
+      BY_HAND },
+    { "matches-erased", "external_id", N_("the member number matches a person who was erased"),
+      BY_HAND },
+    { "matches-erased", "name", N_("the name matches a person who was erased"), BY_HAND },
+    { "matches-erased", NULL, N_("the row matches a person who was erased"), BY_HAND },
+    { "moved-away", NULL, N_("this member was transferred to another chapter"), BY_HAND },
 };
 
 static void explain(struct slice failed, struct refused_row *row)
 {
+    struct slice field = SLICE_NONE;
     struct slice text = SLICE_NONE;
 
+    (void)mp_map_get_text(failed, "field", &field);
     if (mp_map_get_text(failed, "cause", &text))
         (void)slice_copy_text(text, row->cause, sizeof row->cause);
     for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++)
-        if (strcmp(reasons[i].cause, row->cause) == 0) {
+        if (strcmp(reasons[i].cause, row->cause) == 0 &&
+            (reasons[i].field == NULL || slice_is_text(field, reasons[i].field))) {
             (void)snprintf(row->reason, sizeof row->reason, "%s. %s", _(reasons[i].reason),
                            _(reasons[i].advice));
             return;

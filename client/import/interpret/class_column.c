@@ -111,7 +111,8 @@ static bool is_candidate(const struct reading *reading, size_t at)
 
     return (column->holds == HOLDS_CATEGORY ||
             (column->holds == HOLDS_OWN && !column->reasons && column->spare == HOLDS_OWN &&
-             profile_mostly(&column->profile, SHAPE_WORDS) && !profile_mostly(&column->profile, SHAPE_ANSWER))) &&
+             profile_mostly(&column->profile, SHAPE_WORDS) &&
+             !profile_mostly(&column->profile, SHAPE_ANSWER))) &&
            reading->values[at].count > 0 && !reading->values[at].incomplete;
 }
 

@@ -22,7 +22,8 @@ void note_columns(struct import *import)
                         "column %s is ignored because chapterd sets this field automatically",
                         column->name);
         if (column->role != COLUMN_FIELD || column->rule != NULL ||
-            strcmp(column->name, "mail") == 0 || values_source(import->row_values, i) == COLUMN_NONE)
+            strcmp(column->name, "mail") == 0 ||
+            values_source(import->row_values, i) == COLUMN_NONE)
             continue;
         meant = words_nearest(column->folded, columns_canonical, columns_canonical_count);
         if (meant == NULL)

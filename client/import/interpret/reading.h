@@ -21,8 +21,7 @@ struct reading {
     struct questions *questions;
     const char *path;              /* may be NULL */
     const struct classes *classes; /* that HQ has declared; may be NULL */
-    size_t
-        class_at; /* the file's column with the classes, or COLUMN_NONE; known like `exported` */
+    size_t class_at;               /* the column with the classes, or COLUMN_NONE */
     int32_t today;
     bool scheduled; /* a program sends the list, so nobody is there to answer */
     bool exported;  /* chapterctl exported the file; known once all rows were seen */

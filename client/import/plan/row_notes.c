@@ -61,51 +61,55 @@ void row_notes_tell(const struct row_notes *notes, struct import *import)
     if (count[ROW_GUESSED] > 0)
         notices_add(&import->notices, 0, NULL, "matched-by-name",
                     ngettext("%" PRIu64 " row has no known e-mail address and was matched to a "
-                             "member by name and other details, in row %s",
+                             "member by name and other details. See row %s",
                              "%" PRIu64
                              " rows have no known e-mail address and were matched to members "
-                             "by name and other details, first in row %s",
+                             "by name and other details. The first is row %s",
                              count[ROW_GUESSED]),
                     count[ROW_GUESSED], notes->first[ROW_GUESSED]);
     if (count[ROW_LAPSED] > 0)
         notices_add(
             &import->notices, 0, NULL, "still-lapsed",
-            ngettext("%" PRIu64 " row matches a lapsed member, who stays lapsed, in row %s. To "
-                     "record a renewal, add an end date or a status to the list",
-                     "%" PRIu64 " rows match lapsed members, who stay lapsed, first in row %s. "
-                     "To record renewals, add an end date or a status to the list",
-                     count[ROW_LAPSED]),
+            ngettext(
+                "%" PRIu64 " row matches a lapsed member, who stays lapsed. See row %s. To "
+                "record a renewal, add an end date or a status to the list",
+                "%" PRIu64 " rows match lapsed members, who stay lapsed. The first is row %s. "
+                "To record renewals, add an end date or a status to the list",
+                count[ROW_LAPSED]),
             count[ROW_LAPSED], notes->first[ROW_LAPSED]);
     if (count[ROW_NAMESAKE] > 0)
         notices_add(
             &import->notices, 0, NULL, "namesakes",
             ngettext(
                 "%" PRIu64 " new member has the same name as an existing member, but there are "
-                "too few details to compare them, in row %s. A column with the phone number, "
+                "too few details to compare them. See row %s. A column with the phone number, "
                 "the join date or the city can show whether they are the same person",
                 "%" PRIu64 " new members have the same names as existing members, but there "
-                "are too few details to compare them, first in row %s. A column with the phone "
+                "are too few details to compare them. The first is row %s. A column with the "
+                "phone "
                 "number, the join date or the city can show whether they are the same people",
                 count[ROW_NAMESAKE]),
             count[ROW_NAMESAKE], notes->first[ROW_NAMESAKE]);
     if (count[ROW_PENDING] > 0)
-        notices_add(&import->notices, 0, NULL, "still-pending",
-                    ngettext("%" PRIu64 " row matches an applicant, who stays pending, in row "
-                             "%s. To accept applicants, add a status to the list",
-                             "%" PRIu64
-                             " rows match applicants, who stay pending, first in row %s. To "
-                             "accept applicants, add a status to the list",
-                             count[ROW_PENDING]),
-                    count[ROW_PENDING], notes->first[ROW_PENDING]);
+        notices_add(
+            &import->notices, 0, NULL, "still-pending",
+            ngettext("%" PRIu64 " row matches an applicant, who stays pending, in row "
+                     "%s. To accept applicants, add a status to the list",
+                     "%" PRIu64
+                     " rows match applicants, who stay pending. The first is row %s. To "
+                     "accept applicants, add a status to the list",
+                     count[ROW_PENDING]),
+            count[ROW_PENDING], notes->first[ROW_PENDING]);
     if (count[ROW_UNSUBSCRIBED] > 0)
         notices_add(
             &import->notices, 0, NULL, "still-unsubscribed",
-            ngettext("%" PRIu64
-                     " row accepts mail, but the member stays unsubscribed, in row %s. If they "
-                     "have subscribed again, edit the member to accept mailings",
-                     "%" PRIu64
-                     " rows accept mail, but the members stay unsubscribed, first in row %s. "
-                     "If they have subscribed again, edit the member to accept mailings",
-                     count[ROW_UNSUBSCRIBED]),
+            ngettext(
+                "%" PRIu64
+                " row accepts mail, but the member stays unsubscribed. See row %s. If they "
+                "have subscribed again, edit the member to accept mailings",
+                "%" PRIu64
+                " rows accept mail, but the members stay unsubscribed. The first is row %s. "
+                "If they have subscribed again, edit the member to accept mailings",
+                count[ROW_UNSUBSCRIBED]),
             count[ROW_UNSUBSCRIBED], notes->first[ROW_UNSUBSCRIBED]);
 }

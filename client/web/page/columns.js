@@ -2,7 +2,7 @@
 /* columns.js - Show how a file's columns, countries, dates and characters are read, and let the
  * user correct that. */
 import { el, fill } from "./dom.js";
-import { fieldName, fieldValue } from "./fields.js";
+import { fieldName, fieldValue, statuses } from "./fields.js";
 import { _, countries, country, n_, number } from "./language.js";
 import { table } from "./table.js";
 
@@ -51,7 +51,11 @@ function storedText({ field }, stored) {
     if (stored === "") {
         return _("no effect");
     }
-    return stored === "mail=no" ? _("Unsubscribed") : fieldValue(field, stored);
+    /* The importer lists a value's effects as "status=left, mail=no". */
+    const effects = stored.replace("mail=no", _("Unsubscribed")).replace(
+        field === "status" ? /^(\w+)/ : /\bstatus=(\w+)/, (all, word) => Object.hasOwn(statuses, word) ? statuses[word] : all);
+
+    return effects === stored ? fieldValue(field, stored) : effects;
 }
 
 function drawExamples(column) {

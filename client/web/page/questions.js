@@ -12,7 +12,7 @@ const BUTTONS_MAX = 4; /* more choices become a list */
 const NO_CLASS = "none";
 
 const capitalized = (text) => text.replace(/^\p{Ll}/u, (letter) => letter.toUpperCase());
-const className = (name) => name === NO_CLASS ? _("No class") : capitalized(name);
+const className = (name) => name === NO_CLASS ? _("No class") : name;
 
 function drawClass({ names }, value) {
     const drawOption = (name) => el("option", { value: name, selected: name === value.class }, className(name));
@@ -79,17 +79,33 @@ export function drawQuestions(list, picture) {
     return (picture.questions ?? []).map((question, at) => drawQuestion(list, question, at));
 }
 
-/* Put a line of the map into words, where its meaning is known. */
-function describe(list, line) {
-    const [, left, text] = line.match(/^((?:class )?\S+) = (.*)$/s) ?? [];
+const valueMeanings = { yes: _("Yes"), no: _("No"), no_mail: _("Unsubscribed"), empty: _("no effect"),
+                        member_class: _("Class") };
+const settings = { dates: _("Dates"), calendar: _("Calendar"), names: _("Names with a comma"), sheet: _("Sheet"),
+                   encoding: _("Character encoding"), header_row: _("Row with the headings"),
+                   hidden_rows: _("Hidden rows"), hidden_columns: _("Hidden columns"),
+                   struck_rows: _("Struck-out rows") };
+const settingValues = new Map(Object.entries({
+    dmy: _("Day first: 25/12/2020"), mdy: _("Month first: 12/25/2020"), ymd: _("Year first: 2020/12/25"),
+    last_first: _("The last name comes first"), as_written: _("Keep as written"), none: _("None"),
+    skip: _("Do not import"), import: _("Import"), left: statuses.left }));
 
-    if (left === "member_class") {
-        return text === NO_CLASS ? _("No column has the class") : `\u2068${text}\u2069 → ${_("Class")}`;
+/* Put a line of the map into words.  A remembered line has no label from this visit. */
+function describe(list, line) {
+    const [, left = "", text] = line.match(/^((?:class )?\S+?) ?= ?(.*)$/s) ?? [];
+
+    if (left === "member_class" && text === NO_CLASS) {
+        return _("No column has the class");
     }
-    const meaning = left?.startsWith("class ") ? className(left.slice("class ".length))
+    const meaning = left.startsWith("class ") ? className(left.slice("class ".length))
         : meanings.get(left) ?? statuses[left] ?? kinds[left] ?? (/^[A-Z]{2}$/.test(left) && country(left));
 
-    return meaning ? `\u2068${text}\u2069 → ${meaning}` : list.draft.labels.get(line) ?? line;
+    if (meaning || (left in valueMeanings && !list.draft.labels.has(line))) {
+        return `\u2068${text}\u2069 → ${meaning || valueMeanings[left]}`;
+    }
+    return list.draft.labels.get(line) ?? (left in settings
+        ? `${settings[left]} → \u2068${settingValues.get(text) ?? capitalized(text)}\u2069`
+        : _("Import the file despite a warning"));
 }
 
 /* List the map in use, including remembered lines.  Removing a line asks its question again. */
