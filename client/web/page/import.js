@@ -100,6 +100,7 @@ class Preview {
 
     draw(picture) {
         const hasWork = picture.added + picture.changed + picture.doubtful > 0;
+        const waits = picture.rejected > 0 && picture.questions?.length > 0;
         const problems = el("div", {});
         const onclick = (event) => busy(event.currentTarget, () => this.apply(picture))
             .catch((error) => replace(problems, trouble(error)));
@@ -110,7 +111,8 @@ class Preview {
                    el("span", {}, importLabel(picture)))),
             problems,
             el("div", { class: "apart" }, drawSums(picture), el("p", { class: "detail" },
-                hasWork ? _("Nothing has been saved yet.") : _("There is nothing to import from this file."))),
+                hasWork ? _("Nothing has been saved yet.")
+                : waits ? _("Nothing is imported until you answer.") : _("There is nothing to import from this file."))),
             drawQuestions(this, picture), drawWarnings(this, picture),
             drawRejected(picture, this.drawSaveRejects()),
             drawChanged(picture), drawAdded(picture), drawDoubtful(picture), drawTotals(picture.preview.totals),
