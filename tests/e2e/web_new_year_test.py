@@ -100,7 +100,7 @@ def import_france(browser: Browser) -> None:
     for category, name in ("Pupil", "student"), ("Retired", "senior"):
         browser.choose(".category select[aria-label*='%s']" % category, name)
     browser.press("The ticked values are members")
-    browser.sees(".answers", "Senior")
+    browser.sees(".answers", "senior")
     finish_import(browser, 30)
 
 
@@ -108,6 +108,7 @@ def import_luxembourg(browser: Browser) -> None:
     """All categories are members, so the page asks for the column and then for each word."""
     drop_list(browser, LUXEMBOURG)
     browser.press("Category, such as")
+    browser.sees(".detail", "Nothing is imported until you answer")
     for category, answer in ("Regular", "No class"), ("Campus", "Student"):
         browser.sees(".question", category)
         browser.press(answer, ".question button:enabled")
@@ -165,9 +166,9 @@ def renew_late(browser: Browser, node: Node, status: str) -> None:
 def read_the_statement(browser: Browser, code: str, full: int, students: int) -> None:
     browser.press("Dues", "#menu a")
     browser.press("View statement", ".dues.final a")
-    text = browser.sees(".statement", "Final").get_property("innerText")
+    text = browser.sees(".statement", "Final").get_property("innerText").replace("\u2069", "")
     for wanted in ("Individuals\t%d\t×\xa0€20.00\t%s" % (full, euros(full * FULL)),
-                   "student\u2069\t%d\t×\xa0€5.00\t%s" % (students, euros(students * STUDENT)),
+                   "student\t%d\t×\xa0€5.00\t%s" % (students, euros(students * STUDENT)),
                    "Reference\nDUES-20320104-" + code, "Due date\nFebruary 15, 2032", PAYMENT):
         check(wanted in text, "%r is not in %r" % (wanted, text))
     browser.sees(".statement .owed", euros(CHAPTER + full * FULL + students * STUDENT))
