@@ -7,6 +7,7 @@
 #include "daemon/days/by_class.h"
 #include "daemon/days/compare.h"
 #include "daemon/days/ledger.h"
+#include "daemon/days/rolls.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
@@ -92,6 +93,22 @@ static enum status find_slot(struct node *node, int32_t date, const char *code,
     return ledger_get(node, date, code, *slot, &kept);
 }
 
+/* Finish this node's count, whether it has just signed the tally or fetched it back after a
+ * restore.  Only now is it certain to know who may vote (R23.19): it may have been offline from
+ * before HQ declared that until after the count. */
+static enum status finish_own(struct node *node, int32_t date)
+{
+    struct ledger_entry own;
+    struct ledger_day held;
+    enum status status;
+
+    if ((status = ledger_get(node, date, node->self->code, LEDGER_FIRST, &own)) != OK ||
+        (status = ledger_get_day(node, date, &held)) != OK ||
+        (status = rolls_leave_voters(node, &own.record, &held.day.result.terms)) != OK)
+        return status;
+    return day_start_pass(node, date);
+}
+
 static enum status collect_tally(struct node *node, const char *origin, const char *code,
                                  int32_t date, uint64_t *work)
 {
@@ -115,10 +132,8 @@ static enum status collect_tally(struct node *node, const char *origin, const ch
         log_event(LOG_WARNING, "event=%s feed=%s date=%s remedy=\"chapterctl days show %s\"",
                   slot == LEDGER_SECOND ? "second_tally" : "tally_differs", code, text, text);
     }
-    /* A restored node may have fetched its own tally back. */
-    return slot == LEDGER_FIRST && strcmp(code, node->self->code) == 0
-               ? day_start_pass(node, date)
-               : OK;
+    return slot == LEDGER_FIRST && strcmp(code, node->self->code) == 0 ? finish_own(node, date)
+                                                                       : OK;
 }
 
 /* R23.14: make HQ's own count of a chapter, starting in the turn that opens the count date.  An

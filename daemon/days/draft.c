@@ -222,21 +222,6 @@ static enum status add_codes(struct node *node, struct tally_record *record)
     return OK;
 }
 
-/* R23.19.  Only now is it certain that this node knows who may vote: it may have been offline
- * from before HQ declared that until after the count. */
-static enum status leave_voters(struct node *node, const struct tally_record *record)
-{
-    struct ledger_day held;
-    enum status status;
-
-    if (!record->tally.has_roll)
-        return OK;
-    if ((status = ledger_get_day(node, record->tally.date, &held)) != OK)
-        return status;
-    return turn_write(node) == NULL ? node->turn->error
-                                    : rolls_leave_voters(node, record, &held.day.result.terms);
-}
-
 enum status draft_sign(struct node *node, int32_t date)
 {
     const char *code = node->self->code;
@@ -266,7 +251,6 @@ enum status draft_sign(struct node *node, int32_t date)
     tally_record_write(&writer, &record, &node->self->identity.sign);
     if ((status = writer.status) != OK ||
         (status = publish_make_room(node, 1, writer.size)) != OK ||
-        (status = leave_voters(node, &record)) != OK ||
         (status = publish_put(node, RECORD_TALLY, code, date, mp_writer_bytes(&writer))) !=
             OK ||
         (status = batch_seal(node)) != OK)

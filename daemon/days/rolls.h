@@ -35,7 +35,8 @@ struct roll_block {
 /* Create a random token for each active member just counted, and put the roll's root in the
  * tally. */
 enum status rolls_freeze(struct node *node, struct tally_record *record) MUST_CHECK;
-/* Drop the tokens of the members who may not vote.  The root stays the same. */
+/* Drop the tokens of the members who may not vote.  The root stays the same.  The turn
+ * must already be writing. */
 enum status rolls_leave_voters(struct node *node, const struct tally_record *record,
                                const struct day_terms *terms) MUST_CHECK;
 enum member_kind roll_place_kind(const struct roll_place *place);

@@ -6,7 +6,7 @@ import os
 from dated import Dated
 from days_test import bytes_of, column, equal, fill, refused
 from dues_test import has, invalid
-from federation import HEARD, Failed, check, main, wait_until
+from federation import HEARD, MENDED, Failed, check, main, wait_until
 
 DAY, LATER = "2031-06-28", "2031-07-15"
 EXPIRED = "2031-06-27"
@@ -107,6 +107,8 @@ def test_paid_up_members_at_a_chapter_that_was_offline():
         hq.stop()
         f.pass_to(DAY + " 03:00")
         fr.start().ctl("members", "edit", late[0], "expires=2032-06-27")
+        backup = os.path.join(f.dir, "fr.backup")
+        fr.ctl("backup", backup)  # with a roll that is not signed yet
         hq.start()
         f.pass_to(DAY + " 03:01")
         wait_until(lambda: hq.ctl("days", "open", DAY, check=False)[0] == 0, HEARD, "the opening")
@@ -122,6 +124,13 @@ def test_paid_up_members_at_a_chapter_that_was_offline():
         quorum = fr.json("roll", "quorum", DAY, "100%")
         equal((quorum["voters"], quorum["lapses_waiting"]), (4, 0))
 
+        fr.stop()
+        os.rename(fr.dir, fr.dir + ".lost")
+        f.daemon("restore", backup, "--dir", fr.dir)
+        fr.start()
+        f.hurry_until(lambda: fr.ctl("roll", "export", DAY, check=False)[0] == 0, MENDED, "the roll")
+        equal(roll(fr), set(paid))
+
 
 def test_hq_uses_its_own_count_by_class():
     with Dated() as f:
@@ -132,21 +141,23 @@ def test_hq_uses_its_own_count_by_class():
         members = fill(fr, 3)
         f.agree()
         fr.stop()
-        f.join("lu", start=False)
-        day = hq.json("days", "declare", DAY, "--paid-up")
-        equal(day["without_classes"], [])  # lu is only invited
+        f.join("lu", start=False)  # HQ does not know its version
+        has(hq.ctl("days", "declare", DAY, "--paid-up")[1], "lu: not known to run chapterd 0.4.0")
+        day = hq.json("days", "show", DAY)
+        equal(day["without_classes"], ["lu"])
         equal(day["former_rates"][0]["rates"], day["rates"])
         hq.stop()
         fr.start().ctl("members", "edit", members[0], "member_class=student")
         fr.stop()
         hq.start()
         f.pass_to(DAY)
-        f.signed(DAY, missing=["fr"])
+        f.signed(DAY, missing=["fr", "lu"])
         fr.start()
-        equal(by_class({"classes": column(f.signed(DAY), "classes_at_hq")["fr"]}), {None: (3, 0)})
+        at_hq = column(f.signed(DAY, missing=["lu"]), "classes_at_hq")
+        equal(by_class({"classes": at_hq["fr"]}), {None: (3, 0)})
         equal(hq.ask("dues.estimate", date=DAY)["total"], 2000)
-        hq.ctl("days", "close", DAY, "--without", "fr")
-        f.agree()
+        hq.ctl("days", "close", DAY, "--without", "fr,lu")
+        f.agree(without=["lu"])
         equal(fr.json("dues", DAY, "fr")["total"], 3000)
 
 

@@ -196,6 +196,70 @@ def test_dues():
             equal(count_pages(browser), 1)
 
 
+def declare_with_classes(browser):
+    browser.press("Dues and elections")
+    browser.press("Declare a count date")
+    browser.choose("#field-date", VOTE)
+    browser.choose("#field-purpose", "election")
+    check(not browser.all("#field-individual"), "the form for an election shows rates")
+    browser.press("Only paid-up members", "dialog label")
+    browser.press("Also charge dues", "dialog label")
+    for name, text in (("currency", "EUR"), ("individual", "10"), ("rate-student", "4"),
+                       ("rate-chapter", "100"), ("payment", "<b>Bank</b>\nXX00 1234")):
+        browser.type("#field-" + name, text)
+    browser.fits("day-declare-classes")
+    finish_dialog(browser, "Declare")
+    browser.sees(".day-summary", "€4.00 per member of the class student, only for paid-up members")
+    browser.sees(".day-notes", "Classes without a vote: student")
+    browser.sees(".dues tfoot", "€134.00")
+
+
+def test_classes_and_payment():
+    with Dated() as f:
+        fr = f.join("fr")
+        f.hq.ctl("classes", "set", "student=no-vote")
+        f.agree()
+        fill(fr, 3)
+        student = fill(fr, 1, member_class="student")[0]
+        fill(fr, 6, expires="2031-06-27")
+        f.agree()
+        with browser_of(f.hq) as browser:
+            declare_with_classes(browser)
+            fr.stop()
+            f.hq.stop()
+            fr.start().ctl("members", "edit", student, "member_class=")
+            fr.stop()
+            f.hq.start()
+            f.pass_to(VOTE)
+            f.signed(VOTE, missing=["fr"])
+            fr.start()
+            f.signed(VOTE)
+            browser.open("day/%s?again" % VOTE)
+            browser.sees(".day-notes", "paid-up members: No class 4. From the changes")
+            browser.press("Close this count date")
+            browser.press("Use the count of headquarters", "dialog label")
+            browser.fits("day-close-classes")
+            finish_dialog(browser, "Close permanently")
+            browser.sees(".dues tfoot", "€134.00")
+            browser.sees(".by-class tr", "No class\t9\t6")
+            browser.press("Payment details")
+            browser.choose("#field-due", "2031-09-30")
+            finish_dialog(browser, "Save")
+            browser.fits("day-classes")
+            browser.press("All statements")
+            browser.sees(".statement .facts", "September 30, 2031")
+            browser.sees(".statement .payment", "<b>Bank</b>\nXX00 1234")
+            browser.sees(".statement .payment", "DUES-20310628-FR")
+            browser.sees(".statement .day-notes", "They are not billed")
+            browser.fits("statement-classes")
+            f.agree()
+            browser.open("day/%s/certificate" % VOTE)
+            browser.press("Include the classes and the dues")
+            browser.sees(".certificate tr", "€134.00")
+            browser.sees(".day-notes", "may identify that person")
+            browser.fits("certificate-classes")
+
+
 def look_up(browser, name, verdict):
     browser.type("#field-voter", name)
     browser.press(name, ".matches button")
@@ -319,4 +383,4 @@ def test_officers():
 
 
 if __name__ == "__main__":
-    run(test_dues, test_election, test_officers)
+    run(test_dues, test_classes_and_payment, test_election, test_officers)

@@ -121,7 +121,11 @@ static enum exit_code print_details(const struct options *options, const json_t 
     if (json_text(summary, "currency")[0] != '\0')
         print_line("%s", day_rates_text(summary, rates));
     day_note_no_vote(options, summary);
-    return day_print_classes(options, summary);
+    const enum exit_code code = day_print_classes(options, summary);
+
+    if (options->verbose && json_object_get(summary, "classes") != NULL)
+        fputc('\n', stdout);
+    return code;
 }
 
 /* Give each row the text "dues".  Returns false if the certificate has no dues. */
