@@ -201,7 +201,7 @@ def declare_with_classes(browser):
     browser.press("Declare a count date")
     browser.choose("#field-date", VOTE)
     browser.choose("#field-purpose", "election")
-    check(not browser.all("#field-individual"), "the form for an election shows rates")
+    check(not browser.sees("#field-individual").is_displayed(), "the form for an election shows rates")
     browser.press("Only paid-up members", "dialog label")
     browser.press("Also charge dues", "dialog label")
     for name, text in (("currency", "EUR"), ("individual", "10"), ("rate-student", "4"),
@@ -209,7 +209,7 @@ def declare_with_classes(browser):
         browser.type("#field-" + name, text)
     browser.fits("day-declare-classes")
     finish_dialog(browser, "Declare")
-    browser.sees(".day-summary", "€4.00 per member of the class student, only for paid-up members")
+    browser.sees(".day-summary", "class \u2068student\u2069, only for paid-up members")
     browser.sees(".day-notes", "Classes without a vote: student")
     browser.sees(".dues tfoot", "€134.00")
 

@@ -62,11 +62,12 @@ export const drawPayment = ({ due, payment }) => [
        el("p", { class: "hint", id: "field-payment-hint" },
           _("Shown on the statements of this and later count dates, for example a bank account.")))];
 
-/* Return the payment details that differ from the date's. */
+/* Return the payment details that differ from the date's.  For a new date, the instructions were only proposed. */
 export function readPayment(day, { due, payment = "" }) {
     const text = payment.replaceAll("\r\n", "\n");
+    const changed = text !== (day.payment ?? "") || (day.date === undefined && text !== "");
 
-    return { ...due !== undefined && due !== day.due && { due }, ...text !== (day.payment ?? "") && { payment: text } };
+    return { ...due !== undefined && due !== day.due && { due }, ...changed && { payment: text } };
 }
 
 /* Resolve to {drawn, read(values)}.  purpose is the field for the purpose.  The rates are shown only if the
