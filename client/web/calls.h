@@ -30,7 +30,7 @@
     X("days.show", "date", false)                                                              \
     X("days.withdraw", "date", true)                                                           \
     X("dues", "date chapter", false)                                                           \
-    X("dues.estimate", "date chapter", false)                                                  \
+    X("dues.estimate", "date chapter without", false)                                          \
     X("explain", "chapter", false)                                                             \
     X("funding", "by", false)                                                                  \
     X("funding.add", "fields", true)                                                           \

@@ -34,8 +34,8 @@
     X("days.certificate", control_days_certificate, TAKES(date) | TAKES(detailed),             \
       TAKES(date), SHOWS)                                                                      \
     X("dues", control_dues, TAKES(chapter) | TAKES(date), TAKES(date), READS)                  \
-    X("dues.estimate", control_dues_estimate, TAKES(chapter) | TAKES(date), TAKES(date),       \
-      READS)                                                                                   \
+    X("dues.estimate", control_dues_estimate, TAKES(chapter) | TAKES(date) | TAKES(without),   \
+      TAKES(date), READS)                                                                      \
     X("roll.list", control_roll_list, TAKES(cursor) | TAKES(date), TAKES(date), READS)         \
     X("roll.prove", control_roll_prove, TAKES(date) | TAKES(id), TAKES(date) | TAKES(id),      \
       READS)                                                                                   \

@@ -156,6 +156,7 @@ def test_hq_uses_its_own_count_by_class():
         at_hq = column(f.signed(DAY, missing=["lu"]), "classes_at_hq")
         equal(by_class({"classes": at_hq["fr"]}), {None: (3, 0)})
         equal(hq.ask("dues.estimate", date=DAY)["total"], 2000)
+        equal(hq.ask("dues.estimate", date=DAY, without=["fr"])["total"], 3000)
         hq.ctl("days", "close", DAY, "--without", "fr,lu")
         f.agree(without=["lu"])
         equal(fr.json("dues", DAY, "fr")["total"], 3000)

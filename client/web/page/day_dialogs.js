@@ -3,13 +3,14 @@
 import { drawProblems, problemsOf } from "./alarms.js";
 import { notesOfDifferences } from "./day_classes.js";
 import { drawPayment, drawTerms, readPayment } from "./day_form.js";
-import { drawNotes, noteChapters, notesOfExpired, notesOfSigning, noteWithoutClasses } from "./day_notes.js";
+import { drawNotes, note, noteChapters, notesOfExpired, notesOfSigning, noteWithoutClasses } from "./day_notes.js";
 import { describeRates, isMonthly, purposeOf, purposes, types } from "./day_terms.js";
 import { openDialog } from "./dialog.js";
-import { el, fill, fillText } from "./dom.js";
+import { el, fill, fillText, replace } from "./dom.js";
 import { askDues } from "./dues.js";
 import { field, FieldError } from "./forms.js";
 import { _, date, number } from "./language.js";
+import { trouble } from "./message.js";
 import { ask } from "./server.js";
 
 const termsOf = (day) => JSON.stringify([day.for, day.currency, day.rates, day.paid_up]);
@@ -95,38 +96,50 @@ export function withdrawDay(day) {
     });
 }
 
+/* Draw the totals that closing gives if headquarters uses its own count for the chapters in `replaced`. */
+async function drawTotals(day, replaced) {
+    const dues = day.currency && await askDues(day, undefined, replaced.map((row) => row.chapter));
+    const members = [...day.chapters.filter((row) => row.counted_by && !replaced.includes(row)),
+                     ...replaced.flatMap((row) => row.classes_at_hq)].reduce((sum, row) => sum + row.memberships, 0);
+
+    return [el("strong", {}, fill(_("Members: {count}"), { count: number(members) })), el("br", {}),
+            dues && [el("strong", {}, fill(_("Total dues: {amount}"), { amount: dues.money.format(dues.total) })),
+                     el("br", {})],
+            await describeRates(day)];
+}
+
 export async function closeDay(when, nameOf) {
     const day = await ask("days.show", { date: when });
-    const dues = day.currency && await askDues(day);
-    const stateOf = (one) => JSON.stringify([termsOf(one), one.missing, one.classes,
-                                             types.map(({ key }) => one[key])]);
-    const differing = day.chapters.filter((row) => row.classes_at_hq).map((row) => row.chapter);
-    const run = async (values) => {
+    const stateOf = (one) =>
+        JSON.stringify([termsOf(one), one.missing, one.classes, types.map(({ key }) => one[key])]);
+    const totals = el("p", { role: "status" }, await drawTotals(day, []));
+    const differing = day.chapters.filter((row) => row.classes_at_hq);
+    const replaced = () => differing.filter((row, at) => boxes[at].checked);
+    let drawing = Promise.resolve();
+    const onchange = () => {
+        drawing = drawing.then(async () => replace(totals, await drawTotals(day, replaced()).catch(trouble)));
+    };
+    const boxes = differing.map(() => el("input", { type: "checkbox", onchange }));
+    const run = async () => {
         if (stateOf(await ask("days.show", { date: when })) !== stateOf(day)) {
             throw new Error(_("The rates or the figures have just changed, so the count date was not"
               + " closed. Cancel, and check them."));
         }
-        await ask("days.close", { date: when,
-                                  without: [...day.missing, ...differing.filter((code) => values[`own-${code}`])] });
+        await ask("days.close", { date: when, without: [...day.missing, ...replaced().map((row) => row.chapter)] });
     };
 
     return openDialog({
         title: fillText(_("Close the count date {date}?"), { date: date(when) }), confirm: _("Close permanently"),
         run,
         content: [
-            el("p", {}, _("Closing makes these figures and rates final. It cannot be undone.")),
-            el("p", {}, el("strong", {}, fill(_("Members: {count}"), { count: number(day.memberships) })),
-               el("br", {}),
-               dues && [el("strong", {}, fill(_("Total dues: {amount}"), { amount: dues.money.format(dues.total) })),
-                        el("br", {})],
-               await describeRates(day)),
+            el("p", {}, _("Closing makes these figures and rates final. It cannot be undone.")), totals,
             drawNotes(noteChapters(_("{names}: no valid signed count. Headquarters will use its own count,"
               + " from the last changes that it received."), day.missing, nameOf),
                       notesOfExpired(day, day.chapters, nameOf), notesOfSigning(day, nameOf),
                       noteWithoutClasses(day.without_classes, nameOf), notesOfDifferences(day, nameOf)),
-            differing.map((code) => el("label", { class: "choice" }, el("input", { type: "checkbox", name: `own-${code}` }),
-                fill(_("Use the count of headquarters for {name}. This changes the total above, and the chapter"
-                  + " will have no voter roll."), { name: nameOf(code) }))),
+            differing.map(({ chapter }, at) => el("label", { class: "choice" }, boxes[at], note(day.for === "election"
+                ? _("Use the count of headquarters for {name}. The chapter will then have no voter roll.")
+                : _("Use the count of headquarters for {name}."), { name: nameOf(chapter) }))),
             drawProblems(problemsOf(day.alarms ?? []))],
     });
 }

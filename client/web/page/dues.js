@@ -9,8 +9,8 @@ import { ask } from "./server.js";
 import { figureColumn, table } from "./table.js";
 
 /* Get the dues of all chapters, or of one.  Until the date is closed, they are an estimate. */
-export async function askDues(day, chapter) {
-    const dues = await ask(day.closed ? "dues" : "dues.estimate", { date: day.date, chapter });
+export async function askDues(day, chapter, without) {
+    const dues = await ask(day.closed ? "dues" : "dues.estimate", { date: day.date, chapter, without });
 
     return { ...dues, money: await moneyOf(dues.currency),
              state: day.closed ? "final" : day.opened ? "provisional" : "estimate" };

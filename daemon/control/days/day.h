@@ -26,6 +26,9 @@ enum status day_lacks(struct request *request, enum status status, const char *c
 enum status day_show(struct request *request, struct mp_writer *writer) MUST_CHECK;
 /* Refuse the request unless this node is HQ and may write. */
 enum status day_may_act(struct request *request) MUST_CHECK;
+/* Set the index of each participant that the argument "without" names. */
+enum status day_read_without(struct request *request, const struct ledger_day *held,
+                             bool out[ORIGINS_MAX]) MUST_CHECK;
 /* Reply to a change that ended with `status`: show the count date, or explain a full feed. */
 enum status day_answer(struct request *request, enum status status,
                        struct mp_writer *writer) MUST_CHECK;

@@ -88,8 +88,8 @@ enum status control_days_open(struct request *request, struct mp_writer *writer)
 
 /* --- closing ------------------------------------------------------------------------------ */
 
-static enum status read_without(struct request *request, const struct ledger_day *held,
-                                bool out[ORIGINS_MAX])
+enum status day_read_without(struct request *request, const struct ledger_day *held,
+                             bool out[ORIGINS_MAX])
 {
     const struct argument *without = ARGUMENT(request, without);
     const struct day *day = &held->day;
@@ -242,7 +242,7 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
                KEY_SIZE) != 0)
         return request_refuse(request, REFUSAL("busy"), REFUSED, "try again in a second",
                               "HQ's signing key is being replaced");
-    if ((status = read_without(request, &held, without)) != OK ||
+    if ((status = day_read_without(request, &held, without)) != OK ||
         (status = check_without(request, &held.day, without)) != OK ||
         (status = check_dues(request, &held.day, without)) != OK)
         return status;

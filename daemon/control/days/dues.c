@@ -149,20 +149,22 @@ static void assume_chapters(const struct node *node, struct day *day)
                            node->feeds->list[order[i]]->replica.feed.origin);
 }
 
-/* Use the chapter's tally.  Until the date is closed, today's members stand in for a tally that
+/* Use the chapter's tally, or HQ's count if `by_hq` is set.  Until the date is closed, today's members stand in for a tally that
  * this node does not have, provided that it can see what the dues depend on. */
 static enum status get_figures(struct node *node, const struct ledger_day *held, size_t index,
-                               struct statement *out)
+                               bool by_hq, struct statement *out)
 {
     const struct day_terms *terms = &held->day.result.terms;
     const uint32_t feed = feeds_find(node, held->day.tallies[index].code);
-    enum ledger_slot slot = LEDGER_FIRST;
+    enum ledger_slot slot = LEDGER_HQ_DRAFT;
     struct ledger_entry entry;
-    const enum status status = held->opened || held->day.closed
-                                   ? ledger_get_counting(node, &held->day, index, &entry, &slot)
-                                   : NOT_FOUND;
+    enum status status = NOT_FOUND;
 
     *out = (struct statement){ .code = held->day.tallies[index].code, .counted_by = "today" };
+    if (by_hq && !held->day.closed)
+        status = ledger_get(node, terms->date, out->code, slot, &entry);
+    else if (held->opened || held->day.closed)
+        status = ledger_get_counting(node, &held->day, index, &entry, &slot);
     if (status == OK) {
         out->counted_by = ledger_is_hqs(slot) ? "hq" : "chapter";
         out->expired = day_expired(&entry.record);
@@ -219,13 +221,15 @@ static enum status answer(struct request *request, enum day_stage stage,
     const struct day *day = &held.day;
     const struct day_terms *terms = &day->result.terms;
     bool unknown[ORIGINS_MAX] = { false };
+    bool without[ORIGINS_MAX] = { false };
     struct statement statement;
     struct day_classes classes;
     struct payment payment;
     struct bill total = { .count = 0 };
     enum status status = day_of_request(request, stage, &held);
 
-    if (status != OK || (status = check_day(request, day, &classes)) != OK)
+    if (status != OK || (status = check_day(request, day, &classes)) != OK ||
+        (status = day_read_without(request, &held, without)) != OK)
         return status;
     if ((status = payment_get(request->node, terms->date, &payment)) != OK)
         return request_store_error(request, status);
@@ -235,7 +239,7 @@ static enum status answer(struct request *request, enum day_stage stage,
     for (size_t i = 0; i < day->result.count; i++) {
         if (!is_billed(request, day->tallies[i].code))
             continue;
-        if ((status = get_figures(request->node, &held, i, &statement)) != OK)
+        if ((status = get_figures(request->node, &held, i, without[i], &statement)) != OK)
             return day_lacks(request, status, day->tallies[i].code);
         if (!compute(terms, &statement))
             return request_refuse(request, REFUSAL("amount-too-large"), REFUSED,
