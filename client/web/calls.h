@@ -37,7 +37,7 @@
     X("health", "chapter", false)                                                              \
     X("import.check", "ops", true)                                                             \
     X("import.list", "", false)                                                                \
-    X("import.undo", "import cursor time", true)                                               \
+    X("import.undo", "import cursor time dry_run", true)                                       \
     X("invite", "chapter name country region type approve", true)                              \
     X("invite.approve", "invitation", true)                                                    \
     X("invite.list", "", false)                                                                \
@@ -56,7 +56,7 @@
     X("members.lapse", "confirm", true)                                                        \
     X("members.merge", "id member", true)                                                      \
     X("members.merge_preview", "id member", false)                                             \
-    X("members.remove", "ids confirm bulk", true)                                              \
+    X("members.remove", "ids confirm bulk dry_run", true)                                      \
     X("members.renew", "ids date years confirm amount paid bulk", true)                        \
     X("members.restore", "id", true)                                                           \
     X("members.similar", "id fields", false)                                                   \

@@ -59,8 +59,8 @@
       TAKES(ids) | TAKES(name), WRITES)                                                        \
     X("members.untag", control_members_untag, TAKES(bulk) | TAKES(ids) | TAKES(name),          \
       TAKES(ids) | TAKES(name), WRITES)                                                        \
-    X("members.remove", control_members_remove, TAKES(bulk) | TAKES(confirm) | TAKES(ids),     \
-      TAKES(ids), WRITES)                                                                      \
+    X("members.remove", control_members_remove,                                                \
+      TAKES(bulk) | TAKES(confirm) | TAKES(dry_run) | TAKES(ids), TAKES(ids), WRITES)          \
     X("members.merge", control_members_merge, TAKES(id) | TAKES(member),                       \
       TAKES(id) | TAKES(member), WRITES)                                                       \
     X("members.merge_preview", control_members_merge_preview, TAKES(id) | TAKES(member),       \
@@ -131,8 +131,8 @@
     X("import.limits", control_import_limits, 0, 0, READS)                                     \
     X("import.list", control_import_list, 0, 0, READS)                                         \
     X("import.lock", control_import_lock, 0, 0, READS)                                         \
-    X("import.undo", control_import_undo, TAKES(cursor) | TAKES(import) | TAKES(time),         \
-      TAKES(import), WRITES)                                                                   \
+    X("import.undo", control_import_undo,                                                      \
+      TAKES(cursor) | TAKES(dry_run) | TAKES(import) | TAKES(time), TAKES(import), WRITES)     \
     X("log", control_log,                                                                      \
       TAKES(after) | TAKES(chapter) | TAKES(member) | TAKES(since) | TAKES(limit) |            \
           TAKES(newest) | TAKES(wait_ms),                                                      \

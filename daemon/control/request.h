@@ -63,6 +63,7 @@ enum argument_form {
     X(days, FORM_UINT)                                                                         \
     X(date, FORM_DATE)                                                                         \
     X(deep, FORM_BOOL)                                                                         \
+    X(dry_run, FORM_BOOL)                                                                      \
     X(email, FORM_TEXT)                                                                        \
     X(ends, FORM_TEXT)                                                                         \
     X(every_s, FORM_UINT)                                                                      \

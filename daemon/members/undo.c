@@ -8,6 +8,7 @@
 #include "daemon/own/gate.h"
 #include "daemon/own/membership.h"
 #include "daemon/own/merges.h"
+#include "daemon/own/numbers.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/expiry.h"
 #include "daemon/turn/state.h"
@@ -31,6 +32,7 @@ void undo_done(struct undo *undo)
     undo->buffers = NULL;
     later_removals_done(&undo->later);
     returns_cache_done(&undo->cache);
+    reverted_done(&undo->reverted);
 }
 
 static struct slice copy(uint8_t buffer[HISTORY_ENTRY_SIZE_MAX], struct slice bytes)
@@ -116,23 +118,65 @@ static void tell_kept(struct node *node, struct undo *undo, const struct write_o
     undo->visit(undo->context, &left);
 }
 
-static enum status apply(struct node *node, struct undo *undo, struct write_op *op)
+/* Count the change in the scratch area, unless the gate has kept every field. */
+static enum status note_reverted(struct node *node, struct undo *undo,
+                                 const struct write_op *op)
 {
+    const struct write_scratch *scratch = &node->batch->scratch;
+    enum reverted_how how = op->remove ? REVERTED_REMOVED : REVERTED_ADDED;
+    struct slice values[TIERS_ALL];
+    uint8_t hash[VERSION_SHORT_HASH_SIZE];
+
+    for (int tier = 0; tier < TIERS_ALL; tier++)
+        values[tier] = op->remove && tier < TIERS_PUBLISHED
+                           ? slice_of_text("\xc0")
+                           : fields_value(scratch, (enum tier)tier);
+    if (!op->remove && fields_is_present(scratch)) {
+        how = REVERTED_CHANGED;
+        history_short_hash(values, hash);
+        if (history_has_hash(scratch->old, slice_of(hash, sizeof hash)))
+            return OK;
+    }
+    return reverted_note(&undo->reverted, op->id, how, op->trial ? values : NULL);
+}
+
+/* Check whether a dry run has taken the member number in `op` from the member who has it. */
+static bool is_number_freed(struct node *node, const struct undo *undo,
+                            const struct write_op *op)
+{
+    const struct slice number = mp_map_get(op->fields, "external_id");
+    struct slice values[TIERS_ALL];
+    uint8_t holder[ID_SIZE];
+
+    return number.size != 0 && numbers_find(node, op->fields, NULL, holder) == OK &&
+           reverted_version(&undo->reverted, holder, values) &&
+           !slice_equal(history_field(values, slice_of_text("external_id")), number);
+}
+
+static enum status apply(struct node *node, struct undo *undo, struct write_op op)
+{
+    struct slice assumed[TIERS_ALL];
     struct write_result result;
     enum status status;
 
-    op->cache = &undo->cache;
-    if ((status = imports_apply(node, &undo->by, op, undo->who, &result)) != OK)
+    op.cache = &undo->cache;
+    if (undo->trial != NULL) {
+        op.trial = true;
+        op.usage = undo->trial;
+        op.assumed = reverted_version(&undo->reverted, op.id, assumed) ? assumed : NULL;
+        op.shares_number = !op.remove && is_number_freed(node, undo, &op);
+    }
+    if ((status = imports_apply(node, &undo->by, &op, undo->who, &result)) != OK)
         return status;
     if (result.status != OK) {
-        tell_refusal(node, undo, op->id, &result);
+        tell_refusal(node, undo, op.id, &result);
         return OK;
     }
     if (result.warnings & 1u << WARNING_RENEWAL_KEPT)
-        tell_kept(node, undo, op, "status", "stays, because the member has renewed since");
+        tell_kept(node, undo, &op, "status", "stays, because the member has renewed since");
     if (result.warnings & 1u << WARNING_NUMBER_DROPPED)
-        tell_kept(node, undo, op, "external_id", "now belongs to another member");
-    return OK;
+        tell_kept(node, undo, &op, "external_id", "now belongs to another member");
+    return undo->undone.action == BULK_NONE ? note_reverted(node, undo, &op) : OK;
 }
 
 static struct write_op op_on(const uint8_t id[ID_SIZE])
@@ -159,7 +203,7 @@ static enum status remove_added(struct node *node, struct undo *undo,
         return OK;
     }
     op.remove = true;
-    return apply(node, undo, &op);
+    return apply(node, undo, op);
 }
 
 /* Check whether the absent member in the scratch area has been back since this removal.  That
@@ -199,7 +243,7 @@ static enum status put_removed(struct node *node, struct undo *undo,
     if ((status = history_fields(change->before, &writer)) != OK)
         return status;
     op.fields = mp_writer_bytes(&writer);
-    return apply(node, undo, &op);
+    return apply(node, undo, op);
 }
 
 /* What the undo does with a field. */
@@ -338,14 +382,17 @@ static enum status put_fields_back(struct node *node, struct undo *undo,
             mp_write_raw(&writer, fields[i].raw);
     }
     op.fields = mp_writer_bytes(&writer);
-    return apply(node, undo, &op);
+    return apply(node, undo, op);
 }
 
 static enum status put_back(struct node *node, struct undo *undo, const struct search *found)
 {
+    struct slice values[TIERS_ALL];
+    const bool is_assumed = reverted_version(&undo->reverted, found->mark.id, values);
     enum status status;
 
-    if ((status = batch_open(node)) != OK || (status = write_load(node, found->mark.id)) != OK)
+    if ((status = batch_open(node)) != OK ||
+        (status = write_load_assumed(node, found->mark.id, is_assumed ? values : NULL)) != OK)
         return status;
     switch (found->mark.kind) {
     case MARK_ADDED:

@@ -9,6 +9,7 @@
 
 #include "daemon/members/imports.h"
 #include "daemon/members/later_removals.h"
+#include "daemon/members/reverted.h"
 #include "daemon/own/returns.h"
 
 /* A change that is not reverted.  Values are raw MessagePack, with size 0 for none. */
@@ -23,6 +24,8 @@ struct undo_left {
 };
 typedef void undo_visit(void *context, const struct undo_left *left);
 
+struct write_usage;
+
 struct undo {
     struct import undone;
     struct import by; /* the import under which the undo's changes are marked */
@@ -30,10 +33,12 @@ struct undo {
     uint64_t before; /* history entries below this number remain to be scanned */
     undo_visit *visit;
     void *context;
+    struct write_usage *trial; /* not NULL: a dry run of an import's undo (own/write.h) */
     /* undo_done() frees these. */
     struct undo_buffers *buffers;
     struct later_removals later;
     struct returns_cache cache;
+    struct reverted reverted; /* only for an import */
 };
 
 /* Revert one change, newest first, except for the parts that have been changed since.  Returns

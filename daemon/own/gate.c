@@ -186,7 +186,7 @@ static enum status apply(struct node *node, const struct write_op *op, const cha
         return refuse(
             result, REFUSAL("plan-stale"), REFUSED,
             "someone else changed this person during the import. Import the row again");
-    if ((status = write_load(node, result->id)) != OK ||
+    if ((status = write_load_assumed(node, result->id, op->assumed)) != OK ||
         (status = returns_check_id(node, op, result)) != OK || result->status != OK)
         return status;
     if (op->recovered != NULL) /* its fields passed the gate when they were first written */
@@ -199,7 +199,9 @@ static enum status apply(struct node *node, const struct write_op *op, const cha
     if (scratch->exists && scratch->type != op->type)
         return refuse(result, REFUSAL("no-member"), REFUSED,
                       "that id does not belong to a member");
-    return op->remove ? store(node, op, who, true, result) : put(node, op, who, result);
+    if (!op->remove)
+        return put(node, op, who, result);
+    return op->trial ? OK : store(node, op, who, true, result);
 }
 
 static enum status apply_alone(struct node *node, struct write_op op, const char *who,

@@ -161,6 +161,22 @@ enum status write_load(struct node *node, const uint8_t id[ID_SIZE])
     return status == NOT_FOUND ? OK : status;
 }
 
+enum status write_load_assumed(struct node *node, const uint8_t id[ID_SIZE],
+                               const struct slice assumed[TIERS_ALL])
+{
+    struct write_scratch *scratch = &node->batch->scratch;
+    const enum status status = write_load(node, id);
+
+    if (status != OK || assumed == NULL)
+        return status;
+    scratch->exists = true;
+    scratch->type = RECORD_MEMBER;
+    scratch->removed = value_is_removal(assumed[TIER_FEDERATION]);
+    for (int tier = 0; tier < TIERS_ALL; tier++)
+        fields_keep(scratch, (enum tier)tier, assumed[tier]);
+    return OK;
+}
+
 static bool is_in_other_feed(struct node *node, const uint8_t id[ID_SIZE], bool also_revoked)
 {
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {

@@ -22,7 +22,7 @@ struct write_usage {
 struct write_op {
     bool remove;
     bool again;     /* allow a put even if it matches an erased or moved person */
-    bool trial;     /* only validate the put, without making it */
+    bool trial;     /* only validate the change, without making it */
     bool screen;    /* only check whether the fields of a new member match such a person */
     bool transfers; /* part of a transfer, so the id is prescribed */
     bool erases;    /* the removal is an erasure, and leaves no history */
@@ -44,6 +44,7 @@ struct write_op {
     /* NULL, or for a series of trials: the feed's size after the earlier ones, which a
      * successful trial updates */
     struct write_usage *usage;
+    const struct slice *assumed; /* NULL, or the member's values after the earlier trials */
     /* NULL, or for a row that is known to be a newcomer: the member whom it resembled, or
      * zeros */
     const uint8_t *other_than;
@@ -72,6 +73,9 @@ enum status write_again(struct node *node, const struct change *change,
 enum status write_whole(struct node *node, struct change *change) MUST_CHECK;
 /* Load the current version of `id` into the batch's scratch area. */
 enum status write_load(struct node *node, const uint8_t id[ID_SIZE]) MUST_CHECK;
+/* Do the same, but for a trial take the member's values from `assumed` unless it is NULL. */
+enum status write_load_assumed(struct node *node, const uint8_t id[ID_SIZE],
+                               const struct slice assumed[TIERS_ALL]) MUST_CHECK;
 /* Number and store a record that is not a member.  Its previous version must be in the
  * scratch area (see write_load()), and its values must not point into the store's map. */
 enum status write_put(struct node *node, struct change *change) MUST_CHECK;

@@ -80,8 +80,10 @@ static void print_left(const json_t *left)
 }
 
 struct undoing {
-    json_int_t import; /* 0 before the first page */
+    bool begun;
+    json_int_t import; /* 0 in a dry run */
     json_int_t done;
+    json_int_t removed;
     json_int_t left;
 };
 
@@ -92,8 +94,10 @@ static void take_page(const struct options *options, const json_t *page,
 {
     const json_t *left = json_object_get(page, "left");
 
-    if (options->form == OUTPUT_JSON && undoing->import == 0)
+    if (options->form == OUTPUT_JSON && !undoing->begun)
         fputs("{\"left\":[", stdout);
+    undoing->begun = true;
+    undoing->removed += json_count(page, "removed");
     undoing->import = json_count(page, "import");
     undoing->done += json_count(page, "done");
     for (size_t i = 0; i < json_array_size(left); i++) {
@@ -109,15 +113,29 @@ static void take_page(const struct options *options, const json_t *page,
     }
 }
 
-COMMAND(import_undo, "import", "undo", "N", N_("undo an import"), WORDS(1, 1),
+static void print_json_end(const struct undoing *undoing)
+{
+    printf("],\"done\":%" JSON_INTEGER_FORMAT ",\"removed\":%" JSON_INTEGER_FORMAT,
+           undoing->done, undoing->removed);
+    if (undoing->import == 0)
+        puts(",\"import\":null}");
+    else
+        printf(",\"import\":%" JSON_INTEGER_FORMAT "}\n", undoing->import);
+}
+
+COMMAND(import_undo, "import", "undo", "N [--dry-run]", N_("undo an import"), WORDS(1, 1),
         N_("Reverts the changes of import number N and removes the members that it added.\n"
            "To find N, run chapterctl import list.\n"
            "\n"
            "Anything that was edited after the import is left as it is and listed. The\n"
            "exit code is then 4.\n"
            "\n"
+           "Options:\n"
+           "  --dry-run  show what would be undone, and change nothing\n"
+           "\n"
            "Example:\n"
-           "  chapterctl import undo 3\n"));
+           "  chapterctl import undo 3\n"),
+        RULES({ "--dry-run", "dry_run", ARGUMENT_FLAG }));
 
 static enum exit_code run_import_undo(struct session *session, struct arguments arguments)
 {
@@ -138,13 +156,16 @@ static enum exit_code run_import_undo(struct session *session, struct arguments 
     if (pages.code != EXIT_OK)
         return pages.code;
     if (options->form == OUTPUT_JSON)
-        printf("],\"done\":%" JSON_INTEGER_FORMAT ",\"import\":%" JSON_INTEGER_FORMAT "}\n",
-               undoing.done, undoing.import);
+        print_json_end(&undoing);
     else
-        print_line("members reverted: %lld, changes kept: %lld", (long long)undoing.done,
+        print_line("members reverted: %lld (%lld removed), changes kept: %lld",
+                   (long long)undoing.done, (long long)undoing.removed,
                    (long long)undoing.left);
-    report_notice(options, "to reverse this undo, run: %s import undo %lld", options->program,
-                  (long long)undoing.import);
+    if (undoing.import == 0)
+        report_notice(options, "this was a dry run, so nothing was changed");
+    else
+        report_notice(options, "to reverse this undo, run: %s import undo %lld",
+                      options->program, (long long)undoing.import);
     return undoing.left == 0 ? EXIT_OK : EXIT_DIFFERENCES;
 }
 

@@ -70,6 +70,7 @@ enum status control_members_remove(struct request *request, struct mp_writer *wr
 {
     CLEANUP(listing_done) struct listing failed = { 0 };
     const bool confirmed = ARGUMENT(request, confirm)->flag;
+    const bool dry_run = ARGUMENT(request, dry_run)->flag;
     struct node *node = request->node;
     struct bulk_ids ids;
     struct bulk bulk;
@@ -84,7 +85,9 @@ enum status control_members_remove(struct request *request, struct mp_writer *wr
     request->ops = ids.left;
     listing_init(&failed);
     while (ids.left != 0) {
-        struct write_op op = { .remove = true, .has_id = true, .type = RECORD_MEMBER };
+        struct write_op op = {
+            .remove = true, .trial = dry_run, .has_id = true, .type = RECORD_MEMBER
+        };
         struct write_result result;
 
         bulk_ids_next(&ids, op.id);
@@ -100,7 +103,7 @@ enum status control_members_remove(struct request *request, struct mp_writer *wr
         if (result.status != OK)
             bulk_write_refusal(node, listing_add(&failed), op.id, &result);
     }
-    if (confirmed && count != 0)
+    if (confirmed && count != 0 && !dry_run)
         removals_confirmed(node);
     write_outcome(writer, count, &failed);
     return bulk_close(request, &bulk);

@@ -9,6 +9,7 @@
 #include "daemon/members/merge.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/membership.h"
+#include "daemon/own/write.h"
 #include "daemon/records/removals.h"
 #include "daemon/sync/list_reports.h"
 #include "daemon/turn/state.h"
@@ -23,7 +24,6 @@
 struct page {
     struct mp_writer left;
     size_t count;
-    bool with_codes;
 };
 
 static void note_left(void *context, const struct undo_left *left)
@@ -34,8 +34,7 @@ static void note_left(void *context, const struct undo_left *left)
     page->count++;
     const size_t map = mp_map_begin(writer);
     value_write_key(writer, "before", left->before);
-    if (page->with_codes)
-        mp_write_key_text(writer, "code", left->code);
+    mp_write_key_text(writer, "code", left->code);
     value_write_key_text(writer, "field", left->field);
     value_write_key_uuid(writer, "id", left->id);
     value_write_key(writer, "name", left->name);
@@ -75,6 +74,8 @@ static enum status open_undo(struct request *request, struct undo *undo)
                               number, UNDO_DAYS, history_days(node));
     if (status != OK || (status = check_time(request, &undo->undone)) != OK)
         return status;
+    if (undo->trial != NULL)
+        return write_usage(node, undo->trial);
     if (undo->undone.undone_by != 0)
         return imports_get(&node->turn->txn, undo->undone.undone_by, &undo->by);
     memcpy(file, undo->undone.file, sizeof file);
@@ -97,44 +98,56 @@ static enum status open_undo(struct request *request, struct undo *undo)
     return imports_put(node, &undone_too);
 }
 
+/* A dry run cannot build on its earlier pages, so its pages are longer. */
 static enum status undo_page(struct node *node, struct undo *undo, const struct page *page)
 {
+    const size_t limit = undo->trial != NULL ? CONTROL_VISITS_MAX : UNDO_CHANGES_MAX;
     enum status status = OK;
 
-    for (size_t i = 0; i < UNDO_CHANGES_MAX && page->left.size < CONTROL_PAGE_SIZE; i++)
+    for (size_t i = 0; i < limit && page->left.size < CONTROL_PAGE_SIZE &&
+                       undo->reverted.versions.size < REVERTED_SIZE_MAX;
+         i++)
         if ((status = undo_next(node, undo)) != OK)
             return status;
     return AGAIN;
 }
 
+static enum status store_undo(struct node *node, const struct undo *undo, bool finished)
+{
+    const enum status status = imports_put(node, &undo->by);
+
+    if (undo->by.removed != 0)
+        removals_confirmed(node);
+    return status == OK && finished ? reviews_forget_import(node, undo->undone.number) : status;
+}
+
 static enum status answer_undo(struct request *request, struct undo *undo, struct page *page,
                                struct mp_writer *writer)
 {
-    const struct import *by = &undo->by;
+    const uint64_t *members = undo->reverted.members;
     struct node *node = request->node;
-    const uint64_t made = by->added + by->changed + by->removed;
     const enum status done = undo_page(node, undo, page);
     char cursor[24];
     enum status status;
 
     if (done != AGAIN && done != NOT_FOUND)
         return done;
-    if ((status = imports_put(node, by)) != OK)
+    if (undo->trial == NULL && (status = store_undo(node, undo, done == NOT_FOUND)) != OK)
         return status;
-    if (done == NOT_FOUND && (status = reviews_forget_import(node, undo->undone.number)) != OK)
-        return status;
-    if (by->removed != 0)
-        removals_confirmed(node);
     const size_t map = mp_map_begin(writer);
+    mp_write_key_uint(writer, "added", members[REVERTED_ADDED]);
     if (done == AGAIN) {
         (void)snprintf(cursor, sizeof cursor, "%" PRIu64, undo->before);
         mp_write_key_text(writer, "cursor", cursor);
     }
-    mp_write_key_uint(writer, "done", by->added + by->changed + by->removed - made);
-    mp_write_key_uint(writer, "import", by->number);
+    mp_write_key_uint(writer, "done",
+                      members[REVERTED_ADDED] + members[REVERTED_CHANGED] +
+                          members[REVERTED_REMOVED]);
+    value_write_key_uint_if(writer, "import", undo->trial == NULL, undo->by.number);
     mp_write_text(writer, "left");
     mp_write_array(writer, page->count);
     mp_write_part(writer, &page->left);
+    mp_write_key_uint(writer, "removed", members[REVERTED_REMOVED]);
     mp_map_end(writer, map);
     return page->left.status;
 }
@@ -164,6 +177,7 @@ enum status control_import_undo(struct request *request, struct mp_writer *write
     CLEANUP(undo_done) struct undo undo = { .visit = note_left };
     CLEANUP(page_done) struct page page = { .count = 0 };
     struct node *node = request->node;
+    struct write_usage usage;
     char who[IMPORT_WHO_SIZE];
     enum status status;
 
@@ -178,6 +192,7 @@ enum status control_import_undo(struct request *request, struct mp_writer *write
     request->ops = UNDO_CHANGES_MAX;
     undo.who = who;
     undo.context = &page;
+    undo.trial = ARGUMENT(request, dry_run)->flag ? &usage : NULL;
     mp_writer_init_heap(&page.left, CONTROL_SIZE_MAX);
     if ((status = open_undo(request, &undo)) != OK)
         return status;
@@ -262,7 +277,7 @@ static enum status separate(struct request *request, struct undo *undo)
 
 enum status control_bulk_undo(struct request *request, struct mp_writer *writer)
 {
-    CLEANUP(page_done) struct page page = { .with_codes = true };
+    CLEANUP(page_done) struct page page = { .count = 0 };
     char who[IMPORT_WHO_SIZE];
     CLEANUP(undo_done) struct undo undo = { .visit = note_left, .context = &page, .who = who };
     enum status status;
