@@ -117,6 +117,28 @@ enum status imports_get_bulk(struct store_txn *txn, uint64_t number, struct impo
     return get(&bulks, txn, number, out);
 }
 
+static uint64_t size_of(const struct import *import)
+{
+    return import->added + import->changed + import->removed;
+}
+
+enum status imports_state(struct store_txn *txn, const struct import *import,
+                          const char **out_state)
+{
+    struct import by = { .number = 0 };
+    const enum status status = import->undone_by == 0
+                                   ? NOT_FOUND
+                                   : get(series_of(import), txn, import->undone_by, &by);
+
+    if (status != OK && status != NOT_FOUND)
+        return status;
+    if (status == OK && size_of(&by) >= size_of(import))
+        *out_state = "undone";
+    else
+        *out_state = size_of(&by) == 0 ? "done" : "partly-undone";
+    return OK;
+}
+
 bool import_is_too_old(struct node *node, const struct import *import)
 {
     const struct expiry_limit limit = expiry_limit_of(node, UNDO_DAYS);
@@ -431,6 +453,48 @@ bool import_mark_read(const struct history_entry *entry, struct import_mark *out
     mp_reader_init(&reader, hash);
     out->hash = mp_read_bin(&reader, VERSION_HASH_SIZE);
     return mp_reader_finish(&reader) == OK;
+}
+
+struct mark_scan {
+    const struct import *bulk;
+    size_t left;
+    uint64_t before;
+    import_mark_visit *visit;
+    void *context;
+    bool more;
+};
+
+static enum status scan_entry(void *context, uint64_t number, uint64_t time_s,
+                              struct slice value)
+{
+    struct mark_scan *scan = context;
+    struct history_entry entry;
+    struct import_mark mark;
+    enum status status = OK;
+
+    (void)time_s;
+    if (number < scan->bulk->first)
+        return AGAIN;
+    if (scan->left-- == 0)
+        status = AGAIN;
+    else if (history_read(value, &entry) && import_mark_read(&entry, &mark) && mark.bulk &&
+             mark.import == scan->bulk->number)
+        status = scan->visit(scan->context, &mark);
+    scan->more = status == AGAIN;
+    if (status == OK)
+        scan->before = number;
+    return status;
+}
+
+enum status imports_scan_marks(struct store_txn *txn, const struct import *bulk, size_t limit,
+                               uint64_t *before, import_mark_visit *visit, void *context)
+{
+    struct mark_scan scan = { bulk,  limit,   *before > bulk->last ? bulk->last + 1 : *before,
+                              visit, context, false };
+    const enum status status = store_scan_history(txn, scan.before, scan_entry, &scan);
+
+    *before = scan.before;
+    return status != OK ? status : scan.more ? AGAIN : NOT_FOUND;
 }
 
 /* --- changes ------------------------------------------------------------------------------ */

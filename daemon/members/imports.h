@@ -29,13 +29,14 @@ struct write_op;
     X(BULK_UNTAG, "untag")                                                                     \
     X(BULK_REMOVE, "remove")                                                                   \
     X(BULK_TRANSFER, "transfer")                                                               \
-    X(BULK_MERGE, "merge")
+    X(BULK_MERGE, "merge")                                                                     \
+    X(BULK_EDIT, "edit")
 
 #define BULK_CONSTANT(constant, name) constant,
 enum bulk_action { BULK_ACTIONS(BULK_CONSTANT) BULK_ACTION_COUNT };
 #undef BULK_CONSTANT
 
-#define BULK_UNDONE 1 /* the value of `undone_from` after a complete undo */
+#define BULK_UNDONE 1 /* the value of `undone_from` after an undo has finished */
 
 struct import {
     uint64_t number; /* starts at 1; 0 means none */
@@ -79,6 +80,9 @@ enum status imports_get_bulk(struct store_txn *txn, uint64_t number,
                              struct import *out) MUST_CHECK;
 enum status imports_bulk_before(struct node *node, uint64_t before,
                                 struct import *out) MUST_CHECK;
+/* Get "done", "partly-undone" or "undone", according to what an undo has really changed. */
+enum status imports_state(struct store_txn *txn, const struct import *import,
+                          const char **out_state) MUST_CHECK;
 /* Store an import's record.  Call this after each run of changes, so that the counts are
  * committed together with the changes. */
 enum status imports_put(struct node *node, const struct import *import) MUST_CHECK;
@@ -104,5 +108,12 @@ struct import_mark {
 };
 /* Decode a mark.  Returns false if the history entry is not a mark. */
 bool import_mark_read(const struct history_entry *entry, struct import_mark *out);
+/* Visit a bulk change's marks below the history entry `*before`, newest first, and lower that
+ * number.  A visitor returns AGAIN to leave its mark for later.  Returns NOT_FOUND after the
+ * last mark, and AGAIN if the visitor has stopped or `limit` entries were examined. */
+typedef enum status import_mark_visit(void *context, const struct import_mark *mark);
+enum status imports_scan_marks(struct store_txn *txn, const struct import *bulk, size_t limit,
+                               uint64_t *before, import_mark_visit *visit,
+                               void *context) MUST_CHECK;
 
 #endif

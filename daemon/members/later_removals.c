@@ -8,6 +8,11 @@
 
 #define CAPACITY_MIN 64
 
+struct later_removal {
+    uint8_t id[ID_SIZE];
+    uint64_t number;
+};
+
 static enum status collect(void *context, uint64_t number, uint64_t time_s, struct slice value)
 {
     struct later_removals *removals = context;
@@ -20,14 +25,15 @@ static enum status collect(void *context, uint64_t number, uint64_t time_s, stru
         return OK;
     if (removals->count == removals->capacity) {
         const size_t capacity = removals->count == 0 ? CAPACITY_MIN : 2 * removals->count;
-        void *ids = reallocarray(removals->ids, capacity, ID_SIZE);
+        void *list = reallocarray(removals->list, capacity, sizeof *removals->list);
 
-        if (ids == NULL)
+        if (list == NULL)
             return NO_MEMORY;
-        removals->ids = ids;
+        removals->list = list;
         removals->capacity = capacity;
     }
-    memcpy(removals->ids[removals->count++], entry.id, ID_SIZE);
+    memcpy(removals->list[removals->count].id, entry.id, ID_SIZE);
+    removals->list[removals->count++].number = number;
     return OK;
 }
 
@@ -36,25 +42,32 @@ static int compare_ids(const void *a, const void *b)
     return memcmp(a, b, ID_SIZE);
 }
 
-enum status later_removals_have(struct later_removals *removals, struct store_txn *txn,
-                                const uint8_t id[ID_SIZE], bool *out_found)
+enum status later_removals_find(struct later_removals *removals, struct store_txn *txn,
+                                const uint8_t id[ID_SIZE], uint64_t *out_number)
 {
-    if (!removals->loaded) {
-        const enum status status = store_scan_history(txn, UINT64_MAX, collect, removals);
+    if (removals->oldest == 0 || removals->oldest > removals->after + 1) {
+        const enum status status = store_scan_history(
+            txn, removals->oldest == 0 ? UINT64_MAX : removals->oldest, collect, removals);
 
         if (status != OK)
             return status;
         if (removals->count != 0)
-            qsort(removals->ids, removals->count, ID_SIZE, compare_ids);
-        removals->loaded = true;
+            qsort(removals->list, removals->count, sizeof *removals->list, compare_ids);
+        removals->oldest = removals->after + 1;
     }
-    *out_found = removals->count != 0 &&
-                 bsearch(id, removals->ids, removals->count, ID_SIZE, compare_ids) != NULL;
+    const struct later_removal *found =
+        removals->count == 0
+            ? NULL
+            : bsearch(id, removals->list, removals->count, sizeof *removals->list, compare_ids);
+
+    if (found == NULL)
+        return NOT_FOUND;
+    *out_number = found->number;
     return OK;
 }
 
 void later_removals_done(struct later_removals *removals)
 {
-    free(removals->ids);
-    *removals = (struct later_removals){ .ids = NULL };
+    free(removals->list);
+    *removals = (struct later_removals){ .list = NULL };
 }

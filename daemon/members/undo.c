@@ -213,12 +213,16 @@ static enum status has_left_again(struct node *node, struct undo *undo,
 {
     const struct write_scratch *scratch = &node->batch->scratch;
     const bool is_import = undo->undone.action == BULK_NONE;
+    uint64_t number;
+    enum status status;
 
     *out_left = !is_import && scratch->old_seq != removal->seq;
     if (scratch->exists || is_import)
         return OK;
     undo->later.after = undo->undone.last;
-    return later_removals_have(&undo->later, &node->turn->txn, removal->id, out_left);
+    status = later_removals_find(&undo->later, &node->turn->txn, removal->id, &number);
+    *out_left = status == OK;
+    return status == NOT_FOUND ? OK : status;
 }
 
 static enum status put_removed(struct node *node, struct undo *undo,

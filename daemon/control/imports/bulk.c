@@ -39,6 +39,17 @@ void bulk_ids_next(struct bulk_ids *ids, uint8_t out_id[ID_SIZE])
     ids->left--;
 }
 
+enum status bulk_check_time(struct request *request, const struct import *record)
+{
+    const struct argument *time = ARGUMENT(request, time);
+
+    if (!time->given || time->number == record->time_s)
+        return OK;
+    return request_refuse(
+        request, REFUSAL("number-reused"), NOT_FOUND, "list the changes again",
+        "number %" PRIu64 " now belongs to a change made at another time", record->number);
+}
+
 enum status bulk_get(struct request *request, struct import *out_record)
 {
     const uint64_t number = ARGUMENT(request, bulk)->number;
@@ -54,7 +65,8 @@ enum status bulk_get(struct request *request, struct import *out_record)
             request, REFUSAL("bulk-expired"), NOT_FOUND, "edit the members instead",
             "there is no bulk change %" PRIu64 ". Changes can be undone for %u days.", number,
             history_undo_days(request->node));
-    return status == OK ? OK : request_store_error(request, status);
+    return status == OK ? bulk_check_time(request, out_record)
+                        : request_store_error(request, status);
 }
 
 /* Check whether a bulk change was begun but is already forgotten, as with history_days = 0. */

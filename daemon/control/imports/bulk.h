@@ -25,6 +25,9 @@ struct bulk {
     char who[IMPORT_WHO_SIZE];
 };
 
+/* A restored node gives out again the numbers that were used after its backup.  Check by the
+ * argument "time" that the client means the import or bulk change that has the number now. */
+enum status bulk_check_time(struct request *request, const struct import *record) MUST_CHECK;
 /* Read the bulk change that the argument "bulk" names, or set the request's error. */
 enum status bulk_get(struct request *request, struct import *out_record) MUST_CHECK;
 /* Check that the node may write, and that the bulk change, if the request names one, was begun

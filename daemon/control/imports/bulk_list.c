@@ -2,9 +2,11 @@
 /* bulk_list.c - Handle "bulk.begin", "bulk.limits" and "bulk.list". */
 #include "daemon/control/commands.h"
 #include "daemon/control/form.h"
+#include "daemon/control/imports/bulk.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/newest_first.h"
 #include "daemon/control/server.h"
+#include "daemon/control/transfers/bulk_offers.h"
 #include "daemon/control/values.h"
 #include "daemon/io/store.h"
 #include "daemon/members/imports.h"
@@ -26,7 +28,7 @@ enum status control_bulk_begin(struct request *request, struct mp_writer *writer
     while (action < BULK_ACTION_COUNT &&
            !slice_is_text(ARGUMENT(request, kind)->text, bulk_action_name(action)))
         action++;
-    if (action == BULK_ACTION_COUNT || action == BULK_MERGE)
+    if (action >= BULK_MERGE)
         return form_wrong(request, "kind", "must be renew, tag, untag, remove or transfer");
     if (subject.size >= IMPORT_FILE_SIZE ||
         (subject.size != 0 && memchr(subject.data, '\0', subject.size) != NULL))
@@ -58,28 +60,96 @@ enum status control_bulk_limits(struct request *request, struct mp_writer *write
 
 /* --- the list ----------------------------------------------------------------------------- */
 
-/* Get the name of the member of a bulk change's first mark.  It is empty after an erasure. */
-static struct slice first_name(struct node *node, struct store_txn *txn,
-                               const struct import *record)
+struct list {
+    struct node *node;
+    struct store_txn *txn;
+    struct newest_first page;
+    struct later_removals removals;
+    struct listing listing;
+};
+
+static void list_done(struct list *list)
 {
-    const uint64_t number = record->first - (record->action != BULK_TRANSFER);
+    later_removals_done(&list->removals);
+    listing_done(&list->listing);
+}
+
+/* A removal's own entry comes just before its mark. */
+static void look_back_to(struct list *list, const struct import *record)
+{
+    list->removals.after = record->first < 2 ? 0 : record->first - 2;
+}
+
+static bool is_full(const struct list *list)
+{
+    return list->listing.count == list->page.limit ||
+           list->listing.items.size >= CONTROL_PAGE_SIZE;
+}
+
+/* Get the name of a current or former member.  Returns NOT_FOUND after an erasure. */
+static enum status name_of(struct list *list, const uint8_t id[ID_SIZE], struct slice *out_name)
+{
     enum erased_how erased = ERASED_NOT;
     struct store_history_entry stored;
     struct history_entry entry;
-    struct slice values[TIERS_ALL];
+    uint64_t number;
+    enum status status = erased_find(list->node, ERASED_ID, slice_of(id, ID_SIZE), &erased);
 
-    if (store_next_history(txn, number - 1, &stored) != OK || stored.number != number ||
-        !history_read(stored.value, &entry) ||
-        erased_find(node, ERASED_ID, slice_of(entry.id, ID_SIZE), &erased) != OK ||
-        erased != ERASED_NOT)
-        return SLICE_NONE;
-    return history_text(
-        typed_records_get_member(node, entry.id, values) ? values : entry.before, "name");
+    if (status != OK || erased != ERASED_NOT)
+        return status == OK ? NOT_FOUND : status;
+    if (!typed_records_get_member(list->node, id, entry.before)) {
+        if ((status = later_removals_find(&list->removals, list->txn, id, &number)) != OK ||
+            (status = store_next_history(list->txn, number - 1, &stored)) != OK)
+            return status;
+        if (!history_read(stored.value, &entry))
+            return STORE_DAMAGED;
+    }
+    *out_name = history_text(entry.before, "name");
+    return OK;
 }
 
-static void write_bulk(struct node *node, struct store_txn *txn, const struct import *record,
-                       struct mp_writer *writer)
+/* The only member of a bulk change, and the fields that it has set. */
+struct subject {
+    struct slice name;
+    struct slice fields;
+};
+
+static enum status read_subject(struct list *list, const struct import *record,
+                                struct subject *subject)
 {
+    struct store_history_entry stored;
+    struct history_entry entry;
+    struct import_mark mark;
+    enum status status = store_next_history(list->txn, record->first - 1, &stored);
+
+    look_back_to(list, record);
+    if (status == OK && stored.number == record->first && history_read(stored.value, &entry) &&
+        import_mark_read(&entry, &mark) &&
+        (status = name_of(list, mark.id, &subject->name)) == OK)
+        subject->fields = mark.fields;
+    return status == NOT_FOUND ? OK : status;
+}
+
+static void write_field_names(struct mp_writer *writer, struct slice fields)
+{
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, fields);
+    size_t left = mp_read_map(&reader, RECORD_FIELDS_MAX);
+
+    mp_write_text(writer, "fields");
+    mp_write_array(writer, left);
+    for (; left > 0; left--) {
+        mp_write_str(writer, mp_read_key(&reader, &last));
+        (void)mp_read_raw(&reader, RECORD_SIZE_MAX);
+    }
+}
+
+static enum status write_bulk(struct list *list, const struct import *record)
+{
+    struct node *node = list->node;
+    struct store_txn *txn = list->txn;
     const bool is_merge = record->action == BULK_MERGE;
     const uint64_t members = is_merge ? 1 : record->changed + record->removed;
     struct history_entry other;
@@ -87,57 +157,100 @@ static void write_bulk(struct node *node, struct store_txn *txn, const struct im
     const bool linked = is_merge && record->undone_from == 0 &&
                         merge_removal(txn, record, &other) == OK &&
                         merges_kept(node, other.id, keep) == OK;
+    struct bulk_offers offers = { .any_open = true };
+    struct subject subject = { SLICE_NONE, SLICE_NONE };
+    const char *state = "";
+    enum status status;
 
+    if ((status = imports_state(txn, record, &state)) != OK ||
+        (members == 1 && (status = read_subject(list, record, &subject)) != OK) ||
+        (record->action == BULK_TRANSFER && strcmp(state, "undone") != 0 &&
+         (status = bulk_offers_count(node, record, &offers)) != OK))
+        return status;
+    struct mp_writer *writer = listing_add(&list->listing);
     const size_t map = mp_map_begin(writer);
+    if (record->action == BULK_TRANSFER)
+        mp_write_key_uint(writer, "accepted", offers.accepted);
     mp_write_key_uint(writer, "bulk", record->number);
+    if (record->action == BULK_EDIT)
+        write_field_names(writer, subject.fields);
     if (linked)
         value_write_key_uuid(writer, "keep", keep);
     mp_write_key_text(writer, "kind", bulk_action_name(record->action));
-    value_write_key_text(writer, "member_name",
-                         members == 1 ? first_name(node, txn, record) : SLICE_NONE);
+    value_write_key_text(writer, "member_name", subject.name);
     mp_write_key_uint(writer, "members", members);
     value_write_key_text(writer, "name", slice_of_text(record->file));
     if (linked)
         value_write_key_uuid(writer, "other", other.id);
-    mp_write_key_text(writer, "state",
-                      record->undone_from == 0             ? "done"
-                      : record->undone_from == BULK_UNDONE ? "undone"
-                                                           : "partly-undone");
+    mp_write_key_text(writer, "state", state);
     value_write_key_time(writer, "time", record->time_s);
+    mp_write_key_bool(writer, "undoable",
+                      record->undone_from != BULK_UNDONE && offers.any_open);
     mp_write_key_text(writer, "who", record->who);
     mp_map_end(writer, map);
+    return OK;
+}
+
+static enum status list_changes(struct list *list)
+{
+    struct import record;
+    enum status status;
+
+    while ((status = imports_bulk_before(list->node, list->page.before, &record)) == OK) {
+        const bool listed = record.action != BULK_UNDO && record.first != 0;
+
+        if (listed && is_full(list))
+            return AGAIN;
+        list->page.before = record.number;
+        if (listed && (status = write_bulk(list, &record)) != OK)
+            break;
+    }
+    return status;
+}
+
+static enum status list_member(void *context, const struct import_mark *mark)
+{
+    struct list *list = context;
+    struct slice name = SLICE_NONE;
+    const enum status status = is_full(list) ? AGAIN : name_of(list, mark->id, &name);
+
+    if (status != OK)
+        return status == NOT_FOUND ? OK : status;
+    struct mp_writer *writer = listing_add(&list->listing);
+
+    mp_write_map(writer, 2);
+    value_write_key_uuid(writer, "id", mark->id);
+    value_write_key_text(writer, "name", name);
+    return OK;
 }
 
 enum status control_bulk_list(struct request *request, struct mp_writer *writer)
 {
-    CLEANUP(listing_done) struct listing listing = { 0 };
-    struct newest_first page;
+    CLEANUP(list_done) struct list list = { .node = request->node };
+    const bool of_one = ARGUMENT(request, bulk)->given;
     struct import record;
-    struct store_txn *txn = NULL;
-    bool more = false;
     enum status status;
 
-    if ((status = newest_first_read(request, &page)) != OK ||
-        (status = request_read(request, &txn)) != OK)
+    if ((status = newest_first_read(request, &list.page)) != OK ||
+        (status = request_read(request, &list.txn)) != OK ||
+        (of_one && (status = bulk_get(request, &record)) != OK))
         return status;
-    listing_init(&listing);
-    while (!more && (status = imports_bulk_before(request->node, page.before, &record)) == OK) {
-        const bool listed = record.action != BULK_UNDO && record.first != 0;
-
-        more =
-            listed && (listing.count == page.limit || listing.items.size >= CONTROL_PAGE_SIZE);
-        if (!more)
-            page.before = record.number;
-        if (!more && listed)
-            write_bulk(request->node, txn, &record, listing_add(&listing));
-    }
-    if (status != OK && status != NOT_FOUND)
+    listing_init(&list.listing);
+    if (of_one)
+        look_back_to(&list, &record);
+    status = of_one ? imports_scan_marks(list.txn, &record, CONTROL_VISITS_MAX,
+                                         &list.page.before, list_member, &list)
+                    : list_changes(&list);
+    if (status != AGAIN && status != NOT_FOUND)
         return request_store_error(request, status);
     const size_t map = mp_map_begin(writer);
-    listing_write(writer, "changes", &listing);
-    if (more)
-        newest_first_write_cursor(writer, &page);
+    if (!of_one)
+        listing_write(writer, "changes", &list.listing);
+    if (status == AGAIN)
+        newest_first_write_cursor(writer, &list.page);
     mp_write_key_uint(writer, "days", history_undo_days(request->node));
+    if (of_one)
+        listing_write(writer, "members", &list.listing);
     mp_map_end(writer, map);
     return OK;
 }

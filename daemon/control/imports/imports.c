@@ -93,7 +93,8 @@ enum status control_import_limits(struct request *request, struct mp_writer *wri
 
 /* --- listing ------------------------------------------------------------------------------ */
 
-static void write_import(struct mp_writer *writer, const struct import *import)
+static void write_import(struct mp_writer *writer, const struct import *import,
+                         const char *state)
 {
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "added", import->added);
@@ -101,6 +102,7 @@ static void write_import(struct mp_writer *writer, const struct import *import)
     mp_write_key_text(writer, "file", import->file);
     mp_write_key_uint(writer, "import", import->number);
     mp_write_key_uint(writer, "removed", import->removed);
+    mp_write_key_text(writer, "state", state);
     mp_write_text(writer, "time");
     value_write_time(writer, import->time_s);
     value_write_key_uint_if(writer, "undoes", import->undoes != 0, import->undoes);
@@ -114,6 +116,7 @@ enum status control_import_list(struct request *request, struct mp_writer *write
     CLEANUP(mp_writer_done) struct mp_writer list = { 0 };
     struct import import = { .number = UINT64_MAX };
     struct store_txn *txn;
+    const char *state = "";
     size_t count = 0;
     enum status status;
 
@@ -121,8 +124,9 @@ enum status control_import_list(struct request *request, struct mp_writer *write
         return status;
     mp_writer_init_heap(&list, CONTROL_SIZE_MAX);
     while (count < LISTED_MAX &&
-           (status = imports_before(request->node, import.number, &import)) == OK) {
-        write_import(&list, &import);
+           (status = imports_before(request->node, import.number, &import)) == OK &&
+           (status = imports_state(txn, &import, &state)) == OK) {
+        write_import(&list, &import, state);
         count++;
     }
     if (status != OK && status != NOT_FOUND)

@@ -43,19 +43,6 @@ static void note_left(void *context, const struct undo_left *left)
     mp_map_end(writer, map);
 }
 
-/* A restored node gives out again the numbers that were used after its backup.  The time tells
- * whether the client means the change that has the number now. */
-static enum status check_time(struct request *request, const struct import *record)
-{
-    const struct argument *time = ARGUMENT(request, time);
-
-    if (!time->given || time->number == record->time_s)
-        return OK;
-    return request_refuse(
-        request, REFUSAL("number-reused"), NOT_FOUND, "list the changes again",
-        "number %" PRIu64 " now belongs to a change made at another time", record->number);
-}
-
 /* Load the import to undo, and the import under which the undo is recorded.  The second is new,
  * unless an earlier undo was started and is still in effect. */
 static enum status open_undo(struct request *request, struct undo *undo)
@@ -72,7 +59,7 @@ static enum status open_undo(struct request *request, struct undo *undo)
                               " that can be undone. An import can be undone for %d days, and "
                               "only while its history is kept (history_days = %u).",
                               number, UNDO_DAYS, history_days(node));
-    if (status != OK || (status = check_time(request, &undo->undone)) != OK)
+    if (status != OK || (status = bulk_check_time(request, &undo->undone)) != OK)
         return status;
     if (undo->trial != NULL)
         return write_usage(node, undo->trial);
@@ -209,7 +196,7 @@ static enum status open_bulk_undo(struct request *request, struct undo *undo)
     struct import *undone = &undo->undone;
     enum status status = bulk_get(request, undone);
 
-    if (status != OK || (status = check_time(request, undone)) != OK)
+    if (status != OK)
         return status;
     undo->before = undone->undone_from != 0 ? undone->undone_from : undone->last + 1;
     if (undone->undone_by != 0)
@@ -234,9 +221,8 @@ static enum status answer_bulk_undo(struct node *node, struct undo *undo, struct
     if (done != AGAIN && done != NOT_FOUND)
         return done;
     undo->undone.undone_from = done == AGAIN ? undo->before : BULK_UNDONE;
-    /* Later changes blocked the whole undo, which can succeed once they are undone. */
-    if (done != AGAIN && by->added + by->changed == 0 && page->count != 0 &&
-        undo->undone.action != BULK_TRANSFER)
+    /* Nothing was undone.  The undo can succeed once the changes in its way are undone. */
+    if (done != AGAIN && by->added + by->changed == 0)
         undo->undone.undone_from = 0;
     if ((status = imports_put(node, by)) != OK ||
         (status = imports_put(node, &undo->undone)) != OK)

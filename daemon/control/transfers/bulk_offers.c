@@ -1,81 +1,106 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* bulk_offers.c - Find a bulk transfer's offers in the history, and withdraw each. */
+/* bulk_offers.c - Find a bulk transfer's offers in the history, and count or withdraw them. */
 #include "daemon/control/transfers/bulk_offers.h"
 #include "daemon/control/transfers/transfer_reply.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
-struct page {
-    struct undo *undo;
-    size_t visits;
-    size_t count;
-    bool more;
-    struct {
-        uint8_t member[ID_SIZE];
-        uint8_t transfer[ID_SIZE];
-    } offers[TRANSFERS_PER_REQUEST];
+enum offer_fate {
+    OFFER_OPEN,     /* it can be withdrawn */
+    OFFER_ACCEPTED, /* the member has gone to the chapter that the bulk change named */
+    OFFER_ENDED,    /* it was withdrawn, or the member was erased */
 };
 
-static enum status collect(void *context, uint64_t number, uint64_t time_s, struct slice value)
-{
-    struct page *page = context;
-    struct history_entry entry;
-    struct import_mark mark;
-
-    (void)time_s;
-    if (number < page->undo->undone.first)
-        return AGAIN;
-    page->more = page->count == TRANSFERS_PER_REQUEST || page->visits++ == CONTROL_VISITS_MAX;
-    if (page->more)
-        return AGAIN;
-    page->undo->before = number;
-    if (history_read(value, &entry) && import_mark_read(&entry, &mark) &&
-        mark.kind == MARK_OFFERED && mark.import == page->undo->undone.number) {
-        memcpy(page->offers[page->count].member, mark.id, ID_SIZE);
-        memcpy(page->offers[page->count++].transfer, mark.transfer, ID_SIZE);
-    }
-    return OK;
-}
-
-static void tell_accepted(struct undo *undo, const uint8_t member[ID_SIZE])
-{
-    struct undo_left left = { .code = "transferred",
-                              .reason = "was already accepted by the other chapter" };
-
-    memcpy(left.id, member, ID_SIZE);
-    undo->visit(undo->context, &left);
-}
-
-/* Report the member if they have gone to the chapter that this bulk change named. */
-static enum status tell_if_gone(struct node *node, struct undo *undo,
-                                const uint8_t member[ID_SIZE])
+/* The view is set only for an open offer. */
+static enum status fate_of(struct node *node, const struct import *bulk,
+                           const struct import_mark *offer, enum offer_fate *out_fate,
+                           struct transfer_view *out_view)
 {
     char chapter[CODE_SIZE];
-    const enum status status = transfers_destination(node, member, chapter);
+    enum status status;
 
-    if (status == OK && strcmp(chapter, undo->undone.file) == 0)
-        tell_accepted(undo, member);
+    if (transfer_view_own(node, offer->transfer, out_view) &&
+        (out_view->old.state == TRANSFER_OFFERED || out_view->old.state == TRANSFER_REFUSED)) {
+        /* After a restore, this node may not know yet that it has released the member. */
+        *out_fate = transfer_has_arrived(out_view) ? OFFER_ACCEPTED : OFFER_OPEN;
+        return OK;
+    }
+    status = transfers_destination(node, offer->id, chapter);
+    *out_fate = status == OK && strcmp(chapter, bulk->file) == 0 ? OFFER_ACCEPTED : OFFER_ENDED;
     return status == NOT_FOUND ? OK : status;
 }
 
-static enum status withdraw(struct node *node, struct undo *undo, const uint8_t member[ID_SIZE],
-                            const uint8_t transfer[ID_SIZE], uint64_t *accepted)
-{
-    struct write_result result = { .status = OK };
-    struct transfer_view view;
-    const enum status status = transfers_make_room(node);
+/* --- counting ----------------------------------------------------------------------------- */
 
-    if (status != OK)
+struct survey {
+    struct node *node;
+    const struct import *bulk;
+    struct bulk_offers found;
+};
+
+static enum status count(void *context, const struct import_mark *offer)
+{
+    struct survey *survey = context;
+    enum offer_fate fate = OFFER_ENDED;
+    struct transfer_view view;
+    const enum status status = fate_of(survey->node, survey->bulk, offer, &fate, &view);
+
+    survey->found.accepted += fate == OFFER_ACCEPTED;
+    survey->found.any_open |= fate == OFFER_OPEN;
+    return status;
+}
+
+enum status bulk_offers_count(struct node *node, const struct import *bulk,
+                              struct bulk_offers *out_offers)
+{
+    struct survey survey = { .node = node, .bulk = bulk };
+    uint64_t before = UINT64_MAX;
+    const enum status status =
+        imports_scan_marks(&node->turn->txn, bulk, CONTROL_VISITS_MAX, &before, count, &survey);
+
+    if (status != AGAIN && status != NOT_FOUND)
         return status;
-    if (!transfer_view_own(node, transfer, &view) ||
-        (view.old.state != TRANSFER_OFFERED && view.old.state != TRANSFER_REFUSED))
-        return tell_if_gone(node, undo, member);
-    /* After a restore, this node may not know yet that it has released the member. */
-    if (transfer_has_arrived(&view)) {
-        tell_accepted(undo, member);
-        return OK;
+    *out_offers = status == AGAIN ? (struct bulk_offers){ .any_open = true } : survey.found;
+    return OK;
+}
+
+/* --- withdrawing -------------------------------------------------------------------------- */
+
+struct page {
+    size_t count;
+    struct import_mark offers[TRANSFERS_PER_REQUEST];
+};
+
+static enum status collect(void *context, const struct import_mark *offer)
+{
+    struct page *page = context;
+
+    if (page->count == TRANSFERS_PER_REQUEST)
+        return AGAIN;
+    page->offers[page->count++] = *offer;
+    return OK;
+}
+
+static enum status withdraw(struct node *node, struct undo *undo,
+                            const struct import_mark *offer, uint64_t *accepted)
+{
+    struct undo_left left = { .code = "transferred",
+                              .reason = "was already accepted by the other chapter" };
+    struct write_result result = { .status = OK };
+    enum offer_fate fate = OFFER_ENDED;
+    struct transfer_view view;
+    enum status status;
+
+    if ((status = transfers_make_room(node)) != OK ||
+        (status = fate_of(node, &undo->undone, offer, &fate, &view)) != OK)
+        return status;
+    if (fate == OFFER_ACCEPTED) {
+        memcpy(left.id, offer->id, ID_SIZE);
+        undo->visit(undo->context, &left);
     }
+    if (fate != OFFER_OPEN)
+        return OK;
     *accepted += view.new.state == TRANSFER_TAKEN;
     undo->by.changed++;
     return transfers_withdraw(node, &view, &result);
@@ -83,12 +108,12 @@ static enum status withdraw(struct node *node, struct undo *undo, const uint8_t 
 
 enum status bulk_offers_withdraw(struct node *node, struct undo *undo, uint64_t *accepted)
 {
-    struct page page = { .undo = undo };
-    enum status status = store_scan_history(&node->turn->txn, undo->before, collect, &page);
+    struct page page = { .count = 0 };
+    const enum status end = imports_scan_marks(
+        &node->turn->txn, &undo->undone, CONTROL_VISITS_MAX, &undo->before, collect, &page);
+    enum status status = end == AGAIN || end == NOT_FOUND ? OK : end;
 
     for (size_t i = 0; i < page.count && status == OK; i++)
-        status = withdraw(node, undo, page.offers[i].member, page.offers[i].transfer, accepted);
-    if (status != OK)
-        return turn_check(node, status);
-    return page.more ? AGAIN : NOT_FOUND;
+        status = withdraw(node, undo, &page.offers[i], accepted);
+    return status == OK ? end : turn_check(node, status);
 }
