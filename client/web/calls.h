@@ -13,7 +13,7 @@
 #define CALL_TABLE(X)                                                                          \
     X("bulk.begin", "kind name", true)                                                         \
     X("bulk.limits", "count", false)                                                           \
-    X("bulk.list", "cursor limit", false)                                                      \
+    X("bulk.list", "bulk time cursor limit", false)                                            \
     X("bulk.undo", "bulk time", true)                                                          \
     X("backup.place", "", false)                                                               \
     X("chapters.dissolve", "chapter to remaining confirm", true)                               \
@@ -43,7 +43,7 @@
     X("invite.list", "", false)                                                                \
     X("invite.revoke", "invitation", true)                                                     \
     X("log", "after", false)                                                                   \
-    X("members.apply", "ops", true)                                                            \
+    X("members.apply", "ops undoable", true)                                                   \
     X("members.facets", "chapter wait_ms", false)                                              \
     X("members.find",                                                                          \
       "search chapter region status kind country tag days expires_from expires_to "            \

@@ -68,15 +68,17 @@
     X("members.select", control_members_select, TAKES(ids), TAKES(ids), READS)                 \
     X("bulk.begin", control_bulk_begin, TAKES(kind) | TAKES(name), TAKES(kind), WRITES)        \
     X("bulk.limits", control_bulk_limits, TAKES(count), 0, READS)                              \
-    X("bulk.list", control_bulk_list, TAKES(cursor) | TAKES(limit), 0, READS)                  \
+    X("bulk.list", control_bulk_list,                                                          \
+      TAKES(bulk) | TAKES(cursor) | TAKES(limit) | TAKES(time), 0, READS)                      \
     X("bulk.undo", control_bulk_undo, TAKES(bulk) | TAKES(time), TAKES(bulk), WRITES)          \
     X("members.history", control_members_history, TAKES(cursor) | TAKES(id), TAKES(id), READS) \
     X("members.removed", control_members_removed,                                              \
       TAKES(chapter) | TAKES(cursor) | TAKES(limit) | TAKES(private) | TAKES(search), 0,       \
       READS)                                                                                   \
     X("members.apply", control_members_apply,                                                  \
-      TAKES(brief) | TAKES(confirm) | TAKES(import) | TAKES(ops) | TAKES(plan), TAKES(ops),    \
-      WRITES)                                                                                  \
+      TAKES(brief) | TAKES(confirm) | TAKES(import) | TAKES(ops) | TAKES(plan) |               \
+          TAKES(undoable),                                                                     \
+      TAKES(ops), WRITES)                                                                      \
     X("members.save", control_members_save,                                                    \
       TAKES(again) | TAKES(by) | TAKES(confirm) | TAKES(fields) | TAKES(id) | TAKES(remove) |  \
           TAKES(idempotency_key) | TAKES(versions),                                            \

@@ -122,6 +122,7 @@ enum argument_form {
     X(to, FORM_CODE)                                                                           \
     X(ttl_s, FORM_UINT)                                                                        \
     X(type, FORM_TEXT)                                                                         \
+    X(undoable, FORM_BOOL)                                                                     \
     X(versions, FORM_LIST)                                                                     \
     X(wait_ms, FORM_UINT)                                                                      \
     X(who, FORM_TEXT)                                                                          \
@@ -162,7 +163,7 @@ struct request {
     size_t ops;                /* changes that it added to the turn */
     bool removals_refused;     /* it has too many unconfirmed removals */
     struct write_usage *trial; /* not NULL: only check the changes (own/write.h) */
-    struct import *import;     /* the import that the changes belong to, or NULL */
+    struct import *import;     /* the import or bulk change of the changes, or NULL */
     char error[CONTROL_TEXT_SIZE];
     char remedy[CONTROL_TEXT_SIZE];
     struct refusal_copy refusal;

@@ -124,12 +124,16 @@ static enum status apply_one(struct request *request, struct op_context *context
 
     read_op(raw, request->trial != NULL, &read);
     read.op.usage = request->trial;
-    read.op.listed = request->import != NULL || read.op.trial || read.op.mirrors;
+    read.op.listed = ARGUMENT(request, import)->given || read.op.trial || read.op.mirrors;
     /* An unsubscription holds for any state of the member. */
     read.op.planned = ARGUMENT(request, plan)->given && read.error == NULL &&
                       !operation_only_unsubscribes(&read.op);
     if (read.error == NULL && read.op.trial && read.op.remove)
         read.error = "only a put can be checked";
+    /* Only a member who exists can have the expected values. */
+    if (read.error == NULL && ARGUMENT(request, undoable)->flag &&
+        (read.op.remove || read.op.expect.size == 0))
+        read.error = "with \"undoable\", a change must be a put with \"expect\"";
     if (read.error == NULL)
         return operation_apply(request, context, read.op, who, out);
     operation_reject(read.error, out);
@@ -176,6 +180,17 @@ static void write_outcome(struct mp_writer *writer, const struct op_outcome *out
     mp_map_end(writer, map);
 }
 
+/* Write the arguments for "bulk.undo", if the changes are a bulk change that is not empty. */
+static void write_undo(struct mp_writer *writer, const struct import *bulk)
+{
+    if (bulk == NULL || bulk->action == BULK_NONE || bulk->first == 0)
+        return;
+    mp_write_text(writer, "undo");
+    mp_write_map(writer, 2);
+    mp_write_key_uint(writer, "bulk", bulk->number);
+    value_write_key_time(writer, "time", bulk->time_s);
+}
+
 /* Apply the changes, and reply with a result for each. */
 static enum status apply_all(struct request *request, struct mp_reader *ops, size_t count,
                              const char *who, struct mp_writer *writer)
@@ -196,6 +211,7 @@ static enum status apply_all(struct request *request, struct mp_reader *ops, siz
     }
     /* Clients cannot otherwise tell this daemon from one that ignores expiry dates. */
     mp_write_key_bool(writer, "status_rule", true);
+    write_undo(writer, request->import);
     mp_map_end(writer, map);
     return OK;
 }
@@ -295,6 +311,21 @@ static enum status apply_import(struct request *request, struct mp_reader *ops, 
     return status == OK ? imports_put(request->node, &import) : status;
 }
 
+/* Like apply(), but record the changes as a bulk change of their own. */
+static enum status apply_undoable(struct request *request, struct mp_reader *ops, size_t count,
+                                  const char *who, struct mp_writer *writer)
+{
+    struct import bulk;
+    enum status status = imports_begin_bulk(request->node, who, BULK_EDIT, SLICE_NONE, &bulk);
+
+    if (status != OK)
+        return status;
+    request->import = &bulk;
+    status = apply_all(request, ops, count, who, writer);
+    request->import = NULL;
+    return status == OK ? imports_put(request->node, &bulk) : status;
+}
+
 static bool only_unsubscribes(struct mp_reader ops, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
@@ -322,6 +353,7 @@ static enum status open_ops(struct request *request, struct mp_reader *ops, size
 enum status control_members_apply(struct request *request, struct mp_writer *writer)
 {
     const bool confirmed = ARGUMENT(request, confirm)->flag;
+    const bool undoable = ARGUMENT(request, undoable)->flag;
     const struct argument *plan = ARGUMENT(request, plan);
     struct mp_reader ops;
     uint64_t removals;
@@ -331,6 +363,9 @@ enum status control_members_apply(struct request *request, struct mp_writer *wri
 
     if ((status = open_ops(request, &ops, &count)) != OK)
         return status;
+    if (undoable && (ARGUMENT(request, import)->given || ARGUMENT(request, brief)->flag))
+        return request_error(request, USAGE, "leave it out",
+                             "\"undoable\" cannot be combined with \"import\" or \"brief\"");
     if (plan->given && !import_lock_use(request->node, plan->number))
         return request_refuse(
             request, REFUSAL("plan-stale"), REFUSED, "run the same import again",
@@ -341,6 +376,8 @@ enum status control_members_apply(struct request *request, struct mp_writer *wri
     removals = count_removals(ops, count);
     request->removals_refused =
         removals != 0 && !confirmed && removals_need_confirm(request->node, removals);
+    if (undoable && history_undo_days(request->node) != 0)
+        return apply_undoable(request, &ops, count, who, writer);
     status = ARGUMENT(request, import)->given ? apply_import(request, &ops, count, who, writer)
                                               : apply(request, &ops, count, who, writer);
     if (status == OK && confirmed && removals != 0)
