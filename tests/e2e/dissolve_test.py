@@ -105,6 +105,9 @@ def test_members_are_passed_on():
         at_lu, at_hq = listed(lu, "lu"), listed(hq, "hq")
         check(set(at_lu) == {"Quennevat", "Wuytack", "Ysebaert"}, at_lu)
         check(set(at_hq) == {"Zwaenepoel"} and at_lu["Wuytack"]["mail"] == "no", (at_hq, at_lu))
+        for node, count in ((lu, 3), (hq, 1)):
+            origins = [x["chapter"] for x in node.ask("transfers.finished")["transfers"]]
+            check(origins == ["be"] * count, "%s has members from %s" % (node.code, origins))
         for member in (at_lu["Quennevat"], at_hq["Zwaenepoel"]):
             check(KEPT.items() <= member.items(), member)
         settle(f)

@@ -104,6 +104,8 @@ static enum status list_finished(struct finished *finished, const struct history
     enum status status =
         trail_follow(node, incoming ? RECORD_ARRIVAL : RECORD_DEPARTURE, &here, &other);
 
+    if (status == OK && incoming) /* HQ only passes on the members of a dissolved chapter */
+        (void)trail_find_dissolved(node, &here, &other);
     if (status == OK)
         status = erased_find(node, ERASED_ID, slice_of(entry->id, ID_SIZE), &erased);
     if (status == OK)
