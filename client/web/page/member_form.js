@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* member_form.js - Show the form that adds or edits a member.  member_draft.js saves it. */
+import { undoButton } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { busy, button, el, fill, replace } from "./dom.js";
 import { fieldName, fieldsOf, isTagsField, splitTags, textOf } from "./fields.js";
@@ -135,6 +136,9 @@ function leaveFor(address) {
     }
 }
 
+/* Draw the page again after an undo, unless it is a form, which would lose what was typed. */
+const refresh = () => document.querySelector("main .member-form") || go(location.hash, { replace: true });
+
 export async function showForm(main, page, id) {
     const adding = id === undefined;
     const [values, facets] = await Promise.all([
@@ -173,7 +177,7 @@ export async function showForm(main, page, id) {
             leaveFor(`#/member/${draft.id}`);
         }
         say(fill(adding ? _("{name} was added.") : _("{name} was saved."), { name: draft.controls.get("name").value }),
-            ...drawConsequences(result));
+            result.undo && undoButton(result.undo, refresh), ...drawConsequences(result));
     };
     const showFailure = async (error) => {
         if (page.signal.aborted) {
