@@ -124,7 +124,8 @@ export async function exportFile(selection) {
     const only = el("input", { type: "checkbox", name: "only" });
     const onchange = ({ target }) => { only.disabled = !["excel", "plain"].includes(target.value); };
     const outcome = await openDialog({
-        title: titleOf(selection, _("Export {name}"), n_("Export {count} member", "Export {count} members", ids.length)),
+        title: titleOf(selection, _("Export {name}"),
+                       n_("Export: {count} member selected", "Export: {count} members selected", ids.length)),
         content: [drawFormats(onchange),
                   columns && el("label", { class: "choice apart-above" }, only, _("Only the columns shown in the table"))],
         confirm: _("Download"),

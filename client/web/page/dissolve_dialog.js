@@ -155,17 +155,15 @@ export const placeRemaining = (chapter, nodes) => confirmDissolution(chapter, no
     title: _("Remaining members"), confirm: _("Confirm"),
     choices: [...receiversOf(chapter, nodes), ...headquartersFor(chapter), deletion] });
 
-export function offerAgain({ chapter, entry, members }, nodes) {
+export function offerAgain({ chapter, entry }, nodes) {
     const receiver = nodes.find((node) => node.chapter === entry.into)?.name ?? entry.into;
     const text = entry.into === "hq"
-        ? n_("{count} member becomes a direct member of headquarters, even if that creates a duplicate or"
-             + " brings back someone who was erased.",
-             "{count} members become direct members of headquarters, even if that creates duplicates or"
-             + " brings back people who were erased.", members)
-        : n_("{count} member is offered to {receiver}.", "{count} members are offered to {receiver}.", members);
+        ? _("The remaining members become direct members of headquarters, even if that creates duplicates or"
+            + " brings back people who were erased.")
+        : _("The members who were not accepted are offered to {receiver} again.");
 
     return openDialog({ title: _("Remaining members"), confirm: _("Confirm"),
-                        content: el("p", {}, fill(text, { count: number(members), receiver })),
+                        content: el("p", {}, fill(text, { receiver })),
                         run: () => ask("chapters.dissolve", { chapter, remaining: "offer", confirm: true }) });
 }
 
