@@ -54,6 +54,18 @@ def undo(node, bulk):
     return sum(x["done"] for x in pages), {y["id"]: y["code"] for x in pages for y in x["left"]}
 
 
+def entry(node, bulk, *keys):
+    found, = [x for x in node.ask("bulk.list")["changes"] if x["bulk"] == bulk]
+    return tuple(found[key] for key in keys)
+
+
+def names_in(node, bulk, limit=1000):
+    pages = [node.ask("bulk.list", bulk=bulk, limit=limit)]
+    while "cursor" in pages[-1]:
+        pages.append(node.ask("bulk.list", bulk=bulk, limit=limit, cursor=pages[-1]["cursor"]))
+    return sorted(member["name"] for page in pages for member in page["members"])
+
+
 def export(page, ids, form, **more):
     code, answer = page.ask("export", ids=ids, format=form, **more)
     check(code == 200, answer)
@@ -92,6 +104,8 @@ def renewals(fr):
 
     fr.ctl("members", "renew", edited, "--until", "2095-01-31", "--amount", "40")
     check(undo(fr, bulk) == (3, {edited: "changed"}), "the undo")
+    check(entry(fr, bulk, "state", "undoable") == ("partly-undone", False), "one member stays")
+    check(names_in(fr, bulk, limit=3) == ["Edited", "Lapsed", "Paid", "Pending"], "the members")
     check(get(fr, paid, *note) == [PAID, None, None, "mine"], "the renewal is undone")
     check(get(fr, lapsed, "status", "expires") == ["lapsed", "2020-01-31"], "lapsed again")
     check(get(fr, edited, "status", *note[:3]) == ["active", "2095-01-31", "40", None],
@@ -111,6 +125,29 @@ def renewals(fr):
     check(undo(fr, second) == undo(fr, first) == (1, {}), "a blocked undo cannot be repeated")
 
 
+def edits(fr):
+    member, = add(fr, {"name": "Mover", "city": "Lyon"})
+
+    def save(old, new):
+        op = {"op": "put", "id": member, "fields": {"city": new}, "expect": {"city": old}}
+        return fr.ask("members.apply", ops=[op], undoable=True).get("undo", {}).get("bulk")
+
+    first, second = save("Lyon", "Nice"), save("Nice", "Metz")
+    check(save("Metz", "Metz") is None and save("Lyon", "Brest") is None, "nothing to undo")
+    check(entry(fr, first, "kind", "member_name", "fields") == ("edit", "Mover", ["city"]), "listed")
+    check(undo(fr, first) == (0, {member: "changed"}), "the later edit is in the way")
+    check(entry(fr, first, "state", "undoable") == ("done", True), "nothing was undone")
+    check(undo(fr, second) == undo(fr, first) == (1, {}), "the undo of two edits")
+    check(get(fr, member, "city") == ["Lyon"], "the city is back")
+    check(entry(fr, first, "state", "undoable") == ("undone", False), "undone")
+    by_hand = save("Lyon", "Nice")
+    edit(fr, member, city="Lyon")
+    check(undo(fr, by_hand) == (0, {}) and entry(fr, by_hand, "state") == ("done",), "already back")
+    ops = [{"op": "put", "fields": {"name": "New"}}, {"op": "remove", "id": member}]
+    answer = fr.ask("members.apply", ops=ops, undoable=True)
+    check([x["code"] for x in answer["results"]] == ["USAGE"] * 2, answer)
+
+
 def tags(fr):
     ids = add(fr, {"name": "None"}, {"name": "Own", "Tags": "Youth; IPv6"},
               {"name": "Has", "tags": "board"})
@@ -128,11 +165,14 @@ def tags(fr):
 def removals(fr):
     ids = add(fr, *people("Gone", 1100))
     check(fr.ask("bulk.limits", count=1100) == {"days": 30, "needs_confirm": True}, "the limits")
+    dry = fr.ask("members.remove", ids=ids[:999] + [str(uuid.uuid4())], confirm=True, dry_run=True)
+    check((dry["changed"], len(dry["failed"])) == (999, 1) and get(fr, ids[0], "name"), dry)
     bulk, answer = change(fr, "remove", ids[:1000])
     check(answer["changed"] == 0 and answer["failed"][0]["cause"] == "many-removals", "the guard")
     check(bulk not in [x["bulk"] for x in fr.ask("bulk.list")["changes"]], "nothing is listed")
     for part in (ids[:1000], ids[1000:]):
         fr.ask("members.remove", ids=part, bulk=bulk, confirm=True)
+    check(names_in(fr, bulk) == sorted(x["name"] for x in people("Gone", 1100)), "the members")
     fr.ask("members.restore", id=ids[0])
     edit(fr, ids[0], city="Nice")
     fr.ask("members.remove", ids=ids[:1])
@@ -182,9 +222,20 @@ def transfers(f, fr, lu):
         done = wait_until(lambda: node.ask("transfers.finished")["transfers"], 60, "the transfer")
         check([(x["name"], x["chapter"]) for x in done] == [("Mover 0", other)], done)
         check(done[0]["incoming"] == (node is lu), done)
+    shown = ("state", "accepted", "undoable")
+    check(entry(fr, bulk, *shown) == ("done", 1, True), "two offers are open")
     check(undo(fr, bulk) == (2, {ids[0]: "transferred"}), "the undo of a transfer")
+    check(entry(fr, bulk, *shown) == ("partly-undone", 1, False), "one member has gone")
+    check(names_in(fr, bulk) == ["Mover 0", "Mover 1", "Mover 2"], "the members")
     check(fr.ask("transfers.list")["transfers"] == [], "the offers are withdrawn")
     check([x["op"] for x in fr.ask("members.history", id=ids[1])["changes"]] == ["add"], "history")
+
+    bulk, _ = change(fr, "transfer", add(fr, {"name": "Alone"}), to="lu")
+    wait_until(lambda: lu.ask("transfers.answer_all", answer="accept") and
+               entry(fr, bulk, *shown) == ("done", 1, False), 60, "the transfer is accepted")
+    check(undo(fr, bulk)[0] == 0, "an accepted transfer was undone")
+    check(entry(fr, bulk, *shown, "member_name") == ("done", 1, False, "Alone"), "not undone")
+    wait_until(lambda: lu.ask("transfers.list")["transfers"] == [], 60, "the transfers end")
 
 
 def after_an_erasure(f, fr, lu):
@@ -207,6 +258,7 @@ def after_an_erasure(f, fr, lu):
     fr.ctl("members", "erase", erased, "--wait", str(CLEARED), timeout=CLEARED + 30)
     for text in ("Quennevat", "canaries"):
         check(not f.files_contain("fr", text), text + " is still stored")
+    check(names_in(fr, bulk) == ["Back 0", "Back 2", "Back 3"], "an erased member is listed")
     check(undo(fr, bulk) == (1, {moved: "removed", edited: "removed"}), "the undo of the removal")
     check(undo(fr, tagged) == (0, {}), "the undo of the tag")
     fr.ask("import.undo", **sync)
@@ -280,6 +332,7 @@ def test_bulk_changes():
         fr, lu = f.join("fr"), f.join("lu")
         f.all_have_roster([fr, lu])
         renewals(fr)
+        edits(fr)
         tags(fr)
         removals(fr)
         imports_stay_apart(fr)

@@ -43,9 +43,22 @@ def take(node, path, code=OK):
 
 
 def undo(node, number, code=OK):
-    got, out, err = node.ctl("--json", "import", "undo", str(number), check=False)
-    check(got == code, "exit %d: %s%s" % (got, out, err))
-    return json.loads(out)
+    """Undo an import, and check that a dry run has foretold the result."""
+    def run(*options):
+        got, out, err = node.ctl("--json", "import", "undo", str(number), *options, check=False)
+        check(got == code, "exit %d: %s%s" % (got, out, err))
+        return json.loads(out)
+
+    before = people(node), node.json("import", "list")
+    dry = run("--dry-run")
+    check((people(node), node.json("import", "list")) == before, "the dry run changed something")
+    real = run()
+    check(dry == {**real, "import": None}, "the dry run says %.600s, the undo %.600s" % (dry, real))
+    return real
+
+
+def state(node, number):
+    return [x["state"] for x in node.json("import", "list") if x["import"] == number][0]
 
 
 def two_imports(f, node):
@@ -106,6 +119,39 @@ def test_what_was_changed_since_stays():
         code, out, _ = f.hq.ctl("import", "undo", str(second), check=False)
         check(code == DIFFERENCES and "city was changed after the import" in out and
               "now: Arles" in out and "before the import: Lyon" in out, out)
+
+
+def test_members_who_were_changed_twice():
+    with Federation() as f:
+        hq = f.hq
+        ann, bob = (hq.add(name=name, external_id=name[0])["id"] for name in ("Ann", "Bob"))
+        before = people(hq)
+        listed = {"import": hq.ask("import.begin", file="list.csv")["import"]}
+        number = listed["import"]
+
+        def put(member, **fields):
+            op = {"op": "put", "fields": fields, **({"id": member} if member else {})}
+            result, = hq.ask("members.apply", ops=[op], **listed)["results"]
+            check(result["ok"], result)
+            return result["id"]
+
+        put(put(None, name="Cid"), city="Nice")
+        put(ann, external_id="B")
+        put(bob, external_id="A")
+        result = undo(hq, number)
+        check((result["done"], result["removed"]) == (3, 1) and people(hq) == before, result)
+        check(state(hq, number) == "undone", "the state after a whole undo")
+        check(undo(hq, result["import"])["done"] == 3, "the redo")
+
+        number = take(hq, write(f, "new.csv", "name,email\nDan,d@x.example\nEve,e@x.example\n"))
+        dan, eve = (people(hq)[name]["id"] for name in ("Dan", "Eve"))
+        for member in (dan, eve):
+            hq.ctl("members", "edit", member, "city=Metz")
+        check(undo(hq, number, DIFFERENCES)["done"] == 0 and state(hq, number) == "done",
+              "an import of which nothing was undone")
+        hq.apply([{"op": "put", "id": dan, "fields": {"city": None}}])
+        check(undo(hq, number, DIFFERENCES)["removed"] == 1 and state(hq, number) == "partly-undone",
+              "an import of which one member stays")
 
 
 def test_killed_between_and_in_the_midst():
@@ -247,4 +293,5 @@ if __name__ == "__main__":
     main(test_there_and_back, test_the_same_file_twice_is_no_import,
          test_what_was_changed_since_stays, test_killed_between_and_in_the_midst,
          test_erased_people_do_not_come_back, test_a_restored_copy_has_it,
-         test_a_removed_member_comes_back, test_many_new_members)
+         test_a_removed_member_comes_back, test_many_new_members,
+         test_members_who_were_changed_twice)

@@ -51,11 +51,33 @@ def renew(browser, fr, ids):
     fr.ask("members.renew", ids=ids[1:2], date="2099-01-31")
     browser.driver.refresh()
     browser.sees(".recent-changes li", "Renewal: 40 members")
+    browser.driver.execute_script("document.querySelectorAll('.recent-changes details')[1].open = true")
+    browser.sees(".recent-changes details a", "Member 39")
     browser.fits("changes")
     browser.press("Undo", ".recent-changes button")
     browser.sees("#message", "The change was undone for 39 members.")
     browser.sees("#message", "1 member was left unchanged")
     check(get(fr, ids[2], "expires") == [PAID], "the undo")
+    browser.sees(".recent-changes .badge", "Partly undone")
+
+
+def edit_and_undo(browser, fr, member):
+    def save(city):
+        browser.open("member/%s/edit" % member)
+        browser.type("#field-city", city)
+        browser.press("Save", "main button")
+        browser.sees(".member-details", city)
+
+    save("Nice")
+    browser.fits("edited")
+    browser.press("Undo", "#message button")
+    browser.sees(".member-details", "Lyon")
+    save("Metz")
+    browser.open("changes")
+    check("City" in browser.sees(".recent-changes li", "Edit: Member 5").text, "the field")
+    browser.press("Undo", ".recent-changes button")
+    browser.sees("#message", "The change was undone for 1 member.")
+    check(get(fr, member, "city") == ["Lyon"], "the edit is undone")
 
 
 def tag_and_remove(browser, fr):
@@ -71,12 +93,15 @@ def tag_and_remove(browser, fr):
     browser.press("Undo", "#message button")
     browser.sees("#message", "The change was undone for 1,000 members.")
 
+    fr.ask("members.remove", ids=many[:1])
     start(browser, "removeMembers", many)
+    browser.sees("dialog h2", "Remove 1,000 members?")
+    browser.sees("dialog", "1 member will be skipped.")
     browser.sees("dialog", "restore them for 30 days")
     browser.fits("remove")
     check(browser.all("dialog input:invalid"), "a mass removal needs no confirmation")
-    browser.press("Yes, remove 1,001 members", "dialog label")
-    confirm(browser, "Remove", "1,001 members were removed.")
+    browser.press("Yes, remove 1,000 members", "dialog label")
+    confirm(browser, "Remove", "1,000 members were removed.")
 
 
 def copy_and_export(browser, fr, ids):
@@ -107,10 +132,13 @@ def test_actions():
         with browser_of(fr) as browser:
             browser.open("changes")
             renew(browser, fr, ids)
+            edit_and_undo(browser, fr, ids[5])
             tag_and_remove(browser, fr)
             copy_and_export(browser, fr, ids)
-            start(browser, "transferMembers", ids[:3])
+            start(browser, "transferMembers", ids[:4])
+            fr.ask("members.remove", ids=ids[3:4], confirm=True)
             browser.choose("dialog #field-to", "lu")
+            browser.sees("dialog", "3 members will be offered.")
             browser.press("Phone", "dialog .private label")
             browser.fits("transfer")
             confirm(browser, "Request transfer", "Chapter lu was asked to accept 3 members.")
@@ -133,6 +161,12 @@ def test_actions():
             browser.press("Accept", "#incoming li button")
             browser.press("Add as a new member", "dialog label")
             confirm(browser, "Accept", "The transfer of Member 0 was accepted.")
+        wait_until(lambda: len(fr.ask("transfers.finished")["transfers"]) == 3, 60, "the transfers")
+        with browser_of(fr) as browser:
+            browser.open("changes")
+            entry = browser.sees(".recent-changes li", "Transfer to Chapter lu: 3 members").text
+            check("Accepted" in entry and "Undo" not in entry, entry)
+            browser.fits("changes-accepted")
 
 
 def test_undo_after_a_restore():
@@ -176,6 +210,7 @@ def test_undo_after_a_restore():
 
             browser.open("lists")
             browser.press("Undo", ".past-imports button:enabled")
+            browser.sees("dialog")
             members = restore_and_reuse("third")
             browser.press("Undo import", "dialog button")
             is_refused("dialog", members)

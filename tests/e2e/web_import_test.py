@@ -87,6 +87,16 @@ def check_preview_and_undo(node, browser):
     browser.sees("#message", "was applied again to 2 members")
     check(state() == ("Dublin", 3), "the import is back")
 
+    new, = [x["id"] for x in node.json("members", "list") if not x["name"].endswith("Known")]
+    node.ctl("members", "edit", new, "city=Galway")
+    browser.press("Undo", ".past-imports button:enabled")
+    promise = browser.sees("dialog", "1 member stays, because they were changed").text
+    check("will be removed" not in promise and "1 member will get" in promise, promise)
+    browser.fits("import-undo")
+    browser.press("Undo import", "dialog button")
+    browser.sees(".past-imports", "Partly undone")
+    check(state() == ("Cork", 3), "the edited member stays")
+
 
 def check_older_file(node, browser):
     """The file is older than an edit, so the page warns, asks, and can keep the edit."""

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* action_remove.js - Remove the selected members, after saying what that means. */
-import { counted, drawFailures, drawProgress, report, runBulk, titleOf } from "./bulk.js";
+import { askAbout, counted, drawFailures, drawForeseen, drawProgress, report, runBulk, sumOf } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { el, fill } from "./dom.js";
 import { _, n_ } from "./language.js";
@@ -32,19 +32,23 @@ function describe({ name }, removed) {
 }
 
 export async function remove(selection) {
-    const { ids } = selection;
-    const limits = await ask("bulk.limits", { count: ids.length });
+    const { ids, name } = selection;
+    const [limits, trial] = await Promise.all([
+        ask("bulk.limits", { count: ids.length }), askAbout("members.remove", ids, { confirm: true, dry_run: true })]);
+    const count = sumOf(trial, "changed");
     const progress = drawProgress();
     const outcome = await openDialog({
-        title: titleOf(selection, _("Remove {name}?"), n_("Remove {count} member?", "Remove {count} members?", ids.length)),
+        title: name ? fill(_("Remove {name}?"), { name })
+            : counted(n_("Remove {count} member?", "Remove {count} members?", count), count),
         content: [
+            drawForeseen(trial.flatMap(({ failed }) => failed)),
             el("p", {}, _("Removed members leave your list and are no longer counted."), " ",
                limits.days === 0 ? _("This cannot be undone.") : counted(
                    n_("You can restore them for {count} day.", "You can restore them for {count} days.", limits.days),
                    limits.days)),
             el("p", {}, _("Removing is not erasing: their details stay in the history. If a person asks you to delete their data, use \"Erase permanently\" on their page instead.")),
-            limits.needs_confirm && drawGuard(ids.length), progress],
-        confirm: _("Remove"),
+            limits.needs_confirm && count > 0 && drawGuard(count), progress],
+        confirm: count > 0 && _("Remove"),
         danger: true,
         run: ({ confirm }) => send(ids, confirm !== undefined, progress),
     });

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* action_transfer.js - Offer the selected members to another chapter, with the chosen fields. */
-import { counted, drawFailures, drawProgress, report, runBulk, slices, titleOf } from "./bulk.js";
+import { askAbout, counted, drawFailures, drawForeseen, drawProgress, report, runBulk, sumOf, titleOf } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { el, fill, update } from "./dom.js";
 import { fieldName, fieldsOf } from "./fields.js";
@@ -18,8 +18,8 @@ addRefusals({ "too-many-left-out": _("At most {limit} fields can be left out. Se
 async function readFields(ids) {
     const found = new Map();
 
-    for (const slice of slices(ids, IDS_PER_REQUEST)) {
-        for (const { field: name, tier, needed } of (await ask("transfers.preview", { ids: slice })).fields) {
+    for (const { fields } of await askAbout("transfers.preview", ids, {}, IDS_PER_REQUEST)) {
+        for (const { field: name, tier, needed } of fields) {
             found.set(name, { needed, isPrivate: tier === "chapter" || Boolean(found.get(name)?.isPrivate) });
         }
     }
@@ -47,8 +47,14 @@ function drawFields(found) {
            el("p", { class: "hint" }, _("Select those that the other chapter may have. The rest is not passed on."))));
 }
 
-async function drawEffects(place, id, to) {
-    const { effects = [] } = to === "" ? {} : await ask("transfers.preview", { id, to });
+const sayAlready = (count) => count > 0 && counted(
+    n_("{count} member had already been offered to that chapter.",
+       "{count} members had already been offered to that chapter.", count), count);
+
+/* Say what a dry run of the transfer has found. */
+async function drawEffects(ids, to) {
+    const trial = await askAbout("transfers.preview", ids, { to }, IDS_PER_REQUEST);
+    const offered = sumOf(trial, "offered");
     const texts = {
         to_group: _("That is an interest group. The member leaves your chapter, and no longer counts"
           + " for the totals, dues or elections."),
@@ -58,7 +64,10 @@ async function drawEffects(place, id, to) {
           + " member's country and dates."),
     };
 
-    update(place, effects.map((effect) => el("p", { class: "caution" }, texts[effect])));
+    return [el("p", {}, counted(n_("{count} member will be offered.", "{count} members will be offered.", offered), offered),
+               " ", sayAlready(sumOf(trial, "already"))),
+            drawForeseen(trial.flatMap(({ skipped }) => skipped)),
+            trial[0].effects.map((effect) => el("p", { class: "caution" }, texts[effect]))];
 }
 
 async function send(ids, to, without, progress) {
@@ -80,9 +89,7 @@ function describe({ name }, { offered, already }, chapter) {
                   offered, { chapter });
 
     return [offered > 0 ? asked : _("No new transfer was requested."), " ",
-            already > 0 && [counted(n_("{count} member had already been offered to that chapter.",
-                                       "{count} members had already been offered to that chapter.", already), already), " "],
-            el("a", { href: "#/transfers" }, _("View transfers"))];
+            sayAlready(already), " ", el("a", { href: "#/transfers" }, _("View transfers"))];
 }
 
 export async function transfer(selection) {
@@ -93,15 +100,22 @@ export async function transfer(selection) {
     const effects = el("div", { role: "status" });
     const fields = drawFields(found);
     const progress = drawProgress();
-    const onchange = ({ target }) =>
-        drawEffects(effects, ids[0], target.value).catch((error) => update(effects, trouble(error)));
+    const onchange = async ({ target, target: { value: to } }) => {
+        update(effects);
+        const drawn = to !== "" && await drawEffects(ids, to).catch(trouble);
+
+        if (target.value === to) {
+            update(effects, drawn);
+        }
+    };
 
     if (others.length === 0) {
         say(_("There is no other chapter to transfer members to."));
         return false;
     }
     const outcome = await openDialog({
-        title: titleOf(selection, _("Transfer {name}"), n_("Transfer {count} member", "Transfer {count} members", ids.length)),
+        title: titleOf(selection, _("Transfer {name}"),
+                       n_("Transfer: {count} member selected", "Transfer: {count} members selected", ids.length)),
         content: [field("to", _("New chapter"), { required: true, onchange, hint: _("Members stay in your chapter until the other chapter accepts.") },
                         [["", ""], ...others]), effects, fields, progress],
         confirm: _("Request transfer"),

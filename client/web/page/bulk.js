@@ -23,7 +23,7 @@ export const counted = (text, count, values = {}) => fill(text, { count: number(
 export const titleOf = ({ ids, name }, one, many) =>
     name ? fill(one, { name }) : counted(many, ids.length);
 
-export const slices = (ids, size) =>
+const slices = (ids, size) =>
     Array.from({ length: Math.ceil(ids.length / size) }, (unused, at) => ids.slice(at * size, (at + 1) * size));
 
 export const drawProgress = () => el("p", { class: "hint", role: "status" });
@@ -54,7 +54,7 @@ export async function runBulk({ kind, name, ids, size = IDS_PER_REQUEST, progres
 
 export const drawNote = (...content) => el("p", { class: "note report" }, content);
 
-function drawName({ id, name }, linked) {
+export function drawName({ id, name }, linked) {
     const text = el("bdi", {}, name ?? _("(no name)"));
 
     return el("li", {}, linked ? el("a", { href: `#/member/${id}` }, text) : text);
@@ -72,8 +72,11 @@ export function drawGroup(sentence, members, linked = true) {
                  rest > 0 && el("li", {}, counted(_("and {count} more"), rest))));
 }
 
+const sayWereSkipped = (count) => n_("{count} member was skipped.", "{count} members were skipped.", count);
+const sayWillBeSkipped = (count) => n_("{count} member will be skipped.", "{count} members will be skipped.", count);
+
 /* Draw the failed entries of the daemon's answers, grouped by their reason. */
-export function drawFailures(failed, linked = true) {
+export function drawFailures(failed, linked = true, textOf = sayWereSkipped) {
     const groups = new Map();
 
     for (const entry of failed) {
@@ -83,9 +86,23 @@ export function drawFailures(failed, linked = true) {
         groups.get(message).push(entry);
     }
     return [...groups].map(([message, members]) => drawGroup(
-        [counted(n_("{count} member was skipped.", "{count} members were skipped.", members.length), members.length),
-         " ", message], members, linked));
+        [counted(textOf(members.length), members.length), " ", message], members, linked));
 }
+
+/* Do the same for a dry run, in a dialog. */
+export const drawForeseen = (failed) => drawFailures(failed, false, sayWillBeSkipped);
+
+/* Ask the same about each slice of the ids, and resolve to the answers. */
+export async function askAbout(name, ids, args, size = IDS_PER_REQUEST) {
+    const answers = [];
+
+    for (const slice of slices(ids, size)) {
+        answers.push(await ask(name, { ...args, ids: slice }));
+    }
+    return answers;
+}
+
+export const sumOf = (answers, key) => answers.reduce((sum, answer) => sum + answer[key], 0);
 
 /* Say how a bulk change ended.  Return whether every request was answered and something was changed. */
 export function report({ changed }, run, { text, undoable, notes = [] }) {
@@ -98,6 +115,10 @@ export function report({ changed }, run, { text, undoable, notes = [] }) {
 }
 
 /* --- undoing --- */
+
+/* Draw the badge of an import or a bulk change of which something was undone. */
+export const drawState = ({ state }) =>
+    state !== "done" && el("span", { class: "badge" }, state === "undone" ? _("Undone") : _("Partly undone"));
 
 function drawLeft(left) {
     const groups = {

@@ -15,7 +15,7 @@ function titleOf({ op, who, bulk }) {
         return _("Change undone");
     }
     return { add: _("Member added"), remove: _("Member removed") }[op] ??
-        (bulk === "renew" ? _("Membership renewed") : _("Details edited"));
+        { renew: _("Membership renewed"), lapse: _("Marked as lapsed") }[bulk] ?? _("Details edited");
 }
 
 /* Without a personal link, the daemon knows only the account on its own computer, as "uid 1000". */

@@ -2,11 +2,12 @@
 /* past_imports.js - List the recent imports, and undo or redo one after asking.
  *
  * An undo is itself an import, so a redo is the undo of that undo. */
+import { counted, drawGroup, drawState, sumOf } from "./bulk.js";
 import { openDialog } from "./dialog.js";
-import { button, el, fill, replace } from "./dom.js";
+import { el, fill, replace } from "./dom.js";
 import { fieldName } from "./fields.js";
 import { _, n_, number, time } from "./language.js";
-import { say, technicalDetails, trouble, warn } from "./message.js";
+import { action, say, technicalDetails, trouble, warn } from "./message.js";
 import { ask, pages } from "./server.js";
 import { table } from "./table.js";
 
@@ -17,11 +18,14 @@ const fileOf = (past) => past.who === "source" ? _("Scheduled import") : past.fi
 const authorOf = ({ who }) => who && who !== "source" && !who.startsWith("uid ") ? who : null;
 const drawCount = (count, text) => count > 0 && el("li", {}, fill(text, { count: number(count) }));
 
-const describeUndo = ({ added, changed }, file) => ({
+/* These two take the numbers of a dry run. */
+const describeUndo = ({ added, changed, removed }, file) => ({
     title: fill(_("Undo the import of {file}?"), { file }),
     effects: [
-        drawCount(added, n_("{count} member that it added will be removed.",
-                            "{count} members that it added will be removed.", added)),
+        drawCount(removed, n_("{count} member that it added will be removed.",
+                              "{count} members that it added will be removed.", removed)),
+        drawCount(added, n_("{count} member that it removed will be restored.",
+                            "{count} members that it removed will be restored.", added)),
         drawCount(changed, n_("{count} member will get their earlier details back.",
                               "{count} members will get their earlier details back.", changed))],
     confirm: _("Undo import"),
@@ -30,11 +34,11 @@ const describeUndo = ({ added, changed }, file) => ({
                            "The import of {file} was undone for {count} members.", count),
 });
 
-const describeRedo = ({ removed, changed }, file) => ({
+const describeRedo = ({ added, changed, removed }, file) => ({
     title: fill(_("Redo the import of {file}?"), { file }),
     effects: [
-        drawCount(removed, n_("{count} member will be added again.", "{count} members will be added again.",
-                              removed)),
+        drawCount(added, n_("{count} member will be added again.", "{count} members will be added again.", added)),
+        drawCount(removed, n_("{count} member will be removed again.", "{count} members will be removed again.", removed)),
         drawCount(changed, n_("{count} member will get the details from the file again.",
                               "{count} members will get the details from the file again.", changed))],
     confirm: _("Redo import"),
@@ -55,20 +59,55 @@ function drawLeft(left) {
         technicalDetails([...new Set(left.filter(({ field }) => !field).map(({ reason }) => reason))]));
 }
 
+/* Name the members for whom a dry run has left something as it is. */
+function drawStaying(left) {
+    const groups = [
+        [({ code, field }) => code === "changed" && !field, (count) => n_(
+            "{count} member stays, because they were changed after the import.",
+            "{count} members stay, because they were changed after the import.", count)],
+        [({ code, field }) => code === "changed" && field, (count) => n_(
+            "{count} member keeps details that were changed since.",
+            "{count} members keep details that were changed since.", count)],
+        [({ code }) => code !== "changed", (count) => n_(
+            "{count} member has left or cannot be put back, and is skipped.",
+            "{count} members have left or cannot be put back, and are skipped.", count)],
+    ];
+
+    return groups.map(([belongs, textOf]) => {
+        const members = [...new Map(left.filter(belongs).map((entry) => [entry.id, entry])).values()];
+
+        return drawGroup(counted(textOf(members.length), members.length), members, false);
+    });
+}
+
+async function tryUndo(request) {
+    const answers = [];
+
+    for await (const page of pages("import.undo", { ...request, dry_run: true })) {
+        answers.push(page);
+    }
+    const [done, added, removed] = ["done", "added", "removed"].map((key) => sumOf(answers, key));
+
+    return { done, added, removed, changed: done - added - removed, left: answers.flatMap(({ left }) => left) };
+}
+
 /* Undo an entry of import.list.  After a failure, the dialog's button continues the work. */
 async function reverse(target, file, describe) {
-    const { effects, outcome, ...dialog } = describe(target, file);
+    const request = { import: target.import, time: target.time };
+    const trial = await tryUndo(request);
+    const { effects, outcome, ...dialog } = describe(trial, file);
     let done = 0;
     let left = [];
 
     const run = async () => {
         left = [];
-        for await (const page of pages("import.undo", { import: target.import, time: target.time })) {
+        for await (const page of pages("import.undo", request)) {
             done += page.done;
             left.push(...page.left);
         }
     };
-    const content = [el("ul", {}, effects), el("p", {}, _("Anything that was edited since then stays as it is."))];
+    const content = [trial.done === 0 ? el("p", {}, _("No member will be changed.")) : el("ul", {}, effects),
+                     drawStaying(trial.left)];
     const finished = await openDialog({ ...dialog, content, run }) !== null;
 
     if (finished) {
@@ -88,8 +127,9 @@ export async function drawPastImports(place, page, changed) {
     const pasts = imports.filter((one) => !one.undoes);
     const title = fill(n_("Imports in the last day", "Imports in the last {count} days", days),
                        { count: number(days) });
-    const drawButton = (past) => button(past.undone_by ? _("Redo import") : _("Undo import"), async () => {
-        const undo = imports.find((one) => one.import === past.undone_by); /* newer, so it is listed */
+    const drawButton = (past) => action(past.state === "done" ? _("Undo import") : _("Redo import"), async () => {
+        /* The undo is newer, so it is listed. */
+        const undo = past.state === "done" ? null : imports.find((one) => one.import === past.undone_by);
 
         if (await reverse(undo ?? past, fileOf(past), undo ? describeRedo : describeUndo)) {
             await changed().catch((error) => place.prepend(trouble(error)));
@@ -98,8 +138,7 @@ export async function drawPastImports(place, page, changed) {
 
     replace(place, pasts.length > 0 && el("div", { class: "past-imports" }, el("h2", {}, title),
         table(_("Recent imports"), [
-            [_("File"), (past) => [el("bdi", {}, fileOf(past)),
-                                   Boolean(past.undone_by) && [" ", el("span", { class: "badge" }, _("Undone"))]]],
+            [_("File"), (past) => [el("bdi", {}, fileOf(past)), " ", drawState(past)]],
             [_("Date"), (past) => time(past.time)],
             pasts.some(authorOf) && [_("Imported by"), (past) => authorOf(past) && el("bdi", {}, authorOf(past))],
             [_("Members added"), (past) => number(past.added), "figure"],

@@ -10,7 +10,7 @@ const post = (name, body, effect = effectOf(name)) => completed(
     fetch(`/api/${name}`, { method: "POST", body, headers: { "Accept-Language": language } }), effect);
 
 export async function ask(name, args = {}) {
-    return (await post(name, JSON.stringify(args))).json();
+    return (await post(name, JSON.stringify(args), args.dry_run ? "reads" : undefined)).json();
 }
 
 /* Ask for a file, and hand it to the browser under the given name. */
@@ -34,14 +34,14 @@ export function sendList(file, choices) {
     return post("import", new Blob([JSON.stringify(choices), "\n", file]), choices.apply ? "import" : "reads");
 }
 
-/* One change of one member: the daemon's result for it. */
+/* One change of one member: the daemon's result for it.  An edit's result has `undo`, if it changed anything. */
 export async function change(operation) {
-    const { results: [result] } = await ask("members.apply", { ops: [operation] });
+    const { results: [result], undo } = await ask("members.apply", { ops: [operation], undoable: Boolean(operation.expect) });
 
     if (!result.ok) {
         throw new Problem(422, result);
     }
-    return result;
+    return { ...result, undo };
 }
 
 /* code -> name, of every chapter. */
