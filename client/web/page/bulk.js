@@ -23,7 +23,7 @@ export const counted = (text, count, values = {}) => fill(text, { count: number(
 export const titleOf = ({ ids, name }, one, many) =>
     name ? fill(one, { name }) : counted(many, ids.length);
 
-const slices = (ids, size) =>
+export const slices = (ids, size) =>
     Array.from({ length: Math.ceil(ids.length / size) }, (unused, at) => ids.slice(at * size, (at + 1) * size));
 
 export const drawProgress = () => el("p", { class: "hint", role: "status" });
