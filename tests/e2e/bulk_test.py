@@ -134,7 +134,8 @@ def edits(fr):
 
     first, second = save("Lyon", "Nice"), save("Nice", "Metz")
     check(save("Metz", "Metz") is None and save("Lyon", "Brest") is None, "nothing to undo")
-    check(entry(fr, first, "kind", "member_name", "fields") == ("edit", "Mover", ["city"]), "listed")
+    check(entry(fr, first, "kind", "member_name", "fields") == ("edit", "Mover", ["city"]),
+          "the entry")
     check(undo(fr, first) == (0, {member: "changed"}), "the later edit is in the way")
     check(entry(fr, first, "state", "undoable") == ("done", True), "nothing was undone")
     check(undo(fr, second) == undo(fr, first) == (1, {}), "the undo of two edits")

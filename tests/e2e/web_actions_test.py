@@ -51,7 +51,8 @@ def renew(browser, fr, ids):
     fr.ask("members.renew", ids=ids[1:2], date="2099-01-31")
     browser.driver.refresh()
     browser.sees(".recent-changes li", "Renewal: 40 members")
-    browser.driver.execute_script("document.querySelectorAll('.recent-changes details')[1].open = true")
+    browser.driver.execute_script(
+        "document.querySelectorAll('.recent-changes details')[1].open = true")
     browser.sees(".recent-changes details a", "Member 39")
     browser.fits("changes")
     browser.press("Undo", ".recent-changes button")
