@@ -13,7 +13,7 @@
 #define CALL_TABLE(X)                                                                          \
     X("bulk.begin", "kind name", true)                                                         \
     X("bulk.limits", "count", false)                                                           \
-    X("bulk.list", "cursor limit", false)                                                      \
+    X("bulk.list", "bulk time cursor limit", false)                                            \
     X("bulk.undo", "bulk time", true)                                                          \
     X("backup.place", "", false)                                                               \
     X("chapters.dissolve", "chapter to remaining confirm", true)                               \
@@ -39,13 +39,13 @@
     X("health", "chapter", false)                                                              \
     X("import.check", "ops", true)                                                             \
     X("import.list", "", false)                                                                \
-    X("import.undo", "import cursor time", true)                                               \
+    X("import.undo", "import cursor time dry_run", true)                                       \
     X("invite", "chapter name country region type approve", true)                              \
     X("invite.approve", "invitation", true)                                                    \
     X("invite.list", "", false)                                                                \
     X("invite.revoke", "invitation", true)                                                     \
     X("log", "after", false)                                                                   \
-    X("members.apply", "ops", true)                                                            \
+    X("members.apply", "ops undoable", true)                                                   \
     X("members.facets", "chapter wait_ms", false)                                              \
     X("members.find",                                                                          \
       "search chapter region status kind country tag days expires_from expires_to "            \
@@ -58,7 +58,7 @@
     X("members.lapse", "confirm", true)                                                        \
     X("members.merge", "id member", true)                                                      \
     X("members.merge_preview", "id member", false)                                             \
-    X("members.remove", "ids confirm bulk", true)                                              \
+    X("members.remove", "ids confirm bulk dry_run", true)                                      \
     X("members.renew", "ids date years confirm amount paid bulk", true)                        \
     X("members.restore", "id", true)                                                           \
     X("members.similar", "id fields", false)                                                   \

@@ -62,8 +62,8 @@
       TAKES(ids) | TAKES(name), WRITES)                                                        \
     X("members.untag", control_members_untag, TAKES(bulk) | TAKES(ids) | TAKES(name),          \
       TAKES(ids) | TAKES(name), WRITES)                                                        \
-    X("members.remove", control_members_remove, TAKES(bulk) | TAKES(confirm) | TAKES(ids),     \
-      TAKES(ids), WRITES)                                                                      \
+    X("members.remove", control_members_remove,                                                \
+      TAKES(bulk) | TAKES(confirm) | TAKES(dry_run) | TAKES(ids), TAKES(ids), WRITES)          \
     X("members.merge", control_members_merge, TAKES(id) | TAKES(member),                       \
       TAKES(id) | TAKES(member), WRITES)                                                       \
     X("members.merge_preview", control_members_merge_preview, TAKES(id) | TAKES(member),       \
@@ -71,15 +71,17 @@
     X("members.select", control_members_select, TAKES(ids), TAKES(ids), READS)                 \
     X("bulk.begin", control_bulk_begin, TAKES(kind) | TAKES(name), TAKES(kind), WRITES)        \
     X("bulk.limits", control_bulk_limits, TAKES(count), 0, READS)                              \
-    X("bulk.list", control_bulk_list, TAKES(cursor) | TAKES(limit), 0, READS)                  \
+    X("bulk.list", control_bulk_list,                                                          \
+      TAKES(bulk) | TAKES(cursor) | TAKES(limit) | TAKES(time), 0, READS)                      \
     X("bulk.undo", control_bulk_undo, TAKES(bulk) | TAKES(time), TAKES(bulk), WRITES)          \
     X("members.history", control_members_history, TAKES(cursor) | TAKES(id), TAKES(id), READS) \
     X("members.removed", control_members_removed,                                              \
       TAKES(chapter) | TAKES(cursor) | TAKES(limit) | TAKES(private) | TAKES(search), 0,       \
       READS)                                                                                   \
     X("members.apply", control_members_apply,                                                  \
-      TAKES(brief) | TAKES(confirm) | TAKES(import) | TAKES(ops) | TAKES(plan), TAKES(ops),    \
-      WRITES)                                                                                  \
+      TAKES(brief) | TAKES(confirm) | TAKES(import) | TAKES(ops) | TAKES(plan) |               \
+          TAKES(undoable),                                                                     \
+      TAKES(ops), WRITES)                                                                      \
     X("members.save", control_members_save,                                                    \
       TAKES(again) | TAKES(by) | TAKES(confirm) | TAKES(fields) | TAKES(id) | TAKES(remove) |  \
           TAKES(idempotency_key) | TAKES(versions),                                            \
@@ -136,8 +138,8 @@
     X("import.limits", control_import_limits, 0, 0, READS)                                     \
     X("import.list", control_import_list, 0, 0, READS)                                         \
     X("import.lock", control_import_lock, 0, 0, READS)                                         \
-    X("import.undo", control_import_undo, TAKES(cursor) | TAKES(import) | TAKES(time),         \
-      TAKES(import), WRITES)                                                                   \
+    X("import.undo", control_import_undo,                                                      \
+      TAKES(cursor) | TAKES(dry_run) | TAKES(import) | TAKES(time), TAKES(import), WRITES)     \
     X("log", control_log,                                                                      \
       TAKES(after) | TAKES(chapter) | TAKES(member) | TAKES(since) | TAKES(limit) |            \
           TAKES(newest) | TAKES(wait_ms),                                                      \
