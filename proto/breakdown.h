@@ -43,7 +43,7 @@ void breakdown_voters(const struct day_terms *terms, const struct breakdown *bre
 size_t breakdown_sign(const struct breakdown *breakdown, struct slice tally,
                       const struct sign_key *key, uint8_t out[ENVELOPE_LARGE_MAX]);
 /* Decode a breakdown without verifying its signature.  If it is malformed, belongs to another
- * tally or does not add up to `active`, return INVALID and the result of breakdown_by_kind(). */
+ * tally or does not add up to `active`, return INVALID and the figures by kind. */
 enum status breakdown_read(struct slice envelope, struct slice tally,
                            const uint32_t active[KINDS], struct breakdown *out);
 enum status breakdown_verify(struct slice envelope, const uint8_t key[KEY_SIZE]) MUST_CHECK;

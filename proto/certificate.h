@@ -7,8 +7,9 @@
  * that when it writes or verifies a certificate, and when it checks a voter's proof against
  * one.
  *
- * Format: [1, genesis, [succession, ...], result, [tally, ...]].  A detailed certificate adds the
- * figures by class: [2, certificate, supplement, [breakdown, ...]] (PROTOCOL.md, section 23). */
+ * Format: [1, genesis, [succession, ...], result, [tally, ...]].  A detailed certificate adds
+ * the figures by class: [2, certificate, supplement, [breakdown, ...]] (PROTOCOL.md,
+ * section 23). */
 #ifndef CHAPTERD_CERTIFICATE_H
 #define CHAPTERD_CERTIFICATE_H
 
@@ -24,8 +25,8 @@ struct certificate {
     struct day_result result;
     struct tally tallies[ORIGINS_MAX]; /* the first result.count entries are used */
     bool by_hq[ORIGINS_MAX];           /* true if a key of HQ signed that tally */
-    /* If result.has_supplement is set, the certificate is detailed and has these envelopes.  They
-     * point into the bytes that were checked. */
+    /* If result.has_supplement is set, the certificate is detailed and has these envelopes.
+     * They point into the bytes that were checked. */
     struct {
         struct slice tally, breakdown;
     } envelopes[ORIGINS_MAX];
@@ -35,8 +36,8 @@ struct certificate {
  * else a description of the first problem.  The caller must check that result.federation is the
  * expected federation. */
 const char *certificate_check(struct slice bytes, struct certificate *out);
-/* Get one chapter's figures from a valid detailed certificate.  Returns INVALID, and the figures
- * by kind, if the chapter has no breakdown. */
+/* Get one chapter's figures from a valid detailed certificate.  Returns INVALID, and the
+ * figures by kind, if the chapter has no breakdown. */
 enum status certificate_breakdown(const struct certificate *certificate, size_t index,
                                   struct breakdown *out);
 

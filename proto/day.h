@@ -30,7 +30,8 @@ struct day_result {
 enum status day_result_read(struct slice envelope, struct day_result *out) MUST_CHECK;
 enum status day_result_verify(struct slice envelope, const uint8_t key[KEY_SIZE]) MUST_CHECK;
 /* Add the supplement of the result that has the envelope `result`, without verifying its
- * signature.  Returns INVALID, and changes nothing, if it is malformed or for another result. */
+ * signature.  Returns INVALID, and changes nothing, if it is malformed or for another
+ * result. */
 enum status day_supplement_read(struct slice envelope, struct slice result,
                                 struct day_result *out) MUST_CHECK;
 enum status day_supplement_verify(struct slice envelope,

@@ -31,7 +31,8 @@ def test_the_formula_of_ieee():
         has(hq.ctl("days", "declare", DAY, "--for", "election", *IEEE_RATES)[1],
             "-2000.00 per chapter", "-4.00 per senior", "without a vote: associate, student")
         f.agree()
-        voters = fill(fr, 7) + fill(fr, 3, member_class="senior") + fill(fr, 1, member_class="fellow")
+        voters = fill(fr, 7) + fill(fr, 3, member_class="senior")
+        voters += fill(fr, 1, member_class="fellow")
         students = fill(fr, 5, member_class="student") + fill(fr, 2, member_class="associate")
         affiliates = fill(fr, 4, kind="affiliate")
         fill(fr, 2, member_class="senior", status="lapsed")
@@ -71,7 +72,8 @@ def test_the_formula_of_ieee():
         proof = fr.json("roll", "prove", DAY, voters[-1])["line"]
 
         paths = [os.path.join(f.dir, name) for name in ("hq.cert", "lu.cert", "plain.cert")]
-        has(hq.ctl("counts", "certificate", DAY, "-o", paths[0], "--detailed")[2], "only one member")
+        has(hq.ctl("counts", "certificate", DAY, "-o", paths[0], "--detailed")[2],
+            "only one member")
         lu.ctl("counts", "certificate", DAY, "-o", paths[1], "--detailed")
         lu.ctl("counts", "certificate", DAY, "-o", paths[2])
         equal(bytes_of(paths[0]), bytes_of(paths[1]))
@@ -113,7 +115,8 @@ def test_paid_up_members_at_a_chapter_that_was_offline():
         f.pass_to(DAY + " 03:01")
         wait_until(lambda: hq.ctl("days", "open", DAY, check=False)[0] == 0, HEARD, "the opening")
         day = f.signed(DAY)
-        equal((by_class(day), day["voters"]["individuals"]), ({None: (12, 8), "student": (2, 0)}, 4))
+        equal((by_class(day), day["voters"]["individuals"]),
+              ({None: (12, 8), "student": (2, 0)}, 4))
         equal(roll(fr), set(paid))
         has(hq.ctl("days", "show", DAY)[1], "dues and votes leave out 8",
             "fr signed none 12 (8 expired)", "HQ counted none 12 (0 expired)")
@@ -128,7 +131,8 @@ def test_paid_up_members_at_a_chapter_that_was_offline():
         os.rename(fr.dir, fr.dir + ".lost")
         f.daemon("restore", backup, "--dir", fr.dir)
         fr.start()
-        f.hurry_until(lambda: fr.ctl("roll", "export", DAY, check=False)[0] == 0, MENDED, "the roll")
+        f.hurry_until(lambda: fr.ctl("roll", "export", DAY, check=False)[0] == 0, MENDED,
+                      "the roll")
         equal(roll(fr), set(paid))
 
 

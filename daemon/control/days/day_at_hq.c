@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_at_hq.c - Handle "days.open" and "days.close", which only HQ may run. */
 #include "daemon/control/commands.h"
+#include "daemon/control/days/class_changes.h"
 #include "daemon/control/days/day.h"
 #include "daemon/control/days/day_classes.h"
-#include "daemon/control/days/day_terms.h"
 #include "daemon/control/diagnosis/audit_report.h"
 #include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/request.h"
@@ -251,7 +251,7 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
         return AGAIN;
     /* A quorum can be computed for any closed date. */
     if (held.day.result.terms.purpose != FOR_ELECTION &&
-        (status = day_terms_take_no_vote(request, &held.day.result.terms)) != OK)
+        (status = class_changes_copy(request, &held.day.result.terms)) != OK)
         return status;
     return day_answer(request, result_close(node, &held.day, without), writer);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* declare.c - Handle "days.declare" and "days.withdraw", which only HQ may run. */
 #include "daemon/control/commands.h"
+#include "daemon/control/days/class_changes.h"
 #include "daemon/control/days/day.h"
-#include "daemon/control/days/day_terms.h"
 #include "daemon/control/form.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
@@ -245,7 +245,7 @@ enum status control_days_declare(struct request *request, struct mp_writer *writ
         return status;
     if (terms.purpose != FOR_ELECTION)
         terms.no_vote.count = 0;
-    else if (!late && (status = day_terms_take_no_vote(request, &terms)) != OK)
+    else if (!late && (status = class_changes_copy(request, &terms)) != OK)
         return status;
     set_terms(request->node, &held.day, &terms, late);
     held.day.withdrawn = false;

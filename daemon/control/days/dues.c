@@ -149,8 +149,9 @@ static void assume_chapters(const struct node *node, struct day *day)
                            node->feeds->list[order[i]]->replica.feed.origin);
 }
 
-/* Use the chapter's tally, or HQ's count if `by_hq` is set.  Until the date is closed, today's members stand in for a tally that
- * this node does not have, provided that it can see what the dues depend on. */
+/* Use the chapter's tally, or HQ's count if `by_hq` is set.  Until the date is closed, today's
+ * members stand in for a tally that this node does not have, provided that it can see what the
+ * dues depend on. */
 static enum status get_figures(struct node *node, const struct ledger_day *held, size_t index,
                                bool by_hq, struct statement *out)
 {

@@ -2,7 +2,7 @@
 /* classes.c - Handle "classes" and "classes.set": the member classes that HQ declares. */
 #include "daemon/records/classes.h"
 #include "daemon/control/commands.h"
-#include "daemon/control/days/day_terms.h"
+#include "daemon/control/days/class_changes.h"
 #include "daemon/control/form.h"
 #include "daemon/own/typed_records.h"
 
@@ -96,10 +96,10 @@ enum status control_classes_set(struct request *request, struct mp_writer *write
     if ((status = classes_get(request->node, &classes)) != OK)
         return request_store_error(request, status);
     if ((status = edit_classes(request, &classes)) != OK ||
-        (status = day_terms_check_classes(request, &classes)) != OK)
+        (status = class_changes_check(request, &classes)) != OK)
         return status;
     if ((status = publish(request->node, &classes)) == OK)
-        status = day_terms_update_elections(request);
+        status = class_changes_apply(request);
     status = form_written(request, status);
     return status == OK ? control_classes(request, writer) : status;
 }

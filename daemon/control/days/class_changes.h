@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* class_changes.h - Keep the terms of count dates in step with the member classes.
+ *
+ * An election has its own copy of the classes without a vote, so that a later change of a class
+ * cannot alter who was entitled to vote (R23.27). */
+#ifndef CHAPTERD_CONTROL_DAYS_CLASS_CHANGES_H
+#define CHAPTERD_CONTROL_DAYS_CLASS_CHANGES_H
+
+#include "daemon/control/request.h"
+#include "proto/terms.h"
+
+/* Copy the classes that have no vote today into the terms. */
+enum status class_changes_copy(struct request *request, struct day_terms *terms) MUST_CHECK;
+/* Refuse a new list of classes if it lacks one that a count date still needs. */
+enum status class_changes_check(struct request *request,
+                                const struct classes *classes) MUST_CHECK;
+/* Apply a change of the classes to the elections that are far enough away. */
+enum status class_changes_apply(struct request *request) MUST_CHECK;
+
+#endif
