@@ -201,7 +201,7 @@ def declare_with_classes(browser):
     browser.press("Declare a count date")
     browser.choose("#field-date", VOTE)
     browser.choose("#field-purpose", "election")
-    check(not browser.sees("#field-individual").is_displayed(), "the form for an election shows rates")
+    check(not browser.sees("#field-individual").is_displayed(), "an election shows rates")
     browser.press("Only paid-up members", "dialog label")
     browser.press("Also charge dues", "dialog label")
     for name, text in (("currency", "EUR"), ("individual", "10"), ("rate-student", "4"),
