@@ -10,6 +10,7 @@
 #define CHAPTERD_DISSOLUTION_DISSOLUTION_H
 
 #include "daemon/dissolution/handover.h"
+#include "daemon/dissolution/moved.h"
 
 #define DISSOLUTION_HELD_MAX 64
 
@@ -43,6 +44,7 @@ struct dissolution_feed {
     bool merges;                       /* the operator wants them merged with direct members */
     uint64_t walked_at; /* the sum of this feed's and HQ's sequence numbers at that walk */
     int64_t moved_ms;   /* when a walk last found more members who have moved */
+    struct moved_count moved; /* kept by moved.c, at every node */
 };
 
 /* The walk in progress. */

@@ -159,7 +159,7 @@ enum status whereabouts_search(struct node *node, const struct receivers *receiv
 enum status whereabouts_has_moved(struct node *node, const struct trail_stop *here,
                                   bool *out_moved)
 {
-    const struct trail_stop at_hq = trail_here(node, here->member);
+    const struct trail_stop at_hq = trail_at("hq", here->member);
     struct trail_stop other;
     enum status status = trail_follow(node, RECORD_ARRIVAL, &at_hq, &other);
 

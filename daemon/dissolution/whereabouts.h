@@ -40,6 +40,7 @@ void whereabouts_list_receivers(struct node *node, struct receivers *out_receive
  * Returns TOO_LARGE, without failing the turn, if HQ's feed is full. */
 enum status whereabouts_note_move(struct node *node, const struct trail_stop *here,
                                   const struct trail_stop *there) MUST_CHECK;
+/* Check whether HQ has recorded the move.  Any node may call this function. */
 enum status whereabouts_has_moved(struct node *node, const struct trail_stop *here,
                                   bool *out_moved) MUST_CHECK;
 /* Check whether HQ has erased the member. */

@@ -291,6 +291,11 @@ enum status store_get_membership(struct store_txn *txn, struct store_membership 
  * end. */
 enum status store_next_membership(struct store_txn *txn,
                                   struct store_membership *membership) MUST_CHECK;
+/* Visit all memberships that share an address, and a few others. `shared` is not set. */
+typedef enum status store_membership_visit(void *context,
+                                           const struct store_membership *membership);
+enum status store_scan_shared_memberships(struct store_txn *txn, store_membership_visit *visit,
+                                          void *context) MUST_CHECK;
 
 /* --- heads and evidence ------------------------------------------------------------------- */
 /* Store an accepted head. Only the origin's newest HEADS_KEPT heads are kept. */

@@ -154,11 +154,16 @@ static enum status put_statement(struct node *node, const struct node_feed *feed
 {
     const char *origin = feed->replica.feed.origin;
     const enum person_form form = (enum person_form)statement->form;
+    enum status status;
 
-    if (node->persons->rebuild == NULL)
-        return store_set_person(&node->turn->txn, origin, statement->id, form, statement->hash);
-    return store_rebuild_set(&node->turn->txn, node->persons->rebuild, origin, statement->id,
-                             form, statement->hash);
+    households_note_change(node, origin, statement->id);
+    status =
+        node->persons->rebuild == NULL
+            ? store_set_person(&node->turn->txn, origin, statement->id, form, statement->hash)
+            : store_rebuild_set(&node->turn->txn, node->persons->rebuild, origin, statement->id,
+                                form, statement->hash);
+    households_note_change(node, origin, statement->id);
+    return status;
 }
 
 static bool is_removal(const struct change *change)
@@ -184,6 +189,11 @@ static size_t slice_max(const struct node *node)
     return rows < PERSONS_SLICE || node->persons->rebuild != NULL ? rows : PERSONS_SLICE;
 }
 
+static bool differs_in(const char *field, struct slice old, struct slice now)
+{
+    return !slice_equal(mp_map_get(old, field), mp_map_get(now, field));
+}
+
 bool persons_affected(const struct node *node, uint32_t index, const struct slice *old,
                       const struct change *change)
 {
@@ -194,8 +204,9 @@ bool persons_affected(const struct node *node, uint32_t index, const struct slic
         return true;
     FOR_TIERS (tier, TIERS_BOTH)
         if (value_is_removal(old[tier]) ||
-            !slice_equal(mp_map_get(old[tier], "email"),
-                         mp_map_get(change->value[tier], "email")))
+            differs_in("email", old[tier], change->value[tier]) ||
+            (node->persons->households.known &&
+             differs_in("name", old[tier], change->value[tier])))
             return true;
     return is_active_individual(old[TIER_FEDERATION]) !=
            is_active_individual(change->value[TIER_FEDERATION]);
@@ -281,6 +292,7 @@ enum status persons_mark(struct node *node, uint32_t index, uint64_t reached_plu
     feed->persons_due = reached_plus_one != 0;
     feed->persons_reached = reached_plus_one == 0 ? 0 : reached_plus_one - 1;
     node->persons->due |= feed->persons_due;
+    node->persons->households.known = false;
     return store_put_meta_uint(&node->turn->txn, name, reached_plus_one);
 }
 
@@ -302,6 +314,7 @@ enum status persons_load(struct node *node, struct store_txn *txn)
     uint64_t count;
 
     persons_done(node->persons);
+    node->persons->households.known = false;
     node->persons->due = store_person_count(txn, &count) == AGAIN;
     if (node->persons->due && begin_rebuild(node->persons) != OK)
         return NO_MEMORY;
@@ -324,6 +337,17 @@ enum status persons_load(struct node *node, struct store_txn *txn)
         node->persons->due |= feed->persons_due;
     }
     return OK;
+}
+
+enum status persons_count(struct node *node, uint64_t *out_count)
+{
+    uint64_t addresses = 0;
+    uint64_t others = 0;
+    enum status status = store_person_count(&node->turn->txn, &addresses);
+
+    if (status == OK && (status = households_count_others(node, &others)) == OK)
+        *out_count = addresses + others;
+    return status;
 }
 
 /* --- deferred rows ------------------------------------------------------------------------ */

@@ -10,6 +10,7 @@
 
 #include "daemon/io/min_queue.h"
 #include "daemon/io/store.h"
+#include "daemon/records/households.h"
 
 struct node;
 
@@ -32,6 +33,7 @@ struct persons {
     enum { REBUILD_CLEARING, REBUILD_MATCHING, REBUILD_FILLING } phase;
     int64_t large_turn_ms; /* when a turn last stored very many rows */
     int64_t wait_ms;       /* deferred work waits this long after that */
+    struct households households;
 };
 
 /* Check whether this node must call persons_state() for the change. `old` has the values of the
@@ -50,6 +52,8 @@ enum status persons_mark(struct node *node, uint32_t index,
 /* Hash an e-mail address after normalizing it (NFC, trimmed, lower case). Return false if there
  * is no usable address. */
 bool persons_email_hash(struct slice email, uint8_t out_hash[PERSON_HASH_SIZE]);
+/* HQ: Count the distinct people.  No work may be due. */
+enum status persons_count(struct node *node, uint64_t *out_count) MUST_CHECK;
 enum status persons_load(struct node *node, struct store_txn *txn) MUST_CHECK;
 /* HQ: Set `due` if the roster has changed which feeds are left out. */
 void persons_check_roster(struct node *node);

@@ -5,7 +5,7 @@ import csv
 import re
 
 from dated import Dated
-from federation import HEARD, check, main, wait_until
+from federation import HEARD, Federation, check, main, wait_until
 
 JULY, AUGUST, ESTIMATED = "2031-07-01", "2031-08-01", "2025-01-01"
 EAST = '=East, "<b>Far</b>"'  # stays text in a spreadsheet
@@ -171,6 +171,38 @@ def check_change_of_type(f):
     equal(dupes(hq), {"ann@example.org": ["chess", "fr"], "bob@example.org": ["chess", "fr"]})
 
 
+def test_households():
+    """Different names in one chapter are different people, in whatever order they come and go."""
+    with Federation() as f:
+        hq, fr, be = f.hq, f.join("fr"), f.join("be")
+
+        def people(count):
+            f.agree()
+            f.hq_has_all()
+            equal(hq.json("counts")["persons"], count)
+
+        def add(node, name):
+            return node.add(name=name, email="couple@example.org")["id"]
+
+        anne = add(fr, "Anne Couple")
+        add(be, "A. Couple")
+        people(1)
+        marc = add(fr, "Marc Couple")
+        people(2)
+        add(be, "M. Couple")
+        add(fr, "COUPLE, Anne")
+        people(2)
+        fr.ctl("members", "edit", anne, "name=Zoe Couple")
+        people(3)
+        fr.ctl("members", "edit", marc, "email=marc@example.org")
+        people(3)
+        fr.ctl("members", "edit", marc, "email=couple@example.org", "status=lapsed")
+        people(2)
+        hq.stop()
+        hq.start()
+        people(2)
+
+
 def test_regions_groups_and_revoked_chapters():
     with Dated() as f:
         fill(f)
@@ -184,4 +216,4 @@ def test_regions_groups_and_revoked_chapters():
 
 
 if __name__ == "__main__":
-    main(test_regions_groups_and_revoked_chapters)
+    main(test_households, test_regions_groups_and_revoked_chapters)

@@ -51,6 +51,22 @@ def refused(node, *words):
     return error
 
 
+def check_accepted_count_once(f):
+    """Two of be's four members are accepted, one of them active, and be's feed still has all."""
+    progress(f, "be", lambda r: r["offered"] == 2, "two are accepted")
+    for node in (f.hq, f.nodes["lu"]):
+        wait_until(lambda: node.ask("status", chapter="be")["feeds"][0].get("moved") == 2, MENDED,
+                   node.code + " knows of the moves")
+        feed, = node.ask("status", chapter="be")["feeds"]
+        check((feed["members"], feed["active"]) == (4, 2), feed)
+        for date in ((), ("--at", "2024-01-01")):
+            counts = node.json("counts", *date)
+            check((counts["memberships"], counts["revoked"]) == (1, 2), counts)
+        active = node.json("members", "list", "--chapter", "be", "--status", "active")
+        check(len(active) == 2, active)
+    check("not included: 2 memberships" in f.hq.ctl("counts")[1], "the text of counts")
+
+
 def test_members_are_passed_on():
     with Federation() as f:
         hq, be, lu = f.hq, f.join("be"), f.join("lu")
@@ -82,6 +98,7 @@ def test_members_are_passed_on():
 
         for name in ("Quennevat", "Wuytack"):
             lu.ctl("members", "transfers", "accept", offered[name])
+        check_accepted_count_once(f)
         for name in ("Ysebaert", "Zwaenepoel"):
             lu.ctl("members", "transfers", "refuse", offered[name])
         progress(f, "be", lambda r: (r["offered"], r["refused"]) == (0, 2), "the answers arrive")

@@ -108,11 +108,12 @@ static enum exit_code print_persons(const struct options *options, struct list *
                                "marked with keep. Use --all to list those.");
     else
         report_notice(options,
-                      "%zu %s to several chapters. Ask one chapter to transfer its member, and "
+                      "%zu e-mail %s in several chapters. For one person, ask one chapter to "
+                      "transfer its member, and "
                       "the other to answer with chapterctl members transfers merge ID. Or "
                       "accept this with chapterctl members dupes keep ID. For two records in "
                       "one chapter, use chapterctl members merge KEEP OTHER.",
-                      count, words_plural(count, "person belongs", "people belong"));
+                      count, words_plural(count, "address is", "addresses are"));
     return code;
 }
 

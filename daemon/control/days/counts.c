@@ -12,6 +12,7 @@
 #include "daemon/control/values.h"
 #include "daemon/core/census.h"
 #include "daemon/core/freshness.h"
+#include "daemon/dissolution/moved.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/tiers_preset.h"
 #include "daemon/records/census.h"
@@ -400,18 +401,20 @@ static enum status gather(struct request *request, struct counts *counts)
         return status;
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
         const enum counted_as as = counted_as(node, i);
+        const struct moved moved = moved_from(node, i);
         struct dimension feed = { 0 };
 
         if (generation_of(node, i) != 0 && (every_feed || as != COUNTED_IN_TOTAL) &&
             (status = scan(request, generation_of(node, i), CENSUS_COUNTRY, &feed)) != OK)
             return status;
+        for (int kind = 0; kind < KIND_COUNT; kind++)
+            feed.by_status[MEMBER_ACTIVE].kind[kind] -= moved.active_by_kind[kind];
         counts->by_feed[i] = (struct feed_count){ as, feed.by_status[MEMBER_ACTIVE] };
     }
     counts->as_of = clock_wall_s();
     counts->source = "now";
     counts->persons_known = node->self->is_hq && !node->persons->due;
-    if (counts->persons_known &&
-        (status = store_person_count(&node->turn->txn, &counts->persons)) != OK)
+    if (counts->persons_known && (status = persons_count(node, &counts->persons)) != OK)
         return request_store_error(request, status);
     count_chapters(node, counts);
     return OK;

@@ -5,6 +5,7 @@
 #include "daemon/control/request.h"
 #include "daemon/days/joined.h"
 #include "daemon/days/ledger.h"
+#include "daemon/dissolution/moved.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/today.h"
@@ -29,6 +30,22 @@ static enum status visit_joined(void *context, uint32_t feed, const struct membe
     if (facts->joined_month >= walk->month)
         return OK;
     return walk->visit(walk->context, feed, counted_as(walk->node, feed), facts, count);
+}
+
+/* The unsigned sums wrap around. */
+static enum status subtract_joined(void *context, uint32_t feed,
+                                   const struct member_facts *facts, uint64_t count)
+{
+    return facts->status == MEMBER_ACTIVE ? visit_joined(context, feed, facts, 0 - count) : OK;
+}
+
+static enum status estimate(struct past_walk *walk)
+{
+    enum status status = joined_walk(walk->node, true, visit_joined, walk);
+
+    for (uint32_t i = 0; i < walk->node->feeds->replica.feed_count && status == OK; i++)
+        status = moved_walk(walk->node, i, subtract_joined, walk);
+    return status;
 }
 
 static enum status visit_kind(const struct past_walk *walk, uint32_t feed, enum counted_as as,
@@ -110,7 +127,7 @@ enum status past_walk(struct request *request, past_visit *visit, void *context,
     *out = (struct past){ .estimated = date < first && date <= today_by_clock() };
     out->as_of = (uint64_t)date_midnight(out->estimated ? date_of_month(walk.month) : date);
     if (out->estimated)
-        status = joined_walk(request->node, true, visit_joined, &walk);
+        status = estimate(&walk);
     else if ((status = day_of_request(request, DAY_OPENED, &held)) != OK)
         return status;
     else if ((status = visit_day(request->node, &held.day, &walk, out)) == OK)

@@ -12,6 +12,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/core/freshness.h"
+#include "daemon/dissolution/moved.h"
 #include "daemon/records/census.h"
 #include "daemon/sync/fetch_progress.h"
 #include "daemon/trust/counted.h"
@@ -172,9 +173,11 @@ static void write_feed(struct mp_writer *writer, struct node *node, uint32_t ind
     struct head head = { .seq = 0 };
     const bool known = feeds_head(feed, &head);
     const uint64_t records = known ? head.count[TIER_FEDERATION] : 0;
+    const struct moved moved = moved_from(node, index);
 
     const size_t map = mp_map_begin(writer);
-    mp_write_key_uint(writer, "active", census_members(node, feed, MEMBER_ACTIVE));
+    mp_write_key_uint(writer, "active",
+                      census_members(node, feed, MEMBER_ACTIVE) - moved.active);
     mp_write_key_bool(writer, "arriving", fetch_progress_is_arriving(node, index));
     in_sync_write_behind(writer, node, feed);
     mp_write_key_text(writer, "chapter", feed->replica.feed.origin);
@@ -191,6 +194,8 @@ static void write_feed(struct mp_writer *writer, struct node *node, uint32_t ind
     mp_write_key_uint(writer, "hq_seq", mine[TIER_HQ].seq);
     value_write_key_string(writer, "left_out", counted_as_name(counted_as(node, index)));
     mp_write_key_uint(writer, "members", census_members(node, feed, MEMBER_NONE));
+    if (moved.members != 0)
+        mp_write_key_uint(writer, "moved", moved.members);
     mp_write_key_text(writer, "name", roster_name_of(node, feed->replica.feed.origin));
     fetch_report_write(writer, node, &fetch);
     mp_write_key_uint(writer, "refused", feed->refused);

@@ -371,6 +371,61 @@ enum status store_next_membership(struct store_txn *txn, struct store_membership
     return store_get_membership(txn, membership, &hashed);
 }
 
+/* A bitmap of the shared hashes' beginnings is much faster than a lookup per membership. */
+#define SHARED_BYTES (1u << 20)
+
+static uint8_t *shared_byte(uint8_t *bitmap, const uint8_t hash[PERSON_HASH_SIZE])
+{
+    return &bitmap[((unsigned)hash[0] << 16 | (unsigned)hash[1] << 8 | hash[2]) % SHARED_BYTES];
+}
+
+static enum status mark_shared(struct store_txn *txn, uint8_t *bitmap)
+{
+    CLEANUP(table_scan_close) struct table_scan scan = { 0 };
+    struct slice key;
+    struct slice value;
+    enum status status = table_scan_open(txn, TABLE_PERSONS, anonymous_key(), &scan);
+
+    while (status == OK && (status = table_scan_next(&scan, &key, &value)) == OK) {
+        struct unpacker unpacker = unpacker_of(value);
+
+        if (key.size == PERSON_HASH_SIZE && unpack_u64(&unpacker) > 1)
+            *shared_byte(bitmap, key.data) |= (uint8_t)(1u << key.data[3] % 8);
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
+enum status store_scan_shared_memberships(struct store_txn *txn, store_membership_visit *visit,
+                                          void *context)
+{
+    CLEANUP(table_scan_close) struct table_scan scan = { 0 };
+    uint8_t *bitmap = calloc(SHARED_BYTES, 1);
+    struct slice key;
+    struct slice value;
+    enum status status = bitmap == NULL ? NO_MEMORY : mark_shared(txn, bitmap);
+
+    if (status == OK)
+        status = table_scan_open(txn, TABLE_PERSON_OF, anonymous_key(), &scan);
+    while (status == OK && (status = table_scan_next(&scan, &key, &value)) == OK) {
+        struct store_membership membership = { .shared = false };
+        struct unpacker unpacker = unpacker_of(key);
+        struct person person;
+
+        if ((status = decode_person(value, &person)) != OK || person.form != PERSON_HASHED ||
+            !(*shared_byte(bitmap, person.hash) & 1u << person.hash[3] % 8))
+            continue;
+        if (key.size != PERSON_OF_KEY_SIZE || !unpack_origin(&unpacker, membership.origin)) {
+            status = STORE_DAMAGED;
+            break;
+        }
+        unpack_bytes(&unpacker, membership.id, ID_SIZE);
+        memcpy(membership.hash, person.hash, PERSON_HASH_SIZE);
+        status = visit(context, &membership);
+    }
+    free(bitmap);
+    return status == NOT_FOUND ? OK : status;
+}
+
 enum status store_person_count(struct store_txn *txn, uint64_t *out_count)
 {
     uint64_t entries = 0;

@@ -1,0 +1,129 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* households.c - Compare the names of the memberships that share an address. */
+#include "daemon/records/households.h"
+#include "daemon/records/persons.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/turn.h"
+#include "proto/text_key.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Sorting these bytes groups the memberships by address, then by chapter, then by name. */
+struct resident {
+    uint8_t address[PERSON_HASH_SIZE];
+    uint64_t feed;
+    uint64_t name;
+};
+
+struct residents {
+    struct node *node;
+    struct resident *list;
+    size_t count;
+    size_t capacity;
+};
+
+static void residents_done(struct residents *residents)
+{
+    free(residents->list);
+}
+
+void households_note_change(struct node *node, const char *origin, const uint8_t id[ID_SIZE])
+{
+    struct households *households = &node->persons->households;
+    struct store_membership membership;
+    bool hashed;
+
+    if (!households->known)
+        return;
+    memcpy(membership.origin, origin, CODE_SIZE);
+    memcpy(membership.id, id, ID_SIZE);
+    households->known = store_get_membership(&node->turn->txn, &membership, &hashed) == OK &&
+                        !membership.shared;
+}
+
+/* Return an empty slice if the chapter does not share the name with HQ. */
+static struct slice name_of(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE])
+{
+    FOR_TIERS (tier, TIERS_BOTH) {
+        const uint32_t generation = node->feeds->list[feed]->stored.tier[tier].generation;
+        struct store_row row;
+        struct slice name;
+
+        if (generation != 0 && store_get_row(&node->turn->txn, generation, id, &row) == OK &&
+            (row.tiers & (1u << tier)) && mp_map_get_text(row.value[tier], "name", &name))
+            return name;
+    }
+    return SLICE_NONE;
+}
+
+static enum status add_resident(void *context, const struct store_membership *membership)
+{
+    struct residents *residents = context;
+    const uint32_t feed = feeds_find(residents->node, membership->origin);
+    const struct slice name =
+        feed == NO_PEER ? SLICE_NONE : name_of(residents->node, feed, membership->id);
+    struct resident *resident;
+
+    if (name.size == 0)
+        return OK;
+    if (residents->count == residents->capacity) {
+        const size_t capacity = residents->capacity == 0 ? 64 : 2 * residents->capacity;
+        struct resident *grown = realloc(residents->list, capacity * sizeof *grown);
+
+        if (grown == NULL)
+            return NO_MEMORY;
+        residents->list = grown;
+        residents->capacity = capacity;
+    }
+    resident = &residents->list[residents->count++];
+    memcpy(resident->address, membership->hash, PERSON_HASH_SIZE);
+    resident->feed = feed;
+    return text_key_name(name, &resident->name) ? OK : NO_MEMORY;
+}
+
+static int compare_residents(const void *a, const void *b)
+{
+    return memcmp(a, b, sizeof(struct resident));
+}
+
+static uint64_t count_others(struct residents *residents)
+{
+    uint64_t others = 0;
+    uint64_t names = 1; /* of this address in this chapter */
+    uint64_t most = 1;  /* of this address in any chapter */
+
+    if (residents->count > 0)
+        qsort(residents->list, residents->count, sizeof(struct resident), compare_residents);
+    for (size_t i = 1; i < residents->count; i++) {
+        const struct resident *before = &residents->list[i - 1];
+        const struct resident *now = &residents->list[i];
+
+        if (memcmp(before->address, now->address, PERSON_HASH_SIZE) != 0) {
+            names = most = 1;
+        } else if (before->feed != now->feed) {
+            names = 1;
+        } else if (before->name != now->name && ++names > most) {
+            most = names;
+            others++;
+        }
+    }
+    return others;
+}
+
+enum status households_count_others(struct node *node, uint64_t *out_count)
+{
+    CLEANUP(residents_done) struct residents residents = { .node = node };
+    struct households *households = &node->persons->households;
+
+    if (!households->known) {
+        const enum status status =
+            store_scan_shared_memberships(&node->turn->txn, add_resident, &residents);
+
+        if (status != OK)
+            return status;
+        *households = (struct households){ .known = true, .others = count_others(&residents) };
+    }
+    *out_count = households->others;
+    return OK;
+}
