@@ -197,7 +197,7 @@ static enum status scan_feed(struct search *search, uint32_t index)
         const struct search_entry *entry = search_table_at(table, i);
 
         if (!matches(search, entry) || !is_in_range(search, feed, entry) ||
-            !revoked_filter_passes(&search->revoked, feed))
+            !revoked_filter_passes(&search->revoked, search->request->node, feed, entry->id))
             continue;
         search->found++;
         search->active +=

@@ -150,7 +150,7 @@ static enum status take_row(struct page *page, const struct node_feed *feed,
         return OK;
     if (page->like != NULL && !import_candidates_match(page->like, &page->view))
         return OK;
-    if (!revoked_filter_passes(&page->revoked, feed))
+    if (!revoked_filter_passes(&page->revoked, page->request->node, feed, change->id))
         return OK;
     record_view_write_member(&page->view, page->rows);
     page->count++;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* revoked_filter.c - Count the matching members of each revoked chapter. */
 #include "daemon/control/search/revoked_filter.h"
+#include "daemon/dissolution/moved.h"
 #include "daemon/turn/feeds.h"
 
 static bool is_shown(const struct revoked_filter *filter, const struct node_feed *feed)
@@ -8,10 +9,13 @@ static bool is_shown(const struct revoked_filter *filter, const struct node_feed
     return !filter->selects || filter->named || feed->replica.own;
 }
 
-bool revoked_filter_passes(struct revoked_filter *filter, const struct node_feed *feed)
+bool revoked_filter_passes(struct revoked_filter *filter, struct node *node,
+                           const struct node_feed *feed, const uint8_t member[ID_SIZE])
 {
     if (!feed->replica.revoked)
         return true;
+    if (filter->selects && moved_has(node, feed, member))
+        return false;
     if (filter->count == 0 || filter->chapters[filter->count - 1].feed != feed) {
         ASSERT(filter->count < ORIGINS_MAX);
         filter->chapters[filter->count++] = (struct revoked_count){ .feed = feed };

@@ -3,13 +3,15 @@
  *
  * "members.list" and "members.find" do so when a request selects by status or expiry, as for a
  * mailing, unless it names the chapter or this is that chapter's own node.  Any other list
- * shows them, so that a person who asks to be erased can be found. */
+ * shows them, so that a person who asks to be erased can be found.  A member who has moved is
+ * selected only at the new chapter. */
 #ifndef CHAPTERD_CONTROL_SEARCH_REVOKED_FILTER_H
 #define CHAPTERD_CONTROL_SEARCH_REVOKED_FILTER_H
 
 #include "chapterd/limits.h"
 #include "proto/mp.h"
 
+struct node;
 struct node_feed;
 
 /* A zeroed struct is ready for a request without a filter. */
@@ -24,7 +26,8 @@ struct revoked_filter {
 };
 
 /* Check whether a member who matches the request is shown.  Call this feed by feed. */
-bool revoked_filter_passes(struct revoked_filter *filter, const struct node_feed *feed);
+bool revoked_filter_passes(struct revoked_filter *filter, struct node *node,
+                           const struct node_feed *feed, const uint8_t member[ID_SIZE]);
 /* Write the key "revoked", if any member of a revoked chapter matched. */
 void revoked_filter_write(const struct revoked_filter *filter, struct mp_writer *writer);
 
