@@ -20,6 +20,7 @@ static const struct {
               { ".js", "text/javascript; charset=utf-8" },
               { ".json", "application/json" },
               { ".svg", "image/svg+xml" },
+              { ".png", "image/png" },
               { ".mo", "application/octet-stream" } };
 
 static const char *type_of(const char *name)
@@ -112,11 +113,14 @@ enum status web_files_load(struct web_files *files, char out_path[PATH_MAX])
 
     if (status != OK)
         return status;
-    if (web_files_find(files, "/") != NULL)
-        return read_directory(files, "../share/chapterd/languages", out_path);
-    (void)install_paths_resolve("../share/chapterd/web/index.html", out_path, PATH_MAX);
-    errno = ENOENT;
-    return IO;
+    if (web_files_find(files, "/") == NULL) {
+        (void)install_paths_resolve("../share/chapterd/web/index.html", out_path, PATH_MAX);
+        errno = ENOENT;
+        return IO;
+    }
+    if ((status = read_directory(files, "../share/chapterd/languages", out_path)) != OK)
+        return status;
+    return read_directory(files, "../share/chapterd/guides", out_path);
 }
 
 const struct web_file *web_files_find(const struct web_files *files, const char *path)

@@ -9,6 +9,7 @@ import { _, chooseLanguage, language, languages } from "./language.js";
 import { drawPause } from "./live.js";
 import { hush, hushOld, trouble } from "./message.js";
 import { currentAddress, watchAddress } from "./navigation.js";
+import { guideLink } from "./pieces.js";
 import { learnEffects } from "./problem.js";
 import { menuOf, routes } from "./routes.js";
 import { ask } from "./server.js";
@@ -43,10 +44,13 @@ const drawLanguages = () => el("select",
     Object.entries(languages).map(([code, name]) =>
         el("option", { value: code, lang: code, selected: code === language }, name)));
 
-function drawFooter(about) {
+function drawFooter(about, page) {
     replace(document.querySelector("footer"),
+            guideLink(_("Guide for secretaries"), "guide"),
+            page.isHq && guideLink(_("Guide for headquarters"), "hq"),
             el("span", {}, `chapterd ${about.version}`),
-            about.who !== "" && el("span", {}, fill(_("Signed in as {name}"), { name: about.who })),
+            el("span", {}, about.who === "" ? _("Signed in as an administrator")
+                : fill(_("Signed in as {name}"), { name: about.who })),
             about.read_only && el("span", {}, _("Read-only")),
             drawPause(), drawLanguages());
 }
@@ -103,7 +107,7 @@ async function begin() {
             scrollTo(0, 0);
         });
         drawHeader(page);
-        drawFooter(about);
+        drawFooter(about, page);
         startSync(page, () => main.querySelector(".not-shown") && show(page));
         await show(page);
     } catch (error) {
@@ -111,7 +115,7 @@ async function begin() {
         if (error.isOutage) {
             reloadWhenBack();
         }
-        replace(document.querySelector("footer"), drawLanguages());
+        replace(document.querySelector("footer"), guideLink(_("Guide for secretaries"), "guide"), drawLanguages());
         replace(main, error.code === 401 ? drawLocked() : [
             el("h1", {}, _("The members cannot be shown")), trouble(error),
             button(_("Try again"), () => location.reload())]);

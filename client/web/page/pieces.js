@@ -23,6 +23,10 @@ export const heading = (title, ...tools) =>
 
 export const backLink = (href, text) => el("a", { href, class: "back" }, text);
 
+/* Link to a section of a guide.  The guides are in English, and open in a tab of their own. */
+export const guideLink = (text, guide, section) =>
+    el("a", { href: `/${guide}.html${section ? `#${section}` : ""}`, hreflang: "en", target: "_blank" }, text);
+
 /* Hands a file to the browser. */
 export function save(name, blob) {
     const href = URL.createObjectURL(blob);
