@@ -6,6 +6,8 @@ import { downloadButton, figureColumn } from "./table.js";
 
 const SHADES = 5;
 const DOT_RADIUS = 6;
+const ZOOM_MAX = 8; /* the outlines are too coarse for more */
+const MARGIN = 1.25;
 
 /* Choose the round numbers at which the shades begin, on a logarithmic scale. */
 function stepsTo(most) {
@@ -18,11 +20,26 @@ function stepsTo(most) {
 async function drawShapes() {
     const { size, shapes, dots } = await (await fetch("/world.json")).json();
 
-    return svg("svg", { viewBox: `0 0 ${size.join(" ")}`, role: "img",
-                        "aria-label": _("World map. The list that follows has the same figures.") },
+    return svg("svg", { "data-size": size.join(" "), role: "img",
+                        "aria-label": _("Map. The list that follows has the same figures.") },
         Object.entries(shapes).map(([code, d]) => svg("path", { d, "data-country": code })),
         Object.entries(dots).map(
             ([code, [cx, cy]]) => svg("circle", { cx, cy, r: DOT_RADIUS, "data-country": code })));
+}
+
+/* Show the part of the world that has members, in the same proportions.  The map must be on the page. */
+function zoom(map) {
+    const size = map.dataset.size.split(" ").map(Number);
+    const boxes = [...map.querySelectorAll(":not(.shade-0)")].map((shape) => shape.getBBox());
+    const spans = [["x", "width"], ["y", "height"]].map(([start, length], axis) => boxes.length === 0 ? [0, size[axis]]
+        : [Math.min(...boxes.map((box) => box[start])), Math.max(...boxes.map((box) => box[start] + box[length]))]);
+    const share = Math.min(1, Math.max(1 / ZOOM_MAX, ...spans.map(([from, to], axis) => MARGIN * (to - from) / size[axis])));
+    const shown = size.map((length) => length * share);
+    const corner = spans.map(([from, to], axis) =>
+        Math.max(0, Math.min(size[axis] - shown[axis], (from + to - shown[axis]) / 2)));
+
+    map.setAttribute("viewBox", [...corner, ...shown].map(Math.round).join(" "));
+    map.querySelectorAll("circle").forEach((dot) => dot.setAttribute("r", DOT_RADIUS * Math.sqrt(share)));
 }
 
 const nameOf = ({ key }) => key ? country(key) : _("No country given");
@@ -91,5 +108,6 @@ export function makeMap(place) {
                        withheld),
                     el("div", { class: "countries" }, list, summary));
         }
+        zoom(map);
     };
 }
