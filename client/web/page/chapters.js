@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* chapters.js - List the chapters with their status, size, health and last contact. */
 import { el, fill, replace, update } from "./dom.js";
+import { endingNames, endingOf } from "./endings.js";
 import { markHealth } from "./health.js";
 import { _, ago, locale, number } from "./language.js";
 import { follow } from "./live.js";
@@ -18,8 +19,9 @@ const states = {
     stale: ["warn", _("Offline"), 2],
     suspended: ["warn", _("Suspended"), 2],
     forked: ["bad", _("Updates blocked"), 4],
-    revoked: ["off", _("Revoked"), -2],
-    dissolved: ["off", _("Dissolved"), -3],
+    revoked: ["off", endingNames.revoked, -2],
+    merged: ["off", endingNames.merged, -3],
+    dissolved: ["off", endingNames.dissolved, -3],
 };
 /* A chapter that is in sync is up to date only if the list of its scheduled import is too. */
 const sourceStates = {
@@ -29,8 +31,8 @@ const sourceStates = {
     stopped: ["warn", _("Import stopped"), 2],
 };
 const sourceStateOf = ({ state, source }) => state === "current" ? sourceStates[source?.state] : undefined;
-const stateOf = (chapter) => chapter.dissolved ? states.dissolved
-    : states[chapter.hold_reason] ?? sourceStateOf(chapter) ?? states[chapter.state] ?? ["warn", chapter.state, 2];
+const stateOf = (chapter) => states[endingOf(chapter.entry)] ?? states[chapter.hold_reason] ??
+    sourceStateOf(chapter) ?? states[chapter.state] ?? ["warn", chapter.state, 2];
 const attention = (chapter) => stateOf(chapter)[2] + ((chapter.health?.state ?? "good") !== "good");
 
 export const markState = (chapter) => mark(...stateOf(chapter));
@@ -66,6 +68,7 @@ export async function askChapters() {
 
         return {
             ...feed, entry, memberships, individuals, organizations, affiliates,
+            members: feed.members - (feed.moved ?? 0),
             region: entry.region, type: entry.type, dissolved: entry.dissolved,
             name: feed.name || feed.chapter,
             counted: counted.has(feed.chapter) ? memberships : 0,

@@ -172,6 +172,6 @@ export function offerAgain({ chapter, entry, members }, nodes) {
 export const mergeRemaining = ({ chapter }) => openDialog({
     title: _("Remaining members"), confirm: _("Merge"),
     content: el("p", {}, _("Everyone who has the name and e-mail address of a direct member is merged into that member."
-                           + " The earliest join date, the latest end date and any unsubscription always stay.")),
+                           + " The earliest join date, the latest paid-until date and any unsubscription always stay.")),
     run: () => ask("chapters.dissolve", { chapter, remaining: "merge", confirm: true }),
 });

@@ -2,7 +2,8 @@
 /* dissolve_progress.js - Show how far a chapter's dissolution has come, and the next step. */
 import { mergeRemaining, offerAgain, placeRemaining } from "./dissolve_dialog.js";
 import { el, fill } from "./dom.js";
-import { _, date, locale, n_, number } from "./language.js";
+import { sayDissolution } from "./endings.js";
+import { _, locale, n_, number } from "./language.js";
 import { figures, mark } from "./pieces.js";
 
 const REFUSALS = ["refused", "hq-refused", "full"];
@@ -21,7 +22,7 @@ function textOf({ cause, offered, refused, held }) {
           + " backup. Or have another chapter import this chapter's own export, and then delete the remaining"
           + " members.");
     case "cannot-write":
-        return _("Headquarters cannot save changes at the moment. The dissolution continues once that is fixed.");
+        return _("Headquarters cannot save changes at the moment. It continues once that is fixed.");
     case "offered":
         return n_("{name} has yet to accept or refuse {offered} member. Ask its secretary to open Transfers.",
                   "{name} has yet to accept or refuse {offered} members. Ask its secretary to open Transfers.",
@@ -46,7 +47,7 @@ function textOf({ cause, offered, refused, held }) {
                   "Headquarters has not taken {refused} members. Their e-mail addresses may be those of direct"
                   + " members or of erased people.", refused);
     case "revoked":
-        return _("{name} has left the federation and cannot take the remaining members. Choose where they go.");
+        return _("{name} is closed and cannot take the remaining members. Choose where they go.");
     case "full":
         return _("{name} may have reached its size limit. Raise the limits on its page and offer the members"
           + " again, or choose another chapter.");
@@ -75,20 +76,18 @@ function drawWait(report, nameOf) {
 
 /* report is the reply to chapters.dissolve, or false if this user cannot ask for it.  act(text, open)
  * draws a button that opens a dialog. */
-export function drawDissolution({ dissolved, entry, members }, nodes, report, act) {
+export function drawDissolution({ entry, members }, nodes, report, act) {
     const nameOf = (code) => nodes.find((node) => node.chapter === code)?.name ?? code;
-    const title = fill(entry.into === null ? _("Dissolved on {day}") : _("Merged into {name} on {day}"),
-                       { day: date(dissolved.slice(0, 10)), name: nameOf(entry.into) });
     const isStuck = report && !report.working && members > 0 && entry.into !== null;
 
     return el("section", { class: "card dissolution" },
-        el("div", { class: "apart" }, el("h2", {}, title),
+        el("div", { class: "apart" }, el("h2", {}, sayDissolution(entry, nameOf)),
            report && (report.done ? mark("good", _("Complete")) : mark("warn", _("In progress")))),
         report && (report.done
             ? el("p", {}, _("All other chapters have deleted their copies. Last step: ask the chapter's former"
               + " officers to delete its data, backups and exports from their computers."))
             : [drawWait(report, nameOf),
-               figures([_("Awaiting an answer"), report.offered || null], [_("Not accepted"), report.refused || null],
+               figures([_("Awaiting an answer"), report.offered || null], [_("Refused"), report.refused || null],
                        [_("In transfer"), report.held || null])]),
         isStuck && el("div", { class: "tools" },
             report.cause === "hq-refused" && act(_("Merge those with the same name and address"), mergeRemaining, "main"),

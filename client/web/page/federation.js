@@ -2,6 +2,7 @@
 /* federation.js - Show the federation at a glance: its members, their countries, growth and chapters. */
 import { askChapters, drawChapters, inStep } from "./chapters.js";
 import { button, el, fill, replace, update } from "./dom.js";
+import { endingNames, endingOf } from "./endings.js";
 import { drawGrowth } from "./growth.js";
 import { _, n_, number, time } from "./language.js";
 import { makeLatestChanges } from "./latest_changes.js";
@@ -33,30 +34,35 @@ function drawParts(counts) {
     return parts;
 }
 
-function drawNotes(counts) {
-    const note = (count, text) => count > 0 && el("p", { class: "small" }, fill(text, { count: number(count) }));
-    const { groups, revoked } = counts;
+function drawNotes({ counts, chapters }) {
+    const note = (count, text, values) =>
+        count > 0 && el("p", { class: "small" }, fill(text, { ...values, count: number(count) }));
+    const { groups } = counts;
     const extra = extraOf(counts);
 
     return el("div", { class: "notes" },
-        note(extra, n_("{count} extra membership belongs to someone who is already counted, such as a member"
-                       + " of two chapters.",
-                       "{count} extra memberships belong to people who are already counted, such as members"
-                       + " of two chapters.", extra)),
+        note(extra, n_("{count} extra membership has the e-mail address of someone who is already counted, such as"
+                       + " a member of two chapters.",
+                       "{count} extra memberships have the e-mail addresses of people who are already counted, such as"
+                       + " members of two chapters.", extra)),
         note(groups, n_("Not included: {count} membership in an interest group.",
                         "Not included: {count} memberships in interest groups.", groups)),
-        note(revoked, n_("Not included: {count} member of a revoked or dissolved chapter.",
-                         "Not included: {count} members of revoked or dissolved chapters.", revoked)));
+        chapters.filter(({ entry }) => endingOf(entry)).map(({ apart, name, entry }) =>
+            note(apart, n_("Not included: {count} member of {name} ({status}).",
+                           "Not included: {count} members of {name} ({status}).", apart),
+                 { name, status: endingNames[endingOf(entry)] })));
 }
 
-function drawState({ counts, status }, countries) {
+function drawState(all, countries) {
+    const { counts, status } = all;
+
     return [
         el("div", { class: "apart" },
            el("div", {}, headline(counts.memberships), inStep(counts), drawReceiving(status.node)),
            el("div", { class: "key-figures" }, drawParts(counts),
               figures([_("Countries"), countries.rows.filter((row) => row.key).length],
                       [_("Chapters"), counts.chapters_total]))),
-        drawNotes(counts)];
+        drawNotes(all)];
 }
 
 function drawChapterList(page, { nodes, chapters }) {
