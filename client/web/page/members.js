@@ -4,6 +4,7 @@
  * The daemon searches, filters and sorts.  The page holds one page of rows, and the address holds the
  * rest of the state (table_state.js). */
 import { button, el, fill, replace, update } from "./dom.js";
+import { drawOwnEnding } from "./endings.js";
 import { _, n_, number } from "./language.js";
 import { follow } from "./live.js";
 import { action, trouble } from "./message.js";
@@ -249,6 +250,6 @@ export async function showMembers(main, page) {
     }
     const table = new MemberTable(page, chapters);
 
-    replace(main, drawHeading(page), transfers, table.draw());
+    replace(main, drawHeading(page), drawOwnEnding(page, chapters), transfers, table.draw());
     await follow(transfers, page, () => Promise.all([table.refresh(), lookForTransfers()]), REFRESH_MS);
 }
