@@ -9,7 +9,7 @@ import { _, n_ } from "./language.js";
 const blocking = {
     "store-damaged": _("The database on this computer is damaged, and changes may not be saved. Tell your administrator now, and keep your backups."),
     "store-full": _("Changes cannot be saved, because the disk is full or read-only. Earlier changes are safe. Tell your administrator now."),
-    "dissolved": _("Headquarters has dissolved this chapter. You can still view, export and erase members, but not edit them."),
+    "dissolved": _("Headquarters has closed this chapter. You can still view, export and erase members, but not edit them."),
     "revoked": _("Headquarters has revoked this chapter. You can still view, export and erase members, but not edit them."),
     "suspended": _("Headquarters has suspended this chapter. Your data is safe, but you cannot edit members. Contact headquarters."),
     "superseded": _("Another computer has taken over for this chapter, so you cannot make changes here. Ask your administrator which one to use."),
@@ -114,7 +114,7 @@ const information = {
     "chapter-syncing": _("A large update is under way with {name}. Figures may be incomplete until it has finished."),
     "chapter-ahead": _("{name} has newer changes that have not arrived here yet. They will arrive automatically."),
     "chapter-refuses": _("{name} is refusing a direct connection. Updates normally still arrive through headquarters."),
-    "dissolving": _("{name} is still being dissolved."),
+    "dissolving": _("Headquarters is still passing on or deleting the members of {name}."),
     "in-grace": (count) => n_("{count} expired membership is still active during the grace period. Renew it if it has been paid.",
                               "{count} expired memberships are still active during the grace period. Renew those that have been paid.", count),
     "erased-again": _("Members who were erased, removed or transferred after the restored backup have been deleted again. You do not need to do anything."),

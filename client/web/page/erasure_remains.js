@@ -18,7 +18,7 @@ const texts = {
     later_chapter: _("The person moved to {chapter}, which may still have their data. Ask that chapter to erase them too."),
     merged: _("This record was merged into another one, which still has the person's data. Erase that member too."),
     excluded: _("{chapter} is suspended or has left the federation, and may still have the data. Ask that chapter to delete it."),
-    dissolved: _("The computers of dissolved chapters may have an old copy of the details that all chapters could see."),
+    dissolved: _("The computers of merged or dissolved chapters may have an old copy of the details that all chapters could see."),
     cut_off: _("Headquarters and the other chapters still have the data. Tell headquarters about this erasure, and send them the address of this page."),
     unrecorded: _("The erasure is not recorded elsewhere yet, so restoring an older backup could bring the person back. Open this page again later."),
     database: _("An external database at {chapter} has not confirmed the erasure yet."),

@@ -88,7 +88,7 @@ function drawNotes({ points, doubling_months: months, chapters_revoked: revoked,
         months !== null && months <= DOUBLING_MONTHS_MAX && sayDoubling(months),
         estimated && _("Figures before the first count date are based on the dates on which today's"
           + " members joined."),
-        estimated && revoked > 0 && _("Those figures leave out revoked and dissolved chapters, except for members"
+        estimated && revoked > 0 && _("Those figures leave out closed chapters, except for members"
           + " whom another chapter took in."),
         estimated && withholding !== undefined && fill(
             _("These chapters do not share those dates, so their members are shown from the"

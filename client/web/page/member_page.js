@@ -75,7 +75,7 @@ function drawMember(main, page, { member, revoked }, seen, nameOf) {
     const chapter = nameOf(member.chapter);
     const act = (text, work, look) => action(text, () => work({ page, ids: [id], name, changed: () => redraw(id) }), look);
     const notes = el("div", {},
-        revoked && el("p", { class: "note" }, fill(_("{chapter} is revoked, so this member is not counted and gets no mail."), { chapter })),
+        revoked && el("p", { class: "note" }, fill(_("{chapter} is closed, so this record is not counted or used for mail."), { chapter })),
         !revoked && !own && el("p", { class: "detail" },
             fill(_("This member belongs to {chapter}. Only that chapter can make changes."), { chapter })));
     const history = el("div", {}, el("p", { class: "hint" }, _("Loading the history")));

@@ -67,7 +67,7 @@ function listsOf(nameOf) {
         ["memberships", _("Memberships before and after a transfer"), ({ chapter, id, when, dissolved }) => [
             fill(when === "earlier" ? _("Earlier membership of {chapter}, with the ID {id}.")
                                     : _("Later membership of {chapter}, with the ID {id}."), { chapter: nameOf(chapter), id }),
-            " ", dissolved ? _("That chapter is dissolved.") : _("That chapter has a separate report.")]],
+            " ", dissolved ? _("That chapter is closed.") : _("That chapter has a separate report.")]],
         ["transfers", _("Pending and recent transfers"), (transfer) => [
             fill(_("From {from} to {to}: {state} ({time}), as recorded by {chapter}. The ID at the new chapter is {id}."), {
                 from: nameOf(transfer.from), to: nameOf(transfer.to), state: states[transfer.state] ?? transfer.state,
@@ -77,7 +77,7 @@ function listsOf(nameOf) {
             [_("Name"), office.holder], [_("Office"), `${officerTitle(office.seat)} (${office.body})`], [_("Chapter"), nameOf(office.chapter)],
             [_("Start of term"), date(office.begins)], [_("End of term"), office.ends && date(office.ends)],
             [_("Appointed by"), office.appointed_by]].filter(([, value]) => value))],
-        ["rolls", _("Election rolls"), (roll) => fill(
+        ["rolls", _("Voter rolls"), (roll) => fill(
             _("{date}: number {number} on the roll ({type}), with a random code that proves it."),
             { date: date(roll.date), number: number(roll.number), type: fieldValue("kind", roll.kind) })],
         ["reviews", _("Imported rows that are waiting for review"), (review) => [

@@ -29,7 +29,7 @@ const texts = new Map(Object.entries({
     "not-joined-yet": _("Changes cannot be saved until headquarters has been reached for the first time. Try again later."),
     "old-key": _("Changes cannot be saved, because this computer's security key is out of date. Tell your administrator."),
     "recovering": _("Changes cannot be saved while your data is being recovered. Try again when the recovery has finished."),
-    "revoked": _("Changes cannot be saved, because headquarters has revoked this chapter."),
+    "revoked": _("Changes cannot be saved, because headquarters has closed this chapter."),
     "suspended": _("Changes cannot be saved, because headquarters has suspended this chapter."),
 
     /* A member */
@@ -51,7 +51,7 @@ const texts = new Map(Object.entries({
     /* A transfer */
     "cannot-receive": _("This chapter cannot receive these members. Choose another one."),
     "email-taken": _("A member of your chapter already has this e-mail address."),
-    "part-of-dissolution": _("This transfer is part of dissolving a chapter and cannot be withdrawn."),
+    "part-of-dissolution": _("This transfer is part of merging or dissolving a chapter, and cannot be withdrawn."),
     "transfer-arrived": _("The member has already arrived. Ask the other chapter to transfer them back."),
     "transfer-pending": _("A transfer of this member is already under way."),
     "transfer-released": _("The other chapter may already have added this member. Check with them first."),
@@ -84,7 +84,7 @@ const texts = new Map(Object.entries({
 
     /* A chapter, at headquarters */
     "already-done": _("This has already been done. Reload the page to see the current state."),
-    "chapter-revoked": _("This chapter has been revoked."),
+    "chapter-revoked": _("This chapter is closed."),
     "code-taken": _("Another chapter has or had this code. Choose a different one."),
     "invitation-unused": _("No chapter has asked to join with this invitation yet."),
     "invitation-used": _("The chapter has already joined with this invitation."),

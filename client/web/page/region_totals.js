@@ -37,6 +37,6 @@ export function drawRegionTotals(page, nodes, more = false) {
         total.apart > 0 && [_("Not in the total"), ({ apart }) => apart > 0 && number(apart), "figure"],
         more,
     ], others.chapters + others.counted + others.apart > 0 ? [...named, others] : named, { total }),
-    total.apart > 0 && el("p", { class: "small" }, _("Members of interest groups and of revoked or dissolved"
-      + " chapters are not in the total."))];
+    total.apart > 0 && el("p", { class: "small" }, _("Members of interest groups and of closed chapters"
+      + " are not in the total."))];
 }

@@ -46,7 +46,7 @@ export async function signIn(view) {
     }
 }
 
-const refusal = () => _("It may have been canceled or copied incompletely. Open the whole link again, or"
+const refusal = () => _("It may have been revoked or copied incompletely. Open the whole link again, or"
     + " ask the person who gave it to you for a new one.");
 
 export const drawLocked = () => el("div", { class: "card locked" },

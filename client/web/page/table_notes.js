@@ -11,9 +11,9 @@ function sayRevoked({ chapter: code, members, shown }, state, nameOf) {
     const chapter = nameOf(code);
 
     return shown
-        ? fill(_("{chapter} is revoked, so its members are not counted and get no mail."), { chapter })
-        : [fill(n_("One member of the revoked chapter {chapter} is left out.",
-                   "{count} members of the revoked chapter {chapter} are left out.", members),
+        ? fill(_("{chapter} is closed, so its records are not counted or used for mail."), { chapter })
+        : [fill(n_("One member of the closed chapter {chapter} is left out.",
+                   "{count} members of the closed chapter {chapter} are left out.", members),
                 { count: number(members), chapter }), " ",
            el("a", { href: addressOf("members", { ...state, chapter: code, page: "" }) }, _("Show"))];
 }
