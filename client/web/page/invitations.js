@@ -5,9 +5,9 @@ import { rowButton } from "./dialog_button.js";
 import { el, fill, replace, update } from "./dom.js";
 import { field, form, guardForm } from "./forms.js";
 import { letterOf } from "./invitation_letter.js";
-import { _, countries, language, languages, time } from "./language.js";
+import { _, countries, time } from "./language.js";
+import { drawLetter } from "./letter.js";
 import { follow } from "./live.js";
-import { action, say, trouble } from "./message.js";
 import { backLink, heading, mark } from "./pieces.js";
 import { regionField } from "./regions.js";
 import { ask } from "./server.js";
@@ -17,32 +17,13 @@ const states = { waiting: ["warn", _("Awaiting approval")], open: ["good", _("In
                  expired: ["off", _("Expired")], used: ["off", _("Has joined")] };
 
 /* write(language) makes the letter. */
-async function drawLetter(place, write) {
-    const text = el("textarea", { id: "letter", readonly: true, rows: 16 });
-    const choice = field("letter-language", _("Language of the letter"),
-                         { value: language, onchange: () => rewrite().catch((error) => say(trouble(error))) },
-                         Object.entries(languages));
-    const rewrite = async () => {
-        const { value } = choice.querySelector("select");
-        const letter = await write(value);
-
-        if (value === choice.querySelector("select").value) {
-            Object.assign(text, { value: letter, lang: value });
-        }
-    };
-
-    await rewrite();
+async function showLetter(place, write) {
     replace(place, el("div", { class: "card letter" },
         el("h2", {}, el("label", { for: "letter" }, _("Invitation letter"))),
         el("p", {}, _("Copy the letter now, because it is shown only once. Anyone who has it can join as this"
           + " chapter, so send it privately. Attach the chapterd package if you have it.")),
-        choice, text,
-        el("div", { class: "tools" }, action(_("Copy"), async () => {
-            text.select(); /* for Ctrl-C, if the browser denies access to the clipboard */
-            await navigator.clipboard.writeText(text.value);
-            say(_("Copied."));
-        }, "main"))));
-    text.focus();
+        await drawLetter(write, 16)));
+    place.querySelector("textarea").focus();
 }
 
 function drawState({ state, key }) {
@@ -90,7 +71,7 @@ export async function showInvitations(main, page) {
         const invitation = await ask("invite", { ...given, chapter: given.chapter?.toLowerCase(),
                                                  approve: "approve" in given });
 
-        await drawLetter(letter, (code) => letterOf(code, page.name, given.name ?? given.chapter, invitation));
+        await showLetter(letter, (code) => letterOf(code, page.name, given.name ?? given.chapter, invitation));
         await redraw();
     };
     const [{ chapters }] = await Promise.all([ask("chapters.list"), follow(list, page, redraw)]);
