@@ -8,6 +8,7 @@ import { dialogButton } from "./dialog_button.js";
 import { el, fill, replace, update } from "./dom.js";
 import { askDues, askDuesOf, drawAllDues, drawDuesCard } from "./dues.js";
 import { drawElection, hasRoll } from "./election.js";
+import { drawElectionSteps } from "./election_steps.js";
 import { _, date, number, time } from "./language.js";
 import { follow } from "./live.js";
 import { trouble } from "./message.js";
@@ -22,7 +23,7 @@ const problems = {
     "silent": _("Its count has not arrived."),
     "older": _("Its version of chapterd is too old for count dates."),
     "forked": _("It signed two conflicting histories of changes."),
-    "shut-out": _("Headquarters has suspended or revoked it."),
+    "shut-out": _("Headquarters has suspended or closed it."),
     "late": _("It signed a count, but headquarters closed the date without it."),
     "different": _("Its signed count does not match its member list."),
     "malformed": _("Its signed count is damaged."),
@@ -158,7 +159,7 @@ export async function showDay(main, page, when) {
         const day = await ask("days.show", { date: when });
         const above = await drawSummary(day, page, nameOf, redraw);
         const dues = day.currency && await drawDues(day, page).catch(trouble);
-        const state = day.for === "election" && day.opened ? `${day.closed} ${hasRoll(day, page)}` : "";
+        const state = day.for === "election" ? `${day.opened} ${day.closed} ${hasRoll(day, page)}` : "";
 
         if (turn !== newest) {
             return;
@@ -169,7 +170,8 @@ export async function showDay(main, page, when) {
         /* The election has fields, so it is drawn again only when its parts change. */
         if (state !== electionState) {
             electionState = state;
-            replace(election, state && await drawElection(day, page, nameOf));
+            replace(election, state && [await drawElectionSteps(day, page),
+                                        day.opened && await drawElection(day, page, nameOf)]);
         }
     };
 
