@@ -6,6 +6,7 @@ import { field } from "./forms.js";
 import { _, time } from "./language.js";
 import { say, trouble } from "./message.js";
 import { guardLeaving } from "./navigation.js";
+import { guideLink } from "./pieces.js";
 import { ask } from "./server.js";
 import { table } from "./table.js";
 
@@ -13,7 +14,8 @@ const levelOf = (readOnly) => readOnly ? _("Read-only") : _("Full access");
 
 const drawLocalOnly = () => el("p", { class: "local-only" },
     _("Links work only in a browser on this computer. For access from elsewhere, ask your administrator"
-      + " to give these pages an HTTPS address."));
+      + " to give these pages an HTTPS address."), " ",
+    guideLink(_("Instructions for the administrator"), "web", "access-from-other-machines"));
 
 const createLink = async ({ name = "", level }) =>
     ({ name, ...await ask("web.invite", { name, read_only: level !== "full" }) });
@@ -111,5 +113,7 @@ export async function drawAccess(place, page) {
                 [_("Access"), (link) => levelOf(link.read_only)],
                 [_("Created"), (link) => time(link.created)],
                 !page.readOnly && [_("Action"), drawRevoke, "figure screen-only"],
-            ], links, { download: false })));
+            ], links, { download: false }),
+        page.who === "" && el("p", { class: "hint" }, _("You are signed in as an administrator, without a personal"
+          + " link, so you are not listed here."))));
 }

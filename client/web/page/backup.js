@@ -5,7 +5,7 @@
 import { busy, button, el, fill, replace } from "./dom.js";
 import { _, ago, number, time } from "./language.js";
 import { action, say, trouble } from "./message.js";
-import { mark, save } from "./pieces.js";
+import { guideLink, mark, save } from "./pieces.js";
 import { completed } from "./problem.js";
 import { ask } from "./server.js";
 
@@ -88,6 +88,7 @@ export async function drawBackup(place, page) {
         problems, drawFacts(backup, where),
         el("p", { class: "hint" }, fill(_("One backup per day is kept, and only the newest {count}. Once an erasure"
           + " is complete, the next backup deletes the earlier ones. A backup contains secret keys, so it cannot be"
-          + " downloaded here."), { count: number(where.kept) }))),
+          + " downloaded here."), { count: number(where.kept) }), " ",
+           guideLink(_("How to copy a full backup to a USB stick"), "terminal", "make-a-backup"))),
     drawCopy(page));
 }
