@@ -4,6 +4,7 @@ import { drawAccess } from "./access.js";
 import { drawBackup } from "./backup.js";
 import { el, replace } from "./dom.js";
 import { field } from "./forms.js";
+import { handoverSection } from "./handover.js";
 import { _, chooseLanguage, language, languages } from "./language.js";
 import { trouble } from "./message.js";
 import { heading } from "./pieces.js";
@@ -32,6 +33,7 @@ export async function showSettings(main, page) {
          drawBackup],
         ["access", _("Access"), _("Each colleague signs in with a personal link. Changes are recorded under their"
           + " name."), drawAccess],
+        ...page.readOnly ? [] : [handoverSection],
         ["language-setting", _("Language"), _("This choice applies to this browser only."), drawLanguage],
     ];
 
