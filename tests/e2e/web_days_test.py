@@ -202,6 +202,26 @@ def look_up(browser, name, verdict):
     browser.sees(".roll .verdict", verdict)
 
 
+def check_next_step(browser, day, step, request):
+    browser.open("day/" + day)
+    browser.sees(".election-steps li", step)
+    letter = browser.sees("#letter").get_attribute("value")
+    check(request in letter and "2031" in letter and "{" not in letter, letter)
+
+
+def check_next_steps(f):
+    """One election is declared, one is open and one is closed."""
+    f.hq.ctl("days", "declare", "2031-12-01", "--for", "election")
+    with browser_of(f.hq) as browser:
+        check_next_step(browser, "2031-12-01", "Come back on the count date", "December 1, 2031")
+        check_next_step(browser, JULY, "Close this count date", "Switch on the computer")
+        check_next_step(browser, VOTE, "Collect the chapters' rolls", "Download the roll")
+        browser.sees(".election-steps", "Members get it from their own chapter's secretary")
+        browser.fits("election-closed")
+        browser.choose("#field-letter-language", "fr")
+        browser.sees("#letter[lang=fr]")
+
+
 def test_election():
     with Dated() as f:
         fr = f.join("fr")
@@ -220,8 +240,10 @@ def test_election():
         f.agree()
         fr.add(name="Too Late")
         fr.apply([{"op": "remove", "id": gone}])
+        check_next_steps(f)
         with browser_of(fr) as browser:
             browser.open("day/" + VOTE)
+            browser.sees(".election-steps", "When headquarters asks for your voters")
             browser.type("#field-share", "3/2")
             browser.sees("#field-share-error")
             browser.type("#field-share", "12,5 %")

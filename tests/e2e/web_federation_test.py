@@ -20,6 +20,17 @@ import("/growth.js").then(({ drawGrowth }) => {
     done(place.textContent);
 });"""
 
+MAP_VIEW = """const map = document.querySelector(".world svg");
+const { x, y, width, height } = map.viewBox.baseVal;
+const boxes = [...map.querySelectorAll(":not(.shade-0)")].map((shape) => shape.getBBox());
+
+return [width, boxes.every((box) => box.x >= x && box.x + box.width <= x + width &&
+                                    box.y >= y && box.y + box.height <= y + height)];"""
+HEADER = """const name = document.querySelector("header .name bdi");
+
+return [name.scrollWidth > name.clientWidth || name.scrollHeight > name.clientHeight + 2,
+        new Set([...document.querySelectorAll("#menu a")].map((link) => link.offsetTop)).size];"""
+
 
 def put(node, *members):
     results = node.apply({"op": "put", "fields": {"name": "A member", **x}} for x in members)
@@ -62,9 +73,9 @@ def check_sums(browser):
     """Of 8 members, with 3 more in an interest group and a revoked chapter."""
     browser.sees("h1", "8 members")
     check(numbers(browser, ".sum dd") == [5, 1, 1, 1], numbers(browser, ".sum dd"))
-    browser.sees(".notes", "1 extra membership belongs to someone who is already counted")
+    browser.sees(".notes", "1 extra membership has the e-mail address of someone who is already")
     browser.sees(".notes", "Not included: 2 memberships in interest groups.")
-    browser.sees(".notes", "Not included: 1 member of a revoked or dissolved chapter.")
+    browser.sees(".notes", "Not included: 1 member of Chapter be (Revoked).")
     browser.sees(".figures div", "Countries\n4")
     browser.sees(".countries", "7 in 4 countries + 1 with no country")
     check(numbers(browser, ".ranks .figure") == [3, 2, 1, 1, 1], "the list of countries")
@@ -106,6 +117,11 @@ def test_overview():
             browser.sees("a[href='#/members?chapter=fr&status=active']", "4")
             check(not browser.all("a[href*='members?region']"), "a link to a list with a group")
             browser.fits("federation")
+            check(browser.driver.execute_script(MAP_VIEW)[1], "the map cuts off a country")
+            for width in (390, 900, 1280):
+                browser.resize(width)
+                is_cut, rows = browser.driver.execute_script(HEADER)
+                check(not is_cut and rows == 1, "the header at %d: %s" % (width, (is_cut, rows)))
 
             added = put(fr, person("Arta", country="XK", joined="2031-06-20"))[0]["id"]
             fr.ctl("members", "edit", changed, "expires=2099-12-31")
@@ -196,6 +212,25 @@ def suspend_and_dissolve(f, browser):
     browser.sees(".dissolution h2", "Dissolved on")
 
 
+def check_merger_under_way(f, browser):
+    """Eva is accepted, and Ann has no answer yet."""
+    browser.sees(".key-figures", "Active members\n1")
+    browser.sees(".key-figures", "Not active\n0")
+    browser.sees(".chapter-facts", "Merged")
+    browser.open("federation")
+    browser.sees(".notes", "Not included: 1 member of %s (Merged)." % NAME)
+    browser.sees("[data-country=LU]:not(.shade-0)")
+    width, has_all = browser.driver.execute_script(MAP_VIEW)
+    check(width == 250 and has_all, "the map of two small countries is %d wide" % width)
+    with browser_of(f.nodes["lu"]) as own:
+        own.sees(".ending", "Merged into Chapter fr on")
+        own.sees(".ending", "Your members were offered to Chapter fr")
+        own.fits("merged-members")
+        check(not own.all("body", "issolved") + own.all("body", "evoked"), "another name")
+    browser.driver.get("http://%s/" % browser.host)
+    browser.open("chapter/lu")
+
+
 def merge(f, browser):
     fr = f.nodes["fr"]
     browser.open("chapter/lu")
@@ -207,6 +242,7 @@ def merge(f, browser):
     browser.sees(".dissolution", "Chapter fr has yet to accept or refuse 2 members")
     wait_until(lambda: sum(x["waits"] for x in fr.json("members", "transfers")) == 2, 60, "offers")
     fr.ctl("members", "transfers", "accept", "all", check=False)  # skips Ann, who is there already
+    check_merger_under_way(f, browser)
     fr.ctl("members", "transfers", "refuse", "all")
     browser.sees(".dissolution", "Chapter fr has refused 1 member")
     browser.fits("dissolution")
@@ -225,8 +261,8 @@ def test_chapters():
     """HQ edits, groups, suspends, dissolves and merges chapters without a terminal."""
     with Federation() as f:
         fr, lu, be = (f.join(code) for code in ("fr", "lu", "be"))
-        put(fr, person("Ann"))
-        put(lu, person("Ann"), person("Eva"))
+        put(fr, person("Ann", country="BE"))
+        put(lu, person("Ann"), person("Eva", country="LU"))
         put(be, person("Hal"))
         f.agree()
         f.hq_has_all()

@@ -112,6 +112,47 @@ def test_settings_page():
         check_access(f.hq, browser)
 
 
+def check_guide_links(browser):
+    """Each link leads to a section that this server has, and the pictures there are served."""
+    links = {link.get_attribute("href") for link in browser.all("a[hreflang]")}
+    check(len(links) >= 4, links)
+    for link in sorted(links):
+        check(link.startswith("http://%s/" % browser.host), link)
+        browser.driver.get(link)
+        browser.sees(":target" if "#" in link else "h1")
+        check(all(x.get_property("naturalWidth") for x in browser.all("img")), "a picture is missing")
+    browser.driver.get("http://%s/guide.html" % browser.host)
+    browser.fits("guide")
+
+
+def test_handover():
+    """An administrator follows the checklist, and the chapter moves to the successor's computer."""
+    with Federation() as f:
+        fr = f.join("fr")
+        fr.add(name="Ann", **PRIVATE)
+        with browser_of(fr) as browser:
+            browser.press("Settings")
+            browser.sees("#handover", "The link works only on this computer")
+            browser.sees("#handover", "You have no personal link to revoke")
+            browser.sees("#access", "you are not listed here")
+            browser.fits("handover")
+            invite(browser, "Marie", "Full access")
+            token = take_link(browser).split("token=")[1]
+            check_guide_links(browser)
+        backup = os.path.join(f.dir, "move.backup")
+        fr.ctl("backup", backup)
+        fr.stop()
+        shutil.rmtree(fr.dir)
+        f.daemon("restore", backup, "--dir", fr.dir)
+        fr.start()
+        with browser_of(fr) as browser:
+            sign_in(browser, "http://%s/#/?token=%s" % (browser.host, token))
+            browser.sees("footer", "Signed in as Marie")
+            browser.sees("#handover", "beside your own name")
+            wait_until(lambda: fr.status()["node"]["state"] == "ok", 60, "HQ accepts the move")
+            check(fr.add(name="Bob")["ok"], "the chapter can be edited again")
+
+
 def post(page, call, arguments):
     code, _, body = page.request("POST", "/api/" + call, json.dumps(arguments).encode())
     return code, json.loads(body)
@@ -144,4 +185,4 @@ def test_direct_requests():
 
 
 if __name__ == "__main__":
-    run(test_settings_page, test_direct_requests)
+    run(test_settings_page, test_handover, test_direct_requests)
