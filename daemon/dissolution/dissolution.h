@@ -10,7 +10,6 @@
 #define CHAPTERD_DISSOLUTION_DISSOLUTION_H
 
 #include "daemon/dissolution/handover.h"
-#include "daemon/dissolution/moved.h"
 
 #define DISSOLUTION_HELD_MAX 64
 
@@ -35,6 +34,20 @@ struct dissolution_findings {
     bool rewrite_due;
     bool rewrite_urgent; /* for another reason than members who have moved */
     enum dissolution_obstacle obstacle;
+};
+
+/* The members whom a new chapter has accepted (moved.h). */
+struct moved {
+    uint64_t members; /* of any status */
+    uint64_t active;
+    uint64_t active_by_kind[KIND_COUNT];
+};
+
+/* The last count of one feed.  It holds while that feed and HQ's have these heads. */
+struct moved_count {
+    bool known;
+    uint8_t heads[2][HASH_SIZE];
+    struct moved moved;
 };
 
 struct dissolution_feed {

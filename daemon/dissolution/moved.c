@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* moved.c - Look up a dissolved chapter's members in HQ's record of their moves. */
 #include "daemon/dissolution/moved.h"
-#include "daemon/dissolution/dissolution.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"

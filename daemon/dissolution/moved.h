@@ -8,21 +8,9 @@
 #define CHAPTERD_DISSOLUTION_MOVED_H
 
 #include "daemon/days/joined.h"
+#include "daemon/dissolution/dissolution.h"
 
 struct node_feed;
-
-struct moved {
-    uint64_t members; /* of any status */
-    uint64_t active;
-    uint64_t active_by_kind[KIND_COUNT];
-};
-
-/* The last count of one feed.  It holds while that feed and HQ's have these heads. */
-struct moved_count {
-    bool known;
-    uint8_t heads[2][HASH_SIZE];
-    struct moved moved;
-};
 
 bool moved_has(struct node *node, const struct node_feed *feed, const uint8_t member[ID_SIZE]);
 /* Visit each of the feed's members who has moved, with a count of 1. */

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* households.c - Compare the names of the memberships that share an address. */
 #include "daemon/records/households.h"
-#include "daemon/records/persons.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
 #include "proto/text_key.h"
@@ -28,9 +27,9 @@ static void residents_done(struct residents *residents)
     free(residents->list);
 }
 
-void households_note_change(struct node *node, const char *origin, const uint8_t id[ID_SIZE])
+void households_note_change(struct households *households, struct node *node,
+                            const char *origin, const uint8_t id[ID_SIZE])
 {
-    struct households *households = &node->persons->households;
     struct store_membership membership;
     bool hashed;
 
@@ -111,10 +110,10 @@ static uint64_t count_others(struct residents *residents)
     return others;
 }
 
-enum status households_count_others(struct node *node, uint64_t *out_count)
+enum status households_count_others(struct households *households, struct node *node,
+                                    uint64_t *out_count)
 {
     CLEANUP(residents_done) struct residents residents = { .node = node };
-    struct households *households = &node->persons->households;
 
     if (!households->known) {
         const enum status status =

@@ -18,8 +18,10 @@ struct households {
 };
 
 /* Call this before and after a change to a membership in the table of persons. */
-void households_note_change(struct node *node, const char *origin, const uint8_t id[ID_SIZE]);
+void households_note_change(struct households *households, struct node *node,
+                            const char *origin, const uint8_t id[ID_SIZE]);
 /* Count the people beyond the first at each address.  The table of persons must be complete. */
-enum status households_count_others(struct node *node, uint64_t *out_count) MUST_CHECK;
+enum status households_count_others(struct households *households, struct node *node,
+                                    uint64_t *out_count) MUST_CHECK;
 
 #endif

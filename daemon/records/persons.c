@@ -156,13 +156,13 @@ static enum status put_statement(struct node *node, const struct node_feed *feed
     const enum person_form form = (enum person_form)statement->form;
     enum status status;
 
-    households_note_change(node, origin, statement->id);
+    households_note_change(&node->persons->households, node, origin, statement->id);
     status =
         node->persons->rebuild == NULL
             ? store_set_person(&node->turn->txn, origin, statement->id, form, statement->hash)
             : store_rebuild_set(&node->turn->txn, node->persons->rebuild, origin, statement->id,
                                 form, statement->hash);
-    households_note_change(node, origin, statement->id);
+    households_note_change(&node->persons->households, node, origin, statement->id);
     return status;
 }
 
@@ -345,7 +345,8 @@ enum status persons_count(struct node *node, uint64_t *out_count)
     uint64_t others = 0;
     enum status status = store_person_count(&node->turn->txn, &addresses);
 
-    if (status == OK && (status = households_count_others(node, &others)) == OK)
+    if (status == OK &&
+        (status = households_count_others(&node->persons->households, node, &others)) == OK)
         *out_count = addresses + others;
     return status;
 }
