@@ -120,7 +120,7 @@ def check_guide_links(browser):
         check(link.startswith("http://%s/" % browser.host), link)
         browser.driver.get(link)
         browser.sees(":target" if "#" in link else "h1")
-        check(all(x.get_property("naturalWidth") for x in browser.all("img")), "a picture is missing")
+        check(all(x.get_property("naturalWidth") for x in browser.all("img")), "a picture")
     browser.driver.get("http://%s/guide.html" % browser.host)
     browser.fits("guide")
 

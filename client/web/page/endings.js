@@ -23,7 +23,7 @@ export const sayDissolution = (entry, nameOf) => fill(
 
 function sayWhere({ into }) {
     if (!into) {
-        return _("Headquarters has deleted its copy of the members whom no other chapter has taken in.");
+        return _("Headquarters deletes its copy of the members whom no other chapter has taken in.");
     }
     return into === "hq" ? _("Your members become direct members of headquarters.")
         : _("Your members were offered to {name}, which now looks after those whom it has accepted.");
