@@ -41,7 +41,7 @@ def counts_as_node(db):
     figures = ("memberships", "individuals", "organizations", "affiliates")
     same({r["country"] or "": [r[k] for k in figures] for r in db.rows("TABLE counts_by_country")},
          {r["key"]: [r[k] for k in figures] for r in counts["rows"]})
-    same(db.column("SELECT count(*) FROM persons"), [counts["persons"]])
+    same(db.column("SELECT persons FROM counts"), [counts["persons"]])
     same(db.column("SELECT max(memberships) FROM growth"), [counts["memberships"]])
 
 
