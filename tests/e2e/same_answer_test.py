@@ -104,7 +104,7 @@ def compare_page(node):
     with page_of(node) as page, start_driver() as driver:
         browser = Browser(driver, page)
         browser.sees(".state h1", "9 members")
-        browser.sees(".state", "Not included: 2 members of revoked or dissolved chapters")
+        browser.sees(".state", "Not included: 2 members of Chapter be (Revoked)")
         for text in ("Distinct people 6", "Countries 2", "Organizations 1", "No country given 4",
                      "France 4", "United States 1", "<i>West</i> 2 4 0 1 5",
                      "(no region) 1 3 1 0 4"):

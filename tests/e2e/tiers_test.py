@@ -88,7 +88,7 @@ def test_withdrawn_while_a_node_is_away():
 def test_persons_follow_the_address():
     with Federation() as f:
         fr, lu, _ = founded(f)
-        fr.add(**dict(PERSON, name="Twice"))
+        fr.add(**PERSON)
         in_step(f)
         check(f.hq.json("counts")["persons"] == 41, f.hq.json("counts"))
         fr.json("tiers", "set", "email=federation")
