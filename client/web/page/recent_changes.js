@@ -16,7 +16,6 @@ function describe({ kind, name, members, member_name: member }, nameOf) {
         edit: _("Edit: {members}"),
         lapse: _("Marked as lapsed: {members}"),
         renew: _("Renewal: {members}"),
-        lapse: _("Marked as lapsed: {members}"),
         tag: _("Tag \"{name}\" added: {members}"),
         untag: _("Tag \"{name}\" removed: {members}"),
         merge: _("Merge: {members}"),
