@@ -86,6 +86,8 @@
     X("health", "check each chapter against the federation's rules")                           \
     X("health.rules", "show the federation's rules for chapters")                              \
     X("health.set", "change the federation's rules for chapters (HQ only)")                    \
+    X("classes", "show the member classes")                                                    \
+    X("classes.set", "add, change or drop member classes (HQ only)")                           \
     X("bulk.begin", "start a bulk change and return its number")                               \
     X("bulk.limits", "return how long changes can be undone, and check a number of removals")  \
     X("bulk.list", "list the bulk changes of the last 30 days")                                \

@@ -126,6 +126,7 @@ hq: funding list
 hq: funding remove {income}
 hq: health exit 4
 hq: health rules
+hq: classes
 fr: backup fr/saved.backup
 fr: surplus list
 fr: keys show

@@ -3,6 +3,7 @@
  * what a box holds. */
 #include <sodium.h>
 
+#include "proto/classes.h"
 #include "proto/governance.h"
 #include "proto/transfer.h"
 #include "tests/fuzz/fuzz.h"
@@ -63,6 +64,18 @@ static void as_rules(const struct change *change)
         ASSERT(again.rule[kind].set == rules.rule[kind].set);
 }
 
+static void as_classes(const struct change *change)
+{
+    struct mp_writer *writer = fresh();
+    struct classes classes;
+
+    classes_read(change->value[TIER_FEDERATION], &classes);
+    classes_write(writer, &classes);
+    ASSERT(classes.count == 0 ||
+           slice_equal(mp_map_get(mp_writer_bytes(writer), "classes"),
+                       mp_map_get(change->value[TIER_FEDERATION], "classes")));
+}
+
 static void as_fields(struct slice bytes)
 {
     static const uint8_t secret[KEY_SIZE] = { 1 };
@@ -92,6 +105,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     as_transfer(&change, "lu");
     as_office(&change);
     as_rules(&change);
+    as_classes(&change);
     ASSERT(!income_read(&change, &income) || income.amount <= INCOME_AMOUNT_MAX);
     return 0;
 }

@@ -6,6 +6,7 @@
 #ifndef CHAPTERD_TESTS_UNIT_VECTOR_GOVERNANCE_H
 #define CHAPTERD_TESTS_UNIT_VECTOR_GOVERNANCE_H
 
+#include "proto/classes.h"
 #include "proto/governance.h"
 #include "proto/transfer.h"
 #include "proto/typed_records.h"
@@ -31,7 +32,7 @@ static inline void count_up(uint8_t first, uint8_t *out, size_t size)
 static inline void begin_shelved(struct shelved *record, enum record_type type)
 {
     record->change = (struct change){ .type = type, .seq = 6, .tiers = TIERS_BOTH };
-    if (type != RECORD_RULES && type != RECORD_PRIVACY)
+    if (type != RECORD_RULES && type != RECORD_PRIVACY && type != RECORD_CLASSES)
         count_up(0x10, record->change.id, ID_SIZE);
     typed_records_mark_id(type, record->change.id);
     count_up(0xa0, record->change.salt, SALT_SIZE);
@@ -144,6 +145,29 @@ static inline void check_rules(const struct vector *vector)
     assert_true(rules.rule[RULE_MEMBERS_MIN].set && rules.rule[RULE_MEMBERS_MIN].number == 25);
     assert_false(rules.rule[RULE_GRACE_DAYS].set);
     assert_string_equal(rules.seats[1], "treasurer");
+}
+
+static inline void make_classes(struct vector *vector)
+{
+    const struct classes classes = { 2, { { "senior", true }, { "student", false } } };
+    struct shelved record;
+
+    begin_shelved(&record, RECORD_CLASSES);
+    classes_write(&record.value[TIER_FEDERATION], &classes);
+    end_shelved(vector, &record);
+}
+
+static inline void check_classes(const struct vector *vector)
+{
+    const struct change change = read_shelved(vector);
+    struct classes classes;
+    uint8_t id[ID_SIZE];
+
+    classes_record_id(id);
+    assert_memory_equal(change.id, id, ID_SIZE);
+    classes_read(change.value[TIER_FEDERATION], &classes);
+    assert_true(classes.count == 2 && classes.list[0].votes && !classes.list[1].votes);
+    assert_string_equal(classes.list[1].name, "student");
 }
 
 static inline void make_privacy(struct vector *vector)

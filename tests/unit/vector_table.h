@@ -280,6 +280,9 @@ FORM("move-dissolved", "governance", "# HQ offers a member of the dissolved chap
 FORM("rules", "governance", "# Each chapter is to have 25 members, a chair and a treasurer.",
      make_rules, check_rules, LABELS(CHANGE_BOTH_LABELS))
 
+FORM("classes", "governance", "# Seniors may vote, and students may not.", make_classes,
+     check_classes, LABELS(CHANGE_BOTH_LABELS))
+
 FORM("privacy", "governance",
      "# The chapter shares with other chapters only what counting needs.", make_privacy,
      check_privacy, LABELS(CHANGE_BOTH_LABELS))

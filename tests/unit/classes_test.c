@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* classes_test.c - Read lists of classes that another implementation may publish. */
+#include "proto/classes.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+
+/* Encode a record with these names, and with a key that a later version might add. */
+static size_t count_of(const char *const *names, size_t count)
+{
+    uint8_t bytes[512];
+    struct mp_writer writer;
+    struct classes classes;
+
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, 2);
+    mp_write_key_bool(&writer, "applications", true);
+    mp_write_text(&writer, "classes");
+    mp_write_array(&writer, count);
+    for (size_t i = 0; i < count; i++) {
+        mp_write_array(&writer, 2);
+        mp_write_text(&writer, names[i]);
+        mp_write_bool(&writer, true);
+    }
+    classes_read(mp_writer_bytes(&writer), &classes);
+    return classes.count;
+}
+
+static void test_a_malformed_list_declares_nothing(void **state)
+{
+    static const char *const letters[] = { "a", "b", "c", "d", "e", "f", "g", "h", "i",
+                                           "j", "k", "l", "m", "n", "o", "p", "q" };
+    static const char *const after_b[] = { "a",          "b",   "none",
+                                           "individual", "c d", "sixteen-letters-" };
+
+    (void)state;
+    assert_int_equal(count_of(letters, CLASSES_MAX), CLASSES_MAX);
+    assert_int_equal(count_of(letters, CLASSES_MAX + 1), 0);
+    for (size_t i = 0; i < sizeof after_b / sizeof after_b[0]; i++)
+        assert_int_equal(count_of((const char *const[]){ "b", after_b[i] }, 2), 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_malformed_list_declares_nothing),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
