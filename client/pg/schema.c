@@ -93,7 +93,12 @@ static bool is_usable(struct pg *pg, const struct about *about)
                        "the database %s mirrors the node %s of federation %.8s, but this node "
                        "is %s of federation %.8s",
                        pg->name, about->node, about->federation, pg->node, pg->federation);
-    if (about->version < VERSION && about->version != pg->schema)
+    if (about->version == SCHEMA_WITH_REGIONS && about->version != pg->schema)
+        pg_log(pg,
+               "the schema in %s has version %u. It is kept up to date, but lacks the member "
+               "classes. To migrate it, %s.",
+               pg->name, about->version, init);
+    else if (about->version < VERSION && about->version != pg->schema)
         pg_log(
             pg,
             "the schema in %s has version %u. It is kept up to date, but its views can "

@@ -236,9 +236,12 @@ static void write_shared(struct mp_writer *rows, struct slice value)
 static void write_member(struct mp_writer *rows, const struct record *record)
 {
     const bool newer = record->schema > TABLES_FORMER_SCHEMA;
+    const bool with_class = record->schema >= SCHEMA_WITH_CLASSES;
     struct fields fields;
 
-    begin_fields(&fields, rows, record, newer ? 18 : 16);
+    begin_fields(&fields, rows, record, 16u + 2u * newer + with_class);
+    if (with_class)
+        (void)take_text(&fields, "member_class", NULL);
     (void)take_text(&fields, "kind", is_kind);
     (void)take_text(&fields, "status", is_status);
     (void)take_text(&fields, "name", NULL);
@@ -346,11 +349,33 @@ static void write_groups(struct mp_writer *rows, struct slice groups)
     row_jsonb(rows, codes);
 }
 
+static void write_breakdown(struct mp_writer *rows, const struct tally_record *record)
+{
+    json_auto_t *lines = json_array();
+    struct breakdown breakdown;
+
+    row_bytes(rows, tally_breakdown(record, &breakdown));
+    for (size_t i = 0; i < breakdown.count; i++) {
+        const struct breakdown_line *line = &breakdown.lines[i];
+        json_t *object = json_pack(
+            "{s:s?, s:I, s:I, s:I, s:I}", "class", line->name[0] == '\0' ? NULL : line->name,
+            "individuals", (json_int_t)line->active[KIND_INDIVIDUAL - 1], "organizations",
+            (json_int_t)line->active[KIND_ORGANIZATION - 1], "affiliates",
+            (json_int_t)line->active[KIND_AFFILIATE - 1], "expired",
+            (json_int_t)kinds_sum(line->expired));
+
+        if (json_array_append_new(lines, object) != 0)
+            rows->status = NO_MEMORY;
+    }
+    row_jsonb(rows, lines);
+}
+
 /* Only HQ may publish a tally for another chapter. */
 static void write_tally(struct mp_writer *rows, const struct record *record)
 {
     const bool newer = record->schema > TABLES_FORMER_SCHEMA;
     const bool with_groups = record->schema >= SCHEMA_WITH_REGIONS;
+    const bool with_classes = record->schema >= SCHEMA_WITH_CLASSES;
     char mark[2 * DAY_MARK_SIZE + 1];
     uint8_t hash[HASH_SIZE];
     struct tally_record read;
@@ -358,7 +383,10 @@ static void write_tally(struct mp_writer *rows, const struct record *record)
     if (tally_record_read(record->open->value[TIER_FEDERATION], &read) != OK ||
         (strcmp(record->chapter, "hq") != 0 && strcmp(record->chapter, read.tally.code) != 0))
         return;
-    begin_row(rows, record->chapter, record, 4u + newer + with_groups + KINDS);
+    begin_row(rows, record->chapter, record,
+              4u + newer + with_groups + 2u * with_classes + KINDS);
+    if (with_classes)
+        write_breakdown(rows, &read);
     row_date(rows, read.tally.date);
     row_text(rows, read.tally.code);
     if (read.tally.at == 0)
@@ -380,6 +408,7 @@ static void write_tally(struct mp_writer *rows, const struct record *record)
 /* Write a row for a count date that HQ has closed. */
 static void write_result(struct mp_writer *rows, const struct record *record)
 {
+    const bool with_classes = record->schema >= SCHEMA_WITH_CLASSES;
     json_auto_t *marks = json_object();
     struct day day;
 
@@ -393,7 +422,11 @@ static void write_result(struct mp_writer *rows, const struct record *record)
         if (json_object_set_new(marks, day.tallies[i].code, json_string(mark)) != 0)
             rows->status = NO_MEMORY;
     }
-    begin_row(rows, record->chapter, record, 3 + KINDS);
+    begin_row(rows, record->chapter, record, 3u + with_classes + KINDS);
+    if (with_classes && day.result.has_supplement)
+        row_bytes(rows, slice_of(day.result.breakdowns, HASH_SIZE));
+    else if (with_classes)
+        row_null(rows);
     row_date(rows, day.result.terms.date);
     row_text(rows, day_purpose_name(day.result.terms.purpose));
     for (size_t kind = 0; kind < KINDS; kind++)
@@ -401,25 +434,44 @@ static void write_result(struct mp_writer *rows, const struct record *record)
     row_jsonb(rows, marks);
 }
 
+/* Read only the record that a node reads. */
+static void write_classes(struct mp_writer *rows, const struct record *record)
+{
+    struct classes classes;
+    uint8_t id[ID_SIZE];
+
+    classes_record_id(id);
+    if (strcmp(record->chapter, "hq") != 0 || memcmp(id, record->open->id, ID_SIZE) != 0)
+        return;
+    classes_read(record->open->value[TIER_FEDERATION], &classes);
+    for (size_t i = 0; i < classes.count; i++) {
+        begin_row(rows, record->chapter, record, 2);
+        row_text(rows, classes.list[i].name);
+        row_boolean(rows, classes.list[i].votes);
+    }
+}
+
 const struct derived_table tables[TABLE_COUNT] = {
     { "member", RECORD_MEMBER,
       "kind, status, name, email, mailbox, unsubscribed, country, language, joined, expires,"
       " city, phone, external_id, notes, updated, other",
-      "chapter", write_member, ", shared_country, shared_joined", "" },
+      "chapter", write_member, ", shared_country, shared_joined", "", "member_class, ", "" },
     { "chapter", RECORD_CHAPTER, "name, country, state, address", "'hq'", write_chapter, "",
-      ", region, type, dissolved, dissolved_into" },
+      ", region, type, dissolved, dissolved_into", "", "" },
     { "office", RECORD_OFFICE, "body, seat, holder, appointed_by, begins, ends, other",
-      "chapter", write_office, "", "" },
+      "chapter", write_office, "", "", "", "" },
     { "income", RECORD_INCOME, "source, year, amount, currency, other", "chapter", write_income,
-      "", "" },
+      "", "", "", "" },
     { "tally", RECORD_TALLY,
       "date, counted, counted_at, individuals, organizations, affiliates, countries", "chapter",
-      write_tally, ", mark", ", groups" },
+      write_tally, ", mark", ", groups", "breakdown, classes, ", "" },
     { "result", RECORD_DAY, "date, purpose, individuals, organizations, affiliates, marks",
-      "chapter", write_result, "", "" },
+      "chapter", write_result, "", "", "breakdowns, ", "" },
+    { "class", RECORD_CLASSES, "name, votes", "chapter", write_classes, "", "", "", ", name" },
 };
 
 size_t tables_count(unsigned schema)
 {
-    return schema > TABLES_FORMER_SCHEMA ? TABLE_COUNT : TABLE_COUNT - 1;
+    return (size_t)TABLE_COUNT - (schema < SCHEMA_WITH_CLASSES) -
+           (schema <= TABLES_FORMER_SCHEMA);
 }

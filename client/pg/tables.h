@@ -14,6 +14,7 @@
  * columns. */
 #define TABLES_FORMER_SCHEMA 2
 #define SCHEMA_WITH_REGIONS 5 /* the first version with regions, groups and dissolutions */
+#define SCHEMA_WITH_CLASSES 6
 
 /* A record in the tiers that are held. */
 struct record {
@@ -29,14 +30,16 @@ struct derived_table {
     enum record_type type;
     const char *columns; /* the columns after chapter, id and seq */
     const char *origin;  /* an SQL expression for the feed that a row comes from */
-    /* writes one row or none */
+    /* writes one row or none, unless the table has a further key */
     void (*write)(struct mp_writer *rows, const struct record *record);
     /* further columns, which these versions of the schema added */
     const char *added_in_3;
     const char *added_in_5;
+    const char *added_in_6; /* these come first, because `other` takes what is left */
+    const char *key;        /* the columns of the primary key after chapter and id */
 };
 
-#define TABLE_COUNT 6
+#define TABLE_COUNT 7
 extern const struct derived_table tables[TABLE_COUNT];
 /* Return how many of the tables, from the first on, a schema of that version has. */
 size_t tables_count(unsigned schema);

@@ -178,11 +178,11 @@ static bool check_table(struct pg *pg, struct proof *proof, const struct derived
         "  FROM jsonb_each(held) WHERE value <> made -> key) END"
         " FROM (SELECT %s::text AS origin, id, to_jsonb(h) AS held, to_jsonb(m) AS made,"
         "  row_number() OVER (feed ORDER BY id) AS n, count(*) OVER feed AS total"
-        "  FROM chapterd.%s h FULL JOIN pg_temp.%s m USING (chapter, id)"
+        "  FROM chapterd.%s h FULL JOIN pg_temp.%s m USING (chapter, id%s)"
         "  WHERE ROW(h.*) IS DISTINCT FROM ROW(m.*)"
         "  WINDOW feed AS (PARTITION BY chapter)) different"
         " WHERE n <= " ROWS_TOLD " + 1 ORDER BY origin, n",
-        table->origin, table->name, table->name);
+        table->origin, table->name, table->name, table->key);
     rows = sql_query(pg, statement, NULL);
     for (int row = 0; row < PQntuples(rows); row++)
         if (!note(pg, proof, PQgetvalue(rows, row, 0), table->name,
