@@ -29,7 +29,6 @@
 #include "daemon/own/keys.h"
 #include "daemon/own/lapse_survey.h"
 #include "daemon/own/last_backup.h"
-#include "daemon/own/member_class.h"
 #include "daemon/own/member_index.h"
 #include "daemon/own/retier.h"
 #include "daemon/own/tiers.h"
@@ -668,7 +667,6 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             last_backup_turn(node);
             erase_plan(node);
             tiers_preset_turn(node);
-            member_class_turn(node);
             retier_plan(node);
             node->turn->more |= days_turn(node);
             horizon_turn(node);

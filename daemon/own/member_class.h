@@ -3,7 +3,7 @@
  *
  * A class is always in tier hq.  Earlier versions stored member_class as a custom field, with
  * any text and usually in tier chapter.  Such a value stays private unless it is the name of a
- * declared class. */
+ * declared class.  retier.h looks at all members again when the classes change. */
 #ifndef CHAPTERD_OWN_MEMBER_CLASS_H
 #define CHAPTERD_OWN_MEMBER_CLASS_H
 
@@ -13,8 +13,5 @@
  * stored value.  The gate calls this after fields_merge(). */
 enum status member_class_check(struct node *node, const struct write_op *op,
                                struct write_result *result) MUST_CHECK;
-/* Start moving private values into tier hq whenever the declared classes have changed, so that
- * it does not matter whether the value, the class or this version came first. */
-void member_class_turn(struct node *node);
 
 #endif

@@ -7,6 +7,7 @@
 #include "daemon/own/gate.h"
 #include "daemon/own/horizon.h"
 #include "daemon/own/tiers.h"
+#include "daemon/records/classes.h"
 #include "daemon/records/day_start.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -149,8 +150,38 @@ static const struct job_kind job_reput = { .slice = reput_slice,
                                            .undo = reput_undo,
                                            .release = jobs_release };
 
+/* A private value of member_class becomes a class when HQ declares that name (member_class.h).
+ * It must not matter whether the value, the class or this version came first. */
+static enum status follow_classes(struct node *node)
+{
+    uint8_t bytes[RECORD_SIZE_MAX];
+    struct slice followed = SLICE_NONE;
+    struct mp_writer writer;
+    struct classes classes;
+    enum status status = classes_get(node, &classes);
+
+    if (status != OK || classes.count == 0)
+        return status;
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    classes_write(&writer, &classes);
+    status = store_get_meta(&node->turn->txn, META_TIERS_CLASSES, &followed);
+    if (status != NOT_FOUND &&
+        (status != OK || slice_equal(followed, mp_writer_bytes(&writer))))
+        return status;
+    if ((status = retier_begin(node)) != OK)
+        return status;
+    return turn_check(
+        node, store_put_meta(&node->turn->txn, META_TIERS_CLASSES, mp_writer_bytes(&writer)));
+}
+
 void retier_plan(struct node *node)
 {
+    const uint32_t hq = feeds_find(node, "hq");
+    const uint64_t seq = hq == NO_PEER ? 0 : feeds_mark(node, hq, TIER_FEDERATION)->seq;
+
+    if (seq != node->tier_config->classes_checked && !node->turn->failed &&
+        follow_classes(node) == OK)
+        node->tier_config->classes_checked = seq;
     if (node->tier_config->reached_plus_one != 0)
         (void)jobs_once(node, &job_reput, sizeof(struct job));
 }

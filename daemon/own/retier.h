@@ -3,7 +3,7 @@
  *
  * `chapterctl tiers set`, or a recovery, changes the visibility level (tier) of a field.  This
  * module then moves the field in every existing member, as a background job that node_turn()
- * starts with retier_plan(). */
+ * starts with retier_plan().  A change of HQ's classes starts the same job. */
 #ifndef CHAPTERD_OWN_RETIER_H
 #define CHAPTERD_OWN_RETIER_H
 
