@@ -115,7 +115,8 @@ def test_an_earlier_custom_field():
     with Federation() as f:
         fr = f.join("fr")
         fr.ctl("tiers", "set", "member_clasz=chapter")
-        ann, bo, cy = (add(fr, "Member", "member_clasz=" + x) for x in ("Gold A", "gold", "student"))
+        ann, bo, cy = (add(fr, "Member", "member_clasz=" + x)
+                       for x in ("Gold A", "gold", "student"))
         fr.stop()
         with open(os.path.join(fr.dir, "db", "data.mdb"), "r+b") as file:
             renamed = file.read().replace(b"member_clasz", b"member_class")

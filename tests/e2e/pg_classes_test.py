@@ -51,12 +51,14 @@ def compare(db):
     day = db.node.ask("days.show", date=DATE)
     for shown in day["chapters"]:
         same([{key: row[key] for key in FIGURES} for row in rows
-              if row["chapter"] == shown["chapter"] and row["has_breakdown"]], shown["classes"] or [])
+              if row["chapter"] == shown["chapter"] and row["has_breakdown"]],
+             shown["classes"] or [])
     same({row["class"]: row["sum"] for row in db.rows(
         "SELECT class, sum(memberships) FROM closed_tallies_by_class GROUP BY 1")},
         {row["class"]: row["memberships"] for row in day["classes"]})
     same(db.rows("SELECT name, votes FROM class ORDER BY name"), db.node.json("classes"))
-    same(db.column("SELECT member_class FROM member WHERE name = 'Acme' AND other = '{}'"), ["senior"])
+    same(db.column("SELECT member_class FROM member WHERE name = 'Acme' AND other = '{}'"),
+         ["senior"])
 
 
 def test_classes():
@@ -73,7 +75,7 @@ def test_classes():
         f.hq.ctl("classes", "set", "senior=", "fellow=vote")
         db.proves()
         compare(db)
-        same(db.psql("SELECT count(*) FROM chapterd.closed_tallies_by_class", "sympa").stdout, "5\n")
+        same(db.psql("TABLE chapterd.closed_tallies_by_class", "sympa").stdout.count("\n"), 5)
 
         db.psql("UPDATE tally SET breakdown = '' WHERE counted = 'fr'")
         same(db.rows("TABLE closed_tallies_by_class"), [])
