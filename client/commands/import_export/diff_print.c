@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "client/base/language.h"
+#include "client/import/read/row_place.h"
 #include "client/import/state.h"
 #include "client/import/text.h"
 #include "client/output/print.h"
@@ -16,7 +17,7 @@
 
 static const struct table_column columns[] = {
     { N_("DIFFERENCE"), "difference", NULL, 0, 0 },
-    { N_("LINE"), "line", NULL, COLUMN_RIGHT, 2 },
+    { N_("ROW"), "line", NULL, COLUMN_RIGHT, 2 },
     { N_("ID"), "id", NULL, COLUMN_VERBOSE, 3 },
     { N_("NAME"), "name", NULL, COLUMN_SHRINKS, 0 },
     { N_("FIELD"), "field", NULL, 0, 0 },
@@ -69,6 +70,10 @@ static void print_difference(void *context, struct import *import,
         print->code = state_no_memory(import);
         return;
     }
+    if (difference->line != 0)
+        (void)row_place_add(import, difference->line, object);
+    if (difference->line != 0 && form == OUTPUT_TEXT) /* the table is for people */
+        (void)json_object_set(object, "line", json_object_get(object, "row"));
     print->total++;
     if (form == OUTPUT_JSON) {
         (void)putchar(print->total == 1 ? '[' : ',');

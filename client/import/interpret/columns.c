@@ -14,7 +14,6 @@
 #include "client/base/language.h"
 #include "client/csv/write.h"
 #include "client/import/text.h"
-#include "proto/classes.h"
 #include "proto/fields.h"
 #include "proto/mirrored.h"
 
@@ -57,8 +56,8 @@ static enum status fold_name(struct slice text, char out[FIELD_NAME_MAX + 1])
             lower[i] = '_';
     fits = slice_copy_text(slice_of(lower, text.size == 0 ? 0 : size), out, FIELD_NAME_MAX + 1);
     free(lower);
-    /* A column such as "Member Class" has the chapter's own words, not HQ's classes. */
-    if (strcmp(out, CLASS_FIELD) == 0 && !slice_is_text(text, CLASS_FIELD))
+    /* Lists had columns such as "Member class" before there were classes. */
+    if (fits && strcmp(out, CLASS_FIELD) == 0 && !slice_is_text(text, CLASS_FIELD))
         *strchr(out, '_') = ' ';
     return fits ? OK : TOO_LARGE;
 }
@@ -234,7 +233,7 @@ enum status columns_finish(struct import_columns *columns, char out_reason[COLUM
              strcmp(column->name, columns->column[first].name) == 0)) {
             (void)snprintf(out_reason, COLUMNS_REASON_SIZE,
                            _("columns %zu and %zu both contain the field %s"), first + 1, i + 1,
-                           column->folded);
+                           column->label[0] == '\0' ? column->header : column->label);
             return INVALID;
         }
         if (column->role == COLUMN_FIELD)

@@ -2,7 +2,7 @@
 /* columns.js - Show how a file's columns, countries, dates and characters are read, and let the
  * user correct that. */
 import { el, fill } from "./dom.js";
-import { fieldName, fieldValue } from "./fields.js";
+import { fieldName, fieldValue, statuses } from "./fields.js";
 import { _, countries, country, n_, number } from "./language.js";
 import { table } from "./table.js";
 
@@ -51,7 +51,11 @@ function storedText({ field }, stored) {
     if (stored === "") {
         return _("no effect");
     }
-    return stored === "mail=no" ? _("Unsubscribed") : fieldValue(field, stored);
+    /* The importer lists a value's effects as "status=left, mail=no". */
+    const effects = stored.replace("mail=no", _("Unsubscribed")).replace(
+        field === "status" ? /^(\w+)/ : /\bstatus=(\w+)/, (all, word) => Object.hasOwn(statuses, word) ? statuses[word] : all);
+
+    return effects === stored ? fieldValue(field, stored) : effects;
 }
 
 function drawExamples(column) {
@@ -74,6 +78,15 @@ function drawMeaning(list, { name, holds, at, read }) {
         read?.fill_only && el("p", { class: "hint" }, _("Only fills in an empty field.")));
 }
 
+/* The column of the classes keeps its other meaning, so it is chosen apart from the table. */
+function drawClassColumn(list, { columns, class_column: chosen }) {
+    const options = [[-1, _("No column has the class")], ...columns.map(({ name }, at) => [at, name])]
+        .filter(([, name]) => name !== "");
+
+    return el("label", {}, _("Class"), drawSelect("class-column", _("Class"), drawOptions(options, chosen),
+        (at) => list.answer(mapLine("member_class", columns[at]?.name ?? "none"), "#class-column")));
+}
+
 function drawFormat(list, picture) {
     const { dates = "", encoding = picture.encoding } = list.choices;
     const found = encodings.includes(encoding) ? encodings : [encoding, ...encodings];
@@ -86,6 +99,7 @@ function drawFormat(list, picture) {
         picture.sheet && el("label", {}, _("Sheet"), el("input", { id: "sheet", value: picture.sheet,
             onchange: (event) => list.answer(mapLine("sheet", event.target.value), "#sheet") })),
         drawChoice("dates", _("Dates"), orders, dates),
+        picture.class_column !== undefined && drawClassColumn(list, picture),
         encoding !== undefined && !/\.(xlsx|xlsm|ods)$/i.test(list.draft.name) &&
             drawChoice("encoding", _("Character encoding"), found.map((name) => [name, name]), encoding));
 }
