@@ -11,6 +11,7 @@ import tempfile
 from federation import check, main, wait_until
 from page_server import page_of
 from skips import skip, skip_all
+from terminal_words import WATCH
 
 try:
     from selenium import webdriver
@@ -178,11 +179,11 @@ class Browser:
             "(x) => [x.name, x.transferSize ?? 0])).values()].reduce((a, b) => a + b)")
 
     def is_well(self):
-        """No script failed, nothing was refused by the page's own policy.  Questions that the server
-        answers with an error are told to the reader."""
-        said = [x["message"] for x in self.driver.get_log("browser")
-                if x["level"] == "SEVERE" and "/api/" not in x["message"]]
-        check(not said, "the browser says: %s" % said)
+        """No script failed, nothing was refused by the page's own policy, and no page has shown the
+        terminal's words.  Questions that the server answers with an error are told to the reader."""
+        said = {x["message"] for x in self.driver.get_log("browser")
+                if x["level"] == "SEVERE" and "/api/" not in x["message"]}
+        check(not said, "the browser says:\n  " + "\n  ".join(sorted(said)))
 
 
 @contextlib.contextmanager
@@ -200,6 +201,7 @@ def start_driver():
         driver = webdriver.Chrome(options=wishes, service=Service(
             DRIVER, env={**os.environ, "TMPDIR": home, "HOME": home}))
         try:
+            driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": WATCH})
             yield driver
         finally:
             driver.quit()
