@@ -49,7 +49,7 @@ function drawCertificate(certificate, fileName, day, nameOf) {
           + " no one is counted twice, or when it was signed. The signed file identifies chapters by their"
           + " codes. Their current names were added here.")),
         warnings && [el("h3", {}, _("Notes that are not part of the signed file")), warnings],
-        el("section", { class: "checking" }, el("h3", {}, _("How to check this certificate")),
+        el("section", { class: "checking for-administrator" }, el("h3", {}, _("How to check this certificate")),
            el("p", {}, _("Only the signed file is proof. Anyone who has it can check its signatures with this"
              + " command, after getting the federation's fingerprint from a source that they trust:")),
            el("p", {}, el("code", {}, `chapterctl certificate ${fileName} --federation ${federation}`)),
