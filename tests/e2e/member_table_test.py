@@ -247,6 +247,37 @@ def test_dates_with_the_month_first():
             check([member["Paid"] for member in found] == wanted, found)
 
 
+def test_last_names():
+    names = ["Zoe Abel", "Ben Baker Jr.", "Cole, Yan", "Dairy Union", "Al van Eck (Treasurer)", "Fox",
+             "Ana Gil Ruiz", "Bo Hill", "Cy Hill III", "Al Young", "山田 花子", "田中 一郎"]
+    with Federation() as f:
+        for name in reversed(names):
+            f.hq.add(name=name, **{"Dairy Union": {"kind": "organization"},
+                                   "Ana Gil Ruiz": {"Apellidos": "Gil Ruiz"}}.get(name, {}))
+
+        def order(sort):
+            return [x["name"] for x in f.hq.ask("members.find", sort=sort, by="last_name")["members"]]
+
+        check(order("Apellidos") == names, order("Apellidos"))
+        check(order("name") == names[:6] + names[7:9] + names[6:7] + names[9:], order("name"))
+        check(order("-name")[2:4] == ["Al Young", "Ana Gil Ruiz"], order("-name"))
+        with page_of(f.hq) as page:
+            page.enter()
+            check(page.ask("members.facets")[1]["last_names"] == "Apellidos", "the field is not known")
+
+
+def test_custom_field_filter():
+    groups = ["A+", " a+ ", "A-", "Éveil", "éVEIL", "x" * 101, " ", None]
+    with Federation() as f:
+        for at, group in enumerate(groups):
+            f.hq.add(name=str(at), **({"Group": group} if group else {}))
+        for value, wanted in (("A+", "01"), ("A-", "2"), ("A", ""), ("ÉVEIL", "34"), ("", "67")):
+            found = f.hq.ask("members.find", fields={"Group": value})["members"]
+            check("".join(x["name"] for x in found) == wanted, "%r selects %s" % (value, found))
+        values = f.hq.ask("members.facets", name="Group")["values"]
+        check([(x["value"], x["count"]) for x in values] == [("A+", 2), ("Éveil", 2), ("A-", 1)], values)
+
+
 def test_position():
     with Federation() as f:
         def position():
@@ -308,6 +339,9 @@ def test_bad_arguments():
                 ({"offset": -1}, '"offset" must be a number'), ({"kind": "person"}, "not a kind"),
                 ({"country": "France"}, "not a country code"),
                 ({"region": "Mars"}, 'in the region "Mars"'),
+                ({"by": "id"}, "last_name"), ({"fields": {}}, "one custom field"),
+                ({"fields": {"city": "Lyon"}}, "one custom field"), ({"fields": {"a": 1}}, "with a text"),
+                ({"fields": {"a": "1", "b": "2"}}, "one custom field"),
                 ({"tag": "a,b"}, "not a tag"), ({"tag": " "}, "not a tag"),
                 ({"expires_to": "31/01/2027"}, '"expires_to" must be a date'),
                 ({"expires_from": "2027-02-01", "expires_to": "2027-01-31"}, "is later than")):
@@ -343,5 +377,6 @@ def test_history_expires_before_it_is_indexed():
 
 if __name__ == "__main__":
     main(test_against_a_model, test_dates_with_the_month_first, test_position, test_limits,
+         test_last_names, test_custom_field_filter,
          test_bad_arguments,
          test_history_expires_before_it_is_indexed)

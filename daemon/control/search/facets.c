@@ -6,6 +6,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/search/search_index.h"
+#include "daemon/members/tags.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "proto/text_key.h"
@@ -34,6 +35,9 @@ struct facets {
     struct facet_table countries;
     struct facet_table fields;
     struct facet_table tags;
+    struct search_field
+        chosen; /* the custom field whose values are counted, if it has a name */
+    struct facet_table values;
 };
 
 /* --- counting ----------------------------------------------------------------------------- */
@@ -85,7 +89,13 @@ static bool count_member(struct facets *facets, const struct search_entry *entry
     const struct slice country = slice_of(entry->country, sizeof entry->country);
     struct search_value value;
     struct search_tag tag;
+    uint64_t hash;
 
+    if (facets->chosen.name.size != 0 && search_entry_value(entry, &facets->chosen, &value) &&
+        value.choice.size != 0 &&
+        (!tags_hash(value.choice, &hash) ||
+         !count_facet(&facets->values, hash, value.choice, entry)))
+        return false;
     for (size_t at = 0; search_entry_next_value(entry, &at, &value);)
         if (value.field.rule == NULL &&
             !count_facet(&facets->fields, text_key_of(value.field.name).low, value.field.name,
@@ -117,6 +127,7 @@ static void facets_done(struct facets *facets)
     free(facets->countries.slots);
     free(facets->fields.slots);
     free(facets->tags.slots);
+    free(facets->values.slots);
 }
 
 /* --- the reply ---------------------------------------------------------------------------- */
@@ -170,12 +181,15 @@ static void write_facets(struct mp_writer *writer, struct facets *facets, bool c
         mp_write_key_bool(writer, "fields_cut", true);
     if (!write_list(writer, "tags", "tag", &facets->tags))
         mp_write_key_bool(writer, "tags_cut", true);
+    if (facets->chosen.name.size != 0 &&
+        !write_list(writer, "values", "value", &facets->values))
+        mp_write_key_bool(writer, "values_cut", true);
     mp_map_end(writer, map);
 }
 
 enum status control_members_facets(struct request *request, struct mp_writer *writer)
 {
-    struct facets facets = { 0 };
+    struct facets facets = { .chosen.name = ARGUMENT(request, name)->text };
     uint32_t only = NO_PEER;
     bool complete = false;
     enum status status;

@@ -22,6 +22,7 @@
 #include "daemon/trust/counted.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
+#include "proto/text_key.h"
 
 #include <sodium.h>
 #include <string.h>
@@ -42,7 +43,9 @@ struct search {
     char country[2];
     bool by_tag;
     uint64_t tag;
-    uint64_t days; /* only memberships that expire within this many days; 0: any */
+    struct search_field field; /* a custom field, or one without a name for any */
+    struct slice choice;       /* its value; empty for the members who have none */
+    uint64_t days;             /* only memberships that expire within this many days; 0: any */
     int32_t today;
     int32_t expires_from; /* both apply if expiry.wanted */
     int32_t expires_to;
@@ -102,6 +105,26 @@ static enum status read_tag(struct request *request, struct search *search)
     return OK;
 }
 
+static enum status read_field(struct request *request, struct search *search)
+{
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+
+    if (!ARGUMENT(request, fields)->given)
+        return OK;
+    mp_reader_init(&reader, ARGUMENT(request, fields)->text);
+    (void)mp_read_map(&reader, 1);
+    search->field.name = mp_read_key(&reader, &last);
+    search->choice = text_trim(mp_read_str(&reader, SEARCH_CHOICE_MAX));
+    if (mp_reader_finish(&reader) != OK || search->field.name.size == 0 ||
+        field_rule_of(search->field.name) != NULL)
+        return request_error(request, USAGE, "members.facets lists the fields and their values",
+                             "\"fields\" must have one custom field, with a text of at most %d "
+                             "bytes",
+                             SEARCH_CHOICE_MAX);
+    return OK;
+}
+
 static enum status read_dates(struct request *request, struct search *search)
 {
     const struct argument *from = ARGUMENT(request, expires_from);
@@ -142,6 +165,7 @@ static enum status read_search(struct request *request, struct search *search)
         (status = request_feed(request, ARGUMENT(request, chapter), &search->only)) != OK ||
         (status = read_region(request, search)) != OK ||
         (status = read_tag(request, search)) != OK ||
+        (status = read_field(request, search)) != OK ||
         (status = read_dates(request, search)) != OK)
         return status;
     read_page(request, search);
@@ -167,6 +191,15 @@ static bool expires_soon(const struct search *search, const struct search_entry 
            (uint64_t)(entry->expires - search->today) <= search->days;
 }
 
+static bool has_choice(const struct search *search, const struct search_entry *entry)
+{
+    struct search_value value;
+
+    if (!search_entry_value(entry, &search->field, &value))
+        return search->choice.size == 0;
+    return search->choice.size != 0 && tags_compare(value.choice, search->choice) == 0;
+}
+
 static bool matches(const struct search *search, const struct search_entry *entry)
 {
     return (search->status == MEMBER_NONE || entry->status == search->status) &&
@@ -175,6 +208,7 @@ static bool matches(const struct search *search, const struct search_entry *entr
             memcmp(entry->country, search->country, sizeof entry->country) == 0) &&
            (search->days == 0 || expires_soon(search, entry)) &&
            (!search->by_tag || search_entry_has_tag(entry, search->tag)) &&
+           (search->field.name.size == 0 || has_choice(search, entry)) &&
            search_query_matches_text(&search->query, entry->text);
 }
 

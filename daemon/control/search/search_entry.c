@@ -2,8 +2,10 @@
 /* search_entry.c - Write and read the packed values and tags of an index entry. */
 #include "daemon/control/search/search_entry.h"
 #include "daemon/control/members/record.h"
+#include "daemon/control/search/last_name.h"
 #include "daemon/control/search/search_query.h"
 #include "daemon/members/tags.h"
+#include "proto/text_key.h"
 
 #include <inttypes.h>
 #include <sodium.h>
@@ -13,10 +15,11 @@
 
 #define LABEL_STANDARD 0x80
 
-/* A value is packed as this header, the name if the field is not standard, and the key. */
+/* A value is packed as this header, a custom field's name and choice, and the key. */
 struct value_header {
     uint8_t label; /* the size of the name, or LABEL_STANDARD plus the index of the rule */
     uint8_t date_order;
+    uint8_t choice_size;
     uint8_t key_size;
 };
 _Static_assert(FIELD_NAME_MAX < LABEL_STANDARD && SEARCH_KEY_SIZE <= UINT8_MAX, "they fit");
@@ -26,11 +29,12 @@ _Static_assert(FIELD_NAME_MAX < LABEL_STANDARD && SEARCH_KEY_SIZE <= UINT8_MAX, 
 #define TAG_HEADER_SIZE (sizeof(uint64_t) + sizeof(uint16_t))
 #define TAGS_SIZE_MAX ((TAG_HEADER_SIZE + 1) * TIERS_ALL * RECORD_SIZE_MAX / 2)
 #define VALUES_SIZE_MAX                                                                        \
-    (FIELD_VIEWS_MAX * (sizeof(struct value_header) + FIELD_NAME_MAX + SEARCH_KEY_SIZE))
+    (FIELD_VIEWS_MAX *                                                                         \
+     (sizeof(struct value_header) + FIELD_NAME_MAX + SEARCH_CHOICE_MAX + SEARCH_KEY_SIZE))
 
 struct packing {
     size_t size;
-    char bytes[SEARCH_TEXT_SIZE + VALUES_SIZE_MAX + TAGS_SIZE_MAX];
+    char bytes[SEARCH_TEXT_SIZE + SEARCH_KEY_SIZE + VALUES_SIZE_MAX + TAGS_SIZE_MAX];
 };
 
 static const struct field_rule *first_rule(void)
@@ -52,6 +56,7 @@ static void pack(struct packing *packing, const void *data, size_t size)
 static void pack_value(struct packing *packing, struct slice name, struct slice text)
 {
     const struct field_rule *rule = field_rule_of(name);
+    const struct slice choice = rule == NULL ? text_trim(text) : SLICE_NONE;
     struct search_key key;
 
     if (rule != NULL)
@@ -64,12 +69,28 @@ static void pack_value(struct packing *packing, struct slice name, struct slice 
         .label = (uint8_t)(rule != NULL ? LABEL_STANDARD + (size_t)(rule - first_rule())
                                         : name.size),
         .date_order = (uint8_t)key.date_order,
+        .choice_size = (uint8_t)(choice.size <= SEARCH_CHOICE_MAX ? choice.size : 0),
         .key_size = (uint8_t)key.size
     };
 
     pack(packing, &header, sizeof header);
-    if (rule == NULL)
+    if (rule == NULL) {
         pack(packing, name.data, name.size);
+        pack(packing, choice.data, header.choice_size);
+    }
+    pack(packing, key.text, key.size);
+}
+
+static void pack_last_name(struct packing *packing, const struct record_view *member)
+{
+    struct slice name = SLICE_NONE;
+    struct slice kind = SLICE_NONE;
+    struct search_key key;
+
+    (void)record_view_text(member, "name", &name);
+    (void)record_view_text(member, "kind", &kind);
+    search_key_of_text(member_kind_of(kind) == KIND_INDIVIDUAL ? last_name_of(name) : name,
+                       &key);
     pack(packing, key.text, key.size);
 }
 
@@ -139,12 +160,15 @@ struct search_entry *search_entry_new(struct record_view *member)
     struct search_entry *entry = NULL;
 
     packing.size = search_text_of(member, packing.bytes) + 1; /* also gathers the fields */
+    const size_t last_name_at = packing.size;
+    pack_last_name(&packing, member);
     const size_t values_at = packing.size;
     pack_values(&packing, member);
     const size_t tags_at = packing.size;
     if (pack_tags(&packing, member) &&
         (entry = calloc(1, sizeof *entry + packing.size)) != NULL) {
         read_facts(member, entry);
+        entry->last_name_at = (uint32_t)last_name_at;
         entry->values_at = (uint32_t)values_at;
         entry->tags_at = (uint32_t)tags_at;
         entry->end = (uint32_t)packing.size;
@@ -182,8 +206,9 @@ bool search_entry_next_value(const struct search_entry *entry, size_t *at,
     out_value->field.rule = standard ? first_rule() + (header.label - LABEL_STANDARD) : NULL;
     out_value->field.name = slice_of(packed + sizeof header, name_size);
     out_value->date_order = (enum search_date_order)header.date_order;
-    out_value->key = packed + sizeof header + name_size;
-    *at += sizeof header + name_size + header.key_size;
+    out_value->choice = slice_of(packed + sizeof header + name_size, header.choice_size);
+    out_value->key = packed + sizeof header + name_size + header.choice_size;
+    *at += sizeof header + name_size + header.choice_size + header.key_size;
     return true;
 }
 

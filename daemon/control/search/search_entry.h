@@ -11,21 +11,23 @@
 #include "proto/record.h"
 
 #define SEARCH_NO_DATE INT32_MAX
+#define SEARCH_CHOICE_MAX 100 /* bytes in a value that a filter can select */
 
 struct record_view;
 
 struct search_entry {
     struct search_entry *next; /* in its bucket of the search_table */
     uint8_t id[ID_SIZE];
-    uint32_t place;     /* in the list of the search_table */
-    int32_t expires;    /* days since 1970 */
-    uint32_t values_at; /* offsets in `text` */
+    uint32_t place;        /* in the list of the search_table */
+    int32_t expires;       /* days since 1970 */
+    uint32_t last_name_at; /* offsets in `text` */
+    uint32_t values_at;
     uint32_t tags_at;
     uint32_t end;
     uint8_t status;  /* enum member_status */
     uint8_t kind;    /* enum member_kind */
     char country[2]; /* "\0\0" if there is none */
-    char text[];     /* the result of search_text_of(), then the values, then the tags */
+    char text[];     /* search_text_of(), the last name's key, the values and the tags */
 };
 
 /* A field's name, in the form that entries use. */
@@ -37,7 +39,8 @@ struct search_field {
 struct search_value {
     struct search_field field;
     enum search_date_order date_order;
-    const char *key; /* see search_key.h */
+    const char *key;     /* see search_key.h */
+    struct slice choice; /* a custom field's trimmed text; empty beyond SEARCH_CHOICE_MAX */
 };
 
 struct search_tag {

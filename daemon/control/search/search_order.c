@@ -77,6 +77,10 @@ enum status search_order_read(struct request *request, const char *otherwise,
         return request_error(request, USAGE, "use a field's name, such as name or -expires",
                              "members cannot be sorted by \"%s\"",
                              request_quote(sort->text, quote));
+    order->by_last_name = ARGUMENT(request, by)->given;
+    if (order->by_last_name && !slice_is_text(ARGUMENT(request, by)->text, "last_name"))
+        return request_error(request, USAGE, "omit it to sort by the field alone",
+                             "\"by\" must be \"last_name\"");
     order->by_chapter = slice_is_text(name, "chapter");
     if ((order->field.rule = field_rule_of(name)) == NULL)
         order->field.name = name;
@@ -148,6 +152,9 @@ enum status search_order_add(struct search_order *order, const struct node_feed 
     }
     if (!order->by_chapter && !search_entry_value(entry, &order->field, &value))
         value.key = "";
+    if (order->by_last_name &&
+        (value.key[0] == '\0' || value.key == search_entry_name_key(entry)))
+        value.key = entry->text + entry->last_name_at;
     order->hits[order->count++] = (struct search_hit){ .rank = rank_of(order, value.key),
                                                        .key = key_of(order, table, &value),
                                                        .entry = entry,

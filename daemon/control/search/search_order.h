@@ -25,6 +25,7 @@ struct search_hit {
 struct search_order {
     bool by_chapter;
     struct search_field field; /* unless by_chapter */
+    bool by_last_name;         /* it stands in for the name, or for a missing value */
     bool descending;
     struct search_rank *ranks; /* the argument "order", sorted by key */
     size_t rank_count;
@@ -35,8 +36,8 @@ struct search_order {
     size_t capacity;
 };
 
-/* Read the request's arguments "sort" and "order".  Without "sort", use the field `otherwise`.
- * Fails with USAGE or NO_MEMORY, and sets the request's error. */
+/* Read the request's arguments "sort", "by" and "order".  Without "sort", use the field
+ * `otherwise`.  Fails with USAGE or NO_MEMORY, and sets the request's error. */
 enum status search_order_read(struct request *request, const char *otherwise,
                               struct search_order *order) MUST_CHECK;
 /* Add an entry of a feed's table.  Call this feed by feed.  Returns OK or NO_MEMORY. */
