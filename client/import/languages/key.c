@@ -77,7 +77,7 @@ static void reduce(struct slice bytes, char out[REDUCED_SIZE])
 
 static const char *reduced(ucs4_t character, struct slice bytes)
 {
-    static struct cached {
+    static _Thread_local struct cached {
         ucs4_t character;
         char text[REDUCED_SIZE];
     } cache[CACHE_SIZE];

@@ -19,8 +19,7 @@ struct vocabulary_key {
 };
 
 /* Compute the key.  A text without letters and digits, such as a check mark, keeps its symbols.
- * Return false if the text is too long.  The key then holds the words that fit.  Not
- * thread-safe. */
+ * Return false if the text is too long.  The key then holds the words that fit. */
 bool vocabulary_key(struct slice text, struct vocabulary_key *out_key);
 
 #endif
