@@ -44,10 +44,9 @@
     X("invite.revoke", "invitation", true)                                                     \
     X("log", "after", false)                                                                   \
     X("members.apply", "ops", true)                                                            \
-    X("members.facets", "chapter wait_ms", false)                                              \
     X("members.find",                                                                          \
       "search chapter region status kind country tag days expires_from expires_to "            \
-      "sort order offset limit brief",                                                         \
+      "fields sort by order offset limit brief",                                               \
       false)                                                                                   \
     X("members.erase", "id", true)                                                             \
     X("members.get", "id", false)                                                              \

@@ -11,6 +11,7 @@
 
 #define ENDPOINT_SMALL HTTP_SMALL_BODY            /* bytes in a request */
 #define ENDPOINT_LARGE ((size_t)16 * 1024 * 1024) /* enough for the ids of 400,000 members */
+#define ENDPOINT_INDEX_WAIT_MS 100 /* for the search index; the page then asks again */
 
 /* X(name, handler, largest request, whether it writes).  A row declares its handler. */
 #define ENDPOINT_TABLE(X)                                                                      \
@@ -27,6 +28,7 @@
     X("effects", endpoint_effects, ENDPOINT_SMALL, false)                                      \
     X("sync", endpoint_sync, ENDPOINT_SMALL, false)                                            \
     X("export", endpoint_export, ENDPOINT_LARGE, false)                                        \
+    X("members.facets", endpoint_facets, ENDPOINT_SMALL, false)                                \
     X("page", endpoint_page, ENDPOINT_SMALL, false)                                            \
     X("spreadsheet", endpoint_spreadsheet, ENDPOINT_LARGE, false)                              \
     X("web.invite", endpoint_web_invite, ENDPOINT_SMALL, true)

@@ -18,7 +18,6 @@
 #include "client/web/visitor.h"
 
 #define API "/api/"
-#define FIND_WAIT_MS 100
 #define SPREADSHEET "/members.xlsx"
 
 /* Forbid content from other sites, embedding in a frame, and turning text into markup. */
@@ -257,9 +256,8 @@ static void answer_call(struct reply *reply, const struct call *call, json_t *ar
         return;
     }
     /* Requests are served one at a time, so a search must not keep the others waiting. */
-    if (strcmp(call->command, "members.find") == 0 ||
-        strcmp(call->command, "members.facets") == 0)
-        (void)json_object_set_new(args, "wait_ms", json_integer(FIND_WAIT_MS));
+    if (strcmp(call->command, "members.find") == 0)
+        (void)json_object_set_new(args, "wait_ms", json_integer(ENDPOINT_INDEX_WAIT_MS));
     exit_code = session_request(reply->session, call->command, args, &result);
     if (exit_code == EXIT_OK)
         reply_json(out, 200, result);

@@ -45,9 +45,10 @@
       TAKES(brief) | TAKES(chapter) | TAKES(country) | TAKES(days) | TAKES(expires_from) |     \
           TAKES(expires_to) | TAKES(kind) | TAKES(limit) | TAKES(offset) | TAKES(order) |      \
           TAKES(region) | TAKES(search) | TAKES(sort) | TAKES(status) | TAKES(tag) |           \
-          TAKES(wait_ms),                                                                      \
+          TAKES(wait_ms) | TAKES(by) | TAKES(fields),                                          \
       0, READS)                                                                                \
-    X("members.facets", control_members_facets, TAKES(chapter) | TAKES(wait_ms), 0, READS)     \
+    X("members.facets", control_members_facets, TAKES(chapter) | TAKES(name) | TAKES(wait_ms), \
+      0, READS)                                                                                \
     X("members.get", control_members_get, TAKES(external_id) | TAKES(id), 0, READS)            \
     X("members.similar", control_members_similar, TAKES(fields) | TAKES(id), 0, READS)         \
     X("members.status_rule", control_members_status_rule, 0, 0, READS)                         \
