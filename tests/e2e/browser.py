@@ -84,6 +84,11 @@ class Browser:
         wait_until(pressed, 60, "pressing " + text)
         self.clicks += 1
 
+    def shift_click(self, selector, x=0):
+        """Click with Shift, x pixels to the right of the element's center."""
+        webdriver.ActionChains(self.driver, 0).move_to_element_with_offset(self.sees(selector), x, 0) \
+            .key_down(Keys.SHIFT).click().key_up(Keys.SHIFT).perform()
+
     def decline_to_leave(self, text, selector):
         """Follow a link, and answer the browser's question with Cancel.  press() would close that question."""
         self.sees(selector, text).send_keys(Keys.ENTER)

@@ -16,6 +16,7 @@ def fields_of(at):
     return {"name": "Member %04d" % at, "email": "m%d@example.org" % at, "Shelf": str(COUNT - at),
             "country": "BE" if at % 10 == 0 else "FR", "expires": "2090-%02d-15" % (at % 12 + 1),
             "status": "pending" if at % 50 == 0 else "active",
+            **({"Group": "Youth"} if at % 100 == 7 else {}), **({"Surname": "Zed"} if at == 5 else {}),
             **({"tags": "board, Press"} if at < 3 else {})}
 
 
@@ -86,6 +87,39 @@ def check_filters_in_the_address(browser):
     check(not browser.all("tbody tr"), "rows are shown for a filter that was refused")
 
 
+def check_last_names_and_phones(browser):
+    browser.open("members")
+    browser.press("Last name", "th button")
+    shows(browser, "1,131", "Member 0000")
+    browser.resize(390)
+    check(browser.driver.execute_script("return [...document.querySelectorAll('.rows, .rows *')].every("
+                                        "(x) => x.getBoundingClientRect().right <= innerWidth)"),
+          "the table scrolls sideways on a phone")
+    browser.press("", "#reverse")
+    shows(browser, "1,131", "Member 0005")  # by the field Surname
+    browser.choose("#order", "name")
+    shows(browser, "1,131", MARKUP)
+    browser.resize(1280, 800)
+
+
+def check_custom_field_and_ranges(browser):
+    browser.choose("#field-field", "Group")
+    browser.sees("#field-value option", "Youth")
+    browser.choose("#field-value", " ")
+    shows(browser, "1,119 members", MARKUP)
+    browser.choose("#field-value", "Youth")
+    browser.driver.refresh()
+    shows(browser, "12 members", "Member 0007")
+    browser.sees("tbody td", "Youth")
+    browser.press("", "tbody tr:nth-child(9) input")
+    browser.shift_click("tbody tr:nth-child(2) input")
+    browser.sees(".selection strong", "8 selected")
+    browser.shift_click("tbody tr:nth-child(4) label", -15)  # beside the box
+    browser.sees(".selection strong", "5 selected")
+    check(len(browser.all("tbody tr:nth-child(n+5):nth-child(-n+9) :checked")) == 5, "another range")
+    browser.fits("members-by-field")
+
+
 def check_selection(browser, node):
     browser.open("members?country=BE")
     shows(browser, "113 members", "Member 0000")
@@ -152,6 +186,8 @@ def test_table():
         with browser_of(fr) as browser:
             check_order_and_paging(browser)
             check_filters_in_the_address(browser)
+            check_last_names_and_phones(browser)
+            check_custom_field_and_ranges(browser)
             check_selection(browser, fr)
             check_stale_selection(browser, fr)
         f.agree()

@@ -11,13 +11,14 @@ import { drawWaitingTransfers } from "./moves.js";
 import { go, record } from "./navigation.js";
 import { heading } from "./pieces.js";
 import { ask } from "./server.js";
-import { chooseColumns, columnsOf, drawHeaderCell, drawRow } from "./table_columns.js";
+import { chooseColumns, columnsOf, drawHeaderCell, drawOrderChoice, drawRow } from "./table_columns.js";
 import { drawFilters } from "./table_filters.js";
 import { drawNotes } from "./table_notes.js";
 import { drawPager, pageCount } from "./table_pager.js";
 import { askComplete, idsOf, pageOf, positionOf, requestOf } from "./table_requests.js";
 import { Selection } from "./table_selection.js";
-import { chapterOf, FILTERS, isFiltered, pageNumber, readState, rememberState, sortOf } from "./table_state.js";
+import { chapterOf, FILTERS, isFiltered, LAST_NAME, pageNumber, readState, rememberState, sortOf }
+    from "./table_state.js";
 
 const REFRESH_MS = 5000;
 
@@ -74,13 +75,17 @@ class MemberTable {
     async load({ withLists = false, quietly = false } = {}) {
         const ticket = ++this.#loads;
         const state = this.#state;
-        const request = this.#request();
 
         /* Until the answer arrives, the old rows must not be taken for the new list. */
         this.#results.classList.toggle("loading", !quietly || this.#results.classList.contains("loading"));
         try {
-            const [reply] = await Promise.all([
-                pageOf(request, pageNumber(state), this.#page.signal), withLists && this.#loadLists()]);
+            const lists = withLists && this.#loadLists();
+
+            if (sortOf(state).field === LAST_NAME) {
+                await lists; /* they name the field that holds the last names */
+            }
+            const request = this.#request();
+            const [reply] = await Promise.all([pageOf(request, pageNumber(state), this.#page.signal), lists]);
 
             if (ticket !== this.#loads) {
                 return;
@@ -117,7 +122,7 @@ class MemberTable {
     }
 
     #request() {
-        return requestOf(this.#state, this.#page, this.#lists.chapters);
+        return requestOf(this.#state, this.#page, this.#lists);
     }
 
     #chapter() {
@@ -126,9 +131,10 @@ class MemberTable {
 
     async #loadLists() {
         const chapter = this.#chapter();
-        const facets = await askComplete("members.facets", { chapter }, this.#page.signal);
+        const name = this.#state.field;
+        const facets = await askComplete("members.facets", { chapter, name }, this.#page.signal);
 
-        if (chapter === this.#chapter()) {
+        if (chapter === this.#chapter() && name === this.#state.field) {
             this.#lists.facets = facets;
         }
     }
@@ -144,7 +150,7 @@ class MemberTable {
         if (FILTERS.some((key) => key in values)) {
             this.#selection.clear();
         }
-        return this.load({ withLists: chapter !== this.#chapter() });
+        return this.load({ withLists: chapter !== this.#chapter() || "field" in values });
     }
 
     async #run(name, members) {
@@ -156,7 +162,7 @@ class MemberTable {
     }
 
     #columns() {
-        return columnsOf(this.#page, sortOf(this.#state).field, this.#chapter() === undefined);
+        return columnsOf(this.#page, [sortOf(this.#state).field, this.#state.field], this.#chapter() === undefined);
     }
 
     #chapterName(code) {
@@ -169,12 +175,13 @@ class MemberTable {
 
     #drawTable(members, columns) {
         const sort = sortOf(this.#state);
+        const onSort = (value) => this.#change({ sort: value });
 
         return el("table", { class: "members", "aria-label": _("Members") },
             el("thead", {}, el("tr", {},
                el("td", { class: "pick" }, el("label", {},
                   el("input", { type: "checkbox", id: "pick-all", "aria-label": _("Select all on this page") }))),
-               columns.map((field) => drawHeaderCell(field, sort, (value) => this.#change({ sort: value }))))),
+               columns.map((field) => drawHeaderCell(field, sort, onSort)), drawOrderChoice(columns, sort, onSort))),
             el("tbody", {}, members.map((member) => drawRow(member, columns, (code) => this.#chapterName(code)))));
     }
 

@@ -5,6 +5,7 @@ import { el, fillText } from "./dom.js";
 import { drawStatus, fieldName, fieldValue, isTagsField, splitTags, standardFields, textOf } from "./fields.js";
 import { _ } from "./language.js";
 import { recall, remember } from "./preferences.js";
+import { LAST_NAME } from "./table_state.js";
 
 const LONG_VALUE = 28; /* a cell may cut it off, so it gets a tooltip */
 
@@ -22,9 +23,10 @@ function readChoice() {
 const usualOf = (page) =>
     ["status", "expires", "email", ...page.isHq ? ["kind", "country"] : ["city", "country", "tags"]];
 
-/* The fields to show.  The column that decides the order is always among them. */
-export const columnsOf = (page, sortField, severalChapters) =>
-    [...new Set(["name", ...severalChapters ? ["chapter"] : [], ...chosen ?? usualOf(page), sortField])];
+/* The fields to show.  Those that are in use for the order or a filter are always among them. */
+export const columnsOf = (page, inUse, severalChapters) =>
+    [...new Set(["name", ...severalChapters ? ["chapter"] : [], ...chosen ?? usualOf(page),
+                 ...inUse.filter((field) => field !== "" && field !== LAST_NAME)])];
 
 /* Let the user choose among the standard fields and ownFields.  Resolve to whether they did. */
 export async function chooseColumns(page, ownFields) {
@@ -47,16 +49,34 @@ export async function chooseColumns(page, ownFields) {
     return answer !== null;
 }
 
+const ordersOf = (field) => field === "name" ? [field, LAST_NAME] : [field];
+const orderName = (order) => order === LAST_NAME ? _("Last name") : fieldName(order);
+const directionOf = (sort) => sort.descending ? "descending" : "ascending";
+
+/* Return the address's value that chooses an order, or reverses the current one.  A name that begins
+ * with "-" would be read as another field, reversed.  It sorts only downward. */
+const nextSort = (order, sort) =>
+    (order === sort.field && !sort.descending) || order.startsWith("-") ? `-${order}` : order;
+
 /* sort is {field, descending}.  onSort receives the new value for the address. */
 export function drawHeaderCell(field, sort, onSort) {
-    const sorted = field === sort.field;
-    /* A name that begins with "-" would be read as another field, reversed.  It sorts only downward. */
-    const onclick = () => onSort((sorted && !sort.descending) || field.startsWith("-") ? `-${field}` : field);
+    const drawButton = (order) => el("button", {
+        type: "button", id: `sort-${encodeURIComponent(order)}`, class: order === sort.field && directionOf(sort),
+        onclick: () => onSort(nextSort(order, sort)),
+    }, el("bdi", {}, orderName(order)));
 
-    return el("th", { scope: "col", "aria-sort": sorted && (sort.descending ? "descending" : "ascending") },
-              el("button", { type: "button", id: `sort-${encodeURIComponent(field)}`, onclick },
-                 el("bdi", {}, fieldName(field))));
+    return el("th", { scope: "col", "aria-sort": ordersOf(field).includes(sort.field) && directionOf(sort) },
+              el("div", {}, ordersOf(field).map(drawButton)));
 }
+
+/* On a phone, the rows are cards, and this cell takes the place of the columns' titles. */
+export const drawOrderChoice = (columns, sort, onSort) => el("td", { class: "order" },
+    el("label", { for: "order" }, _("Sort by")),
+    el("select", { id: "order", onchange: ({ target }) => onSort(nextSort(target.value, sort)) },
+       [...new Set(columns.flatMap(ordersOf))].map((order) =>
+           el("option", { value: order, selected: order === sort.field }, orderName(order)))),
+    el("button", { type: "button", id: "reverse", class: directionOf(sort), "aria-label": _("Reverse the order"),
+                   onclick: () => onSort(nextSort(sort.field, sort)) }));
 
 const nameOf = (member) => member.name || _("(no name)");
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* table_filters.js - Draw the member table's search box and filters. */
 import { el, fillText, replace } from "./dom.js";
-import { fieldName, kinds, statuses } from "./fields.js";
+import { fieldName, fieldValue, isTagsField, kinds, statuses } from "./fields.js";
 import { field, markField, unmarkFields } from "./forms.js";
 import { _, country, locale, number } from "./language.js";
 import { chapterOf, FILTERS } from "./table_state.js";
@@ -9,6 +9,7 @@ import { chapterOf, FILTERS } from "./table_state.js";
 const TYPING_PAUSE_MS = 150;
 const MONTHS_OFFERED = 13;
 const CUSTOM = "custom";
+const BLANK = " "; /* selects the members who have no value */
 
 const byText = (options) => options.sort((a, b) => a[1].localeCompare(b[1], locale));
 
@@ -88,6 +89,11 @@ function drawChoices(state, page, { facets, chapters }, change) {
             [["all", _("All")], ...byText(chapters.map(({ chapter, name }) => [chapter, name || chapter]))],
             (chapter) => change({ chapter: page.isHq && chapter === "all" ? "" : chapter })),
         wide && choice("region", _("Region"), byText([...regions].map((region) => [region, region]))),
+        drawChoice("field", _("Other field"), state.field, [["", _("None")], ...byText(facets.fields
+            .filter((row) => !isTagsField(row.field)).map((row) => [row.field, fieldName(row.field)]))],
+            (name) => change({ field: name, value: "" })),
+        state.field !== "" && choice("value", el("bdi", {}, fieldName(state.field)), [[BLANK, _("(empty)")],
+            ...byText((facets.values ?? []).map(({ value }) => [value, fieldValue(state.field, value)]))]),
     ];
 }
 
@@ -116,10 +122,13 @@ export function drawFilters(state, page, change) {
     let offered = "";
 
     const redraw = (current, lists, always) => {
-        const used = FILTERS.filter((key) => current[key] !== "" && !(key === "to" && current.from !== "")).length;
+        const used = FILTERS.filter((key) =>
+            current[key] !== "" && key !== "field" && !(key === "to" && current.from !== "")).length;
         const fresh = drawChoices(current, page, lists, change);
         const values = JSON.stringify([chapterOf(current, page), lists.facets.tags.map(({ tag }) => tag),
-                                       lists.facets.countries.map((row) => row.country)]);
+                                       lists.facets.countries.map((row) => row.country),
+                                       lists.facets.fields.map((row) => row.field).sort(), current.field,
+                                       lists.facets.values?.map((row) => row.value).sort()]);
         const focused = choices.contains(document.activeElement) && document.activeElement.id;
 
         replace(toggle, used === 0 ? _("Filters") : fillText(_("Filters ({count})"), { count: number(used) }));

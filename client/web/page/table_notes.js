@@ -39,6 +39,8 @@ export function drawNotes(reply, state, page, chapters, nameOf) {
         sayHidden(reply, nameOf),
         state.tag !== "" && chapterOf(state, page) !== page.chapter &&
             _("Chapters usually keep their tags private, so this filter may miss their members."),
+        state.value !== "" && chapterOf(state, page) !== page.chapter &&
+            _("Chapters usually keep their custom fields private, so these look empty here."),
         listsGroups(state, page, chapters) &&
             _("This list includes interest groups, which the federation's totals leave out."),
         reply.incomplete && _("This list may be incomplete, because some changes have not arrived yet."),

@@ -3,7 +3,7 @@
 import { kinds, statuses } from "./fields.js";
 import { _, countries, locale } from "./language.js";
 import { ask } from "./server.js";
-import { chapterOf, PAGE_SIZE, sortOf } from "./table_state.js";
+import { chapterOf, LAST_NAME, PAGE_SIZE, sortOf } from "./table_state.js";
 
 const IDS_PER_REQUEST = 20000;
 const ATTEMPTS = 3;
@@ -19,12 +19,14 @@ function orderOf(field, chapters) {
 }
 
 /* The arguments of members.find, without those for paging. */
-export function requestOf(state, page, chapters) {
+export function requestOf(state, page, { chapters, facets }) {
     const { search, status, kind, country, tag, region, from, to } = state;
     const { field, descending } = sortOf(state);
+    const sorted = field === LAST_NAME ? facets.last_names ?? "name" : field;
     const all = { search, status, kind, country, tag, region, expires_from: from, expires_to: to,
-                  chapter: chapterOf(state, page), sort: `${descending ? "-" : ""}${field}`,
-                  order: orderOf(field, chapters) };
+                  fields: state.field && state.value && { [state.field]: state.value },
+                  chapter: chapterOf(state, page), sort: `${descending ? "-" : ""}${sorted}`,
+                  by: field === LAST_NAME && "last_name", order: orderOf(field, chapters) };
 
     return Object.fromEntries(Object.entries(all).filter(([, value]) => value));
 }

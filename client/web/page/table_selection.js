@@ -22,6 +22,7 @@ export class Selection {
     #source;
     #since = null; /* the table's position when the first member was selected */
     #clearings = 0; /* so that a late answer selects nobody */
+    #anchor = null; /* the id of the member who was last clicked, where a range begins */
     #acting = false;
     #view = null;
 
@@ -37,14 +38,9 @@ export class Selection {
     attach(view) {
         this.#view = view;
         view.members.filter(({ id }) => this.#members.has(id)).forEach((member) => this.#set(member, true));
-        view.table.addEventListener("change", ({ target }) => {
-            if (this.#members.size === 0) {
-                this.#since = this.#source.position();
-            }
-            view.members.filter(({ id }) => target.id === "pick-all" || id === target.value)
-                .forEach((member) => this.#set(member, target.checked));
-            this.#draw();
-        });
+        view.table.addEventListener("click", (event) => this.#pick(event));
+        view.table.addEventListener("mousedown", (event) => /* or Shift would select the rows' text */
+            event.shiftKey && event.target.closest(".pick") && event.preventDefault());
         view.table.addEventListener("keydown", (event) => { /* the actions may be a hundred Tabs away */
             if (event.key === "Enter" && event.target.matches(".pick input")) {
                 event.preventDefault();
@@ -56,7 +52,35 @@ export class Selection {
 
     clear() {
         this.#clearings++;
+        this.#anchor = null;
         this.#members.clear();
+        this.#draw();
+    }
+
+    /* Toggle a row, or all rows.  With Shift, do the same to the rows since the last click. */
+    #pick(event) {
+        const { target, shiftKey } = event;
+        const { table, members } = this.#view;
+        const box = target.closest(".pick")?.querySelector("input");
+
+        /* A label passes its click on to the box, but in Firefox not with Shift. */
+        if (!box || (target !== box && !shiftKey) || table.closest(".loading")) {
+            return;
+        }
+        if (target !== box) {
+            event.preventDefault();
+            box.checked = !box.checked;
+        }
+        const at = members.findIndex(({ id }) => id === box.value);
+        const anchor = shiftKey ? members.findIndex(({ id }) => id === this.#anchor) : -1;
+        const ends = [at, anchor < 0 ? at : anchor];
+
+        if (this.#members.size === 0) {
+            this.#since = this.#source.position();
+        }
+        (at < 0 ? members : members.slice(Math.min(...ends), Math.max(...ends) + 1))
+            .forEach((member) => this.#set(member, box.checked));
+        this.#anchor = box.value;
         this.#draw();
     }
 

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* table_state.js - Keep the member table's search, filters, order and page in the address.
  *
- * The state is {search, status, kind, country, tag, from, to, chapter, region, sort, page}.  Each value
- * is a text from the address, and "" stands for the default. */
+ * The state is {search, sort, page} and the FILTERS.  Each value is a text from the address, and ""
+ * stands for the default.  `field` names a custom field, and `value` selects by it. */
 import { addressOf } from "./navigation.js";
 
 export const PAGE_SIZE = 50;
-export const FILTERS = ["status", "from", "to", "country", "tag", "kind", "chapter", "region"];
+export const FILTERS = ["status", "from", "to", "country", "tag", "kind", "chapter", "region", "field", "value"];
+export const LAST_NAME = "last_name"; /* an order, but not a field */
 
 let lastAddress = "#/members";
 
