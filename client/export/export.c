@@ -22,6 +22,7 @@
 #include "client/export/summary.h"
 #include "client/export/workbook.h"
 #include "client/import/interpret/columns.h"
+#include "client/import/languages/page_headings.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/json_mp.h"
@@ -45,8 +46,9 @@ struct export
     json_t *extra;             /* the set of field names that are not canonical */
     const char **columns;      /* all columns in order; extra owns the extra names */
     size_t column_count;
-    size_t *by_name;      /* column indexes, sorted by name */
-    struct slice *values; /* of one member, by column */
+    size_t *by_name;             /* column indexes, sorted by name */
+    struct slice *values;        /* of one member, by column */
+    struct workbook_cell *cells; /* the same, in a workbook for people; else NULL */
     struct export_summary summary;
 };
 
@@ -62,6 +64,13 @@ static bool is_canonical(const char *name)
         if (strcmp(columns_canonical[i], name) == 0)
             return true;
     return false;
+}
+
+static bool is_date(const char *name)
+{
+    const struct field_rule *rule = field_rule_of(slice_of_text(name));
+
+    return rule != NULL ? rule->form == FIELD_DATE : strcmp(name, "renewal_note_date") == 0;
 }
 
 /* The id lets an import find the member again. */
@@ -246,17 +255,25 @@ static enum exit_code report_workbook(const struct export *export, enum status s
     return EXIT_FAILED;
 }
 
+static enum exit_code write_workbook_row(struct export *export)
+{
+    enum status status;
+
+    for (size_t i = 0; export->cells != NULL && i < export->column_count; i++)
+        export->cells[i].text = page_value_of(export->columns[i], export->values[i]);
+    status = export->cells != NULL ? workbook_add_cells(export->workbook, export->cells)
+                                   : workbook_add_row(export->workbook, export->values);
+    return status == OK ? EXIT_OK : report_workbook(export, status);
+}
+
 static enum exit_code write_line(struct export *export)
 {
     char *text = NULL;
     size_t size = 0;
     FILE *memory;
 
-    if (export->workbook != NULL) {
-        const enum status status = workbook_add_row(export->workbook, export->values);
-
-        return status == OK ? EXIT_OK : report_workbook(export, status);
-    }
+    if (export->workbook != NULL)
+        return write_workbook_row(export);
     if (!export->terminal) {
         write_cells(export, export->stream);
         (void)putc('\n', export->stream);
@@ -344,6 +361,25 @@ static enum status finish_workbook(struct export *export)
     return size == 0 ? OK : IO;
 }
 
+/* A workbook from the web UI is for people.  It has the pages' words, and dates as dates. */
+static enum exit_code begin_for_people(struct export *export)
+{
+    char(*headings)[PAGE_HEADING_SIZE] = calloc(export->column_count, sizeof *headings);
+    enum status status = NO_MEMORY;
+
+    export->cells = calloc(export->column_count, sizeof *export->cells);
+    if (headings != NULL && export->cells != NULL) {
+        for (size_t i = 0; i < export->column_count; i++) {
+            export->values[i] = page_heading_of(export->columns[i], headings[i]);
+            if (is_date(export->columns[i]))
+                export->cells[i].kind = WORKBOOK_DATE;
+        }
+        status = workbook_add_row(export->workbook, export->values);
+    }
+    free(headings);
+    return status == OK ? EXIT_OK : report_workbook(export, status);
+}
+
 static enum exit_code begin_rows(struct export *export)
 {
     const enum exit_code exit_code = list_columns(export);
@@ -353,6 +389,8 @@ static enum exit_code begin_rows(struct export *export)
         return exit_code;
     if (export->form->workbook && (status = open_workbook(export)) != OK)
         return report_workbook(export, status);
+    if (export->form->workbook && export->selection != NULL)
+        return begin_for_people(export);
     for (size_t i = 0; i < export->column_count; i++)
         export->values[i] = slice_of_text(export->columns[i]);
     return write_line(export);
@@ -360,16 +398,17 @@ static enum exit_code begin_rows(struct export *export)
 
 static enum exit_code write_rows(struct export *export)
 {
-    const bool subscribed = export->form->rows == FORM_SUBSCRIBED;
+    const enum mailbox_choice choice =
+        export->form->rows == FORM_SUBSCRIBED ? MAILBOXES_SUBSCRIBED : MAILBOXES_UNSUBSCRIBED;
 
     if (export->selection != NULL)
         return export->form->rows == FORM_MEMBERS
                    ? selection_visit(export->selection, write_member, export)
-                   : mailboxes_scan_selection(export->selection, subscribed, write_member,
+                   : mailboxes_scan_selection(export->selection, choice, write_member, NULL,
                                               export, &export->summary.mailboxes);
     if (export->form->rows == FORM_MEMBERS)
         return stable_scan_visit(&export->scan, write_member, export);
-    return mailboxes_scan(&export->scan, subscribed, write_member, export,
+    return mailboxes_scan(&export->scan, choice, write_member, export,
                           &export->summary.mailboxes);
 }
 
@@ -480,6 +519,7 @@ static enum exit_code run_and_free(struct export *export)
     free(export->columns);
     free(export->by_name);
     free(export->values);
+    free(export->cells);
     json_decref(export->extra);
     return exit_code;
 }

@@ -20,7 +20,7 @@ enum exit_code export_run(struct session *session, const struct form *form, cons
 enum exit_code export_write(struct session *session, const struct form *form, FILE *stream);
 /* Do the same for selected members, and count what was written in place of reporting it.  If
  * `columns` is an array of field names, the formats plain and excel have only the id and those
- * fields. */
+ * fields.  The format excel has the words of the pages (page_headings.h) and real dates. */
 enum exit_code export_selection(struct selection *selection, const struct form *form,
                                 const json_t *columns, FILE *stream,
                                 struct export_summary *out_summary) MUST_CHECK;

@@ -17,7 +17,11 @@ struct scan {
     struct session *session;
     struct stable_scan *chapter; /* the members to visit: a chapter's, or else ... */
     struct selection *selection; /* ... these */
-    struct mailbox_counts counts;
+    enum mailbox_choice choice;
+    own_visit *visit;
+    mailbox_skip *skip; /* may be NULL */
+    void *context;
+    struct mailbox_counts *counts;
     struct spool members;
     struct sorter *by_address; /* the address's key, the rank, and the place in members */
     struct sorter *chosen;     /* places in members */
@@ -30,11 +34,11 @@ bool mailboxes_wants_no_mail(struct slice member)
     return mail.size == 2 && strncasecmp((const char *)mail.data, "no", 2) == 0;
 }
 
-static enum rank rank_of(struct slice member)
+static enum rank rank_of(const struct scan *scan, struct slice member)
 {
     const enum member_status status = member_status_of(own_field(member, "status"));
 
-    if (mailboxes_wants_no_mail(member))
+    if (scan->choice != MAILBOXES_MEMBERSHIP && mailboxes_wants_no_mail(member))
         return RANK_NO_MAIL;
     if (status == MEMBER_LEFT)
         return RANK_LEFT;
@@ -47,11 +51,14 @@ static enum exit_code take_member(void *context, struct slice member)
     const struct slice address = own_field(member, "email");
     const bool revoked = scan->chapter != NULL ? scan->chapter->own->revoked
                                                : selection_is_revoked(scan->selection, member);
-    struct sort_record record = { .low = rank_of(member) + (revoked ? RANK_REVOKED : 0u) };
+    struct sort_record record = { .low =
+                                      rank_of(scan, member) + (revoked ? RANK_REVOKED : 0u) };
     enum status status;
 
     if (address.size == 0) {
-        scan->counts.without_address++;
+        scan->counts->without_address++;
+        if (scan->skip != NULL)
+            scan->skip(scan->context, member, &scan->counts->without_address);
         return EXIT_OK;
     }
     if (!text_key_normalised(address, &record.high))
@@ -86,8 +93,21 @@ static uint64_t *reason_of(struct mailbox_counts *counts, uint64_t rank)
     return rank == RANK_LEFT ? &counts->resigned : NULL;
 }
 
-static enum status choose(struct scan *scan, bool subscribed)
+/* Count the member at this place, whose address gets no mail. */
+static enum status leave_out(struct scan *scan, uint64_t place, uint64_t *reason)
 {
+    struct slice member = SLICE_NONE;
+    enum status status = OK;
+
+    ++*reason;
+    if (scan->skip != NULL && (status = spool_next_item(&scan->members, &place, &member)) == OK)
+        scan->skip(scan->context, member, reason);
+    return status;
+}
+
+static enum status choose(struct scan *scan)
+{
+    const bool subscribed = scan->choice != MAILBOXES_UNSUBSCRIBED;
     struct sort_record record;
     uint64_t address = 0; /* no key is 0 */
     uint64_t *reason = NULL;
@@ -97,19 +117,19 @@ static enum status choose(struct scan *scan, bool subscribed)
     while ((status = sorter_next(scan->by_address, &record)) == OK) {
         if (record.high != address) {
             address = record.high;
-            reason = reason_of(&scan->counts, record.low);
+            reason = reason_of(scan->counts, record.low);
             has_member = false;
         }
         if (record.low == RANK_VETO)
             continue;
-        if (reason != NULL)
-            ++*reason;
+        if (reason != NULL && (status = leave_out(scan, record.value, reason)) != OK)
+            return status;
         if (has_member) {
-            scan->counts.sharing += reason == NULL;
+            scan->counts->sharing += reason == NULL;
             continue;
         }
         has_member = true;
-        scan->counts.unsubscribed += reason != NULL;
+        scan->counts->unsubscribed += reason != NULL;
         if ((reason == NULL) == subscribed &&
             (status =
                  sorter_add(scan->chosen, (struct sort_record){ .value = record.value })) != OK)
@@ -118,16 +138,16 @@ static enum status choose(struct scan *scan, bool subscribed)
     return status == NOT_FOUND ? OK : status;
 }
 
-static enum exit_code visit_chosen(struct scan *scan, bool subscribed, own_visit *visit,
-                                   void *context)
+static enum exit_code visit_chosen(struct scan *scan)
 {
-    enum status status = choose(scan, subscribed);
+    enum status status = choose(scan);
     struct slice member = SLICE_NONE;
     struct sort_record record;
 
     while (status == OK && (status = sorter_next(scan->chosen, &record)) == OK &&
            (status = spool_next_item(&scan->members, &record.value, &member)) == OK) {
-        const enum exit_code exit_code = interrupted() ? EXIT_FAILED : visit(context, member);
+        const enum exit_code exit_code =
+            interrupted() ? EXIT_FAILED : scan->visit(scan->context, member);
 
         if (exit_code != EXIT_OK)
             return exit_code;
@@ -142,40 +162,48 @@ static enum exit_code take_all(struct scan *scan)
     if (scan->chapter != NULL)
         return stable_scan_visit(scan->chapter, take_member, scan);
     exit_code = selection_visit(scan->selection, take_member, scan);
-    return exit_code == EXIT_OK ? selection_visit_sharing(scan->selection, take_veto, scan)
-                                : exit_code;
+    return exit_code == EXIT_OK && scan->choice != MAILBOXES_MEMBERSHIP
+               ? selection_visit_sharing(scan->selection, take_veto, scan)
+               : exit_code;
 }
 
-static enum exit_code run(struct scan *scan, bool subscribed, own_visit *visit, void *context,
-                          struct mailbox_counts *out_counts)
+static enum exit_code run(struct scan *scan)
 {
     enum exit_code exit_code;
 
+    *scan->counts = (struct mailbox_counts){ 0 };
     if (sorter_new(SORTER_MEMORY, &scan->by_address) != OK ||
         sorter_new(SORTER_MEMORY, &scan->chosen) != OK)
         exit_code = stable_scan_report(scan->session, NO_MEMORY);
     else if ((exit_code = take_all(scan)) == EXIT_OK)
-        exit_code = visit_chosen(scan, subscribed, visit, context);
+        exit_code = visit_chosen(scan);
     sorter_free(&scan->by_address);
     sorter_free(&scan->chosen);
     spool_done(&scan->members);
-    *out_counts = scan->counts;
     return exit_code;
 }
 
-enum exit_code mailboxes_scan(struct stable_scan *chapter, bool subscribed, own_visit *visit,
-                              void *context, struct mailbox_counts *out_counts)
+enum exit_code mailboxes_scan(struct stable_scan *chapter, enum mailbox_choice choice,
+                              own_visit *visit, void *context,
+                              struct mailbox_counts *out_counts)
 {
-    struct scan scan = { .session = chapter->session, .chapter = chapter };
-
-    return run(&scan, subscribed, visit, context, out_counts);
+    return run(&(struct scan){ .session = chapter->session,
+                               .chapter = chapter,
+                               .choice = choice,
+                               .visit = visit,
+                               .context = context,
+                               .counts = out_counts });
 }
 
-enum exit_code mailboxes_scan_selection(struct selection *selection, bool subscribed,
-                                        own_visit *visit, void *context,
+enum exit_code mailboxes_scan_selection(struct selection *selection, enum mailbox_choice choice,
+                                        own_visit *visit, mailbox_skip *skip, void *context,
                                         struct mailbox_counts *out_counts)
 {
-    struct scan scan = { .session = selection->session, .selection = selection };
-
-    return run(&scan, subscribed, visit, context, out_counts);
+    return run(&(struct scan){ .session = selection->session,
+                               .selection = selection,
+                               .choice = choice,
+                               .visit = visit,
+                               .skip = skip,
+                               .context = context,
+                               .counts = out_counts });
 }

@@ -9,6 +9,12 @@
 #include "client/export/selection.h"
 #include "client/export/stable_scan.h"
 
+enum mailbox_choice {
+    MAILBOXES_SUBSCRIBED,   /* the addresses that may get mail */
+    MAILBOXES_UNSUBSCRIBED, /* the others */
+    MAILBOXES_MEMBERSHIP    /* those for a notice such as a dues reminder, despite mail=no */
+};
+
 struct mailbox_counts {
     uint64_t without_address; /* members */
     uint64_t sharing;         /* members whose address is visited for another member */
@@ -17,15 +23,19 @@ struct mailbox_counts {
     uint64_t opted_out, resigned, revoked;
 };
 
+/* Receive a member who gets no mail.  `reason` is the one of the counts that includes them. */
+typedef void mailbox_skip(void *context, struct slice member, const uint64_t *reason);
+
 bool mailboxes_wants_no_mail(struct slice member);
-/* Visit the addresses that may get mail, or else the others, in the order of the members.  An
- * active member is preferred for a shared address.  Memory use is fixed. */
-enum exit_code mailboxes_scan(struct stable_scan *chapter, bool subscribed, own_visit *visit,
-                              void *context, struct mailbox_counts *out_counts) MUST_CHECK;
+/* Visit the chosen addresses, in the order of the members.  An active member is preferred for a
+ * shared address.  Memory use is fixed. */
+enum exit_code mailboxes_scan(struct stable_scan *chapter, enum mailbox_choice choice,
+                              own_visit *visit, void *context,
+                              struct mailbox_counts *out_counts) MUST_CHECK;
 /* Do the same for a selection.  An address also gets no mail if a member outside the selection,
- * in any chapter, uses it and has mail=no. */
-enum exit_code mailboxes_scan_selection(struct selection *selection, bool subscribed,
-                                        own_visit *visit, void *context,
+ * in any chapter, uses it and has mail=no.  `skip` may be NULL. */
+enum exit_code mailboxes_scan_selection(struct selection *selection, enum mailbox_choice choice,
+                                        own_visit *visit, mailbox_skip *skip, void *context,
                                         struct mailbox_counts *out_counts) MUST_CHECK;
 
 #endif

@@ -43,6 +43,8 @@ static json_t *left_out(const struct selection *selection, const struct mailbox_
 struct address_list {
     struct session *session;
     json_t *addresses;
+    json_t *skipped;
+    struct mailbox_counts counts;
 };
 
 static enum exit_code add_address(void *context, struct slice member)
@@ -56,26 +58,63 @@ static enum exit_code add_address(void *context, struct slice member)
                : stable_scan_report(list->session, NO_MEMORY);
 }
 
-/* {ids} -> {addresses, left_out} */
+static void name_skipped(void *context, struct slice member, const uint64_t *reason)
+{
+    struct address_list *list = context;
+    const struct slice id = own_field(member, "id");
+    const struct slice name = own_field(member, "name");
+
+    (void)json_array_append_new(
+        list->skipped,
+        json_pack("{s:s%, s:o?, s:s}", "id", (const char *)id.data, id.size, "name",
+                  name.size == 0 ? NULL : json_stringn((const char *)name.data, name.size),
+                  "reason",
+                  reason == &list->counts.opted_out  ? "unsubscribed"
+                  : reason == &list->counts.resigned ? "resigned"
+                  : reason == &list->counts.revoked  ? "revoked"
+                                                     : "no_address"));
+}
+
+/* Set `addresses`, `left_out` and `skipped` in the answer. */
+static enum exit_code list_addresses(struct selection *selection, enum mailbox_choice choice,
+                                     json_t *answer)
+{
+    json_auto_t *addresses = json_array();
+    json_auto_t *skipped = json_array();
+    struct address_list list = { .session = selection->session,
+                                 .addresses = addresses,
+                                 .skipped = skipped };
+    const enum exit_code exit_code = mailboxes_scan_selection(
+        selection, choice, add_address, name_skipped, &list, &list.counts);
+
+    if (exit_code == EXIT_OK &&
+        json_object_update_new(
+            answer, json_pack("{s:O, s:o, s:O}", "addresses", addresses, "left_out",
+                              left_out(selection, &list.counts, 0), "skipped", skipped)) != 0)
+        return stable_scan_report(selection->session, NO_MEMORY);
+    return exit_code;
+}
+
+/* {ids} -> {addresses, left_out, skipped: [{id, name, reason}], membership}.  `membership` has the
+ * same three keys for a notice that also goes to those who have unsubscribed.  It comes along,
+ * so that the page offers it only if it reaches more people. */
 void endpoint_addresses(const struct visitor *visitor, struct reply *reply, json_t *args,
                         struct http_answer *out)
 {
     CLEANUP(selection_done) struct selection selection = { .count = 0 };
-    json_auto_t *addresses = json_array();
-    struct address_list list = { reply->session, addresses };
-    struct mailbox_counts counts;
+    json_auto_t *answer = json_pack("{s:{}}", "membership");
     enum exit_code exit_code;
 
     (void)visitor;
     if (!read_selection(reply, args, &selection, out))
         return;
-    exit_code = mailboxes_scan_selection(&selection, true, add_address, &list, &counts);
+    if ((exit_code = list_addresses(&selection, MAILBOXES_SUBSCRIBED, answer)) == EXIT_OK)
+        exit_code = list_addresses(&selection, MAILBOXES_MEMBERSHIP,
+                                   json_object_get(answer, "membership"));
     if (exit_code != EXIT_OK)
         reply_failed(reply, exit_code, NULL, out);
     else
-        reply_json(out, 200,
-                   json_pack("{s:O, s:o}", "addresses", addresses, "left_out",
-                             left_out(&selection, &counts, 0)));
+        reply_json(out, 200, json_incref(answer));
 }
 
 /* --- files -------------------------------------------------------------------------------- */

@@ -22,8 +22,8 @@ def place_of(reference):
     return place - 1
 
 
-def read_cells(path):
-    """Rows of texts.  Fails if a cell is anything else: a number, a date, a formula."""
+def read_cells(path, numbers=False):
+    """Rows of texts.  Fails for a formula.  A number or a date is a float, if `numbers` allows it."""
     with zipfile.ZipFile(path) as archive:
         shared = []
         if "xl/sharedStrings.xml" in archive.namelist():
@@ -35,10 +35,12 @@ def read_cells(path):
         cells = {}
         for cell in row.iter(MAIN + "c"):
             kind, value = cell.get("t"), cell.find(MAIN + "v")
-            if cell.find(MAIN + "f") is not None or (kind not in ("s", "inlineStr") and
-                                                     value is not None):
+            is_number = kind not in ("s", "inlineStr") and value is not None
+            if cell.find(MAIN + "f") is not None or (is_number and not numbers):
                 raise AssertionError("%s is no text" % cell.get("r"))
-            if kind is not None:
+            if is_number:
+                cells[place_of(cell.get("r"))] = float(value.text)
+            elif kind is not None:
                 cells[place_of(cell.get("r"))] = \
                     shared[int(value.text)] if kind == "s" else text_of(cell.find(MAIN + "is"))
         rows.append([cells.get(i, "") for i in range(max(cells, default=-1) + 1)])

@@ -1,24 +1,25 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* action_export.js - Copy the selected members' e-mail addresses, or save the members as a file. */
-import { counted, drawNote, titleOf } from "./bulk.js";
+import { counted, drawGroup, drawNote, titleOf } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { el, fillText } from "./dom.js";
-import { _, n_, number } from "./language.js";
-import { action, say } from "./message.js";
+import { _, locale, n_, number } from "./language.js";
+import { action, hush, say } from "./message.js";
 import { save } from "./pieces.js";
 import { ask } from "./server.js";
 
+const reasons = {
+    unsubscribed: (count) => n_("{count} has unsubscribed", "{count} have unsubscribed", count),
+    resigned: (count) => n_("{count} has resigned", "{count} have resigned", count),
+    no_address: (count) => n_("{count} has no e-mail address on record here", "{count} have no e-mail address on record here", count),
+    sharing: (count) => n_("{count} shares an address that is already included", "{count} share addresses that are already included", count),
+    revoked: (count) => n_("{count} belongs to a closed chapter", "{count} belong to closed chapters", count),
+    other_type: (count) => n_("{count} belongs in the other CiviCRM file", "{count} belong in the other CiviCRM file", count),
+    missing: (count) => n_("{count} is no longer a member", "{count} are no longer members", count),
+};
+
 /* Say how many of the selected members were left out, and why.  Return false if none were. */
 function describeLeftOut(leftOut) {
-    const reasons = {
-        unsubscribed: (count) => n_("{count} has unsubscribed", "{count} have unsubscribed", count),
-        resigned: (count) => n_("{count} has resigned", "{count} have resigned", count),
-        no_address: (count) => n_("{count} has no e-mail address on record here", "{count} have no e-mail address on record here", count),
-        sharing: (count) => n_("{count} shares an address that is already included", "{count} share addresses that are already included", count),
-        revoked: (count) => n_("{count} belongs to a closed chapter", "{count} belong to closed chapters", count),
-        other_type: (count) => n_("{count} belongs in the other CiviCRM file", "{count} belong in the other CiviCRM file", count),
-        missing: (count) => n_("{count} is no longer a member", "{count} are no longer members", count),
-    };
     const total = Object.values(leftOut).reduce((sum, count) => sum + count, 0);
     const parts = Object.entries(reasons).filter(([reason]) => leftOut[reason] > 0).map(
         ([reason, textOf]) => fillText(textOf(leftOut[reason]), { count: number(leftOut[reason]) }));
@@ -40,33 +41,54 @@ async function putOnClipboard(text) {
     }
 }
 
-function showAddresses(text, count, leftOut) {
+/* Link to the members who get no mail, by reason, and offer to include those who have unsubscribed. */
+function drawSkipped({ addresses, left_out: counts, skipped, membership }, include) {
+    const drawReason = (reason) => {
+        const members = skipped.filter((member) => member.reason === reason)
+            .map(({ id, name }) => ({ id, name: name ?? _("(no name)") }))
+            .sort((a, b) => a.name.localeCompare(b.name, locale));
+        const sentence = describeLeftOut({ [reason]: counts[reason] });
+
+        return [members.length > 0 ? drawGroup(sentence, members) : drawNote(sentence),
+                reason === "unsubscribed" && membership?.addresses.length > addresses.length &&
+                    drawNote(action(_("Include them: this is about their membership"), include))];
+    };
+
+    return Object.keys(reasons).filter((reason) => counts[reason] > 0).map(drawReason);
+}
+
+function showAddresses(text, count) {
     const box = el("textarea", { id: "addresses", readonly: true, autofocus: true, rows: 8, dir: "ltr",
                                  "aria-labelledby": "dialog-title", onfocus: () => box.select() }, text);
 
     return openDialog({
         title: counted(n_("{count} e-mail address", "{count} e-mail addresses", count), count),
         content: [el("p", {}, _("Your browser did not allow automatic copying. Select and copy the addresses below."), " ", adviseBcc()),
-                  box, leftOut && el("p", { class: "hint" }, leftOut)],
+                  box],
     });
 }
 
-export async function copyAddresses({ ids }) {
-    const { addresses, left_out: counts } = await ask("addresses", { ids });
-    const count = addresses.length;
-    const leftOut = describeLeftOut(counts);
-    const text = addresses.join(", ");
+async function copy(list) {
+    const count = list.addresses.length;
+    const text = list.addresses.join(", ");
+    const skipped = drawSkipped(list, () => copy(list.membership));
 
     if (count === 0) {
-        say(_("There are no addresses to copy."), drawNote(leftOut));
+        say(_("There are no addresses to copy."), skipped);
     } else if (await putOnClipboard(text)) {
         say([counted(n_("{count} address was copied.", "{count} addresses were copied.", count), count),
-             count > 1 && [" ", adviseBcc()]], leftOut && drawNote(leftOut));
+             count > 1 && [" ", adviseBcc()]], skipped);
     } else {
-        await showAddresses(text, count, leftOut);
+        hush();
+        await showAddresses(text, count);
+        if (skipped.length > 0) {
+            say(counted(n_("{count} e-mail address", "{count} e-mail addresses", count), count), skipped);
+        }
     }
     return count > 0;
 }
+
+export const copyAddresses = async ({ ids }) => copy(await ask("addresses", { ids }));
 
 /* --- files --- */
 
