@@ -4,6 +4,7 @@
 import base64
 import csv
 import io
+import json
 import os
 import time
 import uuid
@@ -238,6 +239,14 @@ def selections(f, fr, lu):
         check(answer["addresses"] == [x + "@example.org" for x in ("zoe", "late", "both")], answer)
         reasons = {"missing": 1, "no_address": 1, "sharing": 1, "unsubscribed": 2, "resigned": 1}
         check(left_out(answer) == reasons, answer)
+        check(sorted((x["name"], x["reason"]) for x in answer["skipped"]) == [
+            ("Left", "resigned"), ("No", "unsubscribed"), ("Silent", "no_address"),
+            ("Spouse", "unsubscribed")], answer["skipped"])
+        notice = answer["membership"]
+        check(notice["addresses"] == [x + "@example.org" for x in ("zoe", "late", "no", "home", "both")] and
+              "unsubscribed" not in left_out(notice), notice)
+        check("no@example.org" in fr.ctl("--csv", "members", "list", "--search", "no@")[1],
+              "the terminal cannot reach those who have unsubscribed")
         data, answer = export(page, chosen, "mailchimp")
         check(len(rows_of(data)) == 3 and left_out(answer) == reasons, answer)
         data, answer = export(page, chosen, "civicrm")
@@ -251,7 +260,7 @@ def selections(f, fr, lu):
         path = os.path.join(f.dir, "selection.xlsx")
         with open(path, "wb") as file:
             file.write(data)
-        check([row[0] for row in read_cells(path)[1:]] == ids[::-1], "the rows")
+        check([row[0] for row in read_cells(path, numbers=True)[1:]] == ids[::-1], "the rows")
         before = fr.ask("members.select", ids=ids)["members"]
         fr.ctl("import", path, "--apply")
         after = fr.ask("members.select", ids=ids)["members"]
@@ -275,6 +284,46 @@ def selections(f, fr, lu):
         check(b"secret" not in data and b"25,50" not in data, "private fields reach HQ")
 
 
+def test_excel_in_the_words_of_the_pages():
+    """The file comes back unchanged, and restores values that were deleted."""
+    words = {"en": ("Member number", "Paid until", "Payment date", "Status", "Resigned"),
+             "fr": ("Numéro d'adhérent", "Payé jusqu'au", "Date du paiement", "Statut", "Démission"),
+             "es": ("Número de socio", "Pagado hasta", "Fecha del pago", "Estado", "Baja")}
+    standard = {"external_id": "007", "city": "Lyon", "country": "FR", "language": "fr", "phone": "+33 1",
+                "joined": "2020-03-04", "expires": "2090-01-02", "notes": "shy", "mail": "no", "tags": "a",
+                "renewal_note_amount": "25,50", "renewal_note_date": "2026-01-02"}
+    custom = dict.fromkeys(("Type", "Tipo", "Tags", "Amount paid", "Type (custom field)", "Nom"), "own")
+    with Federation() as f:
+        ids = add(f.hq, {"name": "Ann Full", "email": "ann@example.org", **standard, **custom},
+                  *({"name": "Is " + x, "status": x} for x in ("left", "pending", "lapsed", "suspended")),
+                  *({"name": "An " + x, "kind": x} for x in ("organization", "affiliate")))
+        path = os.path.join(f.dir, "members.xlsx")
+
+        def members():
+            return [{key: x[key] for key in x.keys() - {"seq", "updated"}}
+                    for x in f.hq.ask("members.select", ids=ids)["members"]]
+
+        before = members()
+        with page_of(f.hq) as page:
+            page.enter()
+            for language, (number, expires, paid, status, left) in words.items():
+                body = json.dumps({"ids": ids, "format": "excel"}).encode()
+                answer = page.request("POST", "/api/export", body, Accept_Language=language)[2]
+                with open(path, "wb") as file:
+                    file.write(base64.b64decode(json.loads(answer)["file"]))
+                header, *rows = read_cells(path, numbers=True)
+                first, second = (dict(zip(header, row)) for row in rows[:2])
+                check(not [x for x in header if "_" in x or x.islower()], header)
+                check([first[number], first[expires], first[paid], second[status]] ==
+                      ["007", 69400, 46024, left], [first, second])  # dates are numbers of days
+                f.hq.ctl("export", "--diff", path)
+                edit(f.hq, ids[0], **dict.fromkeys({*standard, *custom} - {"tags", "Tags"}))
+                for member in ids[1:]:
+                    edit(f.hq, member, kind="individual", status="active")
+                f.hq.ctl("import", path, "--apply")
+                check(members() == before, [x for x in zip(before, members()) if x[0] != x[1]])
+
+
 def test_bulk_changes():
     with Federation() as f:
         fr, lu = f.join("fr"), f.join("lu")
@@ -289,4 +338,4 @@ def test_bulk_changes():
 
 
 if __name__ == "__main__":
-    main(test_bulk_changes)
+    main(test_excel_in_the_words_of_the_pages, test_bulk_changes)

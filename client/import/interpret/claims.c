@@ -8,6 +8,7 @@
 
 #include "client/csv/reader.h"
 #include "client/import/interpret/columns.h"
+#include "client/import/languages/page_headings.h"
 #include "proto/fold.h"
 
 #define RANK_CHOSEN (-2)
@@ -162,9 +163,10 @@ void claims_read(struct survey *survey)
 {
     const uint64_t languages = find_languages(survey);
     const uint64_t programs = vocabulary_language("programs");
+    const char *page = page_headings_language(survey->header);
 
     for (size_t i = 0; i < survey->count; i++) {
-        const struct slice header = columns_cell(survey->header, i);
+        const struct slice header = page_heading_field(page, columns_cell(survey->header, i));
         struct header_meaning meaning = meaning_in(header, languages);
         struct survey_column *column = &survey->column[i];
 

@@ -13,6 +13,7 @@
 #include "client/import/interpret/evidence.h"
 #include "client/import/interpret/secrets.h"
 #include "client/import/interpret/sections.h"
+#include "client/import/languages/page_headings.h"
 #include "client/import/text.h"
 
 /* --- names of people ---------------------------------------------------------------------- */
@@ -139,7 +140,8 @@ static void name_own(const struct csv_row *header, size_t from, bool chosen,
                      struct layout *layout, struct notices *notices,
                      char out[FIELD_NAME_MAX + 1])
 {
-    const struct slice text = columns_cell(header, from);
+    const struct slice text =
+        page_heading_field(page_headings_language(header), columns_cell(header, from));
 
     if (claims_is_named(text, "chapter"))
         (void)snprintf(out, FIELD_NAME_MAX + 1, "local_group");
