@@ -31,8 +31,9 @@ def any_of(names):
     return "(?:%s)" % "|".join(sorted(name.replace(".", r"\.") for name in names))
 
 
-def make_pattern():
-    """Return a regular expression that Python and JavaScript read alike."""
+def make_pattern(quotes_columns):
+    """Return a regular expression that Python and JavaScript read alike.  A text that quotes the
+    columns of a user's file may have a field's name in quotation marks."""
     row = r'\bX\("([a-z_.]+)"'
     commands = names_in("client/commands/**/*.c", r'\bCOMMAND\(\w+,\s+"([\w-]+)",\s+"([\w-]*)"')
     fields = names_in("proto/fields.h", row) | {"id", "seq"}
@@ -45,11 +46,13 @@ def make_pattern():
         r"\bchapterctl\b",
         r"(?<![\w.@/-])%s(?![\w@-])" % any_of(name for name in internal if re.search("[_.]", name)),
         # These are also plain English, so they count only where they stand as names.
-        r"[\"`«(]\s?%s\s?[\"`»)]" % any_of(fields | {" ".join(words) for words in commands if words[1]}),
+        r"[\"`«(]\s?%s\s?[\"`»)]" % any_of({" ".join(words) for words in commands if words[1]} |
+                                          (set() if quotes_columns else fields)),
+        r"\(%s\)" % any_of(fields),
         r"(?<![\w?&])%s ?=" % any_of(fields)))
 
 
-PATTERN = make_pattern()
+PATTERN = make_pattern(quotes_columns=False)
 
 # Report each finding as an error in the browser's log, which outlasts the page.
 WATCH = """(() => {
@@ -70,4 +73,4 @@ const visit = (node) => {
 new MutationObserver((changes) => changes.forEach(({ type, target, addedNodes }) =>
     type === "childList" ? addedNodes.forEach(visit) : visit(target)))
     .observe(document, { subtree: true, childList: true, characterData: true });
-})();""" % (json.dumps(PATTERN), json.dumps(FOR_ADMINISTRATOR))
+})();""" % (json.dumps(make_pattern(quotes_columns=True)), json.dumps(FOR_ADMINISTRATOR))
