@@ -48,7 +48,7 @@
     X("members.apply", "ops", true)                                                            \
     X("members.find",                                                                          \
       "search chapter region status kind country tag days expires_from expires_to "            \
-      "fields sort by order offset limit brief",                                               \
+      "class fields sort by order offset limit brief",                                         \
       false)                                                                                   \
     X("members.erase", "id", true)                                                             \
     X("members.get", "id", false)                                                              \

@@ -39,13 +39,13 @@
     X("members.list", control_members_list,                                                    \
       TAKES(chapter) | TAKES(country) | TAKES(kind) | TAKES(status) | TAKES(search) |          \
           TAKES(expires_before) | TAKES(like) | TAKES(by) | TAKES(limit) | TAKES(cursor) |     \
-          TAKES(private),                                                                      \
+          TAKES(private) | TAKES(class),                                                       \
       0, READS)                                                                                \
     X("members.find", control_members_find,                                                    \
       TAKES(brief) | TAKES(chapter) | TAKES(country) | TAKES(days) | TAKES(expires_from) |     \
           TAKES(expires_to) | TAKES(kind) | TAKES(limit) | TAKES(offset) | TAKES(order) |      \
           TAKES(region) | TAKES(search) | TAKES(sort) | TAKES(status) | TAKES(tag) |           \
-          TAKES(wait_ms) | TAKES(by) | TAKES(fields),                                          \
+          TAKES(wait_ms) | TAKES(by) | TAKES(fields) | TAKES(class),                           \
       0, READS)                                                                                \
     X("members.facets", control_members_facets, TAKES(chapter) | TAKES(name) | TAKES(wait_ms), \
       0, READS)                                                                                \

@@ -55,6 +55,7 @@ enum argument_form {
     X(by, FORM_TEXT)                                                                           \
     X(bytes_max, FORM_UINT)                                                                    \
     X(chapter, FORM_CODE)                                                                      \
+    X(class, FORM_TEXT)                                                                        \
     X(confirm, FORM_BOOL)                                                                      \
     X(count, FORM_UINT)                                                                        \
     X(country, FORM_TEXT)                                                                      \
