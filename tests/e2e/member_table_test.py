@@ -14,6 +14,7 @@ import random
 import re
 import unicodedata
 
+from api import api_of
 from control import Refused
 from dated import Dated
 from federation import SLOW, Federation, check, main, wait_until
@@ -278,6 +279,37 @@ def test_custom_field_filter():
         check([(x["value"], x["count"]) for x in values] == [("A+", 2), ("Éveil", 2), ("A-", 1)], values)
 
 
+def test_class_filter():
+    with Federation() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        f.all_have_roster([fr, lu])
+        f.hq.ctl("classes", "set", "student=no-vote", "senior=vote", "fellow=vote")
+        f.agree()
+        for name, status, of in (("A", "active", "student"), ("B", "lapsed", "student"), ("C", "active", "fellow")):
+            fr.add(name=name, status=status, member_class=of)
+        fr.add(name="D")
+        lu.add(name="E")
+        f.hq.ctl("classes", "set", "fellow=")
+        f.agree()
+        f.hq_has_all()
+        count = ("members", "count", "--chapter", "fr", "--by", "class")
+        for node, name, wanted in ((fr, "student", "AB"), (fr, "none", "CD"), (f.hq, "student", "AB"),
+                                   (f.hq, "none", "CDE"), (lu, "student", ""), (lu, "none", "E")):
+            for members in (node.json("members", "list", "--class", name),
+                            node.ask("members.find", **{"class": name})["members"]):
+                check("".join(x["name"] for x in members) == wanted, (node.code, name, members))
+        for node in (fr, f.hq):
+            rows = node.json(*count)
+            check({x["key"]: x["memberships"] for x in rows} == {"none": 2, "senior": 0, "student": 1}, rows)
+        for node, words in ((lu, count), (lu, ("members", "list", "--chapter", "fr", "--class", "none")),
+                            (fr, ("members", "list", "--class", "fellow"))):
+            code, out, error = node.ctl(*words, check=False)
+            check(code != 0 and out == "" and "class" in error, (words, code, out, error))
+        with api_of(fr) as api:
+            check([x["name"] for x in api.get("/members?class=student")["members"]] == ["A", "B"], "the API")
+            api.expect(400, "GET", "/members?class=none&chapter=lu")
+
+
 def test_position():
     with Federation() as f:
         def position():
@@ -377,6 +409,6 @@ def test_history_expires_before_it_is_indexed():
 
 if __name__ == "__main__":
     main(test_against_a_model, test_dates_with_the_month_first, test_position, test_limits,
-         test_last_names, test_custom_field_filter,
+         test_last_names, test_custom_field_filter, test_class_filter,
          test_bad_arguments,
          test_history_expires_before_it_is_indexed)

@@ -244,7 +244,7 @@ static enum exit_code list_pages(struct session *session, json_t *args, json_int
 
 COMMAND(members_list, "members", "list",
         "[--chapter C] [--country CC] [--kind K] [--status S] [--search TEXT] "
-        "[--expires-before DATE] [--limit N] [--removed]",
+        "[--class NAME] [--expires-before DATE] [--limit N] [--removed]",
         "list or search members", COMMAND_READS, WORDS(0, 0),
         "Lists the members of all chapters, with the fields that this node may see. At\n"
         "a chapter, its own members come first.\n"
@@ -254,6 +254,8 @@ COMMAND(members_list, "members", "list",
         "  --kind K       list only this kind: individual, organization or affiliate\n"
         "  --status S     list only this status: active, pending, lapsed, suspended or\n"
         "                 left\n"
+        "  --class NAME   list only this class, or with none, members without a class.\n"
+        "                 At a chapter, this lists only its own members.\n"
         "  --search TEXT  find members that match every word of TEXT, in any order,\n"
         "                 ignoring case and accents. The search covers name, e-mail,\n"
         "                 city, phone, external id, notes and the chapter's own\n"
@@ -271,6 +273,7 @@ COMMAND(members_list, "members", "list",
               { "--country", "country", ARGUMENT_TEXT }, { "--kind", "kind", ARGUMENT_TEXT },
               { "--status", "status", ARGUMENT_TEXT }, { "--search", "search", ARGUMENT_TEXT },
               { "--limit", "limit", ARGUMENT_COUNT }, { "--removed", "removed", ARGUMENT_FLAG },
+              { "--class", "class", ARGUMENT_TEXT },
               { "--expires-before", "expires_before", ARGUMENT_DATE }));
 
 static enum exit_code run_members_list(struct session *session, struct arguments arguments)

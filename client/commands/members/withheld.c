@@ -72,6 +72,15 @@ static void count_members(const json_t *members, bool by_month, json_t *groups)
     }
 }
 
+static void warn_if_incomplete(const struct options *options, const json_t *reply)
+{
+    if (json_is_true(json_object_get(reply, "incomplete")))
+        report_warning(options,
+                       "these figures are incomplete, because some changes have not reached "
+                       "this node yet. To see the progress: %s status",
+                       options->program);
+}
+
 /* Add the members that `args` selects to `groups`, which maps each key to a number. */
 static enum exit_code count_pages(struct session *session, json_t *args, bool by_month,
                                   json_t *groups)
@@ -82,15 +91,34 @@ static enum exit_code count_pages(struct session *session, json_t *args, bool by
     (void)json_object_set_new(args, "by", json_string("id")); /* count each member once */
     pages.newer = "by";
     while (pages_next(&pages)) {
-        if (json_is_true(json_object_get(pages.reply, "incomplete")))
-            report_warning(
-                options,
-                "these figures are incomplete, because some changes have not reached "
-                "this node yet. To see the progress: %s status",
-                options->program);
+        warn_if_incomplete(options, pages.reply);
         count_members(json_object_get(pages.reply, "members"), by_month, groups);
     }
     return pages.code;
+}
+
+/* Do the same by class, and then for "none".  The daemon decides who has a class, and refuses if
+ * it cannot see that. */
+static enum exit_code count_classes(struct session *session, json_t *args, json_t *groups)
+{
+    json_auto_t *nothing = json_object();
+    json_auto_t *classes = NULL;
+    enum exit_code code = session_request(session, "classes", nothing, &classes);
+    const json_t *rows = json_object_get(classes, "rows");
+
+    (void)json_object_set_new(args, "limit", json_integer(0));
+    for (size_t i = 0; i <= json_array_size(rows) && code == EXIT_OK; i++) {
+        const bool last = i == json_array_size(rows);
+        const char *name = last ? "none" : json_text(json_array_get(rows, i), "name");
+        json_auto_t *reply = NULL;
+
+        (void)json_object_set_new(args, "class", json_string(name));
+        code = session_request(session, "members.find", args, &reply);
+        (void)json_object_set_new(groups, name, json_integer(json_count(reply, "found")));
+        if (last)
+            warn_if_incomplete(session_options(session), reply);
+    }
+    return code;
 }
 
 static enum exit_code print_groups(const struct options *options, json_t *groups)
@@ -150,13 +178,14 @@ enum exit_code withheld_print_counts(struct session *session, const json_t *coun
     return print_groups(session_options(session), groups);
 }
 
-COMMAND(members_count, "members", "count", "--chapter C --by country|month",
-        "count a chapter's members by a field that it withholds", COMMAND_READS, WORDS(0, 0),
-        "Counts one chapter's active members by country or by month of joining. Unlike\n"
-        "counts, it also uses the fields that only HQ or the chapter itself can see.\n"
+COMMAND(members_count, "members", "count", "--chapter C --by country|month|class",
+        "count a chapter's members by country, month or class", COMMAND_READS, WORDS(0, 0),
+        "Counts one chapter's active members by country, month of joining or class.\n"
+        "Unlike counts, it also uses the fields that only HQ or the chapter itself can\n"
+        "see. Only those two can count by class.\n"
         "\n"
         "  --chapter C  count the members of chapter C, such as fr\n"
-        "  --by KEY     group by country or month\n"
+        "  --by KEY     group by country, month or class\n"
         "\n"
         "Example:\n"
         "  chapterctl members count --chapter fr --by country\n",
@@ -166,18 +195,19 @@ static enum exit_code run_members_count(struct session *session, struct argument
 {
     const struct options *options = session_options(session);
     json_auto_t *groups = json_object();
-    bool by_month;
+    const bool by_month = strcmp(json_text(arguments.args, "by"), "month") == 0;
+    const bool by_class = strcmp(json_text(arguments.args, "by"), "class") == 0;
     enum exit_code code;
 
-    by_month = strcmp(json_text(arguments.args, "by"), "month") == 0;
     if (json_object_get(arguments.args, "chapter") == NULL ||
-        (!by_month && strcmp(json_text(arguments.args, "by"), "country") != 0)) {
+        (!by_month && !by_class && strcmp(json_text(arguments.args, "by"), "country") != 0)) {
         report_error(options, "chapterctl help members count",
-                     "members count needs --chapter, and --by country or --by month");
+                     "members count needs --chapter, and --by with country, month or class");
         return EXIT_USAGE;
     }
     (void)json_object_del(arguments.args, "by");
     (void)json_object_set_new(arguments.args, "status", json_string("active"));
-    code = count_pages(session, arguments.args, by_month, groups);
+    code = by_class ? count_classes(session, arguments.args, groups)
+                    : count_pages(session, arguments.args, by_month, groups);
     return code == EXIT_OK ? print_groups(options, groups) : code;
 }

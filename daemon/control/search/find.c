@@ -9,6 +9,7 @@
 #include "daemon/control/listing.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
+#include "daemon/control/search/class_filter.h"
 #include "daemon/control/search/expiry_filter.h"
 #include "daemon/control/search/revoked_filter.h"
 #include "daemon/control/search/search_index.h"
@@ -49,6 +50,7 @@ struct search {
     int32_t today;
     int32_t expires_from; /* both apply if expiry.wanted */
     int32_t expires_to;
+    struct class_filter classes;
     struct expiry_filter expiry;
     struct revoked_filter revoked;
     /* The page. */
@@ -163,6 +165,7 @@ static enum status read_search(struct request *request, struct search *search)
         (status = members_read_kind(request, &search->kind)) != OK ||
         (status = members_read_country(request, search->country)) != OK ||
         (status = request_feed(request, ARGUMENT(request, chapter), &search->only)) != OK ||
+        (status = class_filter_read(request, &search->classes, &search->only)) != OK ||
         (status = read_region(request, search)) != OK ||
         (status = read_tag(request, search)) != OK ||
         (status = read_field(request, search)) != OK ||
@@ -206,6 +209,9 @@ static bool matches(const struct search *search, const struct search_entry *entr
            (search->kind == KIND_NONE || entry->kind == search->kind) &&
            (!search->by_country ||
             memcmp(entry->country, search->country, sizeof entry->country) == 0) &&
+           (!search->classes.wanted ||
+            classes_find(&search->classes.declared, slice_of_text(entry->class_name)) ==
+                search->classes.chosen) &&
            (search->days == 0 || expires_soon(search, entry)) &&
            (!search->by_tag || search_entry_has_tag(entry, search->tag)) &&
            (search->field.name.size == 0 || has_choice(search, entry)) &&
@@ -292,6 +298,9 @@ static void write_position(const struct search *search, struct mp_writer *writer
     crypto_generichash_state state;
 
     (void)crypto_generichash_init(&state, NULL, 0, sizeof hash);
+    (void)crypto_generichash_update(&state, (const uint8_t *)search->classes.declared.list,
+                                    search->classes.declared.count *
+                                        sizeof(struct member_class));
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
         if (!covers(search, i))
             continue;
@@ -309,6 +318,8 @@ static bool lacks_changes(const struct search *search)
 {
     const struct node *node = search->request->node;
 
+    if (class_filter_is_incomplete(&search->classes, node, search->only))
+        return true;
     if (!search->by_region)
         return in_sync_is_incomplete(node, search->only);
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)

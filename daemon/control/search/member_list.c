@@ -10,6 +10,7 @@
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
+#include "daemon/control/search/class_filter.h"
 #include "daemon/control/search/expiry_filter.h"
 #include "daemon/control/search/import_candidates.h"
 #include "daemon/control/search/revoked_filter.h"
@@ -36,6 +37,7 @@ struct filter {
     bool by_country;
     char country[2];
     struct search_query search;
+    struct class_filter classes;
     struct expiry_filter expiry;
 };
 
@@ -143,6 +145,10 @@ static enum status take_row(struct page *page, const struct node_feed *feed,
     status = record_view_init(&page->view, page->request->node, feed, page->txn, change, true);
     if (status != OK)
         return status;
+    if (page->filter.classes.wanted &&
+        classes_of_member(&page->filter.classes.declared, page->view.hq) !=
+            page->filter.classes.chosen)
+        return OK;
     if (!search_query_matches_member(&page->filter.search, &page->view) ||
         !expiry_filter_passes(&page->filter.expiry, &page->view))
         return OK;
@@ -328,7 +334,8 @@ enum status control_members_list(struct request *request, struct mp_writer *writ
 
     if ((status = read_filter(request, &page.filter)) != OK ||
         (status = read_like(request, &like)) != OK ||
-        (status = request_feed(request, ARGUMENT(request, chapter), &only)) != OK)
+        (status = request_feed(request, ARGUMENT(request, chapter), &only)) != OK ||
+        (status = class_filter_read(request, &page.filter.classes, &only)) != OK)
         return status;
     if (limit->given && limit->number == 0)
         return request_error(request, USAGE, "omit the limit to list all members",
@@ -348,7 +355,9 @@ enum status control_members_list(struct request *request, struct mp_writer *writ
     page.indexed = search_shortlist_prepare(request->node, only, &page.filter.search);
     page.revoked.named = only != NO_PEER;
     page.revoked.selects = page.filter.status != MEMBER_NONE || page.filter.expiry.wanted;
-    page.incomplete = !cursor->given && in_sync_is_incomplete(request->node, only);
+    page.incomplete = !cursor->given &&
+                      (in_sync_is_incomplete(request->node, only) ||
+                       class_filter_is_incomplete(&page.filter.classes, request->node, only));
     page.started_ms = turn_now(request->node);
     mp_writer_init_heap(&rows, CONTROL_SIZE_MAX);
     status = walk(&page, only, from, next);

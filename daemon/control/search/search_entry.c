@@ -150,6 +150,8 @@ static void read_facts(const struct record_view *member, struct search_entry *en
         entry->kind = (uint8_t)member_kind_of(text);
     if (record_view_text(member, "country", &text) && text.size == sizeof entry->country)
         memcpy(entry->country, text.data, text.size);
+    if (member->hq.size != 0 && mp_map_get_text(member->hq, CLASS_FIELD, &text))
+        (void)slice_copy_text(text, entry->class_name, sizeof entry->class_name);
     if (!record_view_text(member, "expires", &text) || !date_parse(text, &entry->expires))
         entry->expires = SEARCH_NO_DATE;
 }

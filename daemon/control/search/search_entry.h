@@ -8,7 +8,7 @@
 #define CHAPTERD_CONTROL_SEARCH_SEARCH_ENTRY_H
 
 #include "daemon/control/search/search_key.h"
-#include "proto/record.h"
+#include "proto/classes.h"
 
 #define SEARCH_NO_DATE INT32_MAX
 #define SEARCH_CHOICE_MAX 100 /* bytes in a value that a filter can select */
@@ -24,10 +24,11 @@ struct search_entry {
     uint32_t values_at;
     uint32_t tags_at;
     uint32_t end;
-    uint8_t status;  /* enum member_status */
-    uint8_t kind;    /* enum member_kind */
-    char country[2]; /* "\0\0" if there is none */
-    char text[];     /* search_text_of(), the last name's key, the values and the tags */
+    uint8_t status;                   /* enum member_status */
+    uint8_t kind;                     /* enum member_kind */
+    char country[2];                  /* "\0\0" if there is none */
+    char class_name[CLASS_NAME_SIZE]; /* from tier hq; it may not be a declared class */
+    char text[]; /* search_text_of(), the last name's key, the values and the tags */
 };
 
 /* A field's name, in the form that entries use. */
