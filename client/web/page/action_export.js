@@ -2,7 +2,7 @@
 /* action_export.js - Copy the selected members' e-mail addresses, or save the members as a file. */
 import { counted, drawGroup, drawNote, titleOf } from "./bulk.js";
 import { openDialog } from "./dialog.js";
-import { el, fillText } from "./dom.js";
+import { el, fill, fillText } from "./dom.js";
 import { _, locale, n_, number } from "./language.js";
 import { action, hush, say } from "./message.js";
 import { save } from "./pieces.js";
@@ -18,11 +18,13 @@ const reasons = {
     missing: (count) => n_("{count} is no longer a member", "{count} are no longer members", count),
 };
 
+const describeReason = (reason, count) => fillText(reasons[reason](count), { count: number(count) });
+
 /* Say how many of the selected members were left out, and why.  Return false if none were. */
 function describeLeftOut(leftOut) {
     const total = Object.values(leftOut).reduce((sum, count) => sum + count, 0);
-    const parts = Object.entries(reasons).filter(([reason]) => leftOut[reason] > 0).map(
-        ([reason, textOf]) => fillText(textOf(leftOut[reason]), { count: number(leftOut[reason]) }));
+    const parts = Object.keys(reasons).filter((reason) => leftOut[reason] > 0)
+        .map((reason) => describeReason(reason, leftOut[reason]));
 
     return total > 0 && counted(n_("{count} member was left out: {reasons}.", "{count} members were left out: {reasons}.", total),
                                 total, { reasons: parts.join(", ") });
@@ -47,7 +49,7 @@ function drawSkipped({ addresses, left_out: counts, skipped, membership }, inclu
         const members = skipped.filter((member) => member.reason === reason)
             .map(({ id, name }) => ({ id, name: name ?? _("(no name)") }))
             .sort((a, b) => a.name.localeCompare(b.name, locale));
-        const sentence = describeLeftOut({ [reason]: counts[reason] });
+        const sentence = fill(_("Left out: {reason}."), { reason: describeReason(reason, counts[reason]) });
 
         return [members.length > 0 ? drawGroup(sentence, members) : drawNote(sentence),
                 reason === "unsubscribed" && membership?.addresses.length > addresses.length &&
