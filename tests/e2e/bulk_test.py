@@ -291,9 +291,10 @@ def test_excel_in_the_words_of_the_pages():
              "es": ("Número de socio", "Pagado hasta", "Fecha del pago", "Estado", "Baja")}
     standard = {"external_id": "007", "city": "Lyon", "country": "FR", "language": "fr", "phone": "+33 1",
                 "joined": "2020-03-04", "expires": "2090-01-02", "notes": "shy", "mail": "no", "tags": "a",
-                "renewal_note_amount": "25,50", "renewal_note_date": "2026-01-02"}
-    custom = dict.fromkeys(("Type", "Tipo", "Tags", "Amount paid", "Type (custom field)", "Nom"), "own")
+                "renewal_note_amount": "25,50", "renewal_note_date": "2026-01-02", "member_class": "student"}
+    custom = dict.fromkeys(("Type", "Tipo", "Tags", "Amount paid", "Type (custom field)", "Nom", "Class"), "own")
     with Federation() as f:
+        f.hq.ctl("classes", "set", "student=no-vote")
         ids = add(f.hq, {"name": "Ann Full", "email": "ann@example.org", **standard, **custom},
                   *({"name": "Is " + x, "status": x} for x in ("left", "pending", "lapsed", "suspended")),
                   *({"name": "An " + x, "kind": x} for x in ("organization", "affiliate")))

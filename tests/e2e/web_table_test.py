@@ -160,9 +160,29 @@ def check_stale_selection(browser, node):
     browser.press("Cancel", "dialog[open] button")
 
 
+def check_classes(browser, hq, fr):
+    check(not browser.all("#field-class") and not browser.all("th", "Class"), "there are no classes yet")
+    hq.ctl("classes", "set", "student=no-vote")
+    wait_until(lambda: fr.ask("classes")["rows"], 60, "the classes")
+    fr.ctl("members", "edit", browser.sees("tbody input").get_property("value"), "member_class=student")
+    browser.open("members")
+    browser.choose("#field-class", "none")
+    shows(browser, "1,131 members", MARKUP)
+    browser.choose("#field-class", "student")
+    browser.sees(".count strong", "1 member")
+    browser.sees("tbody td", "student")
+    browser.fits("members-by-class")
+    browser.open("members?chapter=all&class=none")
+    browser.sees(".caution", "Only your own members")
+    browser.choose("#field-chapter", "hq")
+    browser.sees(".count strong", "1 member")
+    check(not browser.all("#field-class") and not browser.all("th", "Class"), "others' classes are shown")
+
+
 def check_headquarters(browser):
     browser.press("Members", "nav a")
     shows(browser, "1,133 members", MARKUP)
+    browser.sees("th", "Class")
     browser.choose("#field-region", "Europe")
     shows(browser, "1,132 members", MARKUP)
     browser.press("", "#pick-all")
@@ -190,6 +210,7 @@ def test_table():
             check_custom_field_and_ranges(browser)
             check_selection(browser, fr)
             check_stale_selection(browser, fr)
+            check_classes(browser, f.hq, fr)
         f.agree()
         f.hq_has_all()
         with browser_of(f.hq) as browser:

@@ -42,6 +42,7 @@ for schema in Fields Member; do
     place client/web/api/openapi.json "the schema $schema" "/^      \"$schema\": {/,/^      }/" \
         '"@": [{]' "$editable"
 done
+place client/import/languages/page_headings.c "the list of headings" '/^} headings/,/^}/' '"@"' "$editable"
 place client/import/languages/headers.h HOLDS_TABLE '/define HOLDS_TABLE/,/^$/' '"@"' "$exported mail"
 place client/import/plan/preview_columns.c "the list of meanings" '/^} meanings/,/^}/' 'HOLDS_@]' \
     "$(echo "$exported mail" | tr '[:lower:]' '[:upper:]')"

@@ -27,6 +27,7 @@ static const struct {
     { "kind", N_("Type") },
     { "language", N_("Language") },
     { "mail", N_("Accepts mailings") },
+    { "member_class", N_("Class") },
     { "name", N_("Name") },
     { "notes", N_("Notes") },
     { "phone", N_("Phone") },

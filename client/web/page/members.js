@@ -17,7 +17,7 @@ import { drawNotes } from "./table_notes.js";
 import { drawPager, pageCount } from "./table_pager.js";
 import { askComplete, idsOf, pageOf, positionOf, requestOf } from "./table_requests.js";
 import { Selection } from "./table_selection.js";
-import { chapterOf, FILTERS, isFiltered, LAST_NAME, pageNumber, readState, rememberState, sortOf }
+import { chapterOf, FILTERS, isFiltered, LAST_NAME, pageNumber, readState, rememberState, seesClasses, sortOf }
     from "./table_state.js";
 
 const REFRESH_MS = 5000;
@@ -25,7 +25,7 @@ const REFRESH_MS = 5000;
 class MemberTable {
     #page;
     #state;
-    #lists; /* {facets, chapters}: what the filters offer */
+    #lists; /* {facets, chapters, classes}: what the filters offer */
     #filters;
     #selection;
     /* While it is loading, the keyboard must not select from the old rows either. */
@@ -38,10 +38,10 @@ class MemberTable {
     #drawn = null;  /* the answer on the screen, as JSON */
     #position = null;
 
-    constructor(page, chapters) {
+    constructor(page, chapters, classes) {
         this.#page = page;
         this.#state = readState(page.query);
-        this.#lists = { chapters, facets: { fields: [], tags: [], countries: [] } };
+        this.#lists = { chapters, classes, facets: { fields: [], tags: [], countries: [] } };
         this.#filters = drawFilters(this.#state, page, (values) => this.#change(values));
         this.#selection = new Selection(page, {
             run: (name, members) => this.#run(name, members), position: () => this.#position,
@@ -51,8 +51,8 @@ class MemberTable {
     }
 
     draw() {
-        const choose = async () =>
-            await chooseColumns(this.#page, this.#lists.facets.fields.map(({ field }) => field)) && this.load();
+        const choose = async () => await chooseColumns(this.#page, this.#lists.facets.fields.map(({ field }) => field),
+                                                       this.#hasClasses()) && this.load();
 
         return [this.#filters.element,
                 el("div", { class: "table-bar" },
@@ -162,7 +162,13 @@ class MemberTable {
     }
 
     #columns() {
-        return columnsOf(this.#page, [sortOf(this.#state).field, this.#state.field], this.#chapter() === undefined);
+        const inUse = [sortOf(this.#state).field, this.#state.field, this.#state.class && "member_class"];
+
+        return columnsOf(this.#page, inUse, this.#chapter() === undefined, this.#hasClasses());
+    }
+
+    #hasClasses() {
+        return this.#lists.classes.length > 0 && seesClasses(this.#state, this.#page);
     }
 
     #chapterName(code) {
@@ -244,8 +250,8 @@ async function showEmpty(main, page, transfers, lookForTransfers) {
 }
 
 export async function showMembers(main, page) {
-    const [{ chapters }, empty] = await Promise.all([
-        ask("chapters.list"), !isFiltered(readState(page.query)) && isEmpty(page)]);
+    const [{ chapters }, classes, empty] = await Promise.all([
+        ask("chapters.list"), ask("classes"), !isFiltered(readState(page.query)) && isEmpty(page)]);
     const transfers = el("div", {});
     const lookForTransfers = async () => update(transfers, await drawWaitingTransfers(page));
 
@@ -254,7 +260,7 @@ export async function showMembers(main, page) {
         await showEmpty(main, page, transfers, lookForTransfers);
         return;
     }
-    const table = new MemberTable(page, chapters);
+    const table = new MemberTable(page, chapters, classes.rows.map(({ name }) => name));
 
     replace(main, drawHeading(page), transfers, table.draw());
     await follow(transfers, page, () => Promise.all([table.refresh(), lookForTransfers()]), REFRESH_MS);

@@ -21,19 +21,20 @@ function readChoice() {
 
 /* Headquarters does not see the chapters' cities and tags. */
 const usualOf = (page) =>
-    ["status", "expires", "email", ...page.isHq ? ["kind", "country"] : ["city", "country", "tags"]];
+    ["status", "member_class", "expires", "email", ...page.isHq ? ["kind", "country"] : ["city", "country", "tags"]];
 
 /* The fields to show.  Those that are in use for the order or a filter are always among them. */
-export const columnsOf = (page, inUse, severalChapters) =>
-    [...new Set(["name", ...severalChapters ? ["chapter"] : [], ...chosen ?? usualOf(page),
-                 ...inUse.filter((field) => field !== "" && field !== LAST_NAME)])];
+export const columnsOf = (page, inUse, severalChapters, hasClasses) =>
+    [...new Set(["name", ...severalChapters ? ["chapter"] : [],
+                 ...(chosen ?? usualOf(page)).filter((field) => hasClasses || field !== "member_class"),
+                 ...inUse.filter((field) => field && field !== LAST_NAME)])];
 
 /* Let the user choose among the standard fields and ownFields.  Resolve to whether they did. */
-export async function chooseColumns(page, ownFields) {
+export async function chooseColumns(page, ownFields, hasClasses) {
     const shown = chosen ?? usualOf(page);
     const own = ownFields.filter((field) => !isTagsField(field));
     const offered = [...new Set([...usualOf(page), ...standardFields, ...own, ...shown])]
-        .filter((field) => field !== "name");
+        .filter((field) => field !== "name" && (hasClasses || field !== "member_class"));
     const drawChoice = (field, at) => el("label", { class: "choice" },
         el("input", { type: "checkbox", name: at, checked: shown.includes(field) }),
         el("bdi", {}, fieldName(field)));

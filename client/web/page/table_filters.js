@@ -4,7 +4,7 @@ import { el, fillText, replace } from "./dom.js";
 import { fieldName, fieldValue, isTagsField, kinds, statuses } from "./fields.js";
 import { field, markField, unmarkFields } from "./forms.js";
 import { _, country, locale, number } from "./language.js";
-import { chapterOf, FILTERS } from "./table_state.js";
+import { chapterOf, FILTERS, seesClasses } from "./table_state.js";
 
 const TYPING_PAUSE_MS = 150;
 const MONTHS_OFFERED = 13;
@@ -71,7 +71,7 @@ function drawChoice(key, label, value, options, onChoice) {
     return all.length > 1 && field(key, label, { value, onchange: ({ target }) => onChoice(target.value) }, all);
 }
 
-function drawChoices(state, page, { facets, chapters }, change) {
+function drawChoices(state, page, { facets, chapters, classes }, change) {
     const choice = (key, label, options) =>
         drawChoice(key, label, state[key], [["", _("All")], ...options], (value) => change({ [key]: value }));
     const regions = new Set(chapters.map(({ region }) => region).filter(Boolean));
@@ -80,6 +80,8 @@ function drawChoices(state, page, { facets, chapters }, change) {
 
     return [
         choice("status", fieldName("status"), Object.entries(statuses)),
+        (state.class !== "" || (classes.length > 0 && seesClasses(state, page))) &&
+            choice("class", fieldName("member_class"), [...classes.map((name) => [name, name]), ["none", _("No class")]]),
         drawExpiry(state, change),
         choice("country", fieldName("country"),
                byText(facets.countries.filter((row) => row.country).map((row) => [row.country, country(row.country)]))),
@@ -87,7 +89,7 @@ function drawChoices(state, page, { facets, chapters }, change) {
         (page.isHq || state.kind !== "") && choice("kind", fieldName("kind"), Object.entries(kinds)),
         wide && drawChoice("chapter", fieldName("chapter"), listed,
             [["all", _("All")], ...byText(chapters.map(({ chapter, name }) => [chapter, name || chapter]))],
-            (chapter) => change({ chapter: page.isHq && chapter === "all" ? "" : chapter })),
+            (chapter) => change(page.isHq ? { chapter: chapter === "all" ? "" : chapter } : { chapter, class: "" })),
         wide && choice("region", _("Region"), byText([...regions].map((region) => [region, region]))),
         drawChoice("field", _("Other field"), state.field, [["", _("None")], ...byText(facets.fields
             .filter((row) => !isTagsField(row.field)).map((row) => [row.field, fieldName(row.field)]))],
@@ -111,7 +113,7 @@ function drawSearch(state, page, change) {
 }
 
 /* change(values) is called with the parts of the state that the user has changed.  Return the form, and
- * a function that redraws its lists for a state and the {facets, chapters} that they offer. */
+ * a function that redraws its lists for a state and the {facets, chapters, classes} that they offer. */
 export function drawFilters(state, page, change) {
     const choices = el("div", { id: "filter-choices" });
     const toggle = el("button", { type: "button", id: "filter-button", "aria-controls": "filter-choices",

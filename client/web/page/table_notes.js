@@ -3,7 +3,7 @@
 import { el, fill } from "./dom.js";
 import { _, locale, n_, number } from "./language.js";
 import { addressOf } from "./navigation.js";
-import { chapterOf } from "./table_state.js";
+import { chapterOf, seesClasses } from "./table_state.js";
 
 const CHAPTERS_NAMED = 3;
 
@@ -41,6 +41,8 @@ export function drawNotes(reply, state, page, chapters, nameOf) {
             _("Chapters usually keep their tags private, so this filter may miss their members."),
         state.value !== "" && chapterOf(state, page) !== page.chapter &&
             _("Chapters usually keep their custom fields private, so these look empty here."),
+        state.class !== "" && !seesClasses(state, page) &&
+            _("Only your own members are listed, because the classes of other chapters' members are not visible here."),
         listsGroups(state, page, chapters) &&
             _("This list includes interest groups, which the federation's totals leave out."),
         reply.incomplete && _("This list may be incomplete, because some changes have not arrived yet."),

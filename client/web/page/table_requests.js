@@ -23,7 +23,7 @@ export function requestOf(state, page, { chapters, facets }) {
     const { search, status, kind, country, tag, region, from, to } = state;
     const { field, descending } = sortOf(state);
     const sorted = field === LAST_NAME ? facets.last_names ?? "name" : field;
-    const all = { search, status, kind, country, tag, region, expires_from: from, expires_to: to,
+    const all = { search, status, kind, country, tag, region, expires_from: from, expires_to: to, class: state.class,
                   fields: state.field && state.value && { [state.field]: state.value },
                   chapter: chapterOf(state, page), sort: `${descending ? "-" : ""}${sorted}`,
                   by: field === LAST_NAME && "last_name", order: orderOf(field, chapters) };

@@ -6,7 +6,7 @@
 import { addressOf } from "./navigation.js";
 
 export const PAGE_SIZE = 50;
-export const FILTERS = ["status", "from", "to", "country", "tag", "kind", "chapter", "region", "field", "value"];
+export const FILTERS = ["status", "class", "from", "to", "country", "tag", "kind", "chapter", "region", "field", "value"];
 export const LAST_NAME = "last_name"; /* an order, but not a field */
 
 let lastAddress = "#/members";
@@ -32,6 +32,9 @@ export function sortOf(state) {
 
     return { field: field || "name", descending: minus !== "" };
 }
+
+/* Only headquarters and a member's own chapter see the member's class. */
+export const seesClasses = (state, page) => page.isHq || chapterOf(state, page) === page.chapter;
 
 /* The chapter whose members are listed, or undefined for all.  A chapter starts with its own. */
 export function chapterOf(state, page) {
