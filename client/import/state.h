@@ -85,12 +85,14 @@ struct import {
     struct csv_input input;
     struct sheet sheet; /* count is 0 if the file is CSV */
     struct csv_reader *reader;
+    struct csv_reader *finder; /* see row_place.h */
     struct garbled garbled_header;
     struct garbled garbled;
     struct earlier_match earlier;
     struct ending ending;
     struct values *row_values;
     const struct csv_row *file_row; /* the current row, as written in the file */
+    struct classes classes;         /* that HQ has declared */
     struct import_columns columns;
     struct import_members members;
     struct import_join join;

@@ -123,6 +123,8 @@ static void run(struct reply *reply, struct import_settings *settings, bool want
     if (!import_preview_init(&preview))
         return;
     exit_code = upload_import(reply, settings, &preview, &rejects, &size);
+    if (text_names_command(json_text(reply->error, "remedy")))
+        (void)json_object_del(reply->error, "remedy");
     if (exit_code != EXIT_OK && exit_code != EXIT_DIFFERENCES)
         reply_failed(reply, exit_code, json_incref(preview.object), out);
     else if (wants_rejects) /* in the file's own encoding, for a spreadsheet */
@@ -158,7 +160,7 @@ static const char *text_or_null(const json_t *choices, const char *key)
 void upload_answer(struct reply *reply, const struct http_request *request, bool read_only,
                    struct http_answer *out)
 {
-    struct import_settings settings = { .mode = PLAN_UPDATE };
+    struct import_settings settings = { .mode = PLAN_UPDATE, .by_person = true };
     char reason[MAP_REASON_SIZE] = "";
     struct slice file = SLICE_NONE;
     json_t *choices = read_choices(request, &file);
