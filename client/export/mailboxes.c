@@ -108,16 +108,18 @@ static enum status leave_out(struct scan *scan, uint64_t place, uint64_t *reason
 static enum status choose(struct scan *scan)
 {
     const bool subscribed = scan->choice != MAILBOXES_UNSUBSCRIBED;
+    struct mailbox_counts *const counts = scan->counts;
     struct sort_record record;
     uint64_t address = 0; /* no key is 0 */
     uint64_t *reason = NULL;
     bool has_member = false;
     enum status status;
 
+    ASSERT(counts != NULL);
     while ((status = sorter_next(scan->by_address, &record)) == OK) {
         if (record.high != address) {
             address = record.high;
-            reason = reason_of(scan->counts, record.low);
+            reason = reason_of(counts, record.low);
             has_member = false;
         }
         if (record.low == RANK_VETO)
@@ -125,11 +127,11 @@ static enum status choose(struct scan *scan)
         if (reason != NULL && (status = leave_out(scan, record.value, reason)) != OK)
             return status;
         if (has_member) {
-            scan->counts->sharing += reason == NULL;
+            counts->sharing += reason == NULL;
             continue;
         }
         has_member = true;
-        scan->counts->unsubscribed += reason != NULL;
+        counts->unsubscribed += reason != NULL;
         if ((reason == NULL) == subscribed &&
             (status =
                  sorter_add(scan->chosen, (struct sort_record){ .value = record.value })) != OK)

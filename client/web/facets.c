@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* facets.c - Pass on "members.facets", and add which custom field holds last names.
  *
- * Only the importer knows what a column is called in each language, so the daemon cannot tell. */
+ * The daemon cannot tell, because only the importer knows such names in each language. */
 #include "client/web/endpoints.h"
 
 #include <string.h>

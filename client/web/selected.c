@@ -95,9 +95,9 @@ static enum exit_code list_addresses(struct selection *selection, enum mailbox_c
     return exit_code;
 }
 
-/* {ids} -> {addresses, left_out, skipped: [{id, name, reason}], membership}.  `membership` has the
- * same three keys for a notice that also goes to those who have unsubscribed.  It comes along,
- * so that the page offers it only if it reaches more people. */
+/* {ids} -> {addresses, left_out, skipped: [{id, name, reason}], membership}.  `membership` has
+ * the same three keys for a notice that also goes to those who have unsubscribed.  It comes
+ * along, so that the page offers it only if it reaches more people. */
 void endpoint_addresses(const struct visitor *visitor, struct reply *reply, json_t *args,
                         struct http_answer *out)
 {

@@ -243,7 +243,8 @@ def selections(f, fr, lu):
             ("Left", "resigned"), ("No", "unsubscribed"), ("Silent", "no_address"),
             ("Spouse", "unsubscribed")], answer["skipped"])
         notice = answer["membership"]
-        check(notice["addresses"] == [x + "@example.org" for x in ("zoe", "late", "no", "home", "both")] and
+        check(notice["addresses"] ==
+              [x + "@example.org" for x in ("zoe", "late", "no", "home", "both")] and
               "unsubscribed" not in left_out(notice), notice)
         check("no@example.org" in fr.ctl("--csv", "members", "list", "--search", "no@")[1],
               "the terminal cannot reach those who have unsubscribed")
@@ -287,16 +288,22 @@ def selections(f, fr, lu):
 def test_excel_in_the_words_of_the_pages():
     """The file comes back unchanged, and restores values that were deleted."""
     words = {"en": ("Member number", "Paid until", "Payment date", "Status", "Resigned"),
-             "fr": ("Numéro d'adhérent", "Payé jusqu'au", "Date du paiement", "Statut", "Démission"),
+             "fr": ("Numéro d'adhérent", "Payé jusqu'au", "Date du paiement", "Statut",
+                    "Démission"),
              "es": ("Número de socio", "Pagado hasta", "Fecha del pago", "Estado", "Baja")}
-    standard = {"external_id": "007", "city": "Lyon", "country": "FR", "language": "fr", "phone": "+33 1",
-                "joined": "2020-03-04", "expires": "2090-01-02", "notes": "shy", "mail": "no", "tags": "a",
-                "renewal_note_amount": "25,50", "renewal_note_date": "2026-01-02", "member_class": "student"}
-    custom = dict.fromkeys(("Type", "Tipo", "Tags", "Amount paid", "Type (custom field)", "Nom", "Class"), "own")
+    standard = {"external_id": "007", "city": "Lyon", "country": "FR", "language": "fr",
+                "phone": "+33 1",
+                "joined": "2020-03-04", "expires": "2090-01-02", "notes": "shy", "mail": "no",
+                "tags": "a",
+                "renewal_note_amount": "25,50", "renewal_note_date": "2026-01-02",
+                "member_class": "student"}
+    custom = dict.fromkeys(("Type", "Tipo", "Tags", "Amount paid", "Type (custom field)", "Nom",
+                            "Class"), "own")
     with Federation() as f:
         f.hq.ctl("classes", "set", "student=no-vote")
         ids = add(f.hq, {"name": "Ann Full", "email": "ann@example.org", **standard, **custom},
-                  *({"name": "Is " + x, "status": x} for x in ("left", "pending", "lapsed", "suspended")),
+                  *({"name": "Is " + x, "status": x}
+                    for x in ("left", "pending", "lapsed", "suspended")),
                   *({"name": "An " + x, "kind": x} for x in ("organization", "affiliate")))
         path = os.path.join(f.dir, "members.xlsx")
 

@@ -249,7 +249,8 @@ def test_dates_with_the_month_first():
 
 
 def test_last_names():
-    names = ["Zoe Abel", "Ben Baker Jr.", "Cole, Yan", "Dairy Union", "Al van Eck (Treasurer)", "Fox",
+    names = ["Zoe Abel", "Ben Baker Jr.", "Cole, Yan", "Dairy Union", "Al van Eck (Treasurer)",
+             "Fox",
              "Ana Gil Ruiz", "Bo Hill", "Cy Hill III", "Al Young", "山田 花子", "田中 一郎"]
     with Federation() as f:
         for name in reversed(names):
@@ -257,14 +258,16 @@ def test_last_names():
                                    "Ana Gil Ruiz": {"Apellidos": "Gil Ruiz"}}.get(name, {}))
 
         def order(sort):
-            return [x["name"] for x in f.hq.ask("members.find", sort=sort, by="last_name")["members"]]
+            return [x["name"]
+                    for x in f.hq.ask("members.find", sort=sort, by="last_name")["members"]]
 
         check(order("Apellidos") == names, order("Apellidos"))
         check(order("name") == names[:6] + names[7:9] + names[6:7] + names[9:], order("name"))
         check(order("-name")[2:4] == ["Al Young", "Ana Gil Ruiz"], order("-name"))
         with page_of(f.hq) as page:
             page.enter()
-            check(page.ask("members.facets")[1]["last_names"] == "Apellidos", "the field is not known")
+            check(page.ask("members.facets")[1]["last_names"] == "Apellidos",
+                  "the field is not known")
 
 
 def test_custom_field_filter():
@@ -276,7 +279,8 @@ def test_custom_field_filter():
             found = f.hq.ask("members.find", fields={"Group": value})["members"]
             check("".join(x["name"] for x in found) == wanted, "%r selects %s" % (value, found))
         values = f.hq.ask("members.facets", name="Group")["values"]
-        check([(x["value"], x["count"]) for x in values] == [("A+", 2), ("Éveil", 2), ("A-", 1)], values)
+        check([(x["value"], x["count"]) for x in values] == [("A+", 2), ("Éveil", 2), ("A-", 1)],
+              values)
 
 
 def test_class_filter():
@@ -285,7 +289,8 @@ def test_class_filter():
         f.all_have_roster([fr, lu])
         f.hq.ctl("classes", "set", "student=no-vote", "senior=vote", "fellow=vote")
         f.agree()
-        for name, status, of in (("A", "active", "student"), ("B", "lapsed", "student"), ("C", "active", "fellow")):
+        for name, status, of in (("A", "active", "student"), ("B", "lapsed", "student"),
+                                 ("C", "active", "fellow")):
             fr.add(name=name, status=status, member_class=of)
         fr.add(name="D")
         lu.add(name="E")
@@ -293,20 +298,24 @@ def test_class_filter():
         f.agree()
         f.hq_has_all()
         count = ("members", "count", "--chapter", "fr", "--by", "class")
-        for node, name, wanted in ((fr, "student", "AB"), (fr, "none", "CD"), (f.hq, "student", "AB"),
+        for node, name, wanted in ((fr, "student", "AB"), (fr, "none", "CD"),
+                                   (f.hq, "student", "AB"),
                                    (f.hq, "none", "CDE"), (lu, "student", ""), (lu, "none", "E")):
             for members in (node.json("members", "list", "--class", name),
                             node.ask("members.find", **{"class": name})["members"]):
                 check("".join(x["name"] for x in members) == wanted, (node.code, name, members))
         for node in (fr, f.hq):
             rows = node.json(*count)
-            check({x["key"]: x["memberships"] for x in rows} == {"none": 2, "senior": 0, "student": 1}, rows)
-        for node, words in ((lu, count), (lu, ("members", "list", "--chapter", "fr", "--class", "none")),
+            check({x["key"]: x["memberships"] for x in rows} ==
+                  {"none": 2, "senior": 0, "student": 1}, rows)
+        for node, words in ((lu, count),
+                            (lu, ("members", "list", "--chapter", "fr", "--class", "none")),
                             (fr, ("members", "list", "--class", "fellow"))):
             code, out, error = node.ctl(*words, check=False)
             check(code != 0 and out == "" and "class" in error, (words, code, out, error))
         with api_of(fr) as api:
-            check([x["name"] for x in api.get("/members?class=student")["members"]] == ["A", "B"], "the API")
+            check([x["name"] for x in api.get("/members?class=student")["members"]] == ["A", "B"],
+                  "the API")
             api.expect(400, "GET", "/members?class=none&chapter=lu")
 
 
@@ -372,7 +381,8 @@ def test_bad_arguments():
                 ({"country": "France"}, "not a country code"),
                 ({"region": "Mars"}, 'in the region "Mars"'),
                 ({"by": "id"}, "last_name"), ({"fields": {}}, "one custom field"),
-                ({"fields": {"city": "Lyon"}}, "one custom field"), ({"fields": {"a": 1}}, "with a text"),
+                ({"fields": {"city": "Lyon"}}, "one custom field"),
+                ({"fields": {"a": 1}}, "with a text"),
                 ({"fields": {"a": "1", "b": "2"}}, "one custom field"),
                 ({"tag": "a,b"}, "not a tag"), ({"tag": " "}, "not a tag"),
                 ({"expires_to": "31/01/2027"}, '"expires_to" must be a date'),

@@ -13,8 +13,10 @@ from terminal_words import PATTERN, ROOT
 
 def texts_of(catalog):
     """Return the texts of each entry: the English ones, then their translations."""
-    entries = (re.findall(r'^msg\S+ ((?:".*"\n?)+)', block, re.M) for block in catalog.split("\n\n"))
-    return [["".join(map(json.loads, lines.splitlines())) for lines in entry] for entry in entries if entry]
+    entries = (re.findall(r'^msg\S+ ((?:".*"\n?)+)', block, re.M)
+               for block in catalog.split("\n\n"))
+    return [["".join(map(json.loads, lines.splitlines())) for lines in entry]
+            for entry in entries if entry]
 
 
 def extract(files, *options):
@@ -28,7 +30,8 @@ def test_the_pattern_tells_names_from_english():
                  '"expires" is empty', "set mail=no", "set lapse_after_days", "members.find failed",
                  "le champ «\u00a0kind\u00a0»"):
         check(re.search(PATTERN, text), "not found in: " + text)
-    for text in ("It expires soon.", "The members show up.", '"Name" is empty', "first_name@example.org"):
+    for text in ("It expires soon.", "The members show up.", '"Name" is empty',
+                 "first_name@example.org"):
         check(not re.search(PATTERN, text), "found in: " + text)
 
 

@@ -41,13 +41,14 @@ def make_pattern(quotes_columns):
                 names_in("daemon/control/request.h", r"\bX\((\w+), FORM_") |
                 names_in("client/import/languages/headers.h", r'\bX\(HOLDS_\w+, "(\w+)"') |
                 names_in("daemon/**/settings.h", r"\bX\((\w+),"))
+    quoted = {" ".join(words) for words in commands if words[1]}
+    quoted |= set() if quotes_columns else fields
     return "|".join((
         r"(?<![\w-])--[a-z][a-z-]+",
         r"\bchapterctl\b",
         r"(?<![\w.@/-])%s(?![\w@-])" % any_of(name for name in internal if re.search("[_.]", name)),
         # These are also plain English, so they count only where they stand as names.
-        r"[\"`«(]\s?%s\s?[\"`»)]" % any_of({" ".join(words) for words in commands if words[1]} |
-                                          (set() if quotes_columns else fields)),
+        r"[\"`«(]\s?%s\s?[\"`»)]" % any_of(quoted),
         r"\(%s\)" % any_of(fields),
         r"(?<![\w?&])%s ?=" % any_of(fields)))
 
@@ -66,7 +67,8 @@ const visit = (node) => {
     if (node instanceof Text) {
         examine(node.data, node.parentElement);
     } else if (node instanceof Element) {
-        ["title", "placeholder", "aria-label"].forEach((name) => examine(node.getAttribute(name), node));
+        ["title", "placeholder", "aria-label"]
+            .forEach((name) => examine(node.getAttribute(name), node));
         node.childNodes.forEach(visit);
     }
 };

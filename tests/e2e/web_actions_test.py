@@ -92,7 +92,8 @@ def copy_and_export(browser, fr, ids):
     browser.fits("addresses")
     browser.press("Include them: this is about their membership")
     browser.sees("#message", "3 addresses were copied.")
-    check(browser.driver.execute_script("return copied") == addresses + ", no@example.org", "the clipboard")
+    check(browser.driver.execute_script("return copied") == addresses + ", no@example.org",
+          "the clipboard")
     browser.driver.execute_script(CLIPBOARD, True)
     start(browser, "copyAddresses", chosen)
     check(browser.sees("dialog textarea").get_property("value") == addresses, "the fallback")

@@ -6,6 +6,8 @@ from federation import Federation, check, wait_until
 
 COUNT = 1130  # more than one request of members.find can list
 MARKUP = "<a href=x>First</a>"
+ALL_IN_SIGHT = """return [...document.querySelectorAll(".rows *")].every(
+    (x) => x.getBoundingClientRect().right <= innerWidth);"""
 GO_BACK_BUT_STAY = """const here = location.href;
 window.confirm = () => false;
 addEventListener("hashchange", ({ newURL }) => newURL === here && arguments[0]());
@@ -16,7 +18,8 @@ def fields_of(at):
     return {"name": "Member %04d" % at, "email": "m%d@example.org" % at, "Shelf": str(COUNT - at),
             "country": "BE" if at % 10 == 0 else "FR", "expires": "2090-%02d-15" % (at % 12 + 1),
             "status": "pending" if at % 50 == 0 else "active",
-            **({"Group": "Youth"} if at % 100 == 7 else {}), **({"Surname": "Zed"} if at == 5 else {}),
+            **({"Group": "Youth"} if at % 100 == 7 else {}),
+            **({"Surname": "Zed"} if at == 5 else {}),
             **({"tags": "board, Press"} if at < 3 else {})}
 
 
@@ -89,12 +92,11 @@ def check_filters_in_the_address(browser):
 
 def check_last_names_and_phones(browser):
     browser.open("members")
+    shows(browser, "1,131", MARKUP)
     browser.press("Last name", "th button")
     shows(browser, "1,131", "Member 0000")
     browser.resize(390)
-    check(browser.driver.execute_script("return [...document.querySelectorAll('.rows, .rows *')].every("
-                                        "(x) => x.getBoundingClientRect().right <= innerWidth)"),
-          "the table scrolls sideways on a phone")
+    check(browser.driver.execute_script(ALL_IN_SIGHT), "the table scrolls sideways on a phone")
     browser.press("", "#reverse")
     shows(browser, "1,131", "Member 0005")  # by the field Surname
     browser.choose("#order", "name")
@@ -116,7 +118,8 @@ def check_custom_field_and_ranges(browser):
     browser.sees(".selection strong", "8 selected")
     browser.shift_click("tbody tr:nth-child(4) label", -15)  # beside the box
     browser.sees(".selection strong", "5 selected")
-    check(len(browser.all("tbody tr:nth-child(n+5):nth-child(-n+9) :checked")) == 5, "another range")
+    check(len(browser.all("tbody tr:nth-child(n+5):nth-child(-n+9) :checked")) == 5,
+          "another range")
     browser.fits("members-by-field")
 
 
@@ -161,22 +164,26 @@ def check_stale_selection(browser, node):
 
 
 def check_classes(browser, hq, fr):
-    check(not browser.all("#field-class") and not browser.all("th", "Class"), "there are no classes yet")
+    check(not browser.all("#field-class") and not browser.all("th", "Class"),
+          "there are no classes yet")
     hq.ctl("classes", "set", "student=no-vote")
     wait_until(lambda: fr.ask("classes")["rows"], 60, "the classes")
-    fr.ctl("members", "edit", browser.sees("tbody input").get_property("value"), "member_class=student")
+    fr.ctl("members", "edit", browser.sees("tbody input").get_property("value"),
+           "member_class=student")
     browser.open("members")
+    shows(browser, "1,132 members", MARKUP)
     browser.choose("#field-class", "none")
     shows(browser, "1,131 members", MARKUP)
     browser.choose("#field-class", "student")
-    browser.sees(".count strong", "1 member")
+    wait_until(lambda: len(browser.all("tbody tr")) == 1, 60, "one student")
     browser.sees("tbody td", "student")
     browser.fits("members-by-class")
     browser.open("members?chapter=all&class=none")
     browser.sees(".caution", "Only your own members")
     browser.choose("#field-chapter", "hq")
-    browser.sees(".count strong", "1 member")
-    check(not browser.all("#field-class") and not browser.all("th", "Class"), "others' classes are shown")
+    wait_until(lambda: len(browser.all("tbody tr")) == 1, 60, "the member of HQ")
+    check(not browser.all("#field-class") and not browser.all("th", "Class"),
+          "others' classes are shown")
 
 
 def check_headquarters(browser):

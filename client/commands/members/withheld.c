@@ -97,8 +97,8 @@ static enum exit_code count_pages(struct session *session, json_t *args, bool by
     return pages.code;
 }
 
-/* Do the same by class, and then for "none".  The daemon decides who has a class, and refuses if
- * it cannot see that. */
+/* Do the same by class, and then for "none".  The daemon decides who has a class, and refuses
+ * if it cannot see that. */
 static enum exit_code count_classes(struct session *session, json_t *args, json_t *groups)
 {
     json_auto_t *nothing = json_object();
