@@ -113,10 +113,18 @@ def copy_and_export(browser, fr, ids):
     browser.sees("#message", "2 addresses were copied. Paste them into the Bcc field")
     browser.sees("#message", "has unsubscribed")
     check(browser.driver.execute_script("return copied") == addresses, "the clipboard")
+    browser.press("has unsubscribed", "#message summary")
+    browser.sees("#message a[href='#/member/%s']" % chosen[2], "No")
+    browser.fits("addresses")
+    browser.press("Include them: this is about their membership")
+    browser.sees("#message", "3 addresses were copied.")
+    check(browser.driver.execute_script("return copied") == addresses + ", no@example.org",
+          "the clipboard")
     browser.driver.execute_script(CLIPBOARD, True)
     start(browser, "copyAddresses", chosen)
     check(browser.sees("dialog textarea").get_property("value") == addresses, "the fallback")
     browser.press("Close", "dialog button")
+    browser.sees("#message button", "Include them")
 
     start(browser, "exportMembers", chosen[::-1], columns=["name"])
     browser.press("CSV", "dialog label")

@@ -13,20 +13,21 @@ import { drawWaitingTransfers } from "./moves.js";
 import { go, record } from "./navigation.js";
 import { heading } from "./pieces.js";
 import { ask } from "./server.js";
-import { chooseColumns, columnsOf, drawHeaderCell, drawRow } from "./table_columns.js";
+import { chooseColumns, columnsOf, drawHeaderCell, drawOrderChoice, drawRow } from "./table_columns.js";
 import { drawFilters } from "./table_filters.js";
 import { drawNotes } from "./table_notes.js";
 import { drawPager, pageCount } from "./table_pager.js";
 import { askComplete, idsOf, pageOf, positionOf, requestOf } from "./table_requests.js";
 import { Selection } from "./table_selection.js";
-import { chapterOf, FILTERS, isFiltered, pageNumber, readState, rememberState, sortOf } from "./table_state.js";
+import { chapterOf, FILTERS, isFiltered, LAST_NAME, pageNumber, readState, rememberState, seesClasses, sortOf }
+    from "./table_state.js";
 
 const REFRESH_MS = 5000;
 
 class MemberTable {
     #page;
     #state;
-    #lists; /* {facets, chapters}: what the filters offer */
+    #lists; /* {facets, chapters, classes}: what the filters offer */
     #filters;
     #selection;
     /* While it is loading, the keyboard must not select from the old rows either. */
@@ -39,10 +40,10 @@ class MemberTable {
     #drawn = null;  /* the answer on the screen, as JSON */
     #position = null;
 
-    constructor(page, chapters) {
+    constructor(page, chapters, classes) {
         this.#page = page;
         this.#state = readState(page.query);
-        this.#lists = { chapters, facets: { fields: [], tags: [], countries: [] } };
+        this.#lists = { chapters, classes, facets: { fields: [], tags: [], countries: [] } };
         this.#filters = drawFilters(this.#state, page, (values) => this.#change(values));
         this.#selection = new Selection(page, {
             run: (name, members) => this.#run(name, members), position: () => this.#position,
@@ -52,8 +53,8 @@ class MemberTable {
     }
 
     draw() {
-        const choose = async () =>
-            await chooseColumns(this.#page, this.#lists.facets.fields.map(({ field }) => field)) && this.load();
+        const choose = async () => await chooseColumns(this.#page, this.#lists.facets.fields.map(({ field }) => field),
+                                                       this.#hasClasses()) && this.load();
 
         return [this.#filters.element,
                 el("div", { class: "table-bar" },
@@ -76,13 +77,17 @@ class MemberTable {
     async load({ withLists = false, quietly = false } = {}) {
         const ticket = ++this.#loads;
         const state = this.#state;
-        const request = this.#request();
 
         /* Until the answer arrives, the old rows must not be taken for the new list. */
         this.#results.classList.toggle("loading", !quietly || this.#results.classList.contains("loading"));
         try {
-            const [reply] = await Promise.all([
-                pageOf(request, pageNumber(state), this.#page.signal), withLists && this.#loadLists()]);
+            const lists = withLists && this.#loadLists();
+
+            if (sortOf(state).field === LAST_NAME) {
+                await lists; /* they name the field that holds the last names */
+            }
+            const request = this.#request();
+            const [reply] = await Promise.all([pageOf(request, pageNumber(state), this.#page.signal), lists]);
 
             if (ticket !== this.#loads) {
                 return;
@@ -119,7 +124,7 @@ class MemberTable {
     }
 
     #request() {
-        return requestOf(this.#state, this.#page, this.#lists.chapters);
+        return requestOf(this.#state, this.#page, this.#lists);
     }
 
     #chapter() {
@@ -128,9 +133,10 @@ class MemberTable {
 
     async #loadLists() {
         const chapter = this.#chapter();
-        const facets = await askComplete("members.facets", { chapter }, this.#page.signal);
+        const name = this.#state.field;
+        const facets = await askComplete("members.facets", { chapter, name }, this.#page.signal);
 
-        if (chapter === this.#chapter()) {
+        if (chapter === this.#chapter() && name === this.#state.field) {
             this.#lists.facets = facets;
         }
     }
@@ -146,7 +152,7 @@ class MemberTable {
         if (FILTERS.some((key) => key in values)) {
             this.#selection.clear();
         }
-        return this.load({ withLists: chapter !== this.#chapter() });
+        return this.load({ withLists: chapter !== this.#chapter() || "field" in values });
     }
 
     async #run(name, members) {
@@ -158,7 +164,13 @@ class MemberTable {
     }
 
     #columns() {
-        return columnsOf(this.#page, sortOf(this.#state).field, this.#chapter() === undefined);
+        const inUse = [sortOf(this.#state).field, this.#state.field, this.#state.class && "member_class"];
+
+        return columnsOf(this.#page, inUse, this.#chapter() === undefined, this.#hasClasses());
+    }
+
+    #hasClasses() {
+        return this.#lists.classes.length > 0 && seesClasses(this.#state, this.#page);
     }
 
     #chapterName(code) {
@@ -171,12 +183,13 @@ class MemberTable {
 
     #drawTable(members, columns) {
         const sort = sortOf(this.#state);
+        const onSort = (value) => this.#change({ sort: value });
 
         return el("table", { class: "members", "aria-label": _("Members") },
             el("thead", {}, el("tr", {},
                el("td", { class: "pick" }, el("label", {},
                   el("input", { type: "checkbox", id: "pick-all", "aria-label": _("Select all on this page") }))),
-               columns.map((field) => drawHeaderCell(field, sort, (value) => this.#change({ sort: value }))))),
+               columns.map((field) => drawHeaderCell(field, sort, onSort)), drawOrderChoice(columns, sort, onSort))),
             el("tbody", {}, members.map((member) => drawRow(member, columns, (code) => this.#chapterName(code)))));
     }
 
@@ -239,8 +252,8 @@ async function showEmpty(main, page, transfers, lookForTransfers) {
 }
 
 export async function showMembers(main, page) {
-    const [{ chapters }, empty] = await Promise.all([
-        ask("chapters.list"), !isFiltered(readState(page.query)) && isEmpty(page)]);
+    const [{ chapters }, classes, empty] = await Promise.all([
+        ask("chapters.list"), ask("classes"), !isFiltered(readState(page.query)) && isEmpty(page)]);
     const transfers = el("div", {});
     const lookForTransfers = async () => update(transfers, await Promise.all([drawWaitingTransfers(page), drawExpiring(page)]));
 
@@ -249,7 +262,7 @@ export async function showMembers(main, page) {
         await showEmpty(main, page, transfers, lookForTransfers);
         return;
     }
-    const table = new MemberTable(page, chapters);
+    const table = new MemberTable(page, chapters, classes.rows.map(({ name }) => name));
 
     replace(main, drawHeading(page), drawOwnEnding(page, chapters), transfers, table.draw());
     await follow(transfers, page, () => Promise.all([table.refresh(), lookForTransfers()]), REFRESH_MS);
