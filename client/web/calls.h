@@ -13,7 +13,7 @@
 #define CALL_TABLE(X)                                                                          \
     X("bulk.begin", "kind name", true)                                                         \
     X("bulk.limits", "count", false)                                                           \
-    X("bulk.list", "cursor limit", false)                                                      \
+    X("bulk.list", "bulk time cursor limit", false)                                            \
     X("bulk.undo", "bulk time", true)                                                          \
     X("backup.place", "", false)                                                               \
     X("chapters.dissolve", "chapter to remaining confirm", true)                               \
@@ -30,7 +30,7 @@
     X("days.show", "date", false)                                                              \
     X("days.withdraw", "date", true)                                                           \
     X("dues", "date chapter", false)                                                           \
-    X("dues.estimate", "date chapter", false)                                                  \
+    X("dues.estimate", "date chapter without", false)                                          \
     X("explain", "chapter", false)                                                             \
     X("funding", "by", false)                                                                  \
     X("funding.add", "fields", true)                                                           \
@@ -39,17 +39,16 @@
     X("health", "chapter", false)                                                              \
     X("import.check", "ops", true)                                                             \
     X("import.list", "", false)                                                                \
-    X("import.undo", "import cursor time", true)                                               \
+    X("import.undo", "import cursor time dry_run", true)                                       \
     X("invite", "chapter name country region type approve", true)                              \
     X("invite.approve", "invitation", true)                                                    \
     X("invite.list", "", false)                                                                \
     X("invite.revoke", "invitation", true)                                                     \
     X("log", "after", false)                                                                   \
-    X("members.apply", "ops", true)                                                            \
-    X("members.facets", "chapter wait_ms", false)                                              \
+    X("members.apply", "ops undoable", true)                                                   \
     X("members.find",                                                                          \
       "search chapter region status kind country tag days expires_from expires_to "            \
-      "sort order offset limit brief",                                                         \
+      "class fields sort by order offset limit brief",                                         \
       false)                                                                                   \
     X("members.erase", "id", true)                                                             \
     X("members.get", "id", false)                                                              \
@@ -58,7 +57,7 @@
     X("members.lapse", "confirm dry_run", true)                                                \
     X("members.merge", "id member", true)                                                      \
     X("members.merge_preview", "id member", false)                                             \
-    X("members.remove", "ids confirm bulk", true)                                              \
+    X("members.remove", "ids confirm bulk dry_run", true)                                      \
     X("members.renew", "ids date years confirm amount paid bulk dry_run", true)                \
     X("members.restore", "id", true)                                                           \
     X("members.similar", "id fields", false)                                                   \

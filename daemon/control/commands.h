@@ -34,23 +34,24 @@
     X("days.certificate", control_days_certificate, TAKES(date) | TAKES(detailed),             \
       TAKES(date), SHOWS)                                                                      \
     X("dues", control_dues, TAKES(chapter) | TAKES(date), TAKES(date), READS)                  \
-    X("dues.estimate", control_dues_estimate, TAKES(chapter) | TAKES(date), TAKES(date),       \
-      READS)                                                                                   \
+    X("dues.estimate", control_dues_estimate, TAKES(chapter) | TAKES(date) | TAKES(without),   \
+      TAKES(date), READS)                                                                      \
     X("roll.list", control_roll_list, TAKES(cursor) | TAKES(date), TAKES(date), READS)         \
     X("roll.prove", control_roll_prove, TAKES(date) | TAKES(id), TAKES(date) | TAKES(id),      \
       READS)                                                                                   \
     X("members.list", control_members_list,                                                    \
       TAKES(chapter) | TAKES(country) | TAKES(kind) | TAKES(status) | TAKES(search) |          \
           TAKES(expires_before) | TAKES(like) | TAKES(by) | TAKES(limit) | TAKES(cursor) |     \
-          TAKES(private),                                                                      \
+          TAKES(private) | TAKES(class),                                                       \
       0, READS)                                                                                \
     X("members.find", control_members_find,                                                    \
       TAKES(brief) | TAKES(chapter) | TAKES(country) | TAKES(days) | TAKES(expires_from) |     \
           TAKES(expires_to) | TAKES(kind) | TAKES(limit) | TAKES(offset) | TAKES(order) |      \
           TAKES(region) | TAKES(search) | TAKES(sort) | TAKES(status) | TAKES(tag) |           \
-          TAKES(wait_ms),                                                                      \
+          TAKES(wait_ms) | TAKES(by) | TAKES(fields) | TAKES(class),                           \
       0, READS)                                                                                \
-    X("members.facets", control_members_facets, TAKES(chapter) | TAKES(wait_ms), 0, READS)     \
+    X("members.facets", control_members_facets, TAKES(chapter) | TAKES(name) | TAKES(wait_ms), \
+      0, READS)                                                                                \
     X("members.get", control_members_get, TAKES(external_id) | TAKES(id), 0, READS)            \
     X("members.similar", control_members_similar, TAKES(fields) | TAKES(id), 0, READS)         \
     X("members.status_rule", control_members_status_rule, 0, 0, READS)                         \
@@ -62,8 +63,8 @@
       TAKES(ids) | TAKES(name), WRITES)                                                        \
     X("members.untag", control_members_untag, TAKES(bulk) | TAKES(ids) | TAKES(name),          \
       TAKES(ids) | TAKES(name), WRITES)                                                        \
-    X("members.remove", control_members_remove, TAKES(bulk) | TAKES(confirm) | TAKES(ids),     \
-      TAKES(ids), WRITES)                                                                      \
+    X("members.remove", control_members_remove,                                                \
+      TAKES(bulk) | TAKES(confirm) | TAKES(dry_run) | TAKES(ids), TAKES(ids), WRITES)          \
     X("members.merge", control_members_merge, TAKES(id) | TAKES(member),                       \
       TAKES(id) | TAKES(member), WRITES)                                                       \
     X("members.merge_preview", control_members_merge_preview, TAKES(id) | TAKES(member),       \
@@ -71,15 +72,17 @@
     X("members.select", control_members_select, TAKES(ids), TAKES(ids), READS)                 \
     X("bulk.begin", control_bulk_begin, TAKES(kind) | TAKES(name), TAKES(kind), WRITES)        \
     X("bulk.limits", control_bulk_limits, TAKES(count), 0, READS)                              \
-    X("bulk.list", control_bulk_list, TAKES(cursor) | TAKES(limit), 0, READS)                  \
+    X("bulk.list", control_bulk_list,                                                          \
+      TAKES(bulk) | TAKES(cursor) | TAKES(limit) | TAKES(time), 0, READS)                      \
     X("bulk.undo", control_bulk_undo, TAKES(bulk) | TAKES(time), TAKES(bulk), WRITES)          \
     X("members.history", control_members_history, TAKES(cursor) | TAKES(id), TAKES(id), READS) \
     X("members.removed", control_members_removed,                                              \
       TAKES(chapter) | TAKES(cursor) | TAKES(limit) | TAKES(private) | TAKES(search), 0,       \
       READS)                                                                                   \
     X("members.apply", control_members_apply,                                                  \
-      TAKES(brief) | TAKES(confirm) | TAKES(import) | TAKES(ops) | TAKES(plan), TAKES(ops),    \
-      WRITES)                                                                                  \
+      TAKES(brief) | TAKES(confirm) | TAKES(import) | TAKES(ops) | TAKES(plan) |               \
+          TAKES(undoable),                                                                     \
+      TAKES(ops), WRITES)                                                                      \
     X("members.save", control_members_save,                                                    \
       TAKES(again) | TAKES(by) | TAKES(confirm) | TAKES(fields) | TAKES(id) | TAKES(remove) |  \
           TAKES(idempotency_key) | TAKES(versions),                                            \
@@ -138,8 +141,8 @@
     X("import.limits", control_import_limits, 0, 0, READS)                                     \
     X("import.list", control_import_list, 0, 0, READS)                                         \
     X("import.lock", control_import_lock, 0, 0, READS)                                         \
-    X("import.undo", control_import_undo, TAKES(cursor) | TAKES(import) | TAKES(time),         \
-      TAKES(import), WRITES)                                                                   \
+    X("import.undo", control_import_undo,                                                      \
+      TAKES(cursor) | TAKES(dry_run) | TAKES(import) | TAKES(time), TAKES(import), WRITES)     \
     X("log", control_log,                                                                      \
       TAKES(after) | TAKES(chapter) | TAKES(member) | TAKES(since) | TAKES(limit) |            \
           TAKES(newest) | TAKES(wait_ms),                                                      \

@@ -4,6 +4,7 @@
 import base64
 import csv
 import io
+import json
 import os
 import time
 import uuid
@@ -54,6 +55,18 @@ def undo(node, bulk):
     return sum(x["done"] for x in pages), {y["id"]: y["code"] for x in pages for y in x["left"]}
 
 
+def entry(node, bulk, *keys):
+    found, = [x for x in node.ask("bulk.list")["changes"] if x["bulk"] == bulk]
+    return tuple(found[key] for key in keys)
+
+
+def names_in(node, bulk, limit=1000):
+    pages = [node.ask("bulk.list", bulk=bulk, limit=limit)]
+    while "cursor" in pages[-1]:
+        pages.append(node.ask("bulk.list", bulk=bulk, limit=limit, cursor=pages[-1]["cursor"]))
+    return sorted(member["name"] for page in pages for member in page["members"])
+
+
 def export(page, ids, form, **more):
     code, answer = page.ask("export", ids=ids, format=form, **more)
     check(code == 200, answer)
@@ -92,6 +105,8 @@ def renewals(fr):
 
     fr.ctl("members", "renew", edited, "--until", "2095-01-31", "--amount", "40")
     check(undo(fr, bulk) == (3, {edited: "changed"}), "the undo")
+    check(entry(fr, bulk, "state", "undoable") == ("partly-undone", False), "one member stays")
+    check(names_in(fr, bulk, limit=3) == ["Edited", "Lapsed", "Paid", "Pending"], "the members")
     check(get(fr, paid, *note) == [PAID, None, None, "mine"], "the renewal is undone")
     check(get(fr, lapsed, "status", "expires") == ["lapsed", "2020-01-31"], "lapsed again")
     check(get(fr, edited, "status", *note[:3]) == ["active", "2095-01-31", "40", None],
@@ -111,6 +126,30 @@ def renewals(fr):
     check(undo(fr, second) == undo(fr, first) == (1, {}), "a blocked undo cannot be repeated")
 
 
+def edits(fr):
+    member, = add(fr, {"name": "Mover", "city": "Lyon"})
+
+    def save(old, new):
+        op = {"op": "put", "id": member, "fields": {"city": new}, "expect": {"city": old}}
+        return fr.ask("members.apply", ops=[op], undoable=True).get("undo", {}).get("bulk")
+
+    first, second = save("Lyon", "Nice"), save("Nice", "Metz")
+    check(save("Metz", "Metz") is None and save("Lyon", "Brest") is None, "nothing to undo")
+    check(entry(fr, first, "kind", "member_name", "fields") == ("edit", "Mover", ["city"]),
+          "the entry")
+    check(undo(fr, first) == (0, {member: "changed"}), "the later edit is in the way")
+    check(entry(fr, first, "state", "undoable") == ("done", True), "nothing was undone")
+    check(undo(fr, second) == undo(fr, first) == (1, {}), "the undo of two edits")
+    check(get(fr, member, "city") == ["Lyon"], "the city is back")
+    check(entry(fr, first, "state", "undoable") == ("undone", False), "undone")
+    by_hand = save("Lyon", "Nice")
+    edit(fr, member, city="Lyon")
+    check(undo(fr, by_hand) == (0, {}) and entry(fr, by_hand, "state") == ("done",), "already back")
+    ops = [{"op": "put", "fields": {"name": "New"}}, {"op": "remove", "id": member}]
+    answer = fr.ask("members.apply", ops=ops, undoable=True)
+    check([x["code"] for x in answer["results"]] == ["USAGE"] * 2, answer)
+
+
 def tags(fr):
     ids = add(fr, {"name": "None"}, {"name": "Own", "Tags": "Youth; IPv6"},
               {"name": "Has", "tags": "board"})
@@ -128,11 +167,14 @@ def tags(fr):
 def removals(fr):
     ids = add(fr, *people("Gone", 1100))
     check(fr.ask("bulk.limits", count=1100) == {"days": 30, "needs_confirm": True}, "the limits")
+    dry = fr.ask("members.remove", ids=ids[:999] + [str(uuid.uuid4())], confirm=True, dry_run=True)
+    check((dry["changed"], len(dry["failed"])) == (999, 1) and get(fr, ids[0], "name"), dry)
     bulk, answer = change(fr, "remove", ids[:1000])
     check(answer["changed"] == 0 and answer["failed"][0]["cause"] == "many-removals", "the guard")
     check(bulk not in [x["bulk"] for x in fr.ask("bulk.list")["changes"]], "nothing is listed")
     for part in (ids[:1000], ids[1000:]):
         fr.ask("members.remove", ids=part, bulk=bulk, confirm=True)
+    check(names_in(fr, bulk) == sorted(x["name"] for x in people("Gone", 1100)), "the members")
     fr.ask("members.restore", id=ids[0])
     edit(fr, ids[0], city="Nice")
     fr.ask("members.remove", ids=ids[:1])
@@ -182,9 +224,20 @@ def transfers(f, fr, lu):
         done = wait_until(lambda: node.ask("transfers.finished")["transfers"], 60, "the transfer")
         check([(x["name"], x["chapter"]) for x in done] == [("Mover 0", other)], done)
         check(done[0]["incoming"] == (node is lu), done)
+    shown = ("state", "accepted", "undoable")
+    check(entry(fr, bulk, *shown) == ("done", 1, True), "two offers are open")
     check(undo(fr, bulk) == (2, {ids[0]: "transferred"}), "the undo of a transfer")
+    check(entry(fr, bulk, *shown) == ("partly-undone", 1, False), "one member has gone")
+    check(names_in(fr, bulk) == ["Mover 0", "Mover 1", "Mover 2"], "the members")
     check(fr.ask("transfers.list")["transfers"] == [], "the offers are withdrawn")
     check([x["op"] for x in fr.ask("members.history", id=ids[1])["changes"]] == ["add"], "history")
+
+    bulk, _ = change(fr, "transfer", add(fr, {"name": "Alone"}), to="lu")
+    wait_until(lambda: lu.ask("transfers.answer_all", answer="accept") and
+               entry(fr, bulk, *shown) == ("done", 1, False), 60, "the transfer is accepted")
+    check(undo(fr, bulk)[0] == 0, "an accepted transfer was undone")
+    check(entry(fr, bulk, *shown, "member_name") == ("done", 1, False, "Alone"), "not undone")
+    wait_until(lambda: lu.ask("transfers.list")["transfers"] == [], 60, "the transfers end")
 
 
 def after_an_erasure(f, fr, lu):
@@ -207,6 +260,7 @@ def after_an_erasure(f, fr, lu):
     fr.ctl("members", "erase", erased, "--wait", str(CLEARED), timeout=CLEARED + 30)
     for text in ("Quennevat", "canaries"):
         check(not f.files_contain("fr", text), text + " is still stored")
+    check(names_in(fr, bulk) == ["Back 0", "Back 2", "Back 3"], "an erased member is listed")
     check(undo(fr, bulk) == (1, {moved: "removed", edited: "removed"}), "the undo of the removal")
     check(undo(fr, tagged) == (0, {}), "the undo of the tag")
     fr.ask("import.undo", **sync)
@@ -238,6 +292,15 @@ def selections(f, fr, lu):
         check(answer["addresses"] == [x + "@example.org" for x in ("zoe", "late", "both")], answer)
         reasons = {"missing": 1, "no_address": 1, "sharing": 1, "unsubscribed": 2, "resigned": 1}
         check(left_out(answer) == reasons, answer)
+        check(sorted((x["name"], x["reason"]) for x in answer["skipped"]) == [
+            ("Left", "resigned"), ("No", "unsubscribed"), ("Silent", "no_address"),
+            ("Spouse", "unsubscribed")], answer["skipped"])
+        notice = answer["membership"]
+        check(notice["addresses"] ==
+              [x + "@example.org" for x in ("zoe", "late", "no", "home", "both")] and
+              "unsubscribed" not in left_out(notice), notice)
+        check("no@example.org" in fr.ctl("--csv", "members", "list", "--search", "no@")[1],
+              "the terminal cannot reach those who have unsubscribed")
         data, answer = export(page, chosen, "mailchimp")
         check(len(rows_of(data)) == 3 and left_out(answer) == reasons, answer)
         data, answer = export(page, chosen, "civicrm")
@@ -251,7 +314,7 @@ def selections(f, fr, lu):
         path = os.path.join(f.dir, "selection.xlsx")
         with open(path, "wb") as file:
             file.write(data)
-        check([row[0] for row in read_cells(path)[1:]] == ids[::-1], "the rows")
+        check([row[0] for row in read_cells(path, numbers=True)[1:]] == ids[::-1], "the rows")
         before = fr.ask("members.select", ids=ids)["members"]
         fr.ctl("import", path, "--apply")
         after = fr.ask("members.select", ids=ids)["members"]
@@ -275,11 +338,59 @@ def selections(f, fr, lu):
         check(b"secret" not in data and b"25,50" not in data, "private fields reach HQ")
 
 
+def test_excel_in_the_words_of_the_pages():
+    """The file comes back unchanged, and restores values that were deleted."""
+    words = {"en": ("Member number", "Paid until", "Payment date", "Status", "Resigned"),
+             "fr": ("Numéro d'adhérent", "Payé jusqu'au", "Date du paiement", "Statut",
+                    "Démission"),
+             "es": ("Número de socio", "Pagado hasta", "Fecha del pago", "Estado", "Baja")}
+    standard = {"external_id": "007", "city": "Lyon", "country": "FR", "language": "fr",
+                "phone": "+33 1",
+                "joined": "2020-03-04", "expires": "2090-01-02", "notes": "shy", "mail": "no",
+                "tags": "a",
+                "renewal_note_amount": "25,50", "renewal_note_date": "2026-01-02",
+                "member_class": "student"}
+    custom = dict.fromkeys(("Type", "Tipo", "Tags", "Amount paid", "Type (custom field)", "Nom",
+                            "Class"), "own")
+    with Federation() as f:
+        f.hq.ctl("classes", "set", "student=no-vote")
+        ids = add(f.hq, {"name": "Ann Full", "email": "ann@example.org", **standard, **custom},
+                  *({"name": "Is " + x, "status": x}
+                    for x in ("left", "pending", "lapsed", "suspended")),
+                  *({"name": "An " + x, "kind": x} for x in ("organization", "affiliate")))
+        path = os.path.join(f.dir, "members.xlsx")
+
+        def members():
+            return [{key: x[key] for key in x.keys() - {"seq", "updated"}}
+                    for x in f.hq.ask("members.select", ids=ids)["members"]]
+
+        before = members()
+        with page_of(f.hq) as page:
+            page.enter()
+            for language, (number, expires, paid, status, left) in words.items():
+                body = json.dumps({"ids": ids, "format": "excel"}).encode()
+                answer = page.request("POST", "/api/export", body, Accept_Language=language)[2]
+                with open(path, "wb") as file:
+                    file.write(base64.b64decode(json.loads(answer)["file"]))
+                header, *rows = read_cells(path, numbers=True)
+                first, second = (dict(zip(header, row)) for row in rows[:2])
+                check(not [x for x in header if "_" in x or x.islower()], header)
+                check([first[number], first[expires], first[paid], second[status]] ==
+                      ["007", 69400, 46024, left], [first, second])  # dates are numbers of days
+                f.hq.ctl("export", "--diff", path)
+                edit(f.hq, ids[0], **dict.fromkeys({*standard, *custom} - {"tags", "Tags"}))
+                for member in ids[1:]:
+                    edit(f.hq, member, kind="individual", status="active")
+                f.hq.ctl("import", path, "--apply")
+                check(members() == before, [x for x in zip(before, members()) if x[0] != x[1]])
+
+
 def test_bulk_changes():
     with Federation() as f:
         fr, lu = f.join("fr"), f.join("lu")
         f.all_have_roster([fr, lu])
         renewals(fr)
+        edits(fr)
         tags(fr)
         removals(fr)
         imports_stay_apart(fr)
@@ -289,4 +400,4 @@ def test_bulk_changes():
 
 
 if __name__ == "__main__":
-    main(test_bulk_changes)
+    main(test_excel_in_the_words_of_the_pages, test_bulk_changes)

@@ -6,7 +6,7 @@ import os
 from dated import Dated
 from days_test import bytes_of, column, equal, fill, refused
 from dues_test import has, invalid
-from federation import HEARD, Failed, check, main, wait_until
+from federation import HEARD, MENDED, Failed, check, main, wait_until
 
 DAY, LATER = "2031-06-28", "2031-07-15"
 EXPIRED = "2031-06-27"
@@ -31,7 +31,8 @@ def test_the_formula_of_ieee():
         has(hq.ctl("days", "declare", DAY, "--for", "election", *IEEE_RATES)[1],
             "-2000.00 per chapter", "-4.00 per senior", "without a vote: associate, student")
         f.agree()
-        voters = fill(fr, 7) + fill(fr, 3, member_class="senior") + fill(fr, 1, member_class="fellow")
+        voters = fill(fr, 7) + fill(fr, 3, member_class="senior")
+        voters += fill(fr, 1, member_class="fellow")
         students = fill(fr, 5, member_class="student") + fill(fr, 2, member_class="associate")
         affiliates = fill(fr, 4, kind="affiliate")
         fill(fr, 2, member_class="senior", status="lapsed")
@@ -71,7 +72,8 @@ def test_the_formula_of_ieee():
         proof = fr.json("roll", "prove", DAY, voters[-1])["line"]
 
         paths = [os.path.join(f.dir, name) for name in ("hq.cert", "lu.cert", "plain.cert")]
-        has(hq.ctl("counts", "certificate", DAY, "-o", paths[0], "--detailed")[2], "only one member")
+        has(hq.ctl("counts", "certificate", DAY, "-o", paths[0], "--detailed")[2],
+            "only one member")
         lu.ctl("counts", "certificate", DAY, "-o", paths[1], "--detailed")
         lu.ctl("counts", "certificate", DAY, "-o", paths[2])
         equal(bytes_of(paths[0]), bytes_of(paths[1]))
@@ -107,11 +109,14 @@ def test_paid_up_members_at_a_chapter_that_was_offline():
         hq.stop()
         f.pass_to(DAY + " 03:00")
         fr.start().ctl("members", "edit", late[0], "expires=2032-06-27")
+        backup = os.path.join(f.dir, "fr.backup")
+        fr.ctl("backup", backup)  # with a roll that is not signed yet
         hq.start()
         f.pass_to(DAY + " 03:01")
         wait_until(lambda: hq.ctl("days", "open", DAY, check=False)[0] == 0, HEARD, "the opening")
         day = f.signed(DAY)
-        equal((by_class(day), day["voters"]["individuals"]), ({None: (12, 8), "student": (2, 0)}, 4))
+        equal((by_class(day), day["voters"]["individuals"]),
+              ({None: (12, 8), "student": (2, 0)}, 4))
         equal(roll(fr), set(paid))
         has(hq.ctl("days", "show", DAY)[1], "dues and votes leave out 8",
             "fr signed none 12 (8 expired)", "HQ counted none 12 (0 expired)")
@@ -121,6 +126,14 @@ def test_paid_up_members_at_a_chapter_that_was_offline():
         equal((row["amount"], row["not_billed"], row["lapses_waiting"]), (4 * 1000 + 2 * 400, 8, 0))
         quorum = fr.json("roll", "quorum", DAY, "100%")
         equal((quorum["voters"], quorum["lapses_waiting"]), (4, 0))
+
+        fr.stop()
+        os.rename(fr.dir, fr.dir + ".lost")
+        f.daemon("restore", backup, "--dir", fr.dir)
+        fr.start()
+        f.hurry_until(lambda: fr.ctl("roll", "export", DAY, check=False)[0] == 0, MENDED,
+                      "the roll")
+        equal(roll(fr), set(paid))
 
 
 def test_hq_uses_its_own_count_by_class():
@@ -132,21 +145,24 @@ def test_hq_uses_its_own_count_by_class():
         members = fill(fr, 3)
         f.agree()
         fr.stop()
-        f.join("lu", start=False)
-        day = hq.json("days", "declare", DAY, "--paid-up")
-        equal(day["without_classes"], [])  # lu is only invited
+        f.join("lu", start=False)  # HQ does not know its version
+        has(hq.ctl("days", "declare", DAY, "--paid-up")[1], "lu: not known to run chapterd 0.4.0")
+        day = hq.json("days", "show", DAY)
+        equal(day["without_classes"], ["lu"])
         equal(day["former_rates"][0]["rates"], day["rates"])
         hq.stop()
         fr.start().ctl("members", "edit", members[0], "member_class=student")
         fr.stop()
         hq.start()
         f.pass_to(DAY)
-        f.signed(DAY, missing=["fr"])
+        f.signed(DAY, missing=["fr", "lu"])
         fr.start()
-        equal(by_class({"classes": column(f.signed(DAY), "classes_at_hq")["fr"]}), {None: (3, 0)})
+        at_hq = column(f.signed(DAY, missing=["lu"]), "classes_at_hq")
+        equal(by_class({"classes": at_hq["fr"]}), {None: (3, 0)})
         equal(hq.ask("dues.estimate", date=DAY)["total"], 2000)
-        hq.ctl("days", "close", DAY, "--without", "fr")
-        f.agree()
+        equal(hq.ask("dues.estimate", date=DAY, without=["fr"])["total"], 3000)
+        hq.ctl("days", "close", DAY, "--without", "fr,lu")
+        f.agree(without=["lu"])
         equal(fr.json("dues", DAY, "fr")["total"], 3000)
 
 

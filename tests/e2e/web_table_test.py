@@ -6,6 +6,8 @@ from federation import Federation, check, wait_until
 
 COUNT = 1130  # more than one request of members.find can list
 MARKUP = "<a href=x>First</a>"
+ALL_IN_SIGHT = """return [...document.querySelectorAll(".rows *")].every(
+    (x) => x.getBoundingClientRect().right <= innerWidth);"""
 GO_BACK_BUT_STAY = """const here = location.href;
 window.confirm = () => false;
 addEventListener("hashchange", ({ newURL }) => newURL === here && arguments[0]());
@@ -16,6 +18,8 @@ def fields_of(at):
     return {"name": "Member %04d" % at, "email": "m%d@example.org" % at, "Shelf": str(COUNT - at),
             "country": "BE" if at % 10 == 0 else "FR", "expires": "2090-%02d-15" % (at % 12 + 1),
             "status": "pending" if at % 50 == 0 else "active",
+            **({"Group": "Youth"} if at % 100 == 7 else {}),
+            **({"Surname": "Zed"} if at == 5 else {}),
             **({"tags": "board, Press"} if at < 3 else {})}
 
 
@@ -86,6 +90,39 @@ def check_filters_in_the_address(browser):
     check(not browser.all("tbody tr"), "rows are shown for a filter that was refused")
 
 
+def check_last_names_and_phones(browser):
+    browser.open("members")
+    shows(browser, "1,131", MARKUP)
+    browser.press("Last name", "th button")
+    shows(browser, "1,131", "Member 0000")
+    browser.resize(390)
+    check(browser.driver.execute_script(ALL_IN_SIGHT), "the table scrolls sideways on a phone")
+    browser.press("", "#reverse")
+    shows(browser, "1,131", "Member 0005")  # by the field Surname
+    browser.choose("#order", "name")
+    shows(browser, "1,131", MARKUP)
+    browser.resize(1280, 800)
+
+
+def check_custom_field_and_ranges(browser):
+    browser.choose("#field-field", "Group")
+    browser.sees("#field-value option", "Youth")
+    browser.choose("#field-value", " ")
+    shows(browser, "1,119 members", MARKUP)
+    browser.choose("#field-value", "Youth")
+    browser.driver.refresh()
+    shows(browser, "12 members", "Member 0007")
+    browser.sees("tbody td", "Youth")
+    browser.press("", "tbody tr:nth-child(9) input")
+    browser.shift_click("tbody tr:nth-child(2) input")
+    browser.sees(".selection strong", "8 selected")
+    browser.shift_click("tbody tr:nth-child(4) label", -15)  # beside the box
+    browser.sees(".selection strong", "5 selected")
+    check(len(browser.all("tbody tr:nth-child(n+5):nth-child(-n+9) :checked")) == 5,
+          "another range")
+    browser.fits("members-by-field")
+
+
 def check_selection(browser, node):
     browser.open("members?country=BE")
     shows(browser, "113 members", "Member 0000")
@@ -126,9 +163,33 @@ def check_stale_selection(browser, node):
     browser.press("Cancel", "dialog[open] button")
 
 
+def check_classes(browser, hq, fr):
+    check(not browser.all("#field-class") and not browser.all("th", "Class"),
+          "there are no classes yet")
+    hq.ctl("classes", "set", "student=no-vote")
+    wait_until(lambda: fr.ask("classes")["rows"], 60, "the classes")
+    fr.ctl("members", "edit", browser.sees("tbody input").get_property("value"),
+           "member_class=student")
+    browser.open("members")
+    shows(browser, "1,132 members", MARKUP)
+    browser.choose("#field-class", "none")
+    shows(browser, "1,131 members", MARKUP)
+    browser.choose("#field-class", "student")
+    wait_until(lambda: len(browser.all("tbody tr")) == 1, 60, "one student")
+    browser.sees("tbody td", "student")
+    browser.fits("members-by-class")
+    browser.open("members?chapter=all&class=none")
+    browser.sees(".caution", "Only your own members")
+    browser.choose("#field-chapter", "hq")
+    wait_until(lambda: len(browser.all("tbody tr")) == 1, 60, "the member of HQ")
+    check(not browser.all("#field-class") and not browser.all("th", "Class"),
+          "others' classes are shown")
+
+
 def check_headquarters(browser):
     browser.press("Members", "nav a")
     shows(browser, "1,133 members", MARKUP)
+    browser.sees("th", "Class")
     browser.choose("#field-region", "Europe")
     shows(browser, "1,132 members", MARKUP)
     browser.press("", "#pick-all")
@@ -152,8 +213,11 @@ def test_table():
         with browser_of(fr) as browser:
             check_order_and_paging(browser)
             check_filters_in_the_address(browser)
+            check_last_names_and_phones(browser)
+            check_custom_field_and_ranges(browser)
             check_selection(browser, fr)
             check_stale_selection(browser, fr)
+            check_classes(browser, f.hq, fr)
         f.agree()
         f.hq_has_all()
         with browser_of(f.hq) as browser:

@@ -9,6 +9,7 @@
 #include "daemon/control/listing.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
+#include "daemon/control/search/class_filter.h"
 #include "daemon/control/search/expiry_filter.h"
 #include "daemon/control/search/revoked_filter.h"
 #include "daemon/control/search/search_index.h"
@@ -22,6 +23,7 @@
 #include "daemon/trust/counted.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
+#include "proto/text_key.h"
 
 #include <sodium.h>
 #include <string.h>
@@ -42,10 +44,13 @@ struct search {
     char country[2];
     bool by_tag;
     uint64_t tag;
-    uint64_t days; /* only memberships that expire within this many days; 0: any */
+    struct search_field field; /* a custom field, or one without a name for any */
+    struct slice choice;       /* its value; empty for the members who have none */
+    uint64_t days;             /* only memberships that expire within this many days; 0: any */
     int32_t today;
     int32_t expires_from; /* both apply if expiry.wanted */
     int32_t expires_to;
+    struct class_filter classes;
     struct expiry_filter expiry;
     struct revoked_filter revoked;
     /* The page. */
@@ -102,6 +107,26 @@ static enum status read_tag(struct request *request, struct search *search)
     return OK;
 }
 
+static enum status read_field(struct request *request, struct search *search)
+{
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+
+    if (!ARGUMENT(request, fields)->given)
+        return OK;
+    mp_reader_init(&reader, ARGUMENT(request, fields)->text);
+    (void)mp_read_map(&reader, 1);
+    search->field.name = mp_read_key(&reader, &last);
+    search->choice = text_trim(mp_read_str(&reader, SEARCH_CHOICE_MAX));
+    if (mp_reader_finish(&reader) != OK || search->field.name.size == 0 ||
+        field_rule_of(search->field.name) != NULL)
+        return request_error(request, USAGE, "members.facets lists the fields and their values",
+                             "\"fields\" must have one custom field, with a text of at most %d "
+                             "bytes",
+                             SEARCH_CHOICE_MAX);
+    return OK;
+}
+
 static enum status read_dates(struct request *request, struct search *search)
 {
     const struct argument *from = ARGUMENT(request, expires_from);
@@ -140,8 +165,10 @@ static enum status read_search(struct request *request, struct search *search)
         (status = members_read_kind(request, &search->kind)) != OK ||
         (status = members_read_country(request, search->country)) != OK ||
         (status = request_feed(request, ARGUMENT(request, chapter), &search->only)) != OK ||
+        (status = class_filter_read(request, &search->classes, &search->only)) != OK ||
         (status = read_region(request, search)) != OK ||
         (status = read_tag(request, search)) != OK ||
+        (status = read_field(request, search)) != OK ||
         (status = read_dates(request, search)) != OK)
         return status;
     read_page(request, search);
@@ -167,14 +194,27 @@ static bool expires_soon(const struct search *search, const struct search_entry 
            (uint64_t)(entry->expires - search->today) <= search->days;
 }
 
+static bool has_choice(const struct search *search, const struct search_entry *entry)
+{
+    struct search_value value;
+
+    if (!search_entry_value(entry, &search->field, &value))
+        return search->choice.size == 0;
+    return search->choice.size != 0 && tags_compare(value.choice, search->choice) == 0;
+}
+
 static bool matches(const struct search *search, const struct search_entry *entry)
 {
     return (search->status == MEMBER_NONE || entry->status == search->status) &&
            (search->kind == KIND_NONE || entry->kind == search->kind) &&
            (!search->by_country ||
             memcmp(entry->country, search->country, sizeof entry->country) == 0) &&
+           (!search->classes.wanted ||
+            classes_find(&search->classes.declared, slice_of_text(entry->class_name)) ==
+                search->classes.chosen) &&
            (search->days == 0 || expires_soon(search, entry)) &&
            (!search->by_tag || search_entry_has_tag(entry, search->tag)) &&
+           (search->field.name.size == 0 || has_choice(search, entry)) &&
            search_query_matches_text(&search->query, entry->text);
 }
 
@@ -197,7 +237,7 @@ static enum status scan_feed(struct search *search, uint32_t index)
         const struct search_entry *entry = search_table_at(table, i);
 
         if (!matches(search, entry) || !is_in_range(search, feed, entry) ||
-            !revoked_filter_passes(&search->revoked, feed))
+            !revoked_filter_passes(&search->revoked, search->request->node, feed, entry->id))
             continue;
         search->found++;
         search->active +=
@@ -258,6 +298,9 @@ static void write_position(const struct search *search, struct mp_writer *writer
     crypto_generichash_state state;
 
     (void)crypto_generichash_init(&state, NULL, 0, sizeof hash);
+    (void)crypto_generichash_update(&state, (const uint8_t *)search->classes.declared.list,
+                                    search->classes.declared.count *
+                                        sizeof(struct member_class));
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
         if (!covers(search, i))
             continue;
@@ -275,6 +318,8 @@ static bool lacks_changes(const struct search *search)
 {
     const struct node *node = search->request->node;
 
+    if (class_filter_is_incomplete(&search->classes, node, search->only))
+        return true;
     if (!search->by_region)
         return in_sync_is_incomplete(node, search->only);
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
