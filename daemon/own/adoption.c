@@ -160,11 +160,10 @@ static void check_offers(const struct adoption *adoption, const uint8_t id[ID_SI
                                              sizeof *adoption->offers, compare_ids);
 
     if (offer != NULL)
-        (void)snprintf(
-            verdict->refusal, sizeof verdict->refusal,
-            "this member is being transferred to chapter %s, which takes them in with "
-            "chapterctl members transfers accept all. Delete the row",
-            offer->to);
+        (void)snprintf(verdict->refusal, sizeof verdict->refusal,
+                       "this member is being transferred to chapter %s, which has yet to "
+                       "accept them. Delete the row",
+                       offer->to);
 }
 
 enum status adoption_check(struct node *node, struct adoption *adoption,
