@@ -15,7 +15,8 @@ GRADES = ["member_class = Member class", "class student = Schüler", "class none
 
 def listed(header, *values):
     return "Name,Email,%s\n" % header + "".join(
-        "%s,%s@example.org,%s\n" % (name, name[:3].lower(), value) for name, value in zip(NAMES, values))
+        "%s,%s@example.org,%s\n" % (name, name[:3].lower(), value)
+        for name, value in zip(NAMES, values))
 
 
 def graded(*values):
@@ -48,7 +49,7 @@ def check_map(node, page):
     _, stop = page.send_list(text.encode())
     answers = [x["answer"] for x in stop["questions"][0]["choices"]]
     check(codes(stop) == ["which-class"] and answers == [GRADES[0], "member_class = none"], stop)
-    check(not codes(page.send_list(text.encode(), answers=answers[1:])[1]), "no column is an answer")
+    check(not codes(page.send_list(text.encode(), answers=answers[1:])[1]), "it is settled")
 
     result = give(node, text, GRADES[0])
     check(codes(result) == ["unknown-class"] * 2 and result["rejected"] == 2, result)
@@ -84,7 +85,8 @@ def check_terminal(node):
         os.write(terminal.master, keys.encode() + b"\n")
     terminal.read(20, "3 changed")
     terminal.process.wait()
-    check(stored(node) == ["senior", None, None] and stored(node, "status")[2] == "left", stored(node))
+    check(stored(node) == ["senior", None, None], stored(node))
+    check(stored(node, "status")[2] == "left", "the same question says who is a member")
 
 
 def check_source(node):

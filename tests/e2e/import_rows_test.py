@@ -58,7 +58,8 @@ def check_numbers(f, page):
 
     path = save(f, "rows.csv", ROWS)
     _, out, err = f.hq.ctl("import", path, check=False)
-    check('row 3 (line 5): "Bob Two": ' in out and 'row 5 (line 7): "Cat Three": ' in err, out + err)
+    check('row 3 (line 5): "Bob Two": ' in out and 'row 5 (line 7): "Cat Three": ' in err,
+          out + err)
     result = json.loads(f.hq.ctl("--json", "import", path, check=False)[1])
     check(("Cat Three", 5, 7) in places(result["notices"] + result["preview"]["rows"]), result)
     found = json.loads(f.hq.ctl("--json", "export", "--diff", path, check=False)[1])
@@ -70,7 +71,8 @@ def check_numbers(f, page):
     _, stop = page.send_list(b'Name,Notes\nAnn One,"a\nb"\nBob Two,died in May\n')
     check(stop["questions"][0]["text"].startswith("Row 3 (Bob Two) has the remark"), stop)
     path = os.path.join(f.dir, "book.xlsx")
-    write_workbook(path, xlsx(sheet(row("Name", "Email", "Joined"), row("Ann\nOne", "a@example.org"),
+    write_workbook(path, xlsx(sheet(row("Name", "Email", "Joined"),
+                                    row("Ann\nOne", "a@example.org"),
                                     row("Bob Two", "b@example.org", "2020"))))
     found = [x for x in f.hq.json("import", path)["notices"] if x["row"]]
     check(places(found) == [("Bob Two", 3, 3)], found)
@@ -101,7 +103,8 @@ def check_words(f, page):
 
 
 def check_repeated_row(f, page):
-    text = "Name,Email,Expires\nFay Moss,fay@example.org,2040-12-31\nFay Moss,fay@example.org,2041-12-31\n"
+    text = ("Name,Email,Expires\nFay Moss,fay@example.org,2040-12-31\n"
+            "Fay Moss,fay@example.org,2041-12-31\n")
     _, preview = page.send_list(text.encode())
     check((preview["added"], preview["same"], preview["repeated"]) == (1, 0, 1), preview)
     told, = [x for x in preview["notices"] if x["code"] == "superseded"]

@@ -46,7 +46,8 @@ def test_same_new_and_skip():
               rows["Léa Roy"]["member"]["name"] == "Luc Roy", rows)
         _, out, err = fr.ctl("import", "review")
         check("nora@work.example" in out and "nora@x.example" in out and
-              "a different value for the e-mail address" in out and "same|new|skip" in err, out + err)
+              "a different value for the e-mail address" in out and "same|new|skip" in err,
+              out + err)
         fr.ctl("import", "review", rows["Nora Petit"]["id"], "same")
         answer = fr.json("import", "review", rows["Léa Roy"]["id"], "new")
         check(waiting(fr) == {}, waiting(fr))

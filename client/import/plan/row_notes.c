@@ -86,14 +86,14 @@ void row_notes_tell(const struct row_notes *notes, struct import *import)
                 "the join date or the city can show whether they are the same person",
                 "%" PRIu64 " new members have the same names as existing members, but there "
                 "are too few details to compare them. The first is row %s. A column with the "
-                "phone "
-                "number, the join date or the city can show whether they are the same people",
+                "phone number, the join date or the city can show whether they are the same "
+                "people",
                 count[ROW_NAMESAKE]),
             count[ROW_NAMESAKE], notes->first[ROW_NAMESAKE]);
     if (count[ROW_PENDING] > 0)
         notices_add(
             &import->notices, 0, NULL, "still-pending",
-            ngettext("%" PRIu64 " row matches an applicant, who stays pending, in row "
+            ngettext("%" PRIu64 " row matches an applicant, who stays pending. See row "
                      "%s. To accept applicants, add a status to the list",
                      "%" PRIu64
                      " rows match applicants, who stay pending. The first is row %s. To "

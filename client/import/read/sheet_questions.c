@@ -57,8 +57,8 @@ static void ask_hidden_rows(struct import *import, const struct sheet_findings *
 
     if (count == 0)
         return;
-    if (findings->hidden_rows_answer ==
-        SHEET_SKIP) { /* row_place.h cannot find the name of a row that is skipped */
+    /* The text has the name, because row_place.h cannot find a row that is skipped. */
+    if (findings->hidden_rows_answer == SHEET_SKIP) {
         notices_add(&import->notices, rows->first_line, NULL, "hidden-rows",
                     ngettext("%llu hidden row is skipped (%.*s)",
                              "%llu hidden rows are skipped, starting with %.*s", count),
@@ -97,7 +97,7 @@ static void ask_struck_rows(struct import *import, const struct sheet_head *head
 
     if (count == 0)
         return;
-    if (answer == SHEET_SKIP) { /* row_place.h cannot find the name of a row that is skipped */
+    if (answer == SHEET_SKIP) {
         notices_add(&import->notices, rows->first_line, NULL, "struck-rows",
                     ngettext("%llu struck-out row is skipped (%.*s)",
                              "%llu struck-out rows are skipped, starting with %.*s", count),
