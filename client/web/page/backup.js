@@ -3,7 +3,7 @@
  *
  * A backup holds the node's secret keys, so it never passes through the browser. */
 import { busy, button, el, fill, replace } from "./dom.js";
-import { _, ago, number, time } from "./language.js";
+import { _, language, ago, number, time } from "./language.js";
 import { action, say, trouble } from "./message.js";
 import { mark, save } from "./pieces.js";
 import { completed } from "./problem.js";
@@ -53,7 +53,8 @@ function drawFacts(backup, { directory, file }) {
 
 function drawCopy(page) {
     const name = `members-${page.chapter}-${new Date().toISOString().slice(0, 10)}.xlsx`;
-    const download = async () => save(name, await (await completed(fetch("members.xlsx"), "reads")).blob());
+    const download = async () => save(name, await (await completed(
+        fetch("members.xlsx", { headers: { "Accept-Language": language } }), "reads")).blob());
 
     return el("div", { class: "card" },
         el("div", { class: "apart" }, el("h3", {}, _("Keep a copy somewhere else")),
