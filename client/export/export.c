@@ -42,6 +42,7 @@ struct export
     struct csv_output output;
     FILE *stream;
     bool terminal;
+    bool for_pages;
     struct workbook *workbook; /* NULL: the rows are CSV */
     int working;               /* the workbook's temporary file if it goes to a stream, or -1 */
     json_t *extra;             /* the set of field names that are not canonical */
@@ -392,7 +393,7 @@ static enum exit_code begin_rows(struct export *export)
         return exit_code;
     if (export->form->workbook && (status = open_workbook(export)) != OK)
         return report_workbook(export, status);
-    if (export->form->workbook && export->selection != NULL)
+    if (export->form->workbook && export->for_pages)
         return begin_for_people(export);
     for (size_t i = 0; i < export->column_count; i++)
         export->values[i] = slice_of_text(export->columns[i]);
@@ -532,6 +533,7 @@ enum exit_code export_write(struct session *session, const struct form *form, FI
     struct export export = { .session = session,
                              .options = session_options(session),
                              .form = form,
+                             .for_pages = true,
                              .stream = stream,
                              .working = -1 };
 
@@ -545,6 +547,7 @@ enum exit_code export_selection(struct selection *selection, const struct form *
     struct export export = { .session = selection->session,
                              .options = session_options(selection->session),
                              .form = form,
+                             .for_pages = true,
                              .selection = selection,
                              .wanted = form->columns == NULL && json_is_array(columns) ? columns
                                                                                        : NULL,

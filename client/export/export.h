@@ -15,12 +15,12 @@
  * chapter.  Report any failure. */
 enum exit_code export_run(struct session *session, const struct form *form, const char *code,
                           const char *path);
-/* Export to a stream, which stays open.  This function installs no signal handlers, so it suits
- * a caller that has its own. */
+/* Export to a stream, which stays open, for the web UI.  The format excel then has the words of
+ * the pages (page_headings.h) and real dates.  This function installs no signal handlers. */
 enum exit_code export_write(struct session *session, const struct form *form, FILE *stream);
 /* Do the same for selected members, and count what was written in place of reporting it.  If
  * `columns` is an array of field names, the formats plain and excel have only the id and those
- * fields.  The format excel has the words of the pages (page_headings.h) and real dates. */
+ * fields. */
 enum exit_code export_selection(struct selection *selection, const struct form *form,
                                 const json_t *columns, FILE *stream,
                                 struct export_summary *out_summary) MUST_CHECK;

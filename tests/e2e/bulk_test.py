@@ -325,6 +325,8 @@ def test_excel_in_the_words_of_the_pages():
                 check([first[number], first[expires], first[paid], second[status]] ==
                       ["007", 69400, 46024, left], [first, second])  # dates are numbers of days
                 f.hq.ctl("export", "--diff", path)
+                whole = page.request("GET", "/members.xlsx", Accept_Language=language)[2]
+                check(read_cells(io.BytesIO(whole), numbers=True)[0] == header, "the whole list")
                 edit(f.hq, ids[0], **dict.fromkeys({*standard, *custom} - {"tags", "Tags"}))
                 for member in ids[1:]:
                     edit(f.hq, member, kind="individual", status="active")
