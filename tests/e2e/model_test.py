@@ -104,7 +104,7 @@ class Run:
         if keys:
             node.ctl("members", "renew", *keys, "--until", str(until))
         for key in keys:
-            model.edit(key, expires=until)
+            model.edit(key, expires=until, status="active")  # also if the date stays the same
 
     def renew_by_import(self, node, model):
         until = self.today + self.random.randint(0, 400) * DAY
