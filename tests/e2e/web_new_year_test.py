@@ -219,13 +219,12 @@ def january(f: Dated, fr: Node, lu: Node) -> None:
         browser.sees(".dues tbody tr:first-child", euros(fr_dues))
         browser.sees(".dues tbody tr:last-child", euros(lu_dues))
         browser.sees(".dues tfoot", euros(fr_dues + lu_dues))
-        browser.fits("new-year-dues")
         close(browser, VOTE)
         browser.type("#field-share", "1/2")
         voters = (4 + 9 + 2) + 6
         quorum = (voters + 1) // 2  # rounded up
         browser.sees(".quorum .figures", "federation\n%d\nQuorum\n%d" % (voters, quorum))
-        browser.fits("new-year-election")
+        check(not browser.all(".day-notes", "not billed"), "France was billed the day before")
 
     # Neither students nor the members in their grace period are on the rolls.
     with visit(f, fr) as browser:

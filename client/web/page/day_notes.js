@@ -22,8 +22,8 @@ export const noteChapters = (text, codes, nameOf) =>
 function noteExpired(day, row, nameOf) {
     const count = row.not_billed || row.lapses_waiting;
     const text = row.not_billed > 0 || (day.paid_up && row.classes)
-        ? n_("{name}: {count} membership had expired before the count date. It is not billed and has no vote.",
-             "{name}: {count} memberships had expired before the count date. They are not billed and have no vote.",
+        ? n_("{name}: {count} membership had expired before the count date. It is left out of any dues or vote on that date.",
+             "{name}: {count} memberships had expired before the count date. They are left out of any dues or vote on that date.",
              count)
         : n_("{name}: the count includes {count} membership that had expired before the count date.",
              "{name}: the count includes {count} memberships that had expired before the count date.", count);

@@ -23,7 +23,7 @@ async function askTerms({ date: when }, page) {
 
 function sayCounted({ in_grace: inGrace, waiting }, { paidUp, cost }) {
     if (paidUp) {
-        return [_("Only paid-up members count on that date. Unless they renew first, these members are not billed and cannot vote.")];
+        return [_("Only paid-up members count on that date. These members are left out unless they renew first.")];
     }
     return [
         cost && fill(_("Their dues come to {amount}."), { amount: cost }),
