@@ -240,7 +240,7 @@ COMMAND(counts_certificate, "counts", "certificate", "DATE -o FILE [--detailed]"
         "\n"
         "  -o FILE     write the certificate to FILE\n"
         "  --detailed  include the figures by class, the rates and the voting rights.\n"
-        "              Versions before 0.4.0 cannot check such a file.\n"
+        "              Older versions cannot check such a file.\n"
         "\n"
         "Example:\n"
         "  chapterctl counts certificate 2027-07-01 -o july.cert\n",
