@@ -79,14 +79,18 @@ static unsigned expiry_warnings(const struct membership_change *change, bool dat
     return change->date_changed && is_paid_up(expires, dates) ? 1u << WARNING_STATUS_KEPT : 0;
 }
 
-/* Let a new active member's first term end with the membership year. */
+/* Let the first term of a new member, or of an applicant who is accepted, end with the
+ * membership year. */
 static void fill_in_end(struct node *node, struct write_scratch *scratch)
 {
     char text[DATE_TEXT_SIZE];
     struct mp_writer writer;
+    const struct field_edit status = fields_edit(scratch, "status");
+    const bool begins =
+        !fields_is_present(scratch) || member_status_of(status.old) == MEMBER_PENDING;
 
-    if (fields_is_present(scratch) || year_of(node).ends == 0 ||
-        member_status_of(fields_edit(scratch, "status").text) != MEMBER_ACTIVE)
+    if (!begins || member_status_of(status.text) != MEMBER_ACTIVE || year_of(node).ends == 0 ||
+        fields_edit(scratch, "expires").text.size != 0)
         return;
     const struct membership_dates dates = membership_dates(node);
 

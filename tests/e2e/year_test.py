@@ -26,7 +26,10 @@ def check_adding(f: Dated) -> None:
     hq = f.hq
     equal(end_of(hq, hq.json("members", "add", "name=By Command")["id"]), END)
     equal(end_of(hq, hq.json("members", "add", "name=For Life", "expires=")["id"]), None)
-    equal(end_of(hq, hq.add(name="Applicant", status="pending")["id"]), None)
+    applicant = hq.add(name="Applicant", status="pending")["id"]
+    equal(end_of(hq, applicant), None)
+    hq.ctl("members", "edit", applicant, "status=active")
+    equal(end_of(hq, applicant), END)
     with api_of(hq) as api:
         equal(api.expect(201, "POST", "/members", {"name": "By API"})["member"]["expires"], END)
         life = api.expect(201, "POST", "/members", {"name": "Life", "expires": None})["id"]
