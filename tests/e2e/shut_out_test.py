@@ -172,7 +172,7 @@ def stay_in_one_chapter(f, lu, ids, old):
     f.agree(nodes=[f.hq, lu])
     check(f.hq.ctl("import", old, "--apply", check=False)[0] == 4, "HQ takes nobody")
     reasons = rejected(old)
-    check(reasons.count("was erased") == 2 and reasons.count("another chapter") == 3, reasons)
+    check(reasons.count("erased") == 2 and reasons.count("another chapter") == 3, reasons)
 
 
 def test_revoked():

@@ -184,7 +184,8 @@ def test_after_a_restored_copy_and_a_lost_disk():
         with open(papers, "w", encoding="utf-8") as file:
             file.write("name,city,expires\nZoé Imported,Nice,2031-05-06\n")
         text = fr.ctl("import", papers, "--apply")[2]
-        check(text.count("since the recovery") == 1 and "tiers set expires=TIER" in text, text)
+        check(text.count("since the recovery") == 1 and "column expires is shared" in text and
+              "tiers set FIELD=TIER" in text, text)
         # the chapter says how far they go, and that is how far
         fr.json("tiers", "set", "joined=", "email=hq", "country=hq", "language=chapter")
         check(followed(fr) == {"expires": "chapter"} and "expires" in asks(fr), followed(fr))
