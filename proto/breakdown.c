@@ -43,6 +43,16 @@ bool breakdown_add(struct breakdown *sum, const struct breakdown *other)
     return true;
 }
 
+uint64_t breakdown_expired(const struct breakdown *breakdown)
+{
+    uint64_t count = 0;
+
+    for (size_t i = 0; i < breakdown->count; i++)
+        for (int kind = 0; kind < KINDS; kind++)
+            count += breakdown->lines[i].expired[kind];
+    return count;
+}
+
 void breakdown_by_kind(const uint32_t active[KINDS], struct breakdown *out)
 {
     *out = (struct breakdown){ .count = (active[0] | active[1] | active[2]) != 0 };

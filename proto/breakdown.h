@@ -27,6 +27,7 @@ struct breakdown {
 struct breakdown_line *breakdown_line_of(struct breakdown *breakdown, const char *class_name);
 /* Add another breakdown's figures.  Returns false if there is no room. */
 bool breakdown_add(struct breakdown *sum, const struct breakdown *other) MUST_CHECK;
+uint64_t breakdown_expired(const struct breakdown *breakdown);
 /* Make the breakdown that applies to a tally that has none. */
 void breakdown_by_kind(const uint32_t active[KINDS], struct breakdown *out);
 

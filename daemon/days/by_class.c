@@ -53,25 +53,35 @@ enum status by_class_walk(struct node *node, uint32_t feed, int32_t date,
     return status == NOT_FOUND ? OK : status;
 }
 
-static enum status add_member(void *context, const struct counted_member *member)
+void by_class_add(struct breakdown *breakdown, const struct counted_member *member)
 {
     struct breakdown_line *line = breakdown_line_of(
-        context, member->member_class != NULL ? member->member_class->name : "");
+        breakdown, member->member_class != NULL ? member->member_class->name : "");
 
     line->active[member->kind - 1]++;
     line->expired[member->kind - 1] += member->expired;
+}
+
+static enum status add_member(void *context, const struct counted_member *member)
+{
+    by_class_add(context, member);
     return OK;
 }
 
-enum status by_class_count(struct node *node, uint32_t feed, int32_t date,
+enum status by_class_count(struct node *node, uint32_t feed, const struct day_terms *terms,
                            struct breakdown *out)
 {
-    struct classes classes;
-    enum status status = classes_get(node, &classes);
+    /* HQ may have dropped one of these since the election was fixed. */
+    struct classes classes = terms->no_vote;
+    struct classes declared = { .count = 0 };
+    enum status status = classes_get(node, &declared);
 
+    for (size_t i = 0; i < declared.count; i++)
+        if (!classes_set(&classes, slice_of_text(declared.list[i].name), true))
+            break; /* the list is full, so the remaining classes count as none */
     *out = (struct breakdown){ .count = 0 };
     if (status == OK)
-        status = by_class_walk(node, feed, date, &classes, add_member, out);
+        status = by_class_walk(node, feed, terms->date, &classes, add_member, out);
     out->known = status == OK;
     return status;
 }

@@ -23,8 +23,10 @@ typedef enum status by_class_visit(void *context, const struct counted_member *m
 enum status by_class_walk(struct node *node, uint32_t feed, int32_t date,
                           const struct classes *classes, by_class_visit *visit,
                           void *context) MUST_CHECK;
-/* Count by the classes that this node knows.  After a failure, `out->known` is false. */
-enum status by_class_count(struct node *node, uint32_t feed, int32_t date,
+void by_class_add(struct breakdown *breakdown, const struct counted_member *member);
+/* Count by the classes that this node knows, and those that have no vote under the terms.
+ * After a failure, `out->known` is false. */
+enum status by_class_count(struct node *node, uint32_t feed, const struct day_terms *terms,
                            struct breakdown *out) MUST_CHECK;
 
 #endif

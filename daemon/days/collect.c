@@ -138,9 +138,10 @@ static enum status collect_tally(struct node *node, const char *origin, const ch
 
 /* R23.14: make HQ's own count of a chapter, starting in the turn that opens the count date.  An
  * HQ that has been restored since then counts as soon as it can. */
-static enum status count_at_hq(struct node *node, const char *code, int32_t date,
-                               uint64_t *work)
+static enum status count_at_hq(struct node *node, const char *code,
+                               const struct day_terms *terms, uint64_t *work)
 {
+    const int32_t date = terms->date;
     const uint32_t feed = feeds_find(node, code);
     uint8_t value[RECORD_SIZE_MAX];
     struct ledger_entry entry;
@@ -154,11 +155,10 @@ static enum status count_at_hq(struct node *node, const char *code, int32_t date
     if ((status = compare_count(node, feed, date, &entry.record)) != OK)
         return status;
     /* A damaged row must not fail the turn, because the event loop has to repair it. */
-    status = by_class_count(node, feed, date, &entry.record.claimed);
+    status = by_class_count(node, feed, terms, &entry.record.claimed);
     if (status != OK && status != STORE_DAMAGED)
         return status;
-    for (size_t i = 0; i < entry.record.claimed.count && status == OK; i++)
-        entry.record.waiting += kinds_sum(entry.record.claimed.lines[i].expired);
+    entry.record.waiting = status == OK ? breakdown_expired(&entry.record.claimed) : 0;
     for (int kind = 0; kind < KINDS; kind++)
         for (int state = 0; state < STATUSES; state++)
             *work += entry.record.figures.by_status[kind][state];
@@ -187,7 +187,7 @@ static enum status collect_day(struct node *node, int32_t date, uint64_t *work)
         if (held.day.closed)
             status = collect_tally(node, "hq", code, date, work);
         else if (node->self->is_hq && *work < WORK_MAX)
-            status = count_at_hq(node, code, date, work);
+            status = count_at_hq(node, code, &held.day.result.terms, work);
     }
     return status;
 }

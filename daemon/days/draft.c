@@ -143,8 +143,10 @@ static enum status add_roll(struct node *node, struct tally_record *record)
     if ((status = compare_tally(node, node->feeds->own, record, &now)) != OK ||
         now.verdict != VERDICT_SAME)
         return status;
-    record->tally.has_roll = true;
-    return turn_write(node) == NULL ? node->turn->error : rolls_freeze(node, record);
+    /* The comparison does not see a change of an end date that the chapter keeps private. */
+    status = turn_write(node) == NULL ? node->turn->error : rolls_freeze(node, record);
+    record->tally.has_roll = status == OK;
+    return status == MISMATCH ? OK : status;
 }
 
 enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64_t at_most_s,
@@ -153,6 +155,7 @@ enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64
     char text[DATE_TEXT_SIZE];
     char name[META_NAME_SIZE];
     struct tally_record record;
+    struct ledger_day held;
     struct mp_writer *writer;
     enum status status;
 
@@ -160,10 +163,11 @@ enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64
         return node->turn->error;
     if ((status = batch_seal(node)) != OK ||
         (status = compare_count(node, node->feeds->own, date, &record)) != OK ||
+        (status = ledger_get_day(node, date, &held)) != OK ||
         (status = find_moment(node, &record.tally)) != OK)
         return status;
     /* A damaged row must not fail the turn, because the event loop has to repair it. */
-    status = by_class_count(node, node->feeds->own, date, &record.claimed);
+    status = by_class_count(node, node->feeds->own, &held.day.result.terms, &record.claimed);
     if (status != OK && status != STORE_DAMAGED)
         return status;
     if (record.tally.at > at_most_s)

@@ -47,32 +47,53 @@ enum status payment_get(struct node *node, int32_t date, struct payment *out)
     return status;
 }
 
-enum status payment_set(struct node *node, int32_t date, const int32_t *due,
-                        const struct slice *instructions)
+static enum status publish(struct node *node, int32_t date, const struct declared *declared)
 {
     uint8_t value[PAYMENT_TEXT_MAX + 64];
-    struct declared before;
     struct mp_writer writer;
-    enum status status = read_declared(node, date, &before);
+    enum status status;
 
     mp_writer_init(&writer, value, sizeof value);
     const size_t map = mp_map_begin(&writer);
     mp_write_key_uint(&writer, "date", (uint64_t)date);
-    if (due != NULL || before.has_due)
-        mp_write_key_uint(&writer, "due", (uint64_t)(due != NULL ? *due : before.payment.due));
-    if (instructions != NULL || before.has_instructions) {
-        mp_write_text(&writer, "instructions");
-        mp_write_str(&writer, instructions != NULL
-                                  ? *instructions
-                                  : slice_of_text(before.payment.instructions));
-    }
+    if (declared->has_due)
+        mp_write_key_uint(&writer, "due", (uint64_t)declared->payment.due);
+    if (declared->has_instructions)
+        mp_write_key_text(&writer, "instructions", declared->payment.instructions);
     mp_map_end(&writer, map);
     ASSERT(writer.status == OK);
-    if (status == OK && (status = publish_make_room(node, 1, writer.size)) == TOO_LARGE)
+    if ((status = publish_make_room(node, 1, writer.size)) == TOO_LARGE)
         return status;
     if (status == OK)
         status = publish_put(node, RECORD_PAYMENT, "hq", date, mp_writer_bytes(&writer));
     return turn_check(node, status);
+}
+
+enum status payment_set(struct node *node, int32_t date, const int32_t *due,
+                        const struct slice *instructions)
+{
+    struct declared declared;
+    struct payment *payment = &declared.payment;
+    const enum status status = read_declared(node, date, &declared);
+
+    if (due != NULL) {
+        declared.has_due = true;
+        payment->due = *due;
+    }
+    if (instructions != NULL)
+        declared.has_instructions =
+            slice_copy_text(*instructions, payment->instructions, sizeof payment->instructions);
+    return status == OK ? publish(node, date, &declared) : turn_check(node, status);
+}
+
+enum status payment_clear(struct node *node, int32_t date)
+{
+    struct declared declared;
+    const enum status status = read_declared(node, date, &declared);
+
+    if (status != OK || (!declared.has_due && !declared.has_instructions))
+        return turn_check(node, status);
+    return publish(node, date, &(struct declared){ .has_due = false });
 }
 
 const char *payment_reference(int32_t date, const char *code, char out[PAYMENT_REFERENCE_SIZE])

@@ -27,6 +27,8 @@ enum status payment_get(struct node *node, int32_t date, struct payment *out) MU
  * anything, if HQ's feed is full. */
 enum status payment_set(struct node *node, int32_t date, const int32_t *due,
                         const struct slice *instructions) MUST_CHECK;
+/* Forget the details of a date that is withdrawn. */
+enum status payment_clear(struct node *node, int32_t date) MUST_CHECK;
 /* Format the reference of a chapter's statement.  Returns `out`. */
 const char *payment_reference(int32_t date, const char *code, char out[PAYMENT_REFERENCE_SIZE]);
 

@@ -199,7 +199,8 @@ static void classes_in(const struct tally_record *record, struct classes *out)
 
 struct drawing {
     struct classes classes;
-    bool by_class; /* the tally has a breakdown, without which every member votes */
+    struct breakdown drawn; /* the members who have a place so far */
+    bool by_class;          /* the tally has a breakdown, without which every member votes */
     struct drawn *list;
     size_t count, size;
 };
@@ -217,6 +218,7 @@ static enum status draw_place(void *context, const struct counted_member *member
         return STORE_DAMAGED;
     drawn->place.kind = (uint8_t)(member->kind | class_number << PLACE_CLASS_SHIFT |
                                   (member->expired && drawing->by_class ? PLACE_EXPIRED : 0));
+    by_class_add(&drawing->drawn, member);
     memcpy(drawn->place.id, member->id, ID_SIZE);
     randombytes_buf(drawn->place.token, ROLL_TOKEN_SIZE);
     leaf_of(&drawn->place, drawn->leaf);
@@ -236,7 +238,14 @@ static enum status draw(struct node *node, const struct tally_record *record,
     /* Sort by leaf.  All nodes see the order of the feed, so a number in that order would
      * identify the member. */
     qsort(list, drawing.count, sizeof *list, compare_leaves);
-    return drawing.count == size ? OK : STORE_DAMAGED;
+    if (drawing.count != size)
+        return STORE_DAMAGED;
+    return !drawing.by_class ||
+                   (drawing.drawn.count == record->claimed.count &&
+                    memcmp(drawing.drawn.lines, record->claimed.lines,
+                           drawing.drawn.count * sizeof drawing.drawn.lines[0]) == 0)
+               ? OK
+               : MISMATCH;
 }
 
 static enum status put_blocks(struct node *node, int32_t date, const struct drawn *list,

@@ -33,7 +33,7 @@ struct roll_block {
 };
 
 /* Create a random token for each active member just counted, and put the roll's root in the
- * tally. */
+ * tally.  Returns MISMATCH, and stores nothing, if the members no longer fit its breakdown. */
 enum status rolls_freeze(struct node *node, struct tally_record *record) MUST_CHECK;
 /* Drop the tokens of the members who may not vote.  The root stays the same.  The turn
  * must already be writing. */

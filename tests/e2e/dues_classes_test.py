@@ -104,7 +104,7 @@ def test_paid_up_members_at_a_chapter_that_was_offline():
                "--rate", "student=4")
         f.pass_to("2031-06-25")
         refused(hq, ["days", "declare", DAY, "--no-paid-up"], "who may vote")
-        refused(hq, ["classes", "set", "student="], "cannot be dropped")
+        refused(hq, ["classes", "set", "student="], "--currency EUR --rate student=")
         hq.ctl("classes", "set", "student=vote")  # too late for this election
         hq.stop()
         f.pass_to(DAY + " 03:00")
@@ -118,8 +118,8 @@ def test_paid_up_members_at_a_chapter_that_was_offline():
         equal((by_class(day), day["voters"]["individuals"]),
               ({None: (12, 8), "student": (2, 0)}, 4))
         equal(roll(fr), set(paid))
-        has(hq.ctl("days", "show", DAY)[1], "dues and votes leave out 8",
-            "fr signed none 12 (8 expired)", "HQ counted none 12 (0 expired)")
+        has(hq.ctl("days", "show", DAY)[1], "dues and votes leave out 8")
+        refused(hq, ["days", "close", DAY, "--without", "fr"], "has signed")
         hq.ctl("days", "close", DAY)
         f.agree()
         row = fr.json("dues", DAY, "fr")["rows"][0]
@@ -159,11 +159,48 @@ def test_hq_uses_its_own_count_by_class():
         fr.start()
         at_hq = column(f.signed(DAY, missing=["lu"]), "classes_at_hq")
         equal(by_class({"classes": at_hq["fr"]}), {None: (3, 0)})
+        has(hq.ctl("days", "show", DAY)[1], "fr signed none 2 (0 expired), student 1",
+            "HQ counted none 3")
         equal(hq.ask("dues.estimate", date=DAY)["total"], 2000)
         equal(hq.ask("dues.estimate", date=DAY, without=["fr"])["total"], 3000)
         hq.ctl("days", "close", DAY, "--without", "fr,lu")
         f.agree(without=["lu"])
         equal(fr.json("dues", DAY, "fr")["total"], 3000)
+
+
+def test_a_dropped_class_stays_without_a_vote():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("classes", "set", "student=no-vote")
+        hq.ctl("days", "declare", DAY, "--for", "election")
+        f.agree()
+        voters = fill(fr, 2)
+        fill(fr, 3, member_class="student")
+        f.pass_to(EXPIRED)
+        has(hq.ctl("classes", "set", "student=")[2], "keep their voting rights")
+        f.agree()
+        f.pass_to(DAY)
+        equal(f.signed(DAY)["voters"]["individuals"], 2)
+        equal(roll(fr), set(voters))
+
+
+def test_no_late_roll_after_a_private_renewal():
+    """The chapter counts a first of the month, and learns only later of its election."""
+    july = "2031-07-01"
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        fr.ctl("tiers", "set", "expires=chapter")
+        late = fill(fr, 6, expires="2031-06-30")[0]
+        f.agree()
+        fr.stop()
+        hq.ctl("days", "declare", july, "--for", "election", "--paid-up")
+        hq.stop()
+        f.pass_to(july + " 03:00")
+        fr.start().ctl("members", "edit", late, "expires=2032-06-30")
+        hq.start()
+        wait_until(lambda: hq.ctl("days", "open", july, check=False)[0] == 0, HEARD, "the opening")
+        equal(f.signed(july)["voters"]["individuals"], 0)
+        refused(fr, ["roll", "export", july], "no valid voter roll")
 
 
 def test_payment_details():
@@ -191,8 +228,11 @@ def test_payment_details():
         later = fr.json("days", "show", LATER)
         equal((later["due"], later["payment"][:9]), ("2031-08-14", "IBAN XX00"))
         equal(hq.json("days", "declare", LATER, "--payment", "")["payment"], None)
+        hq.ctl("days", "withdraw", LATER)
+        equal(hq.json("days", "declare", LATER, *rates)["payment"], later["payment"])
 
 
 if __name__ == "__main__":
     main(test_the_formula_of_ieee, test_paid_up_members_at_a_chapter_that_was_offline,
-         test_hq_uses_its_own_count_by_class, test_payment_details)
+         test_hq_uses_its_own_count_by_class, test_a_dropped_class_stays_without_a_vote,
+         test_no_late_roll_after_a_private_renewal, test_payment_details)

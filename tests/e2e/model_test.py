@@ -178,18 +178,15 @@ class Run:
 
     def drop_class(self, name):
         rated = [date for date, terms in self.coming().items() if name in terms.rates]
-        fixed = any(terms.purpose == "election" and date < self.today + NOTICE and
-                    name in terms.no_vote for date, terms in self.coming().items())
-        if rated or fixed:
+        if rated:
             equal("exit code for dropping %s on %s" % (name, self.today),
                   self.f.hq.ctl("classes", "set", name + "=", check=False)[0], 1)
             self.seen["class in use kept"] += 1
-        if not fixed:
-            for date in rated:
-                del self.declared[date].rates[name]
-                self.declare(date)
-            self.f.hq.ctl("classes", "set", name + "=")
-            del self.classes[name]
+        for date in rated:
+            del self.declared[date].rates[name]
+            self.declare(date)
+        self.f.hq.ctl("classes", "set", name + "=")
+        del self.classes[name]
 
     def change_class(self, name):
         """Declare the class, drop it, or reverse its right to vote."""
@@ -307,7 +304,9 @@ class Run:
             for model in self.models.values():
                 model.next_day()
             if self.today.day == 1 or self.today in self.declared:
-                self.unclosed[self.today] = {code: m.tally(self.classes)
+                terms = self.declared.get(self.today)
+                fixed = terms.no_vote if terms and terms.purpose == "election" else ()
+                self.unclosed[self.today] = {code: m.tally({*self.classes, *fixed})
                                              for code, m in self.models.items()}
                 self.seen["late tally"] += len(self.f.running()) < len(self.f.nodes)
         self.f.pass_to("%s 12:00" % self.today)

@@ -4,6 +4,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "proto/day.h"
 
 #include <limits.h>
 #include <string.h>
@@ -55,6 +56,11 @@ static enum exit_code run_classes(struct session *session, struct arguments argu
         print_json(stdout, rows);
         return EXIT_OK;
     }
+    if (arguments.word_count != 0)
+        report_notice(options,
+                      "Elections that are past or less than %d days away keep their "
+                      "voting rights.",
+                      DAY_NOTICE_DAYS);
     if (json_array_size(rows) == 0)
         report_notice(options, "There are no classes. To declare one, run chapterctl classes "
                                "set NAME=vote at HQ.");

@@ -16,6 +16,14 @@ static const char *name_of(const json_t *row)
     return json_text(row, "class")[0] != '\0' ? json_text(row, "class") : "none";
 }
 
+bool day_has_classes(const json_t *day)
+{
+    const json_t *rows = json_object_get(day, "classes");
+
+    /* The members without a class come first. */
+    return json_text(json_array_get(rows, json_array_size(rows) - 1), "class")[0] != '\0';
+}
+
 enum exit_code day_print_classes(const struct options *options, const json_t *day)
 {
     static const struct table_column columns[] = {
@@ -30,8 +38,7 @@ enum exit_code day_print_classes(const struct options *options, const json_t *da
     CLEANUP(table_free)
     struct table *table = table_new(options, columns, sizeof columns / sizeof columns[0]);
 
-    /* The members without a class come first. */
-    if (json_text(json_array_get(rows, count - 1), "class")[0] == '\0')
+    if (!day_has_classes(day))
         return EXIT_OK;
     for (size_t i = 0; i < count; i++) {
         table_row_of(table, json_array_get(rows, i));
@@ -63,8 +70,11 @@ void day_print_class_difference(const json_t *day, const json_t *chapter)
     if (json_is_array(at_hq) && !json_is_true(json_object_get(day, "closed")))
         print_line(
             "%s signed %s. From the changes that it had received, HQ counted %s. Closing "
-            "with --without %s uses HQ's count instead.",
+            "with --without %s uses HQ's count instead%s.",
             json_text(chapter, "chapter"),
             list_of(json_object_get(chapter, "classes"), lists[0]), list_of(at_hq, lists[1]),
-            json_text(chapter, "chapter"));
+            json_text(chapter, "chapter"),
+            strcmp(json_text(day, "for"), "election") == 0
+                ? ", and leaves the chapter without a voter roll"
+                : "");
 }

@@ -5,6 +5,8 @@
 
 #include "client/session/session.h"
 
+/* Check whether any counted member has a class. */
+bool day_has_classes(const json_t *day);
 /* Print a table of the key "classes", unless no member has a class. */
 enum exit_code day_print_classes(const struct options *options, const json_t *day);
 /* Print a chapter's figures by class next to HQ's own, if they differ on an open date. */

@@ -158,6 +158,9 @@ static void print_heading(const struct options *options, const json_t *day)
     day_note_former_rates(options, day);
     if (strcmp(purpose, "election") == 0)
         day_note_no_vote(options, day);
+    else if (json_is_true(json_object_get(day, "paid_up")) &&
+             json_text(day, "currency")[0] == '\0')
+        print_line("if this date gets dues, they will be only for paid-up members");
     if (json_text(day, "opened")[0] != '\0')
         print_line("%" JSON_INTEGER_FORMAT " %s: %" JSON_INTEGER_FORMAT
                    " %s, %" JSON_INTEGER_FORMAT " %s, %" JSON_INTEGER_FORMAT " %s",

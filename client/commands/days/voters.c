@@ -3,6 +3,7 @@
  *
  * The export reports every voter who does not get a ballot. */
 #include "client/commands/command.h"
+#include "client/commands/days/day_classes.h"
 #include "client/commands/days/day_notes.h"
 #include "client/days/election.h"
 #include "client/output/json.h"
@@ -168,8 +169,11 @@ static void print_quorum(const struct options *options, const struct electorate 
     day_note_unknown(options, day);
     day_note_groups(options, day);
     day_note_closed_twice(options, day);
-    if (strcmp(json_text(day, "for"), "election") != 0)
+    if (strcmp(json_text(day, "for"), "election") != 0) {
+        if (day_has_classes(day))
+            print_line("this date is not for an election, so every class is included");
         return;
+    }
     for (size_t i = 0; i < json_array_size(without); i++)
         print_line("%s is included in this figure but has no voter roll, so its members cannot "
                    "get proofs",

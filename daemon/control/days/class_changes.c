@@ -23,26 +23,19 @@ enum status class_changes_copy(struct request *request, struct day_terms *terms)
     return OK;
 }
 
-static bool is_fixed(struct node *node, int32_t date)
-{
-    return date < day_today(node) + DAY_NOTICE_DAYS;
-}
-
-static enum status refuse_drop(struct request *request, const char *name, int32_t date,
-                               bool has_rate)
+static enum status refuse_drop(struct request *request, const char *name,
+                               const struct day_terms *terms)
 {
     char remedy[CONTROL_TEXT_SIZE];
     char text[DATE_TEXT_SIZE];
 
-    (void)snprintf(
-        remedy, sizeof remedy,
-        "close that date first, or remove the rate with days declare and --rate %s=", name);
-    (void)date_format(date, text);
-    return request_refuse(request, REFUSAL("class-in-use", .date = text), REFUSED,
-                          has_rate ? remedy : "drop the class after that date",
-                          "the class %s cannot be dropped, because it has %s on %s. Nothing "
-                          "was changed.",
-                          name, has_rate ? "a rate" : "no vote in the election", text);
+    (void)snprintf(remedy, sizeof remedy,
+                   "chapterctl days declare %s --currency %s --rate %s=   (removes the rate)",
+                   date_format(terms->date, text), terms->currency, name);
+    return request_refuse(request, REFUSAL("class-in-use", .date = text), REFUSED, remedy,
+                          "the class %s has a rate on %s, so it cannot be dropped until that "
+                          "date is closed. Nothing was changed.",
+                          name, text);
 }
 
 enum status class_changes_check(struct request *request, const struct classes *classes)
@@ -58,12 +51,7 @@ enum status class_changes_check(struct request *request, const struct classes *c
             return request_store_error(request, status);
         for (size_t at = 0; at < terms->class_rate_count && !held.day.closed; at++)
             if (classes_find(classes, slice_of_text(terms->class_rates[at].name)) == NULL)
-                return refuse_drop(request, terms->class_rates[at].name, terms->date, true);
-        if (held.opened || !is_fixed(request->node, terms->date))
-            continue;
-        for (size_t at = 0; at < terms->no_vote.count; at++)
-            if (classes_find(classes, slice_of_text(terms->no_vote.list[at].name)) == NULL)
-                return refuse_drop(request, terms->no_vote.list[at].name, terms->date, false);
+                return refuse_drop(request, terms->class_rates[at].name, terms);
     }
     return OK;
 }
@@ -77,7 +65,8 @@ enum status class_changes_apply(struct request *request)
     enum status status = OK;
 
     for (size_t i = 0; i < calendar->count && status == OK; i++) {
-        if (calendar->list[i].purpose != FOR_ELECTION || is_fixed(node, calendar->list[i].date))
+        if (calendar->list[i].purpose != FOR_ELECTION ||
+            calendar->list[i].date < day_today(node) + DAY_NOTICE_DAYS)
             continue;
         if ((status = ledger_get_day(node, calendar->list[i].date, &held)) != OK)
             return request_store_error(request, status);

@@ -11,7 +11,7 @@
 
 /* Copy the classes that have no vote today into the terms. */
 enum status class_changes_copy(struct request *request, struct day_terms *terms) MUST_CHECK;
-/* Refuse a new list of classes if it lacks one that a count date still needs. */
+/* Refuse a new list of classes if it lacks one with a rate on a date that is not closed. */
 enum status class_changes_check(struct request *request,
                                 const struct classes *classes) MUST_CHECK;
 /* Apply a change of the classes to the elections that are far enough away. */

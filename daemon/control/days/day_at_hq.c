@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_at_hq.c - Handle "days.open" and "days.close", which only HQ may run. */
 #include "daemon/control/commands.h"
-#include "daemon/control/days/class_changes.h"
 #include "daemon/control/days/day.h"
 #include "daemon/control/days/day_classes.h"
 #include "daemon/control/diagnosis/audit_report.h"
@@ -249,9 +248,5 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
     request->due_ms = request->arrived_ms + AUDIT_WAIT_MS;
     if (!audit_report_is_fresh(request) && turn_now(node) < request->due_ms)
         return AGAIN;
-    /* A quorum can be computed for any closed date. */
-    if (held.day.result.terms.purpose != FOR_ELECTION &&
-        (status = class_changes_copy(request, &held.day.result.terms)) != OK)
-        return status;
     return day_answer(request, result_close(node, &held.day, without), writer);
 }

@@ -52,21 +52,31 @@ enum status day_classes_add_up(struct node *node, const struct day *day,
     return OK;
 }
 
-/* Compare the members of each class and kind, either all or those who have not expired. */
-static bool are_equal(struct breakdown a, struct breakdown b, bool paid_up)
+/* Compare the members of each class and kind.  Lapses that HQ had not received when it counted
+ * do not change the number of paid-up members.  If HQ saw nobody expired, it may not see the
+ * end dates, so its figures are only upper limits. */
+static bool contradicts(const struct day_terms *terms, struct breakdown own,
+                        struct breakdown hqs)
 {
-    for (size_t i = 0; i < b.count; i++)
-        (void)breakdown_line_of(&a, b.lines[i].name);
-    for (size_t i = 0; i < a.count; i++) {
-        const struct breakdown_line *left = &a.lines[i];
-        const struct breakdown_line *right = breakdown_line_of(&b, left->name);
+    const bool sees_dates = breakdown_expired(&hqs) != 0;
+    bool in_paid_up = false;
+    bool in_active = false;
 
-        for (int kind = 0; kind < KINDS; kind++)
-            if (left->active[kind] - paid_up * left->expired[kind] !=
-                right->active[kind] - paid_up * right->expired[kind])
-                return false;
+    for (size_t i = 0; i < hqs.count; i++)
+        (void)breakdown_line_of(&own, hqs.lines[i].name);
+    for (size_t i = 0; i < own.count; i++) {
+        const struct breakdown_line *line = &own.lines[i];
+        const struct breakdown_line *at_hq = breakdown_line_of(&hqs, line->name);
+
+        for (int kind = 0; kind < KINDS; kind++) {
+            const uint32_t signed_count = line->active[kind] - line->expired[kind];
+            const uint32_t counted = at_hq->active[kind] - at_hq->expired[kind];
+
+            in_paid_up |= sees_dates ? signed_count != counted : signed_count > counted;
+            in_active |= line->active[kind] != at_hq->active[kind];
+        }
     }
-    return true;
+    return in_paid_up && (terms->paid_up || in_active);
 }
 
 bool day_classes_differ(struct node *node, const struct day_terms *terms,
@@ -80,9 +90,7 @@ bool day_classes_differ(struct node *node, const struct day_terms *terms,
         tally_breakdown(&draft.record, out_hqs).size == 0)
         return false;
     (void)tally_breakdown(record, &own);
-    /* HQ may have counted before the chapter's lapses arrived, or may not see its end dates. */
-    return !are_equal(own, *out_hqs, true) &&
-           (terms->paid_up || !are_equal(own, *out_hqs, false));
+    return contradicts(terms, own, *out_hqs);
 }
 
 void day_classes_write(struct mp_writer *writer, const char *key,

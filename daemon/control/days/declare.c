@@ -288,7 +288,8 @@ enum status control_days_withdraw(struct request *request, struct mp_writer *wri
                               text);
     set_terms(request->node, &held.day, &none, false);
     held.day.withdrawn = true;
-    if ((status = result_declare(request->node, &held.day)) != OK)
+    if ((status = result_declare(request->node, &held.day)) != OK ||
+        (status = payment_clear(request->node, none.date)) != OK)
         return day_answer(request, status, writer);
     const size_t map = mp_map_begin(writer);
     value_write_key_date(writer, "date", none.date);
