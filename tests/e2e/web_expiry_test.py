@@ -12,6 +12,7 @@ def read_the_warnings(browser: Browser) -> None:
     browser.sees(".expiring", "32 memberships will have expired by the count on Jan 4, 2032")
     browser.sees(".expiring", "come to €320.00. 30 will still be counted, unless you mark them")
     browser.sees(".expiring", "Jan 5, 2032. Only paid-up members count")
+    browser.sees(".expiring", "first. If they renew in time, their dues come to €224.00.")
     browser.sees(".suggestion", "December 31")
     browser.fits("expiring-members")
     browser.open("days")
@@ -84,6 +85,8 @@ def test_new_year() -> None:
         f.hq.ctl("days", "declare", DUES, "--for", "dues", "--currency", "EUR",
                  "--rate", "individual=10")
         f.hq.ctl("days", "declare", "2032-01-05", "--for", "election", "--paid-up")
+        f.hq.ctl("days", "declare", "2032-01-07", "--for", "dues", "--paid-up", "--currency", "EUR",
+                 "--rate", "individual=7")
         ids = fill(fr, (30, END), (2, "2031-12-20"), (10, NEXT_END), (1, None))
         f.agree()
         with browser_of(fr) as browser:

@@ -23,7 +23,8 @@ async function askTerms({ date: when }, page) {
 
 function sayCounted({ in_grace: inGrace, waiting }, { paidUp, cost }) {
     if (paidUp) {
-        return [_("Only paid-up members count on that date. These members are left out unless they renew first.")];
+        return [_("Only paid-up members count on that date. These members are left out unless they renew first."),
+                cost && fill(_("If they renew in time, their dues come to {amount}."), { amount: cost })];
     }
     return [
         cost && fill(_("Their dues come to {amount}."), { amount: cost }),
