@@ -100,6 +100,7 @@ struct import {
     struct slice values[CSV_COLUMNS_MAX]; /* values of the member that the row matches */
     struct plan plan;                     /* for the current row */
     bool doubtful;                        /* the current row is rejected and needs a review */
+    bool waits;                           /* it is rejected until a question is answered */
     struct import_requests requests;      /* for all rows */
     struct import_requests reviews;       /* rows that need a review, with --apply */
     uint64_t number;                      /* the daemon's import number; 0: none yet */

@@ -249,6 +249,10 @@ static void on_row(void *context, struct import *import, const struct csv_row *r
 
     if (asks)
         add_one(preview->object, "doubtful");
+    if (import->waits && preview->waiting++ < ROWS_MAX)
+        (void)json_array_append_new(
+            json_object_get(preview->object, "waiting_rows"),
+            row_place_add(import, row->line, json_pack("{s:o}", "name", text_of(name))));
     if (action == PLAN_ADD && !import->apply && import->mode != PLAN_MIRROR)
         check_removed(preview, import, row);
     if ((asks ? preview->asked++ : preview->shown[action]++) >= ROWS_MAX)
@@ -302,6 +306,7 @@ static void on_finished(void *context, struct import *import)
     set_count(object, "same", counts->same - counts->superseded);
     set_count(object, "repeated", counts->superseded);
     set_count(object, "rejected", counts->rejected);
+    set_count(object, "waiting", preview->waiting);
     set_count(object, "absent", counts->absent);
     set_count(object, "import", import->number);
     (void)json_object_set_new(object, "encoding", json_string(import->input.encoding.name));
@@ -310,8 +315,8 @@ static void on_finished(void *context, struct import *import)
 bool import_preview_init(struct import_preview *preview)
 {
     memset(preview, 0, sizeof *preview);
-    preview->object = json_pack("{s:i, s:{}, s:[], s:[], s:[]}", "doubtful", 0, "notice_counts",
-                                "notices", "refused", "rows");
+    preview->object = json_pack("{s:i, s:{}, s:[], s:[], s:[], s:[]}", "doubtful", 0,
+                                "notice_counts", "notices", "refused", "rows", "waiting_rows");
     return preview->object != NULL;
 }
 

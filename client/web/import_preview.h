@@ -28,6 +28,9 @@
  *   read, added, changed, same, rejected, absent
  *              counts for the whole file
  *   doubtful   how many of the rejected rows need a review
+ *   waiting    how many of the other rejected rows an answer can let in
+ *   waiting_rows
+ *              [{line, name}], those rows, which are also in `rows`
  *   import     the import's number
  *   encoding   the file's encoding
  *   question   encoding|dates|columns, if the import stopped to ask
@@ -37,6 +40,7 @@ struct import_preview {
     json_t *totals;                  /* see import/totals.h; NULL until the end */
     uint64_t shown[PLAN_REJECT + 1]; /* rows per action */
     uint64_t asked;                  /* rows that wait for a review */
+    uint64_t waiting;                /* rows that wait for an answer */
     uint64_t noticed;                /* offset of the next notice */
     struct removed removed;          /* members removed after the file was saved */
     bool failed;                     /* out of memory, or a request failed */

@@ -123,6 +123,31 @@ def answer(browser, label):
     browser.press("Use this answer", ".question button:enabled")
 
 
+def answer_words(browser, **labels):
+    """Answer for the words of one column.  Until then, their rows are not called errors."""
+    browser.sees(".sums", "%d rows need an answer" % len(labels))
+    check(len(browser.all(".question[role=group]")) == 1, "one question for the column")
+    check("error" not in browser.sees(".preview").text.lower(), "the file is correct")
+    for word, label in labels.items():
+        browser.press(label, ".question select[aria-label=%s] option" % word)
+    browser.fits("import-words-" + word)
+    browser.press("Use these answers")
+
+
+def check_waiting_rows(browser):
+    browser.drop("waits.csv", b"Name,Email,Status\nAl Ng,,zork\nBo Li,,blip\n"
+                 b"Cy Fox,nowhere,active\nDi Roy,,active\n")
+    browser.sees(".sums", "2 rows need an answer")
+    browser.sees(".sums", "1 row with errors")
+    check(len(browser.all(".question")) == len(browser.all(".rejected tbody tr")) == 1, "Cy Fox")
+    browser.press("Lapsed", ".question select[aria-label=blip] option")
+    browser.press("Use these answers")
+    browser.press("Import 2 members")
+    browser.sees(".receipt .unanswered", "Al Ng")
+    browser.fits("import-waiting")
+    undo(browser)
+
+
 def check_questions(node, browser):
     browser.drop("words.csv", "Name,Country,Status,Expires\nAnn Abel,Congo,<b>zork</b>,\n"
                  "Eve Roy,Suisse,<b>zork</b>,2020\nBob Ito,Hexagone,active,\n".encode())
@@ -138,12 +163,12 @@ def check_questions(node, browser):
     browser.sees(".examples li", "<b>zork</b>")
     browser.sees(".added tr", "Switzerland")
     browser.sees(".findings", "Expires is 2020")
-    browser.sees(".sums", "with errors")
-    for spelling, code in (("Hexagone", "FR"), ("Congo", "CD")):
-        choice = "select[aria-label=%s]" % spelling
+    choice = ".spellings select[aria-label=Suisse]"
+    for code in ("LI", "CH"):
         browser.sees(choice).send_keys("")
         browser.press("", "%s option[value=%s]" % (choice, code))
         browser.sees("%s option[value=%s][selected]" % (choice, code))
+    answer_words(browser, Hexagone="France", Congo="Kinshasa")
     browser.press("Import 3 members")
     browser.sees(".receipt h2", "words.csv was imported")
     stored = [(x["country"], x["status"]) for x in node.json("members", "list")]
@@ -183,14 +208,18 @@ def check_classes(node, browser):
     browser.sees(".answers", "Dates → \u2068Day first")
     browser.press("Cancel")
 
-    browser.drop("teams.csv", b"Name,Team\nDi Oak,Veterans\n")
+    browser.drop("teams.csv", b"Name,Team\nDi Oak,Veterans\nEd Oak,Juniors\n")
     browser.sees(".question", "Which column has the class?")
     browser.fits("import-class-column")
     browser.press("Team, such as")
-    browser.press("Senior")
-    browser.press("Import 1 member")
+    answer_words(browser, Veterans="senior", Juniors="student")
+    browser.press("Import 2 members")
     browser.sees(".receipt h2", "teams.csv was imported")
-    check(classes()[3] == "senior", classes())
+    check(classes()[3:] == ["senior", "student"], classes())
+
+    browser.drop("teams.csv", b"Name,Team\nFlo Oak,Cadets\n")
+    browser.sees(".question button", "student")
+    check(not browser.all(".warnings", "Team"), "the column of the classes is recognized")
 
 
 def check_other_programs(node, browser):
@@ -213,6 +242,7 @@ def test_import_page():
         browser.fits("welcome")
         check_other_programs(f.hq, browser)
         check_questions(f.hq, browser)
+        check_waiting_rows(browser)
         check_preview_and_undo(f.hq, browser)
         check_older_file(f.hq, browser)
         check_classes(f.hq, browser)

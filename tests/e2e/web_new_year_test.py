@@ -105,14 +105,14 @@ def import_france(browser: Browser) -> None:
 
 
 def import_luxembourg(browser: Browser) -> None:
-    """All categories are members, so the page asks for the column and then for each word."""
+    """All categories are members, so the page asks for the column and then for its words."""
     drop_list(browser, LUXEMBOURG)
     browser.press("Category, such as")
     browser.sees(".detail", "Nothing is imported until you answer")
-    for category, answer in ("Regular", "No class"), ("Campus", "Student"):
-        browser.sees(".question", category)
-        browser.press(answer, ".question button:enabled")
-        browser.sees(".answers", category)
+    browser.sees(".sums", "16 rows need an answer")
+    for category, answer in ("Regular", "No class"), ("Campus", "student"):
+        browser.press(answer, ".question select[aria-label=%s] option" % category)
+    browser.press("Use these answers")
     finish_import(browser, 16)
 
 

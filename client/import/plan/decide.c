@@ -498,6 +498,8 @@ static enum exit_code check_row(struct import *import, const struct csv_row *row
     if ((status = preview_add(import, row, verdict.number == 0 ? NULL : &member)) != OK)
         return state_spool_failed(import, status);
     import->doubtful = import->plan.action == PLAN_REJECT && verdict.review;
+    import->waits = import->plan.action == PLAN_REJECT && !verdict.review &&
+                    (import->plan.unknown_word || verdict.unclear);
     if (import->view.planned != NULL)
         import->view.planned(import->view.context, import, row,
                              verdict.number == 0 ? NULL : &member);

@@ -25,7 +25,7 @@ static void reject(struct plan *plan, const char *field, const char *objection)
     plan->kept_joined = false;
     plan->loss = PAID_TIME_SAFE;
     plan->kept_expires = false;
-    plan->unknown_class = false;
+    plan->unknown_class = plan->unknown_word = false;
     (void)snprintf(plan->reason, sizeof plan->reason, "%s%s%s", field,
                    field[0] == '\0' ? "" : " ", language_text(objection));
 }
@@ -182,6 +182,9 @@ static bool plan_cell(const struct import_columns *columns, enum plan_mode mode,
     if (text.size > 0 && (objection = plan_objection(column, text)) != NULL) {
         reject(plan, column->label[0] == '\0' ? column->name : column->label, objection);
         plan->unknown_class = column->classes != NULL;
+        plan->unknown_word = plan->unknown_class ||
+                             (column->rule != NULL && (column->rule->form == FIELD_STATUS ||
+                                                       column->rule->form == FIELD_COUNTRY));
         return false;
     }
     if (mode == PLAN_LEAVE || stays(column, old, plan) ||

@@ -41,7 +41,7 @@ const drawSelect = (id, label, options, choose) =>
     el("select", { id, "aria-label": label, onchange: (event) => choose(event.target.value) }, options);
 
 /* Write a line of the import's map, which has no line breaks and reads \uXXXX as an escape. */
-const mapLine = (left, name) => `${left} = ${name.replaceAll("\\", "\\u005c").replace(/[\r\n]+/g, " ")}`;
+export const mapLine = (left, name) => `${left} = ${name.replaceAll("\\", "\\u005c").replace(/[\r\n]+/g, " ")}`;
 
 export const drawRowCount = (rows) => el("span", { class: "small" }, " ",
                                          fill(n_("({count} row)", "({count} rows)", rows), { count: number(rows) }));

@@ -13,7 +13,8 @@ import { action, say, trouble } from "./message.js";
 import { heading, save } from "./pieces.js";
 import { drawAnswers, drawQuestions } from "./questions.js";
 import { sendList } from "./server.js";
-import { drawAdded, drawChanged, drawDoubtful, drawRejected, drawSums, drawTotals } from "./understood.js";
+import { drawAdded, drawChanged, drawDoubtful, drawRejected, drawSums, drawTotals, drawWaiting, waitingCount }
+    from "./understood.js";
 
 function importLabel({ added, changed }) {
     const count = added + changed;
@@ -100,7 +101,7 @@ class Preview {
 
     draw(picture) {
         const hasWork = picture.added + picture.changed + picture.doubtful > 0;
-        const waits = picture.rejected > 0 && picture.questions?.length > 0;
+        const waits = waitingCount(picture) > 0;
         const problems = el("div", {});
         const onclick = (event) => busy(event.currentTarget, () => this.apply(picture))
             .catch((error) => replace(problems, trouble(error)));
@@ -114,7 +115,7 @@ class Preview {
                 hasWork ? _("Nothing has been saved yet.")
                 : waits ? _("Nothing is imported until you answer.") : _("There is nothing to import from this file."))),
             drawQuestions(this, picture), drawWarnings(this, picture),
-            drawRejected(picture, this.drawSaveRejects()),
+            drawRejected(picture, this.drawSaveRejects()), hasWork && drawWaiting(picture),
             drawChanged(picture), drawAdded(picture), drawDoubtful(picture), drawTotals(picture.preview.totals),
             drawNotes(picture), drawAnswers(this, picture), drawColumns(this, picture),
             drawCountries(this, picture),
@@ -132,7 +133,8 @@ class Preview {
                el("div", {}, el("h2", { tabindex: "-1" }, picture.import === 0 ? _("Nothing was changed.")
                    : fill(_("{file} was imported"), { file: this.draft.name })), drawSums(picture)),
                el("a", { href: "#/members", class: "button main" }, _("Show the members"))),
-            drawRejected(picture, this.drawSaveRejects()));
+            drawRejected(picture, this.drawSaveRejects()),
+            drawWaiting(picture, _("These rows were left out. Import the file again and answer the questions.")));
     }
 
     async apply(preview) {

@@ -3,16 +3,32 @@
  *
  * The server supplies each question's text, samples and choices.  Every answer is a line of the
  * import's map, and import.js sends the list again with that line. */
-import { drawRowCount, meanings } from "./columns.js";
+import { drawRowCount, mapLine, meanings } from "./columns.js";
 import { busy, button, el, fillText } from "./dom.js";
 import { kinds, statuses } from "./fields.js";
-import { _, country } from "./language.js";
+import { _, countries, country } from "./language.js";
 
 const BUTTONS_MAX = 4; /* more choices become a list */
+const WORDS_MAX = 20; /* further countries are asked about after these */
 const NO_CLASS = "none";
+/* Each of these questions is about one word of a column, which is its sample. */
+const ABOUT_A_WORD = ["unknown-class", "unknown-value", "which-country", "unknown-country"];
 
 const capitalized = (text) => text.replace(/^\p{Ll}/u, (letter) => letter.toUpperCase());
 const className = (name) => name === NO_CLASS ? _("No class") : name;
+const labelOf = (code, { label }) => code === "unknown-class" ? label : capitalized(label);
+
+/* Add a question for each country that is not recognized.  The importer asks none, since it would have
+ * too many choices for a terminal. */
+export function questionsOf({ questions = [], countries: spellings = {}, columns }) {
+    const column = columns?.find(({ holds }) => holds === "country")?.name;
+    const isAsked = (name) => questions.some(({ code, samples }) => code === "which-country" && samples[0] === name);
+    const unknown = Object.keys(spellings).filter((name) => spellings[name] === "" && !isAsked(name));
+
+    return [...questions, ...unknown.slice(0, WORDS_MAX).map((name) => ({
+        code: "unknown-country", column, samples: [name],
+        choices: countries().map(([code, label]) => ({ label, answer: mapLine(code, name) })) }))];
+}
 
 function drawClass({ names }, value) {
     const drawOption = (name) => el("option", { value: name, selected: name === value.class }, className(name));
@@ -44,39 +60,68 @@ function drawValues(list, values, classes) {
     ];
 }
 
-/* Offer many choices as one list.  Choosing is not yet answering, since arrow keys change a list. */
-function drawList(id, choices, answer) {
-    const select = el("select", { "aria-labelledby": id, onchange: () => { confirm.disabled = false; } },
-                      el("option", { value: "", selected: true, disabled: true }, _("Choose an answer")),
-                      choices.map(({ label }, at) => el("option", { value: String(at) }, capitalized(label))));
-    const confirm = button(_("Use this answer"), (event) => answer(choices[Number(select.value)], event));
-
-    confirm.disabled = true;
-    return [select, confirm];
+function answerWith(list, chosen, event) {
+    chosen.forEach(({ answer, label }) => list.draft.labels.set(answer, capitalized(label)));
+    return busy(event.currentTarget,
+                () => list.choose({ answers: [...list.choices.answers, ...chosen.map(({ answer }) => answer)] }));
 }
 
-function drawQuestion(list, { text, samples, choices, values, classes, blocking }, at) {
-    const id = `question-${at}`;
+/* Return a list for each question, and then one button.  Choosing is not yet answering, since arrow keys
+ * change a list. */
+function drawLists(list, questions, namingOf) {
+    const selects = questions.map(({ code, choices }, at) => el("select",
+        { ...namingOf(at), onchange: () => { confirm.disabled = false; } },
+        el("option", { value: "", selected: true, disabled: true }, _("Choose an answer")),
+        choices.map((choice, value) => el("option", { value: String(value) }, labelOf(code, choice)))));
+    const confirm = button(questions.length > 1 ? _("Use these answers") : _("Use this answer"), (event) =>
+        answerWith(list, questions.flatMap(({ choices }, at) => choices[selects[at].value] ?? []), event));
+
+    confirm.disabled = true;
+    return [...selects, confirm];
+}
+
+const drawCard = (id, text, blocking, content, tools) =>
+    el("div", { class: "card question", role: "group", "aria-labelledby": id }, el("p", { id }, text), content,
+       !blocking && el("p", { class: "hint" }, _("Some rows are left out unless you answer.")),
+       el("div", { class: "tools" }, tools));
+
+function drawQuestion(list, question, id) {
+    const { code, text, samples, choices, values, classes, blocking } = question;
     const saysMore = samples.length > 1 || samples.some((sample) => !text.includes(sample));
-    const answer = (choice, event) => {
-        list.draft.labels.set(choice.answer, capitalized(choice.label));
-        return busy(event.currentTarget, () => list.answer(choice.answer));
-    };
     const offered = values ? choices.slice(-1) : choices;
     const [boxes, confirm] = values ? drawValues(list, values, classes) : [];
 
-    return el("div", { class: "card question", role: "group", "aria-labelledby": id },
-              el("p", { id }, capitalized(text)),
-              saysMore && el("ul", { class: "samples", "aria-label": _("For example") },
-                  samples.map((sample) => el("li", {}, el("bdi", {}, sample)))),
-              boxes,
-              !blocking && el("p", { class: "hint" }, _("Some rows are left out unless you answer.")),
-              el("div", { class: "tools" }, confirm, offered.length > BUTTONS_MAX ? drawList(id, offered, answer)
-                  : offered.map((choice) => button(capitalized(choice.label), (event) => answer(choice, event)))));
+    return drawCard(id, capitalized(text), blocking,
+        [saysMore && el("ul", { class: "samples", "aria-label": _("For example") },
+                        samples.map((sample) => el("li", {}, el("bdi", {}, sample)))), boxes],
+        [confirm, offered.length > BUTTONS_MAX ? drawLists(list, [question], () => ({ "aria-labelledby": id }))
+            : offered.map((choice) => button(labelOf(code, choice), (event) => answerWith(list, [choice], event)))]);
+}
+
+/* Ask about several words of one column at once. */
+function drawWords(list, questions, id) {
+    const [{ code, column }] = questions;
+    const words = questions.map(({ samples }) => samples[0] ?? _("(empty)"));
+    const controls = drawLists(list, questions, (at) => ({ "aria-label": words[at] }));
+    const text = code === "unknown-class" ? _("Which class does each value in the column \"{column}\" stand for?")
+                                          : _("What does each value in the column \"{column}\" mean?");
+
+    return drawCard(id, fillText(text, { column }), questions.some(({ blocking }) => blocking),
+                    words.map((word, at) => el("div", { class: "category" }, el("bdi", {}, word), controls[at])),
+                    controls.at(-1));
 }
 
 export function drawQuestions(list, picture) {
-    return (picture.questions ?? []).map((question, at) => drawQuestion(list, question, at));
+    const groups = new Map();
+
+    for (const question of questionsOf(picture)) {
+        const { code, column } = question;
+        const key = ABOUT_A_WORD.includes(code) ? `${code === "unknown-class"} ${column}` : question;
+
+        groups.set(key, [...groups.get(key) ?? [], question]);
+    }
+    return [...groups.values()].map((group, at) => group.length === 1 && group[0].text
+        ? drawQuestion(list, group[0], `question-${at}`) : drawWords(list, group, `question-${at}`));
 }
 
 const valueMeanings = { yes: _("Yes"), no: _("No"), no_mail: _("Unsubscribed"), empty: _("no effect"),

@@ -54,9 +54,7 @@ async function draw(place, page, source) {
     const report = source.report?.cause === (cause ?? "ok") ? source.report : {};
     const reply = { accept: {}, answers: [], ...source.reply };
     const send = async (fields) => draw(place, page, await ask("source.answer", { fields }));
-    const choose = ({ answers }) => send({ ...reply, answers });
-    const list = { draft: { labels: new Map() }, choices: reply, choose,
-                   answer: (line) => choose({ answers: [...reply.answers, line] }) };
+    const list = { draft: { labels: new Map() }, choices: reply, choose: ({ answers }) => send({ ...reply, answers }) };
     const acceptLabel = !cause ? _("Import these columns too")
         : cause === "question" ? _("Leave those rows out") : _("Import this list anyway");
     const turn = place.turn = Symbol("turn");

@@ -4,6 +4,7 @@ import { button, el, fill, replace } from "./dom.js";
 import { drawStatus, fieldName, fieldValue, fieldsOf, textOf } from "./fields.js";
 import { _, country, n_, number } from "./language.js";
 import { figures } from "./pieces.js";
+import { questionsOf } from "./questions.js";
 import { table } from "./table.js";
 
 const ROWS_SHOWN = 5;
@@ -16,14 +17,20 @@ const lineColumn = [_("Row"), (row) => number(row.row), "line"];
 const nameColumn = [_("Name"), (row) => el("bdi", {}, row.name)];
 const reasonColumn = [_("Reason"), (row) => el("span", { class: "sentence" }, row.reason), "long"];
 
-export function drawSums({ added, changed, same, repeated, doubtful, rejected }) {
-    const wrong = rejected - doubtful;
+/* A row that waits for an answer is no error, unless the page has no question to ask. */
+export const waitingCount = (picture) => questionsOf(picture).length > 0 ? picture.waiting : 0;
+
+export function drawSums(picture) {
+    const { added, changed, same, repeated, doubtful, rejected } = picture;
+    const waiting = waitingCount(picture);
+    const wrong = rejected - doubtful - waiting;
     const sums = [
         [added, n_("{count} new member", "{count} new members", added), "active"],
         [changed, n_("{count} updated", "{count} updated", changed), "pending"],
         [same, n_("{count} unchanged", "{count} unchanged", same), ""],
         [repeated, n_("{count} repeated row", "{count} repeated rows", repeated), ""],
         [doubtful, n_("{count} possible duplicate", "{count} possible duplicates", doubtful), "lapsed"],
+        [waiting, n_("{count} row needs an answer", "{count} rows need an answer", waiting), ""],
         [wrong, n_("{count} row with errors", "{count} rows with errors", wrong), "suspended"],
     ];
 
@@ -83,14 +90,20 @@ export const drawDoubtful = (picture) => drawRows(
     [nameColumn, lineColumn, reasonColumn], /* the advice after a semicolon is for a rejects file */
     rowsOf(picture, "ask").map((row) => ({ ...row, reason: row.reason.split(";")[0] })), picture.doubtful);
 
+export const drawWaiting = (picture, hint) => drawRows(
+    { look: "unanswered", title: _("Rows that need an answer"), hint },
+    [nameColumn, lineColumn], picture.waiting_rows, waitingCount(picture));
+
 /* The daemon may refuse a row that passed the importer's own checks. */
 export function drawRejected(picture, tool) {
-    const rows = [...rowsOf(picture, "reject"), ...picture.refused];
+    const waiting = waitingCount(picture);
+    const isWrong = (row) => waiting === 0 || !picture.waiting_rows.some(({ line }) => line === row.line);
+    const rows = [...rowsOf(picture, "reject").filter(isWrong), ...picture.refused];
 
     return drawRows({ look: "rejected", title: _("Rows with errors"), tool,
                       hint: _("These rows are left out. Correct them in your file and import it again.") },
                     [[_("Name"), (row) => el("bdi", {}, row.name || _("(empty)"))], lineColumn, reasonColumn],
-                    rows, picture.rejected - picture.doubtful);
+                    rows, picture.rejected - picture.doubtful - waiting);
 }
 
 export function drawTotals({ members, status, country: countries, no_mail: noMail }) {
