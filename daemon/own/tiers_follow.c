@@ -13,6 +13,7 @@
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/classes.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -59,7 +60,9 @@ static void take(const struct tier_config *tier_config, enum tier tier, struct s
     for (; left > 0 && reader.status == OK; left--) {
         const struct slice name = mp_read_key(&reader, &last);
         const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
-        const enum tier wanted = tiers_of_value(tier_config, name, raw, organization);
+        const enum tier wanted = tiers_is_fixed(name) && !slice_is_text(name, CLASS_FIELD)
+                                     ? TIER_FEDERATION
+                                     : tiers_of_value(tier_config, name, raw, organization);
 
         if (reader.status == OK && !has(fields, *count, name))
             fields[(*count)++] = (struct field){ name, raw, wanted > tier ? wanted : tier };
