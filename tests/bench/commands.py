@@ -98,6 +98,7 @@ hq: days declare 2031-08-15
 hq: days withdraw 2031-08-15
 -
 hq: clock confirm {day}
+fr: members year
 fr: members lapse
 hq: members lapse
 hq: days list

@@ -57,6 +57,9 @@ PATTERN = make_pattern(quotes_columns=False)
 
 # Report each finding as an error in the browser's log, which outlasts the page.
 WATCH = """(() => {
+if (/^.(hq|terminal|web)[.]html$/.test(location.pathname)) {
+    return; /* a manual that explains commands */
+}
 const pattern = new RegExp(%s);
 const examine = (text, element) => {
     if (pattern.test(text ?? "") && element?.isConnected && !element.closest(%s)) {

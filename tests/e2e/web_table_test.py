@@ -164,7 +164,7 @@ def check_stale_selection(browser, node):
 
 
 def check_classes(browser, hq, fr):
-    check(not browser.all("#field-class") and not browser.all("th", "Class"),
+    check(not browser.all("#field-class") and not browser.all("th", "Member class"),
           "there are no classes yet")
     hq.ctl("classes", "set", "student=no-vote")
     wait_until(lambda: fr.ask("classes")["rows"], 60, "the classes")
@@ -182,14 +182,14 @@ def check_classes(browser, hq, fr):
     browser.sees(".caution", "Only your own members")
     browser.choose("#field-chapter", "hq")
     wait_until(lambda: len(browser.all("tbody tr")) == 1, 60, "the member of HQ")
-    check(not browser.all("#field-class") and not browser.all("th", "Class"),
+    check(not browser.all("#field-class") and not browser.all("th", "Member class"),
           "others' classes are shown")
 
 
 def check_headquarters(browser):
     browser.press("Members", "nav a")
     shows(browser, "1,133 members", MARKUP)
-    browser.sees("th", "Class")
+    browser.sees("th", "Member class")
     browser.choose("#field-region", "Europe")
     shows(browser, "1,132 members", MARKUP)
     browser.press("", "#pick-all")
