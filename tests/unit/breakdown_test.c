@@ -154,7 +154,7 @@ static void test_the_largest_lists_fit(void **state)
     memset(&record->figures, 0, sizeof record->figures);
     record->claimed.known = true;
     for (int i = 0; i < CLASSES_MAX; i++) {
-        (void)snprintf(name, sizeof name, "a-long-class-%02d", i);
+        (void)snprintf(name, sizeof name, "a-longer-name-%c", 'a' + i);
         set_rate(terms, name, -DAY_RATE_MAX);
         assert_true(classes_set(&terms->no_vote, slice_of_text(name), false));
         for (int kind = 0; kind < KINDS; kind++) {
