@@ -61,6 +61,22 @@ static size_t bar_width(const char *label)
     return width > taken + BAR_WIDTH_MIN ? width - taken : BAR_WIDTH_MIN;
 }
 
+/* Print a line, without the figures at its end for which the terminal has no room. */
+static void print_fitted(char *line)
+{
+    const size_t width = terminal_error_width();
+
+    while (width != 0 && strlen(line) >= width && strrchr(line, ' ') != NULL) {
+        char *gap = strrchr(line, ' ');
+
+        /* Two spaces separate the figures. */
+        while (gap > line && (gap[0] != ' ' || gap[-1] != ' '))
+            gap--;
+        gap[gap > line ? -1 : 0] = '\0';
+    }
+    fprintf(stderr, "\r%s\033[K", line);
+}
+
 static void draw(const struct progress *progress, uint64_t done, double elapsed)
 {
     const double speed = (double)done / elapsed;
@@ -68,9 +84,12 @@ static void draw(const struct progress *progress, uint64_t done, double elapsed)
     const size_t width = bar_width(progress->label);
     char bar[BAR_WIDTH + 1];
     char left[40] = "";
+    char line[256];
 
     if (progress->total == 0) {
-        fprintf(stderr, "\r%s %" PRIu64 "  %.0f/s\033[K", progress->label, done, rate);
+        (void)snprintf(line, sizeof line, "%s %" PRIu64 "  %.0f/s", progress->label, done,
+                       rate);
+        print_fitted(line);
         return;
     }
     if (done > progress->total)
@@ -81,8 +100,9 @@ static void draw(const struct progress *progress, uint64_t done, double elapsed)
     bar[width] = '\0';
     if (speed > 0)
         format_left(left, sizeof left, (double)(progress->total - done) / speed);
-    fprintf(stderr, "\r%s [%s] %3.0f %%  %.0f/s  %s\033[K", progress->label, bar, part * 100,
-            rate, left);
+    (void)snprintf(line, sizeof line, "%s [%s] %3.0f %%  %.0f/s  %s", progress->label, bar,
+                   part * 100, rate, left);
+    print_fitted(line);
 }
 
 void progress_update(struct progress *progress, uint64_t done)

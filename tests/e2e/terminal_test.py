@@ -321,6 +321,9 @@ def test_progress():
         check("\r" not in lu.ctl("import", path, "--apply")[2], "a bar off a terminal")
         with Slowed(lu.process.pid, pause_s=0.2):
             check_bar(on_terminal(lu, "verify", "--deep", seconds=120), 80, "recounting")
+            narrow = on_terminal(lu, "verify", "--deep", seconds=120, columns=30)
+            bars = re.findall(r"\r(recounting[^\r\n]*)\x1b\[K", narrow)
+            check(bars and all(width(bar) < 30 for bar in bars), narrow)
             check("\r" not in on_terminal(lu, "-q", "verify", "--deep", seconds=120).replace(
                 "\r\n", "\n"), "a bar with -q")
         f.agree(60, [f.hq, lu])
