@@ -71,7 +71,7 @@ static enum status add_member(void *context, const struct counted_member *member
 enum status by_class_count(struct node *node, uint32_t feed, const struct day_terms *terms,
                            struct breakdown *out)
 {
-    /* HQ may have dropped one of these since the election was fixed. */
+    /* An election keeps its classes without a vote, even those that HQ has dropped. */
     struct classes classes = terms->no_vote;
     struct classes declared = { .count = 0 };
     enum status status = classes_get(node, &declared);

@@ -199,8 +199,8 @@ static void classes_in(const struct tally_record *record, struct classes *out)
 
 struct drawing {
     struct classes classes;
-    struct breakdown drawn; /* the members who have a place so far */
-    bool by_class;          /* the tally has a breakdown, without which every member votes */
+    struct breakdown recount; /* of the members in `list` */
+    bool by_class;            /* the tally has a breakdown, without which every member votes */
     struct drawn *list;
     size_t count, size;
 };
@@ -218,11 +218,17 @@ static enum status draw_place(void *context, const struct counted_member *member
         return STORE_DAMAGED;
     drawn->place.kind = (uint8_t)(member->kind | class_number << PLACE_CLASS_SHIFT |
                                   (member->expired && drawing->by_class ? PLACE_EXPIRED : 0));
-    by_class_add(&drawing->drawn, member);
+    by_class_add(&drawing->recount, member);
     memcpy(drawn->place.id, member->id, ID_SIZE);
     randombytes_buf(drawn->place.token, ROLL_TOKEN_SIZE);
     leaf_of(&drawn->place, drawn->leaf);
     return OK;
+}
+
+static bool has_same_lines(const struct breakdown *a, const struct breakdown *b)
+{
+    return a->count == b->count &&
+           memcmp(a->lines, b->lines, a->count * sizeof a->lines[0]) == 0;
 }
 
 static enum status draw(struct node *node, const struct tally_record *record,
@@ -240,12 +246,9 @@ static enum status draw(struct node *node, const struct tally_record *record,
     qsort(list, drawing.count, sizeof *list, compare_leaves);
     if (drawing.count != size)
         return STORE_DAMAGED;
-    return !drawing.by_class ||
-                   (drawing.drawn.count == record->claimed.count &&
-                    memcmp(drawing.drawn.lines, record->claimed.lines,
-                           drawing.drawn.count * sizeof drawing.drawn.lines[0]) == 0)
-               ? OK
-               : MISMATCH;
+    if (drawing.by_class && !has_same_lines(&drawing.recount, &record->claimed))
+        return MISMATCH;
+    return OK;
 }
 
 static enum status put_blocks(struct node *node, int32_t date, const struct drawn *list,

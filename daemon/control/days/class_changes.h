@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* class_changes.h - Keep the terms of count dates in step with the member classes.
+/* class_changes.h - Update the terms of count dates when the member classes change.
  *
  * An election has its own copy of the classes without a vote, so that a later change of a class
  * cannot alter who was entitled to vote (R23.27). */
