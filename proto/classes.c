@@ -71,7 +71,9 @@ void classes_record_id(uint8_t out_id[ID_SIZE])
 
 void classes_write(struct mp_writer *writer, const struct classes *classes)
 {
-    mp_write_map(writer, 1);
+    mp_write_map(writer, 1 + classes->applications);
+    if (classes->applications)
+        mp_write_key_bool(writer, "applications", true);
     mp_write_text(writer, "classes");
     mp_write_array(writer, classes->count);
     for (size_t i = 0; i < classes->count; i++) {
@@ -97,4 +99,5 @@ void classes_read(struct slice value, struct classes *out_classes)
             mp_fail(&reader, INVALID);
     }
     *out_classes = mp_reader_finish(&reader) == OK ? classes : (struct classes){ .count = 0 };
+    out_classes->applications = mp_map_get(value, "applications").size != 0;
 }

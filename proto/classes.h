@@ -13,6 +13,7 @@
 #define CLASS_FIELD "member_class"
 
 struct classes {
+    bool applications; /* HQ has named chapters for a person (application.h) */
     size_t count;
     struct member_class {
         char name[CLASS_NAME_SIZE];

@@ -131,6 +131,23 @@ static bool country_shaped(struct slice text)
 }
 
 /* Make only one pass over the map, because this runs for every change on every node. */
+static const char *const link_names[HQ_LINK_COUNT] = {
+    [HQ_LINK_HOME] = "home", [HQ_LINK_EXTRA] = "extra", [HQ_LINK_ENDED] = "ended"
+};
+
+const char *hq_link_name(enum hq_link link)
+{
+    return link_names[link];
+}
+
+enum hq_link hq_link_of(struct slice name)
+{
+    for (int link = HQ_LINK_HOME; link < HQ_LINK_COUNT; link++)
+        if (slice_is_text(name, link_names[link]))
+            return (enum hq_link)link;
+    return HQ_LINK_NONE;
+}
+
 void member_facts_of(struct slice value, struct member_facts *out_facts)
 {
     struct slice last = SLICE_NONE;
@@ -159,6 +176,8 @@ void member_facts_of(struct slice value, struct member_facts *out_facts)
             memcpy(facts.country, text.data, 2);
         else if (slice_is_text(key, "joined"))
             facts.joined_month = month_of(text);
+        else if (slice_is_text(key, "hq_link"))
+            facts.hq_link = hq_link_of(text);
     }
     if (mp_reader_finish(&reader) != OK || facts.kind == KIND_NONE ||
         facts.status == MEMBER_NONE)

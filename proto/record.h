@@ -67,12 +67,18 @@ enum member_status {
     MEMBER_STATUS_COUNT
 };
 
+/* How a chapter's member relates to a record at HQ (application.h).  The numbers are signed in
+ * a breakdown. */
+enum hq_link { HQ_LINK_NONE, HQ_LINK_HOME, HQ_LINK_EXTRA, HQ_LINK_ENDED, HQ_LINK_COUNT };
+
 /* Convert to and from the names used on the wire and in output.  An unknown input gives NULL or
  * the _NONE value. */
 const char *member_kind_name(enum member_kind kind);
 enum member_kind member_kind_of(struct slice name);
 const char *member_status_name(enum member_status status);
 enum member_status member_status_of(struct slice name);
+const char *hq_link_name(enum hq_link link);
+enum hq_link hq_link_of(struct slice name);
 const char *record_type_name(enum record_type type);
 const char *tier_name(enum tier tier);
 
@@ -131,6 +137,7 @@ struct refusal field_refusal(const struct field_rule *rule, struct slice text);
 struct member_facts {
     enum member_kind kind;
     enum member_status status;
+    enum hq_link hq_link;
     char country[2];       /* "\0\0" if not published */
     uint16_t joined_month; /* year * 12 + month - 1, or 0 if not published */
 };

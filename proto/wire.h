@@ -38,7 +38,9 @@ enum wire_type {
     WIRE_TRIED = 21,
     WIRE_AWAITED = 22,
     WIRE_SUMMARY = 23,
-    WIRE_TYPE_LAST = WIRE_SUMMARY
+    WIRE_APPLICANTS_REQUEST = 24, /* applicants.h */
+    WIRE_APPLICANTS = 25,
+    WIRE_TYPE_LAST = WIRE_APPLICANTS
 };
 
 /* A list that is still encoded.  Its elements are read one by one from reader. */

@@ -229,12 +229,20 @@ void fields_set(struct write_scratch *scratch, const char *name, struct slice ra
     field->tier = tiers_of_value(scratch->tier_config, field->name, raw, false);
 }
 
-void fields_withhold(struct write_scratch *scratch, const char *name)
+void fields_place(struct write_scratch *scratch, const char *name, enum tier tier)
 {
     struct write_field *field = find_field(scratch, slice_of_text(name));
 
-    ASSERT(field != NULL);
-    field->tier = TIER_CHAPTER;
+    if (field != NULL)
+        field->tier = tier;
+}
+
+void fields_drop(struct write_scratch *scratch, const char *name)
+{
+    struct write_field *field = find_field(scratch, slice_of_text(name));
+
+    if (field != NULL)
+        field->dropped = true;
 }
 
 void fields_set_status(struct write_scratch *scratch, enum member_status status)
@@ -380,18 +388,22 @@ static bool differs(const struct write_scratch *scratch, enum tier tier)
     return false;
 }
 
+bool fields_change_published(const struct write_scratch *scratch)
+{
+    return !fields_is_present(scratch) || differs(scratch, TIER_FEDERATION) ||
+           differs(scratch, TIER_HQ);
+}
+
 bool fields_pack(struct write_scratch *scratch, uint64_t now_s, bool *out_published,
                  bool *out_any, struct write_result *out_result)
 {
     static const char *const too_large = "the member's record would be larger than 16 KiB";
-    const bool present = fields_is_present(scratch);
     uint8_t updated[9];
     struct mp_writer writer;
     bool published;
     bool private_part;
 
-    published = !present || scratch->sets_updated || differs(scratch, TIER_FEDERATION) ||
-                differs(scratch, TIER_HQ);
+    published = scratch->sets_updated || fields_change_published(scratch);
     private_part = differs(scratch, TIER_CHAPTER);
     if (published) {
         struct write_field *field;

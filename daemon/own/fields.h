@@ -61,6 +61,7 @@ struct write_scratch {
     size_t value_size[TIERS_ALL];
     uint8_t status[16];  /* the value that fields_set_status() encoded */
     uint8_t expires[16]; /* the value that membership_apply() filled in */
+    uint8_t routing[160]; /* the values that applying.c encoded */
 };
 
 /* A text field before and after the edit.  A missing value is empty. */
@@ -99,8 +100,12 @@ struct field_edit fields_edit(struct write_scratch *scratch, const char *name);
 void fields_revert(struct write_scratch *scratch, const char *name);
 /* Set a field after fields_merge().  `raw` is MessagePack, and must outlive the write. */
 void fields_set(struct write_scratch *scratch, const char *name, struct slice raw);
-/* Put an existing field into tier chapter after fields_merge(). */
-void fields_withhold(struct write_scratch *scratch, const char *name);
+/* Choose the tier of a field after fields_merge(), if the member has that field. */
+void fields_place(struct write_scratch *scratch, const char *name, enum tier tier);
+/* Delete a field after fields_merge(), if the member has it. */
+void fields_drop(struct write_scratch *scratch, const char *name);
+/* Check whether the edit changes a published tier. */
+bool fields_change_published(const struct write_scratch *scratch);
 /* Replace the status after fields_merge(). */
 void fields_set_status(struct write_scratch *scratch, enum member_status status);
 /* Pack the three tiers' values.  Sets `*out_any` if anything has changed.  Sets

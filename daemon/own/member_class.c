@@ -27,6 +27,6 @@ enum status member_class_check(struct node *node, const struct write_op *op,
                             slice_of_text(CLASS_FIELD),
                             "is not one of the classes that HQ has declared");
     else if (stays || !class_name_is_valid(edit.text))
-        fields_withhold(scratch, CLASS_FIELD);
+        fields_place(scratch, CLASS_FIELD, TIER_CHAPTER);
     return OK;
 }

@@ -33,6 +33,7 @@ struct write_op {
     bool renews;    /* the put is a renewal, even if the expiry date stays the same */
     bool entered;   /* a person or program has sent these fields, and they are no list row */
     bool planned;   /* the change is part of the plan that has the lock (import_lock.h) */
+    bool links;     /* daemon/applications/ sets the fields that link HQ and a chapter */
     bool shares_number; /* a merge or its undo, in which two records may have one number */
     enum record_age age;
     bool has_id;

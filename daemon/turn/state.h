@@ -46,6 +46,12 @@ struct transfers;
 struct dissolution;
 struct follow_up;
 struct remind;
+struct linked;
+struct hq_links;
+struct answers;
+struct routing;
+struct intake;
+struct endings;
 struct new_backup;
 struct last_backup;
 struct retained_offers;
@@ -116,6 +122,7 @@ struct node {
     struct year *year;
     struct member_index *member_index;
     struct import_lock *import_lock;
+    struct linked *linked;
     struct lapse *lapse;
     struct tag_example *tag_example;
 
@@ -128,6 +135,11 @@ struct node {
     struct dissolution *dissolution;
     struct follow_up *follow_up;
     struct remind *remind;
+    struct hq_links *hq_links;
+    struct answers *answers;
+    struct routing *routing;
+    struct intake *intake;
+    struct endings *endings;
     struct new_backup *new_backup;
     struct compaction *compaction;
     struct daily *daily;

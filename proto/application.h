@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* application.h - Define the fields by which a person at headquarters (HQ) applies to chapters.
+ *
+ * HQ's record names the chapters.  Each of them gets a member who is *linked* to that record
+ * (PROTOCOL.md, section 29).  A record without "hq_version" or "hq_link" takes no part in this,
+ * and the other names are ordinary custom fields in it. */
+#ifndef CHAPTERD_PROTO_APPLICATION_H
+#define CHAPTERD_PROTO_APPLICATION_H
+
+#include "proto/record.h"
+
+/* In HQ's record.  Only the first is written by users. */
+#define APPLIES_TO_FIELD "applies_to" /* "de fr", in order of preference, or "none" */
+#define ANSWERS_FIELD "answers"       /* "de:active fr:pending"; a status, or "removed" */
+#define HOME_FIELD "home"             /* the chapter that is billed for the person */
+/* In the chapter's member. */
+#define HQ_ID_FIELD "hq_id"
+#define HQ_LINK_FIELD "hq_link"     /* enum hq_link.  All nodes count by it. */
+#define HQ_NUMBER_FIELD "hq_number" /* the external_id of HQ's record */
+#define HQ_ERASED_FIELD "hq_erased" /* "yes": HQ has erased the person, who is a member here */
+/* In both: the sequence number of the last change to the person at HQ, in decimal. */
+#define HQ_VERSION_FIELD "hq_version"
+
+#define APPLIES_TO_NONE "none"
+#define ANSWER_REMOVED "removed"
+#define APPLIES_TO_MAX 8
+#define APPLIES_TO_TEXT_SIZE ((size_t)APPLIES_TO_MAX * CODE_SIZE)
+
+struct applies_to {
+    size_t count;
+    char codes[APPLIES_TO_MAX][CODE_SIZE];
+};
+
+/* Parse "none", or codes in either case that are separated by spaces, commas or semicolons.
+ * Return INVALID for any other text, and TOO_LARGE for too many different codes. */
+enum status applies_to_parse(struct slice text, struct applies_to *out) MUST_CHECK;
+/* Append a valid code, unless it is listed.  Return false if the list is full. */
+bool applies_to_add(struct applies_to *list, const char *code);
+bool applies_to_has(const struct applies_to *list, const char *code);
+/* Format the list as it is stored, and return `out`. */
+const char *applies_to_format(const struct applies_to *list, char out[APPLIES_TO_TEXT_SIZE]);
+/* Return a chapter's word in the field "answers", or an empty slice. */
+struct slice application_answer(struct slice answers, const char *code);
+
+/* Check whether the person is counted, and votes, at HQ instead of at the chapter. */
+static inline bool hq_link_is_linked(enum hq_link link)
+{
+    return link == HQ_LINK_HOME || link == HQ_LINK_EXTRA;
+}
+
+/* Compute the id that a chapter gives an applicant.  A linked member with another id was the
+ * chapter's own before, and is called *matched*. */
+void application_member_id(const uint8_t hq_id[ID_SIZE], const char *code,
+                           uint8_t out_id[ID_SIZE]);
+/* Check whether a member is linked, and in the chapter only because of an application.  The
+ * arguments are the member's id and the texts of "hq_link" and "hq_id". */
+bool application_made_member(const char *code, const uint8_t id[ID_SIZE], struct slice link,
+                             struct slice hq_id);
+
+#endif
