@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* messages.c - Route each message from a peer to its handler. */
 #include "daemon/messages.h"
+#include "daemon/applications/intake.h"
+#include "daemon/applications/routing.h"
 #include "daemon/erasure/purge.h"
 #include "daemon/hq/chapters.h"
 #include "daemon/hq/enrol.h"
@@ -115,6 +117,8 @@ static const struct {
     { WIRE_ADDRESS, chapters_on_address, LINK_ONLY },
     { WIRE_TRIAL, reach_probe_on_request, LINK_ONLY },
     { WIRE_TRIED, reach_probe_on_outcome, LINK_ONLY },
+    { WIRE_APPLICANTS_REQUEST, routing_on_request, RARE },
+    { WIRE_APPLICANTS, intake_on_answer, LINK_ONLY },
 };
 
 static void on_message(struct node *node, struct link *link, struct slice message,

@@ -1,6 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* node.c - Open a node, run its event loop and close it.  Start reading at node_turn(). */
 #include "daemon/node.h"
+#include "daemon/applications/answers.h"
+#include "daemon/applications/applications.h"
+#include "daemon/applications/endings.h"
+#include "daemon/applications/hq_links.h"
+#include "daemon/applications/intake.h"
+#include "daemon/applications/routing.h"
 #include "daemon/audit/audit.h"
 #include "daemon/control/history/history_index.h"
 #include "daemon/control/search/search_index.h"
@@ -29,6 +35,7 @@
 #include "daemon/own/keys.h"
 #include "daemon/own/lapse_survey.h"
 #include "daemon/own/last_backup.h"
+#include "daemon/own/linked.h"
 #include "daemon/own/member_index.h"
 #include "daemon/own/retier.h"
 #include "daemon/own/tiers.h"
@@ -292,7 +299,8 @@ static void set_limits(struct node_config *config)
     X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(fetch_progress)    \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) X(audit)      \
     X(dissolution) X(list_source) X(list_reports) X(lapse_survey) X(history_index) X(year)     \
-    X(member_index) X(import_lock) X(remind) X(tag_example) X(transfers) X(list_exchange)
+    X(member_index) X(import_lock) X(remind) X(tag_example) X(transfers) X(list_exchange)   \
+    X(linked) X(hq_links) X(answers) X(routing) X(intake) X(endings) X(applications)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;
@@ -364,6 +372,7 @@ void node_close(struct node **node_pointer)
     lapse_survey_stop(node->lapse_survey);
     member_index_done(node->member_index);
     import_lock_done(node->import_lock);
+    applications_forget(node);
     persons_done(node->persons);
     jobs_drop_all(node);
     serve_drop_all(node);
@@ -454,6 +463,7 @@ static void forget_derived(struct node *node)
     follow_up_restart(node);
     remind_restart(node);
     dissolution_restart(node);
+    applications_forget(node);
     node->pending_work->tick_due = true;
     own->beat.size = 0;
     memset(&own->replica.beat, 0, sizeof own->replica.beat);
@@ -579,6 +589,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, dissolution_next_ms(node));
     due = earliest(due, follow_up_next_ms(node));
     due = earliest(due, remind_next_ms(node));
+    due = earliest(due, applications_next_ms(node));
     due = earliest(due, files_next_ms(node));
     due = earliest(due, purge_next_ms(node));
     due = earliest(due, serve_next_ms(node));
@@ -663,6 +674,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             remind_turn(node);
             dissolution_turn(node);
             follow_up_turn(node);
+            applications_turn(node);
             files_turn(node);
             last_backup_turn(node);
             erase_plan(node);

@@ -4,6 +4,7 @@
 
 #include <sodium.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 /* Cut the next word off a list.  It is empty at the end. */
 static struct slice take_word(struct slice *text)
@@ -80,6 +81,35 @@ struct slice application_answer(struct slice answers, const char *code)
         if (word.size > size && word.data[size] == ':' && memcmp(word.data, code, size) == 0)
             return slice_of(word.data + size + 1, word.size - size - 1);
     return SLICE_NONE;
+}
+
+bool application_takes_part(const struct slice values[TIERS_PUBLISHED])
+{
+    return mp_map_get(values[TIER_HQ], HQ_VERSION_FIELD).size != 0 ||
+           mp_map_get(values[TIER_FEDERATION], HQ_LINK_FIELD).size != 0;
+}
+
+bool application_has_field(struct slice name)
+{
+    static const char *const names[] = { APPLIES_TO_FIELD, ANSWERS_FIELD, HOME_FIELD,
+                                         HQ_ID_FIELD,      HQ_LINK_FIELD, HQ_VERSION_FIELD };
+
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+        if (slice_is_text(name, names[i]))
+            return true;
+    return false;
+}
+
+uint64_t application_version(struct slice value)
+{
+    char digits[24] = "";
+    struct slice text;
+
+    if (mp_map_get_text(value, HQ_VERSION_FIELD, &text))
+        (void)slice_copy_text(text, digits, sizeof digits);
+    const uint64_t version = strtoull(digits, NULL, 10);
+
+    return version <= SEQ_MAX ? version : 0;
 }
 
 void application_member_id(const uint8_t hq_id[ID_SIZE], const char *code,

@@ -42,6 +42,13 @@ const char *applies_to_format(const struct applies_to *list, char out[APPLIES_TO
 /* Return a chapter's word in the field "answers", or an empty slice. */
 struct slice application_answer(struct slice answers, const char *code);
 
+/* Check whether a record with these values has "hq_version" or "hq_link" where they count. */
+bool application_takes_part(const struct slice values[TIERS_PUBLISHED]);
+/* Check whether the daemon chooses the tier of this field in such a record. */
+bool application_has_field(struct slice name);
+/* Return "hq_version" from a value of tier hq, or 0. */
+uint64_t application_version(struct slice value);
+
 /* Check whether the person is counted, and votes, at HQ instead of at the chapter. */
 static inline bool hq_link_is_linked(enum hq_link link)
 {

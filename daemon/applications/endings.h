@@ -3,7 +3,7 @@
  *
  * A pass compares every linked member with this chapter's copy of HQ's feed, so it does not
  * matter when or how that copy changed.  It counts before it acts, and too many endings wait
- * for the operator.  node_turn() runs it in slices. */
+ * for the operator.  applications.c runs it in slices. */
 #ifndef CHAPTERD_APPLICATIONS_ENDINGS_H
 #define CHAPTERD_APPLICATIONS_ENDINGS_H
 
@@ -13,9 +13,9 @@ struct node;
 
 /* What a pass has found. */
 struct endings_found {
-    uint64_t due;      /* approved members who must lapse, leave or be erased */
-    uint64_t erasures; /* those of them who must be erased */
-    uint64_t erased_at_hq; /* the chapter's own members with the field "hq_erased" */
+    uint64_t due;             /* approved members who must lapse, leave or be erased */
+    uint64_t erasures;        /* those of them who must be erased */
+    uint64_t erased_at_hq;    /* the chapter's own members with the field "hq_erased" */
     uint8_t example[ID_SIZE]; /* one of those */
 };
 
@@ -23,16 +23,22 @@ struct endings {
     struct endings_found found; /* by the last complete pass */
     bool held;                  /* `found.due` members wait for the operator */
     /* The rest belongs to endings.c. */
-    uint64_t allowed; /* how many the current pass may end */
     struct endings_found counting;
-    bool passing;
-    uint32_t next; /* the next entry of the index */
+    uint64_t allowed;          /* how many the current pass may end */
     uint64_t hq_epoch, hq_seq; /* HQ's feed when the last pass began */
-    int64_t at_ms;             /* the earliest time for the next slice */
+    uint64_t fetched;          /* how far intake.h had got then */
+    bool due;                  /* another pass must follow */
+    bool passing;
+    uint32_t next;           /* the next entry of the index */
+    bool knows_gone;         /* the index has the links in the history and in review */
+    uint64_t history_before; /* the history has been read down to here; 0: not at all */
+    int64_t at_ms;           /* the earliest time for the next pass */
 };
 
-void endings_turn(struct node *node);
-int64_t endings_next_ms(struct node *node);
+/* Do a slice of a pass, if one is due.  The index in hq_links.h must be complete.  Return AGAIN
+ * if more remains, and REFUSED if members may not change now. */
+enum status endings_turn(struct node *node) MUST_CHECK;
+int64_t endings_next_ms(const struct node *node);
 /* Let the members who wait be ended in the following turns. */
 enum status endings_confirm(struct node *node) MUST_CHECK;
 

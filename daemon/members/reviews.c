@@ -12,8 +12,11 @@
 #include "daemon/records/erased.h"
 #include "daemon/records/expiry.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/applicants.h"
+#include "proto/application.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -118,7 +121,8 @@ enum status reviews_next(struct store_txn *txn, const uint8_t *after, struct rev
 
 /* --- rows that wait ----------------------------------------------------------------------- */
 
-enum status reviews_add(struct node *node, const struct review *review)
+enum status reviews_add_as(struct node *node, const struct review *review,
+                           const uint8_t id[ID_SIZE])
 {
     struct store_txn *txn = turn_write(node);
     struct review added = *review;
@@ -127,7 +131,7 @@ enum status reviews_add(struct node *node, const struct review *review)
 
     if (txn == NULL)
         return node->turn->error;
-    id_of(review->fields, added.id);
+    memcpy(added.id, id, ID_SIZE);
     added.time_s = expiry_stamp_s(node);
     status = get(txn, added.id, &known);
     if (status == OK && known.fields.size == 0)
@@ -135,6 +139,39 @@ enum status reviews_add(struct node *node, const struct review *review)
     if (status == OK || status == NOT_FOUND)
         status = put(txn, &added);
     return turn_check(node, status);
+}
+
+enum status reviews_add(struct node *node, const struct review *review)
+{
+    uint8_t id[ID_SIZE];
+
+    id_of(review->fields, id);
+    return reviews_add_as(node, review, id);
+}
+
+bool reviews_is_applicant(const struct node *node, const struct review *review,
+                          uint8_t out_hq_id[ID_SIZE])
+{
+    uint8_t made[ID_SIZE];
+    struct slice text;
+
+    if (!mp_map_get_text(review->fields, HQ_ID_FIELD, &text) || !uuid_parse(text, out_hq_id))
+        return false;
+    application_member_id(out_hq_id, node->self->code, made);
+    return memcmp(made, review->id, ID_SIZE) == 0;
+}
+
+enum status reviews_forget(struct node *node, const uint8_t id[ID_SIZE], bool *out_found)
+{
+    struct review review;
+    const enum status status =
+        turn_read(node) == NULL ? node->turn->error : get(&node->turn->txn, id, &review);
+
+    if (out_found != NULL)
+        *out_found = status == OK;
+    if (status != OK)
+        return status == NOT_FOUND ? OK : status;
+    return turn_write(node) == NULL ? node->turn->error : forget(&node->turn->txn, id);
 }
 
 bool reviews_none(struct node *node)
@@ -184,10 +221,20 @@ static enum status write(struct node *node, const struct review *review, bool sa
                            .other_than = review->member,
                            .type = RECORD_MEMBER,
                            .fields = review->fields };
+    CLEANUP(mp_writer_done) struct mp_writer contact = { 0 };
+    uint8_t hq_id[ID_SIZE];
     struct import import;
     enum status status;
 
     memcpy(op.id, same ? review->member : review->id, ID_SIZE);
+    op.links = reviews_is_applicant(node, review, hq_id);
+    if (op.links && same) {
+        mp_writer_init_heap(&contact, review->fields.size + 8);
+        applicant_copy_fields(&contact, review->fields, applicant_shares(true) | SHARE_LINK);
+        if (contact.status != OK)
+            return contact.status;
+        op.fields = mp_writer_bytes(&contact);
+    }
     if ((status = import_of(node, review->import, who, &import)) != OK ||
         (status = same ? merge_row(node, &import, &op, who, out_result)
                        : imports_apply(node, &import, &op, who, out_result)) != OK ||

@@ -2,10 +2,12 @@
 /* gate.c - Run the rules in order, and store the change that passes them. */
 #include "daemon/own/gate.h"
 #include "daemon/io/clock.h"
+#include "daemon/own/applying.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/expected.h"
 #include "daemon/own/horizon.h"
 #include "daemon/own/import_lock.h"
+#include "daemon/own/linked.h"
 #include "daemon/own/member_class.h"
 #include "daemon/own/member_index.h"
 #include "daemon/own/membership.h"
@@ -13,6 +15,7 @@
 #include "daemon/own/numbers.h"
 #include "daemon/own/returns.h"
 #include "daemon/records/erased.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/mirrored.h"
@@ -117,7 +120,8 @@ static enum status store(struct node *node, const struct write_op *op, const cha
 
     if (status != OK || (status = member_index_note(node, op, result->id)) != OK)
         return status;
-    import_lock_note(node, op, result->id);
+    if (!op->links || !node->self->is_hq) /* the chapters' answers cannot spoil a plan */
+        import_lock_note(node, op, result->id);
     return movers_note(node, op);
 }
 
@@ -154,7 +158,8 @@ static enum status put(struct node *node, const struct write_op *op, const char 
                 .renews = op->renews,
                 .leaves_end_open = op->entered && mp_map_get(op->fields, "expires").size == 0 },
             result);
-    if (!fields_pack(scratch, op->updated_s != 0 ? op->updated_s : clock_wall_s(), &published,
+    if (!(node->self->is_hq ? applying_check : linked_check)(node, op, result) ||
+        !fields_pack(scratch, op->updated_s != 0 ? op->updated_s : clock_wall_s(), &published,
                      &any, result))
         return OK;
     result->seq = scratch->old_seq;
@@ -232,16 +237,19 @@ enum status gate_apply(struct node *node, const struct write_op *op, const char 
 
 enum status gate_reissue(struct node *node, const struct change *change, uint64_t *out_seq)
 {
+    uint8_t buffer[RECORD_SIZE_MAX];
+    struct change again = *change;
     struct write_op op = { .remove = value_is_removal(change->value[TIER_FEDERATION]),
                            .has_id = true,
                            .type = RECORD_MEMBER,
-                           .recovered = change };
+                           .recovered = &again };
     struct write_result result;
     enum status status;
 
     if (change->type != RECORD_MEMBER)
         return write_again(node, change, out_seq);
     memcpy(op.id, change->id, ID_SIZE);
+    again.value[TIER_FEDERATION] = linked_reissue(node, change->value[TIER_FEDERATION], buffer);
     if ((status = gate_apply(node, &op, "", &result)) != OK)
         return status;
     *out_seq = result.seq;

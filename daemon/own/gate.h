@@ -11,6 +11,7 @@
  *   older facts do not replace newer ones              proto/paid_time.h
  *   a mirror replaces only its own facts               proto/mirrored.h
  *   the status follows the end date                    membership.h
+ *   only the daemon links HQ's records to chapters     applying.h, linked.h
  *   a number belongs to one member                     numbers.h
  *   the feed stays within HQ's limits                  write.h
  *

@@ -10,6 +10,8 @@
 #include "proto/record.h"
 
 #define HISTORY_BY_TRANSFER "transfer" /* the author of changes made by a transfer */
+#define HISTORY_BY_HQ "headquarters" /* the same for a linked member who follows HQ's record */
+#define HISTORY_BY_ANSWER "chapters" /* the same for the answers in HQ's record */
 #define HISTORY_OP_MARK "import" /* an entry that marks the one before it (members/imports.h) */
 
 struct node;

@@ -3,6 +3,7 @@
 #include "daemon/own/member_class.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/records/classes.h"
 #include "daemon/turn/state.h"
 
@@ -12,8 +13,8 @@ enum status member_class_check(struct node *node, const struct write_op *op,
     struct write_scratch *scratch = &node->batch->scratch;
     const struct field_edit edit = fields_edit(scratch, CLASS_FIELD);
     const bool stays = slice_equal(edit.text, edit.old);
-    /* An undo, a restore, a transfer and a merge only write what a chapter had stored. */
-    const bool was_stored = op->exact || op->transfers || op->shares_number;
+    /* An undo, a restore, a transfer, a merge and a link only write what a node had stored. */
+    const bool was_stored = op->exact || op->transfers || op->shares_number || op->links;
     struct classes classes;
     enum status status;
 
@@ -29,4 +30,16 @@ enum status member_class_check(struct node *node, const struct write_op *op,
     else if (stays || !class_name_is_valid(edit.text))
         fields_place(scratch, CLASS_FIELD, TIER_CHAPTER);
     return OK;
+}
+
+enum status member_class_publish(struct node *node, const struct classes *classes)
+{
+    uint8_t bytes[RECORD_SIZE_MAX];
+    uint8_t id[ID_SIZE];
+    struct mp_writer writer;
+
+    classes_record_id(id);
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    classes_write(&writer, classes);
+    return typed_records_put(node, RECORD_CLASSES, id, mp_writer_bytes(&writer), SLICE_NONE);
 }

@@ -8,10 +8,13 @@
 #define CHAPTERD_OWN_MEMBER_CLASS_H
 
 #include "daemon/own/write.h"
+#include "proto/classes.h"
 
 /* Refuse a change to a class that is not declared, unless it brings back or carries over a
  * stored value.  The gate calls this after fields_merge(). */
 enum status member_class_check(struct node *node, const struct write_op *op,
                                struct write_result *result) MUST_CHECK;
+/* HQ: Write the record of type classes.  Return TOO_LARGE if the feed is full. */
+enum status member_class_publish(struct node *node, const struct classes *classes) MUST_CHECK;
 
 #endif

@@ -13,6 +13,7 @@
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/application.h"
 #include "proto/classes.h"
 
 #include <stdlib.h>
@@ -48,9 +49,12 @@ static bool has(const struct field *fields, size_t count, struct slice name)
 }
 
 /* If a field is in two tiers, the more widely shared one wins, as it does for readers. */
-static void take(const struct tier_config *tier_config, enum tier tier, struct slice value,
-                 bool organization, struct field *fields, size_t *count)
+static void take(const struct tier_config *tier_config, enum tier tier,
+                 const struct slice values[TIERS_ALL], struct field *fields, size_t *count)
 {
+    const bool organization = is_organization(values[TIER_FEDERATION]);
+    const bool is_linked = application_takes_part(values);
+    const struct slice value = values[tier];
     struct slice last = SLICE_NONE;
     struct mp_reader reader;
     size_t left;
@@ -60,7 +64,8 @@ static void take(const struct tier_config *tier_config, enum tier tier, struct s
     for (; left > 0 && reader.status == OK; left--) {
         const struct slice name = mp_read_key(&reader, &last);
         const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
-        const enum tier wanted = tiers_is_fixed(name) && !slice_is_text(name, CLASS_FIELD)
+        const enum tier wanted = (tiers_is_fixed(name) && !slice_is_text(name, CLASS_FIELD)) ||
+                                         (is_linked && application_has_field(name))
                                      ? TIER_FEDERATION
                                      : tiers_of_value(tier_config, name, raw, organization);
 
@@ -104,12 +109,11 @@ enum status tiers_follow_narrow(const struct tier_config *tier_config,
                                 struct slice out_values[TIERS_ALL])
 {
     struct field *fields = calloc(TIERS_ALL * RECORD_FIELDS_MAX, sizeof *fields);
-    const bool organization = is_organization(values[TIER_FEDERATION]);
     enum status status = fields == NULL ? NO_MEMORY : OK;
     size_t count = 0;
 
     for (int tier = 0; tier < TIERS_ALL && status == OK; tier++)
-        take(tier_config, (enum tier)tier, values[tier], organization, fields, &count);
+        take(tier_config, (enum tier)tier, values, fields, &count);
     if (status == OK)
         qsort(fields, count, sizeof *fields, compare_names);
     for (int tier = 0; tier < TIERS_ALL && status == OK; tier++) {
@@ -248,7 +252,11 @@ static enum status follow_row(struct follow *follow, const struct change *row,
     see(follow, row);
     if (row->seq <= closed_seq)
         follow->witness = true;
-    return row->seq > from_seq ? look_at(follow, row) : OK;
+    /* The gate may have withheld a linked member's fields, whatever the chapter chose. */
+    return row->seq > from_seq &&
+                   mp_map_get(row->value[TIER_FEDERATION], HQ_LINK_FIELD).size == 0
+               ? look_at(follow, row)
+               : OK;
 }
 
 /* Keep a field local if no member has it in a published tier.  No record needs rewriting for

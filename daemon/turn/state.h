@@ -52,6 +52,7 @@ struct answers;
 struct routing;
 struct intake;
 struct endings;
+struct applications;
 struct new_backup;
 struct last_backup;
 struct retained_offers;
@@ -140,6 +141,7 @@ struct node {
     struct routing *routing;
     struct intake *intake;
     struct endings *endings;
+    struct applications *applications;
     struct new_backup *new_backup;
     struct compaction *compaction;
     struct daily *daily;

@@ -4,7 +4,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/days/class_changes.h"
 #include "daemon/control/form.h"
-#include "daemon/own/typed_records.h"
+#include "daemon/own/member_class.h"
 
 enum status control_classes(struct request *request, struct mp_writer *writer)
 {
@@ -74,18 +74,6 @@ static enum status edit_classes(struct request *request, struct classes *classes
     return status;
 }
 
-static enum status publish(struct node *node, const struct classes *classes)
-{
-    uint8_t bytes[RECORD_SIZE_MAX];
-    uint8_t id[ID_SIZE];
-    struct mp_writer writer;
-
-    classes_record_id(id);
-    mp_writer_init(&writer, bytes, sizeof bytes);
-    classes_write(&writer, classes);
-    return typed_records_put(node, RECORD_CLASSES, id, mp_writer_bytes(&writer), SLICE_NONE);
-}
-
 enum status control_classes_set(struct request *request, struct mp_writer *writer)
 {
     struct classes classes;
@@ -98,7 +86,7 @@ enum status control_classes_set(struct request *request, struct mp_writer *write
     if ((status = edit_classes(request, &classes)) != OK ||
         (status = class_changes_check(request, &classes)) != OK)
         return status;
-    if ((status = publish(request->node, &classes)) == OK)
+    if ((status = member_class_publish(request->node, &classes)) == OK)
         status = class_changes_apply(request);
     status = form_written(request, status);
     return status == OK ? control_classes(request, writer) : status;

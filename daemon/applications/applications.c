@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* applications.c - Run the steps in order, and start them over when their basis has changed. */
+#include "daemon/applications/applications.h"
+#include "daemon/applications/answers.h"
+#include "daemon/applications/endings.h"
+#include "daemon/applications/hq_links.h"
+#include "daemon/applications/intake.h"
+#include "daemon/applications/link_write.h"
+#include "daemon/applications/routing.h"
+#include "daemon/own/batch.h"
+#include "daemon/own/linked.h"
+#include "daemon/own/member_class.h"
+#include "daemon/records/classes.h"
+#include "daemon/trust/roster.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/pending_work.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+
+void applications_forget(struct node *node)
+{
+    hq_links_done(node->hq_links);
+    answers_done(node->answers);
+    intake_done(node->intake);
+    *node->endings = (struct endings){ .due = true };
+    node->applications->hq_seq = 0;
+    node->applications->at_ms = 1;
+}
+
+static uint64_t roster_hash(const struct node *node)
+{
+    uint64_t hash = 0;
+
+    for (size_t i = 0; i < node->roster->count; i++) {
+        const struct roster_entry *entry = &node->roster->list[i]->entry;
+
+        if (entry->state == CHAPTER_REVOKED || entry->is_group)
+            hash +=
+                code_pair_hash(entry->code, entry->into) + (entry->state == CHAPTER_REVOKED);
+    }
+    return hash;
+}
+
+/* R29.2 */
+static enum status follow_hq(struct node *node)
+{
+    struct applications *state = node->applications;
+    const uint64_t hq_seq = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION)->seq;
+    const bool begins = node->self->is_hq && node->linked->changed && !state->in_use;
+    struct classes classes;
+    enum status status;
+
+    if (state->hq_seq == hq_seq && !begins)
+        return OK;
+    if ((status = classes_get(node, &classes)) != OK)
+        return status == STORE_DAMAGED ? OK : status;
+    if (begins && !classes.applications && link_may_write(node)) {
+        classes.applications = true;
+        if ((status = member_class_publish(node, &classes)) != OK)
+            return status == TOO_LARGE ? OK : status;
+    }
+    state->in_use = classes.applications;
+    if (state->in_use && state->roster != roster_hash(node)) {
+        applications_forget(node);
+        state->roster = roster_hash(node);
+    }
+    /* A chapter reloads its roster only after the commit. */
+    state->hq_seq = node->pending_work->roster_changed ? 0 : hq_seq;
+    return OK;
+}
+
+static enum status note_change(struct node *node, const uint8_t hq_id[ID_SIZE])
+{
+    (void)hq_id;
+    node->linked->changed = true;
+    return OK;
+}
+
+static enum status run(struct node *node)
+{
+    const bool is_hq = node->self->is_hq;
+    enum status status;
+
+    /* A recovery replaces this node's rows. */
+    if (node->signing->recovering)
+        return OK;
+    if (node->applications->epoch != feeds_own_mark(node)->epoch) {
+        applications_forget(node);
+        memset(node->answers->confirmed, 0, sizeof node->answers->confirmed);
+        node->applications->epoch = feeds_own_mark(node)->epoch;
+    }
+    /* The index follows signed rows. */
+    if ((status = batch_seal(node)) != OK ||
+        (status = hq_links_update(node, is_hq ? answers_queue : note_change)) != OK)
+        return status;
+    if (!is_hq)
+        return (status = intake_turn(node)) == OK ? endings_turn(node) : status;
+    if ((status = routing_confirm(node)) != OK || (status = answers_slice(node)) != OK)
+        return status;
+    return routing_serve(node);
+}
+
+void applications_turn(struct node *node)
+{
+    struct applications *state = node->applications;
+    enum status status;
+
+    if (node->turn->failed || turn_check(node, follow_hq(node)) != OK || !state->in_use) {
+        state->at_ms = 0;
+        return;
+    }
+    status = run(node);
+    if (status == REFUSED || node->signing->recovering)
+        state->at_ms = turn_now(node) + LINK_RETRY_MS;
+    else if (status == AGAIN || turn_check(node, status) != OK || batch_is_open(node) ||
+             state->hq_seq == 0)
+        state->at_ms = turn_now(node);
+    else
+        state->at_ms = 0;
+}
+
+int64_t applications_next_ms(const struct node *node)
+{
+    if (!node->applications->in_use)
+        return INT64_MAX;
+    if (node->applications->at_ms != 0)
+        return node->applications->at_ms;
+    if (node->self->is_hq)
+        return INT64_MAX;
+    const int64_t intake_ms = intake_next_ms(node);
+    const int64_t endings_ms = endings_next_ms(node);
+
+    return intake_ms < endings_ms ? intake_ms : endings_ms;
+}

@@ -1,0 +1,344 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* endings.c - Judge each linked member by HQ's record, and limit the endings of one day. */
+#include "daemon/applications/endings.h"
+#include "daemon/applications/hq_links.h"
+#include "daemon/applications/intake.h"
+#include "daemon/applications/link_write.h"
+#include "daemon/erasure/erase.h"
+#include "daemon/members/reviews.h"
+#include "daemon/own/linked.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/records/census.h"
+#include "daemon/records/erased.h"
+#include "daemon/records/expiry.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/log.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+
+#include <sodium.h>
+#include <stdio.h>
+
+#define PASS_SPACING_MS 1000
+#define READS_PER_MS 16 /* the spacing grows by 1 ms for this many members */
+#define DAY_S (24 * 3600)
+
+enum ending { ENDING_NONE, ENDING_LAPSE, ENDING_LEAVE, ENDING_ERASE };
+
+/* --- one member --------------------------------------------------------------------------- */
+
+/* A record that is missing above HQ's horizon was lost in a restore, and comes back. */
+static bool is_gone(struct node *node, const struct linked_person *person, uint64_t version)
+{
+    const struct feed_mark *hq = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION);
+
+    return person->removed || person->status == MEMBER_LEFT ||
+           (person->status == MEMBER_NONE && hq->horizon > version);
+}
+
+static enum status erase(struct node *node, const uint8_t id[ID_SIZE])
+{
+    struct write_result result;
+
+    return link_may_write(node) ? erase_member(node, id, HISTORY_BY_HQ, &result) : REFUSED;
+}
+
+/* The entry is of a row in review, of a removed member, or of a link that was undone. */
+static enum status judge_absent(struct node *node, struct id_entry *entry,
+                                const struct linked_person *person)
+{
+    enum erased_how erased = ERASED_NOT;
+    uint8_t made[ID_SIZE];
+    struct change row;
+    bool found = false;
+    enum status status;
+
+    application_member_id(entry->id, node->self->code, made);
+    if (memcmp(made, entry->key, ID_SIZE) != 0 || !(person->erased || is_gone(node, person, 0)))
+        return OK;
+    if ((status = reviews_forget(node, made, &found)) != OK || !person->erased ||
+        (found && (status = erase_purge_again(node)) != OK) ||
+        (status = erased_find(node, ERASED_ID, slice_of(made, ID_SIZE), &erased)) != OK)
+        return status;
+    if (erased == ERASED_NOT &&
+        !typed_records_get(node, node->feeds->own, RECORD_MEMBER, made, &row))
+        status = erase(node, made);
+    if (status == OK) /* erase_member() may have to search the history, so do it only once */
+        memset(entry->id, 0, ID_SIZE);
+    return status;
+}
+
+static bool is_approved(const struct linked_member *member)
+{
+    return member->status != MEMBER_PENDING && member->status != MEMBER_LEFT;
+}
+
+/* Check whether the chapter has the member on its own account (R29.10). */
+static bool is_own(const struct linked_member *member)
+{
+    return member->matched || (member->link == HQ_LINK_ENDED && is_approved(member));
+}
+
+static enum ending ending_of(struct node *node, const struct linked_member *member,
+                             const struct linked_person *person)
+{
+    const uint64_t dropped = intake_dropped(node, member->id);
+
+    if (person->erased)
+        return ENDING_ERASE;
+    if (member->link == HQ_LINK_ENDED)
+        return ENDING_NONE;
+    if (is_gone(node, person, member->version) || (dropped != 0 && dropped >= member->version))
+        return ENDING_LEAVE;
+    return !member->matched && member->status == MEMBER_ACTIVE &&
+                   person->status != MEMBER_NONE && person->status != MEMBER_ACTIVE
+               ? ENDING_LAPSE
+               : ENDING_NONE;
+}
+
+static enum status carry_out(struct node *node, const struct linked_member *member,
+                             enum ending ending)
+{
+    const struct write_op op = { .exact = true };
+    const uint64_t dropped = intake_dropped(node, member->id);
+    char version[24];
+
+    (void)snprintf(version, sizeof version, "%llu", (unsigned long long)dropped);
+    if (ending == ENDING_LAPSE)
+        return link_write(node, member->id, op,
+                          (struct link_field[]){ { "status", "lapsed" }, { 0 } });
+    if (ending == ENDING_LEAVE)
+        return link_write(node, member->id, op,
+                          (struct link_field[]){
+                              { HQ_LINK_FIELD, "ended" },
+                              { HQ_VERSION_FIELD, dropped > member->version ? version : NULL },
+                              { "status", member->matched ? NULL : "left" },
+                              { 0 } });
+    if (!is_own(member))
+        return erase(node, member->id);
+    return link_write(node, member->id, op,
+                      (struct link_field[]){ { HQ_ERASED_FIELD, "yes" },
+                                             { HQ_ID_FIELD, "" },
+                                             { HQ_LINK_FIELD, "ended" },
+                                             { HQ_NUMBER_FIELD, "" },
+                                             { HQ_VERSION_FIELD, "" },
+                                             { 0 } });
+}
+
+static void count_erased_at_hq(struct node *node, const uint8_t id[ID_SIZE])
+{
+    struct endings_found *counting = &node->endings->counting;
+    struct slice values[TIERS_ALL];
+
+    if (typed_records_get_member(node, id, values) &&
+        history_text(values, HQ_ERASED_FIELD).size != 0) {
+        counting->erased_at_hq++;
+        memcpy(counting->example, id, ID_SIZE);
+    }
+}
+
+static enum status judge(struct node *node, struct id_entry *entry)
+{
+    struct endings *endings = node->endings;
+    const struct id_table *people = &node->hq_links->feeds[node->feeds->own].people;
+    struct linked_member member;
+
+    if (sodium_is_zero(entry->id, ID_SIZE)) {
+        if (id_table_next(people, entry->key, NULL) == entry)
+            count_erased_at_hq(node, entry->key);
+        return OK;
+    }
+    const struct linked_person person = linked_person_of(node, entry->id);
+
+    if (!hq_links_get(node, node->feeds->own, entry->key, entry->id, &member))
+        return judge_absent(node, entry, &person);
+    const enum ending ending = ending_of(node, &member, &person);
+    const bool is_limited = is_approved(&member) && !is_own(&member);
+
+    if (ending == ENDING_NONE)
+        return OK;
+    if (is_limited && endings->allowed == 0) {
+        endings->counting.due++;
+        endings->counting.erasures += ending == ENDING_ERASE;
+        return OK;
+    }
+    const enum status status = carry_out(node, &member, ending);
+
+    endings->allowed -= status == OK && is_limited;
+    return status;
+}
+
+/* --- links that the feed does not show ---------------------------------------------------- */
+
+struct history_slice {
+    struct node *node;
+    size_t left;
+};
+
+static enum status read_history(void *context, uint64_t number, uint64_t time_s,
+                                struct slice value)
+{
+    struct history_slice *slice = context;
+    struct history_entry entry;
+    uint8_t hq_id[ID_SIZE];
+
+    (void)time_s;
+    if (slice->left == 0)
+        return AGAIN;
+    slice->left--;
+    slice->node->endings->history_before = number;
+    return memmem(value.data, value.size, HQ_LINK_FIELD, sizeof HQ_LINK_FIELD - 1) != NULL &&
+                   history_read(value, &entry) &&
+                   uuid_parse(history_text(entry.before, HQ_ID_FIELD), hq_id)
+               ? hq_links_add(slice->node, slice->node->feeds->own, entry.id, hq_id)
+               : OK;
+}
+
+/* An erasure must also reach removed members and the rows in review. */
+static enum status find_gone(struct node *node)
+{
+    struct history_slice slice = { node, 4 * (size_t)node->self->config.rows_per_slice };
+    const uint64_t before = node->endings->history_before;
+    struct review review;
+    uint8_t hq_id[ID_SIZE];
+    uint8_t after[ID_SIZE];
+    enum status status = store_scan_history(&node->turn->txn, before != 0 ? before : UINT64_MAX,
+                                            read_history, &slice);
+
+    if (status != OK || slice.left == 0)
+        return status != OK ? status : AGAIN;
+    for (status = reviews_next(&node->turn->txn, NULL, &review); status == OK;
+         status = reviews_next(&node->turn->txn, after, &review)) {
+        memcpy(after, review.id, ID_SIZE);
+        if (reviews_is_applicant(node, &review, hq_id) &&
+            (status = hq_links_add(node, node->feeds->own, review.id, hq_id)) != OK)
+            break;
+    }
+    node->endings->knows_gone = status == NOT_FOUND;
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* --- the limit (R29.11) ------------------------------------------------------------------- */
+
+static enum status put_day(struct node *node, uint64_t since_s, uint64_t ended)
+{
+    enum status status = turn_write(node) == NULL ? node->turn->error : OK;
+
+    if (status == OK)
+        status = store_put_meta_uint(&node->turn->txn, META_ENDED_SINCE, since_s);
+    return status == OK ? store_put_meta_uint(&node->turn->txn, META_ENDED, ended) : status;
+}
+
+static void allow(struct node *node)
+{
+    struct endings *endings = node->endings;
+
+    endings->allowed = endings->found.due;
+    endings->found.due = endings->found.erasures = 0;
+    endings->held = endings->passing = false;
+    endings->due = true;
+    endings->at_ms = 0;
+}
+
+enum status endings_confirm(struct node *node)
+{
+    if (!node->endings->held)
+        return OK;
+    allow(node);
+    return turn_check(node, put_day(node, 0, 0));
+}
+
+static bool is_too_many(struct node *node, uint64_t due, uint64_t ended)
+{
+    const struct node_feed *own = feeds_own(node);
+    const uint64_t members = census_members(node, own, MEMBER_ACTIVE) +
+                             census_members(node, own, MEMBER_SUSPENDED) + ended;
+
+    return due + ended > LAPSE_ALWAYS_ALLOWED &&
+           (due + ended) * 100 > members * LAPSE_PERCENT_MAX;
+}
+
+/* A list reaches the chapter in parts, so decide only when two passes have counted the same. */
+static enum status end_pass(struct node *node)
+{
+    struct endings *endings = node->endings;
+    const uint64_t due = endings->counting.due;
+    const bool is_steady = due == endings->found.due;
+    uint64_t since_s = 0;
+    uint64_t ended = 0;
+    enum status status;
+
+    endings->found = endings->counting;
+    endings->passing = false;
+    endings->allowed = 0;
+    endings->at_ms = turn_now(node) + PASS_SPACING_MS + endings->next / READS_PER_MS;
+    if ((status = store_get_meta_uint(&node->turn->txn, META_ENDED_SINCE, &since_s)) != OK ||
+        (status = store_get_meta_uint(&node->turn->txn, META_ENDED, &ended)) != OK)
+        return status;
+    const bool waits = since_s == 0 && ended != 0;
+
+    endings->held = waits && due != 0;
+    if (waits || due == 0)
+        return waits && due == 0 && intake_is_current(node) ? put_day(node, 0, 0) : OK;
+    endings->due = true;
+    if (!is_steady)
+        return OK;
+    if (since_s < expiry_before_s(node, DAY_S) || since_s == 0) {
+        since_s = expiry_stamp_s(node) | 1;
+        ended = 0;
+    }
+    if (!is_too_many(node, due, ended)) {
+        allow(node);
+        return put_day(node, since_s, ended + due);
+    }
+    endings->held = true;
+    log_event(LOG_WARNING,
+              "event=endings_wait members=%llu remedy=\"ask HQ whether this is right, then run "
+              "chapterctl members lapse --confirm\"",
+              (unsigned long long)due);
+    return put_day(node, 0, due);
+}
+
+/* --- the pass ----------------------------------------------------------------------------- */
+
+int64_t endings_next_ms(const struct node *node)
+{
+    const struct endings *endings = node->endings;
+
+    return endings->due || node->linked->changed || endings->hq_epoch != node->intake->epoch ||
+                   endings->fetched != node->intake->since ||
+                   endings->hq_seq !=
+                       feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION)->seq
+               ? endings->at_ms
+               : INT64_MAX;
+}
+
+enum status endings_turn(struct node *node)
+{
+    struct id_table *people = &node->hq_links->feeds[node->feeds->own].people;
+    struct endings *endings = node->endings;
+    enum status status = OK;
+
+    if (!endings->passing && turn_now(node) < endings_next_ms(node))
+        return OK;
+    if (turn_read(node) == NULL)
+        return node->turn->error;
+    if (!endings->knows_gone && (status = find_gone(node)) != OK)
+        return status;
+    if (!endings->passing) {
+        endings->counting = (struct endings_found){ .due = 0 };
+        endings->hq_epoch = node->intake->epoch;
+        endings->fetched = node->intake->since;
+        endings->hq_seq = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION)->seq;
+        endings->due = node->linked->changed = false;
+        endings->passing = true;
+        endings->next = 0;
+    }
+    for (size_t left = node->self->config.rows_per_slice / 8 + 1; endings->next < people->count;
+         left--, endings->next++)
+        if ((status = left == 0 ? AGAIN : judge(node, &people->entries[endings->next])) != OK)
+            return status;
+    return end_pass(node);
+}

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* intake.h - Fetch this chapter's applicants from headquarters (HQ), and write them (R29.6).
+ *
+ * The chapter asks whenever its copy of HQ's feed has advanced.  Its position is not stored.
+ * After a start it asks from the beginning, and HQ sends only what differs. */
+#ifndef CHAPTERD_APPLICATIONS_INTAKE_H
+#define CHAPTERD_APPLICATIONS_INTAKE_H
+
+#include "daemon/own/id_table.h"
+#include "proto/applicants.h"
+
+struct link;
+struct node;
+
+struct intake {
+    uint64_t epoch, since;         /* HQ's feed has been dealt with up to here */
+    struct applicants_range asked; /* its `request` is 0 unless an answer is due */
+    int64_t link_ms;               /* when the link of the last request came up */
+    int64_t at_ms;                 /* the earliest time for the next request */
+    int64_t pause_ms;              /* before the request is repeated */
+    struct mp_writer answer;       /* a verified answer that has yet to be written */
+    struct id_table dropped; /* a member -> the version in which HQ has dropped this chapter */
+};
+
+/* Forget everything, so that the chapter asks from the beginning. */
+void intake_done(struct intake *intake);
+void intake_on_answer(struct node *node, struct link *link, struct slice message);
+/* Write an answer and ask again, if either is due.  The index in hq_links.h must be complete.
+ * Return REFUSED if members may not change now. */
+enum status intake_turn(struct node *node) MUST_CHECK;
+int64_t intake_next_ms(const struct node *node);
+bool intake_is_current(const struct node *node);
+/* Return the version in which HQ's record stopped naming this chapter, or 0. */
+uint64_t intake_dropped(const struct node *node, const uint8_t member[ID_SIZE]);
+
+#endif

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* link_write.h - Make the changes to members that follow from applications, through the gate. */
+#ifndef CHAPTERD_APPLICATIONS_LINK_WRITE_H
+#define CHAPTERD_APPLICATIONS_LINK_WRITE_H
+
+#include "daemon/own/write.h"
+
+#define LINK_RETRY_MS 500 /* the pause after REFUSED */
+
+/* A list of these is sorted by name, and ends with a zeroed one. */
+struct link_field {
+    const char *name;
+    const char *text; /* "" deletes the field, and NULL leaves it alone */
+};
+
+/* Check whether members may change now.  They may not during a recovery or a count. */
+bool link_may_write(struct node *node);
+/* Write a map of `fields`, and of those in the map `others` that they do not replace. */
+enum status link_fields(const struct link_field *fields, struct slice others,
+                        struct mp_writer *writer) MUST_CHECK;
+/* Put `fields` and op.fields into a member.  Return REFUSED if members may not change now.  A
+ * refusal by the gate is only logged, because a retry would be refused too. */
+enum status link_write(struct node *node, const uint8_t id[ID_SIZE], struct write_op op,
+                       const struct link_field *fields) MUST_CHECK;
+
+#endif
