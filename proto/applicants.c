@@ -34,9 +34,9 @@ void applicants_write(struct mp_writer *writer, enum wire_type type,
     ASSERT(body.status == OK);
     mp_write_array(writer, 3);
     mp_write_uint(writer, type);
-    mp_write_raw(writer,
-                 slice_of(envelope, envelope_write(applicants_tag, mp_writer_bytes(&body), key,
-                                                   envelope, sizeof envelope)));
+    mp_write_bin(
+        writer, envelope,
+        envelope_write(applicants_tag, mp_writer_bytes(&body), key, envelope, sizeof envelope));
     mp_write_array(writer, count);
     if (count != 0)
         mp_write_raw(writer, entries);
@@ -79,7 +79,7 @@ enum status applicants_read(struct slice message, enum wire_type type,
     mp_read_array_exact(&list.reader, 3);
     if (mp_read_uint(&list.reader, UINT8_MAX) != type)
         return INVALID;
-    read.envelope = mp_read_raw(&list.reader, ENVELOPE_SIZE_MAX);
+    read.envelope = mp_read_bin(&list.reader, ENVELOPE_SIZE_MAX);
     list.count = mp_read_array(&list.reader, type == WIRE_APPLICANTS ? APPLICANTS_MAX : 0);
     list.last_seq = 0;
     read.entries = list;

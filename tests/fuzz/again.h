@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/applicants.h"
 #include "proto/head.h"
 #include "proto/token.h"
 #include "proto/wire.h"
@@ -213,6 +214,29 @@ static inline bool again_write_cleared(struct slice message, struct mp_writer *w
     return true;
 }
 
+/* The message is signed with another key, so its signature is copied. */
+static inline bool again_write_applicants(struct slice message, struct mp_writer *writer)
+{
+    CLEANUP(mp_writer_done) struct mp_writer entries = { 0 };
+    const enum wire_type type = (enum wire_type)wire_type_of(message);
+    struct applicants_message read;
+    struct applicant entry;
+    size_t count = 0;
+
+    if (applicants_read(message, type, &read) != OK)
+        return false;
+    mp_writer_init_heap(&entries, MESSAGE_SIZE_MAX);
+    for (; applicant_next(&read.entries, &entry); count++)
+        applicant_write(&entries, &entry);
+    applicants_write(writer, type, &read.range, count, mp_writer_bytes(&entries), NULL);
+    const size_t end = (size_t)(read.envelope.data - message.data) + read.envelope.size;
+
+    if (writer->status == OK && writer->size >= end)
+        memcpy(writer->data + end - SIGNATURE_SIZE, message.data + end - SIGNATURE_SIZE,
+               SIGNATURE_SIZE);
+    return true;
+}
+
 /* False if it was refused.  An enrol is written with another key: all but its signature. */
 static inline bool again_write_message(struct slice message, struct mp_writer *writer)
 {
@@ -242,6 +266,9 @@ static inline bool again_write_message(struct slice message, struct mp_writer *w
         return again_write_hello(message, writer);
     case WIRE_SUMMARY:
         return again_write_summary(message, writer);
+    case WIRE_APPLICANTS_REQUEST:
+    case WIRE_APPLICANTS:
+        return again_write_applicants(message, writer);
     case WIRE_EVENT:
         return again_write_event(message, writer);
     case WIRE_BEAT:

@@ -6,6 +6,7 @@
 #ifndef CHAPTERD_VECTOR_FORMS_H
 #define CHAPTERD_VECTOR_FORMS_H
 
+#include "proto/applicants.h"
 #include "proto/closure.h"
 #include "proto/feeds_file.h"
 #include "proto/succession.h"
@@ -498,6 +499,41 @@ static inline void make_awaited(struct vector *vector)
     begin_bytes(vector, &writer);
     wire_write_awaited(&writer, &awaited);
     end_bytes(vector, &writer);
+}
+
+static inline void write_applicants(struct vector *vector, enum wire_type type, size_t count,
+                                    struct slice entries, const struct sign_key *key)
+{
+    struct applicants_range range = { .code = "fr",
+                                      .request = REQUEST,
+                                      .epoch = 1,
+                                      .since = 2,
+                                      .until = 4,
+                                      .own_epoch = 1,
+                                      .own_seq = 5 };
+    struct mp_writer writer;
+
+    memcpy(range.federation, sample_get()->federation, HASH_SIZE);
+    begin_bytes(vector, &writer);
+    applicants_write(&writer, type, &range, count, entries, key);
+    end_bytes(vector, &writer);
+}
+
+static inline void make_applicants_request(struct vector *vector)
+{
+    write_applicants(vector, WIRE_APPLICANTS_REQUEST, 0, SLICE_NONE, &sample_get()->fr);
+}
+
+static inline void make_applicants(struct vector *vector)
+{
+    struct applicant entry = { .version = 3, .fields = slice_of_text("\x81\xa4name\xa3Zoe") };
+    uint8_t bytes[64];
+    struct mp_writer entries;
+
+    memcpy(entry.hq_id, sample_get()->changes[0].id, ID_SIZE);
+    mp_writer_init(&entries, bytes, sizeof bytes);
+    applicant_write(&entries, &entry);
+    write_applicants(vector, WIRE_APPLICANTS, 1, mp_writer_bytes(&entries), &sample_get()->hq);
 }
 
 static inline void make_cleared(struct vector *vector)

@@ -230,6 +230,22 @@ FORM("summary", "wire",
             "entries", "entry", "origin", "epoch", "seq", "head hash", "hq_epoch", "hq_seq",
             "beat", "groups", "group", "age", "bits"))
 
+#define APPLICANTS_LABELS                                                                      \
+    ">envelope", "envelope", "version", ">body", "body", "type", "federation", "code",         \
+        "request", "epoch", "since", "until", "own_epoch", "own_seq", "hash of the entries",   \
+        "signature", "entries"
+
+FORM("applicants-request", "wire",
+     "# 24, applicants request, of fr: it has dealt with HQ's feed up to 2, and holds it up to "
+     "4.",
+     make_applicants_request, check_message,
+     LABELS("message", "type: applicants request", APPLICANTS_LABELS))
+
+FORM("applicants", "wire", "# 25, applicants, from HQ: one person in that range names fr.",
+     make_applicants, check_message,
+     LABELS("message", "type: applicants", APPLICANTS_LABELS, "entry", "hq_id", "version",
+            "home", "rejoined", "fields"))
+
 FORM("cleared", "wire",
      "# 17, cleared, of HQ to fr: the files of hq and of lu hold nothing of what was removed "
      "from\n"
