@@ -5,6 +5,7 @@
 lines.py idle                   bytes per day and processor time of 86 idle nodes
 lines.py idle --nodes 500       the same for a larger federation
 lines.py idle --restarting      the same while a neighbor of the metered chapter keeps restarting
+lines.py idle --applications    the same if all members have joined at HQ
 lines.py slow                   a first sync and an import at 64 kbit/s with a 600 ms round trip
 lines.py poor                   a first sync at 16 kbit/s with 3 % loss and a cut every 2 minutes
 
@@ -21,6 +22,7 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "e2e"))
 
+from applications import route  # noqa: E402
 from federation import SAMPLES, Failed, Node, check, need_descriptors, wait_until  # noqa: E402
 from idle import core_seconds  # noqa: E402
 from network import MISSING, Networked  # noqa: E402
@@ -50,8 +52,9 @@ def prefer(pid: int) -> None:
             os.setpriority(os.PRIO_PROCESS, int(thread), -20)
 
 
-def populate(f: Networked, chapters: int, members: int) -> None:
-    """Join that many chapters, and import the sample members at the first 85."""
+def populate(f: Networked, chapters: int, members: int, at_hq: bool = False) -> None:
+    """Join that many chapters.  Import the sample members at the first 85, or let as many people
+    apply to those."""
     with open(os.path.join(SAMPLES, "chapters.csv"), encoding="utf-8", newline="") as file:
         sampled = [row["id"] for row in csv.DictReader(file)][:chapters]
     codes = sampled + [f"c{n:03}" for n in range(chapters - len(sampled))]
@@ -62,7 +65,9 @@ def populate(f: Networked, chapters: int, members: int) -> None:
         batch = [node.start(wait=False) for node in nodes[first:first + STARTS_AT_ONCE]]
         f.all_answer(batch, PATIENCE_S)
         f.all_have_roster(batch, PATIENCE_S)
-    for code in sampled:
+    if at_hq:
+        route(f, sampled, members)
+    for code in [] if at_hq else sampled:
         f.nodes[code].ctl("import", os.path.join(f.dir, "samples", code + ".csv"), "--apply",
                           timeout=300)
     wait_all_current(f)
@@ -100,9 +105,11 @@ def spend(seconds: float, restarting: Node | None) -> None:
 def idle(options: argparse.Namespace) -> None:
     with Networked("Benchmark Society", hq_line=True) as f:
         began = time.monotonic()
-        populate(f, options.nodes - 2, options.members)
+        populate(f, options.nodes - 2, options.members, options.applications)
         f.add_line("metered")
         metered = f.join("metered", listen=False)
+        if options.applications:
+            route(f, ["metered"], options.members // options.nodes)
         wait_all_current(f)
         report(f"{options.nodes} nodes have joined and are current after",
                f"{time.monotonic() - began:.0f} s")
@@ -208,6 +215,7 @@ def main() -> None:
     parser.add_argument("--seconds", type=int, default=600,
                         help="how long to measure idle nodes (default: 600)")
     parser.add_argument("--restarting", action="store_true")
+    parser.add_argument("--applications", action="store_true")
     options = parser.parse_args()
     if options.nodes < 3 or options.seconds < 1:
         parser.error("--nodes must be at least 3, and --seconds at least 1")
