@@ -32,7 +32,8 @@ static void add_line(const struct day_terms *terms, const struct breakdown_line 
 
         out->items[own != NULL ? KINDS + (own - terms->class_rates) : kind].count += billed;
         out->billed[kind] += billed;
-        out->not_billed += line->active[kind] - billed;
+        out->not_billed += line->active[kind] - line->extra[kind].active - billed;
+        out->elsewhere += line->extra[kind].active;
     }
 }
 

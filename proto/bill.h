@@ -18,6 +18,7 @@ struct bill {
     } items[RATES_MAX];
     uint32_t billed[KINDS]; /* the members in all items */
     uint64_t not_billed;    /* expired members whom the terms leave out */
+    uint64_t elsewhere;     /* linked members whose home is not this chapter */
     int64_t amount;         /* negative if HQ owes it */
     int64_t volume;         /* the amount if every rate were positive */
 };

@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* breakdown.c - Add up, encode and sign the figures by class. */
 #include "proto/breakdown.h"
+#include "proto/application.h"
 
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 
-#define ROWS_MAX ((size_t)KINDS * (1 + CLASSES_MAX))
+#define LINKS (HQ_LINK_EXTRA + 1)
+#define ROWS_MAX ((size_t)KINDS * LINKS * (1 + CLASSES_MAX))
+#define ROW_SIZE_MAX (CLASS_NAME_SIZE + 13)
+_Static_assert(ROWS_MAX *ROW_SIZE_MAX + 128 <= ENVELOPE_LARGE_MAX, "every breakdown fits");
 
 static const uint8_t breakdown_tag[TAG_SIZE] = "chapterd part 1";
 
@@ -28,6 +32,31 @@ struct breakdown_line *breakdown_line_of(struct breakdown *breakdown, const char
     return line;
 }
 
+static struct breakdown_part part_of(const struct breakdown_line *line, int kind,
+                                     enum hq_link link)
+{
+    const struct breakdown_part home = line->home[kind];
+    const struct breakdown_part extra = line->extra[kind];
+
+    if (link != HQ_LINK_NONE)
+        return link == HQ_LINK_HOME ? home : extra;
+    return (struct breakdown_part){ line->active[kind] - home.active - extra.active,
+                                    line->expired[kind] - home.expired - extra.expired };
+}
+
+void breakdown_line_add(struct breakdown_line *line, int kind_index, enum hq_link link,
+                        struct breakdown_part members)
+{
+    struct breakdown_part *part = link == HQ_LINK_HOME ? line->home : line->extra;
+
+    line->active[kind_index] += members.active;
+    line->expired[kind_index] += members.expired;
+    if (hq_link_is_linked(link)) {
+        part[kind_index].active += members.active;
+        part[kind_index].expired += members.expired;
+    }
+}
+
 bool breakdown_add(struct breakdown *sum, const struct breakdown *other)
 {
     for (size_t i = 0; i < other->count; i++) {
@@ -35,10 +64,9 @@ bool breakdown_add(struct breakdown *sum, const struct breakdown *other)
 
         if (line == NULL)
             return false;
-        for (int kind = 0; kind < KINDS; kind++) {
-            line->active[kind] += other->lines[i].active[kind];
-            line->expired[kind] += other->lines[i].expired[kind];
-        }
+        for (int kind = 0; kind < KINDS; kind++)
+            for (enum hq_link link = HQ_LINK_NONE; link < LINKS; link++)
+                breakdown_line_add(line, kind, link, part_of(&other->lines[i], kind, link));
     }
     return true;
 }
@@ -53,6 +81,20 @@ uint64_t breakdown_expired(const struct breakdown *breakdown)
     return count;
 }
 
+uint64_t breakdown_linked(const struct breakdown *breakdown, uint32_t out[KINDS])
+{
+    uint64_t sum = 0;
+
+    for (int kind = 0; kind < KINDS; kind++) {
+        out[kind] = 0;
+        for (size_t i = 0; i < breakdown->count; i++)
+            out[kind] +=
+                breakdown->lines[i].home[kind].active + breakdown->lines[i].extra[kind].active;
+        sum += out[kind];
+    }
+    return sum;
+}
+
 void breakdown_by_kind(const uint32_t active[KINDS], struct breakdown *out)
 {
     *out = (struct breakdown){ .count = (active[0] | active[1] | active[2]) != 0 };
@@ -64,7 +106,10 @@ void breakdown_by_kind(const uint32_t active[KINDS], struct breakdown *out)
 uint32_t breakdown_billed(const struct day_terms *terms, const struct breakdown_line *line,
                           int kind_index)
 {
-    return line->active[kind_index] - (terms->paid_up ? line->expired[kind_index] : 0);
+    const struct breakdown_part extra = line->extra[kind_index];
+
+    return line->active[kind_index] - extra.active -
+           (terms->paid_up ? line->expired[kind_index] - extra.expired : 0);
 }
 
 bool breakdown_may_vote(const struct day_terms *terms, const char *class_name, bool expired)
@@ -80,16 +125,32 @@ void breakdown_voters(const struct day_terms *terms, const struct breakdown *bre
         out[kind] = 0;
         for (size_t i = 0; i < breakdown->count; i++) {
             const struct breakdown_line *line = &breakdown->lines[i];
+            const struct breakdown_part own = part_of(line, kind, HQ_LINK_NONE);
 
             if (breakdown_may_vote(terms, line->name, false))
-                out[kind] += line->active[kind] - line->expired[kind];
+                out[kind] += own.active - own.expired;
             if (breakdown_may_vote(terms, line->name, true))
-                out[kind] += line->expired[kind];
+                out[kind] += own.expired;
         }
     }
 }
 
 /* --- encoding ----------------------------------------------------------------------------- */
+
+static void write_row(struct mp_writer *writer, const struct breakdown_line *line, int kind,
+                      enum hq_link link)
+{
+    const struct breakdown_part part = part_of(line, kind, link);
+
+    if (part.active == 0)
+        return;
+    mp_write_array(writer, 5);
+    mp_write_uint(writer, (uint64_t)kind + 1);
+    mp_write_text(writer, line->name);
+    mp_write_uint(writer, link);
+    mp_write_uint(writer, part.active);
+    mp_write_uint(writer, part.expired);
+}
 
 static void write_rows(struct mp_writer *writer, const struct breakdown *breakdown)
 {
@@ -97,22 +158,13 @@ static void write_rows(struct mp_writer *writer, const struct breakdown *breakdo
 
     for (size_t i = 0; i < breakdown->count; i++)
         for (int kind = 0; kind < KINDS; kind++)
-            rows += breakdown->lines[i].active[kind] != 0;
+            for (enum hq_link link = HQ_LINK_NONE; link < LINKS; link++)
+                rows += part_of(&breakdown->lines[i], kind, link).active != 0;
     mp_write_array(writer, rows);
-    for (size_t i = 0; i < breakdown->count; i++) {
-        const struct breakdown_line *line = &breakdown->lines[i];
-
-        for (int kind = 0; kind < KINDS; kind++) {
-            if (line->active[kind] == 0)
-                continue;
-            mp_write_array(writer, 5);
-            mp_write_uint(writer, (uint64_t)kind + 1);
-            mp_write_text(writer, line->name);
-            mp_write_uint(writer, 0); /* link, which is reserved */
-            mp_write_uint(writer, line->active[kind]);
-            mp_write_uint(writer, line->expired[kind]);
-        }
-    }
+    for (size_t i = 0; i < breakdown->count; i++)
+        for (int kind = 0; kind < KINDS; kind++)
+            for (enum hq_link link = HQ_LINK_NONE; link < LINKS; link++)
+                write_row(writer, &breakdown->lines[i], kind, link);
 }
 
 size_t breakdown_sign(const struct breakdown *breakdown, struct slice tally,
@@ -132,19 +184,22 @@ size_t breakdown_sign(const struct breakdown *breakdown, struct slice tally,
                           ENVELOPE_LARGE_MAX);
 }
 
-/* Rows must ascend by class and then by kind, and take up all of `left`. */
+/* Rows must ascend by class, kind and link, and take up all of `left`. */
 static bool read_rows(struct mp_reader *reader, uint32_t left[KINDS], struct breakdown *out)
 {
     struct breakdown_line *line = NULL;
-    uint64_t last_kind = 0;
+    uint64_t last_rank = 0;
     size_t classes = 0;
 
     for (size_t rows = mp_read_array(reader, ROWS_MAX); rows > 0; rows--) {
         char class_name[CLASS_NAME_SIZE] = "";
+        struct breakdown_part part;
 
         mp_read_array_exact(reader, 5);
         const uint64_t kind = mp_read_uint(reader, KINDS);
         const struct slice name = mp_read_str(reader, CLASS_NAME_SIZE - 1);
+        const enum hq_link link = (enum hq_link)mp_read_uint(reader, LINKS - 1);
+        const uint64_t rank = kind * LINKS + link;
 
         if (kind == 0 || (name.size != 0 && !class_name_is_valid(name)) ||
             !slice_copy_text(name, class_name, sizeof class_name))
@@ -152,16 +207,16 @@ static bool read_rows(struct mp_reader *reader, uint32_t left[KINDS], struct bre
         const int order = line == NULL ? 1 : strcmp(class_name, line->name);
 
         classes += order > 0 && name.size != 0;
-        if (order < 0 || (order == 0 && kind <= last_kind) || classes > CLASSES_MAX)
+        if (order < 0 || (order == 0 && rank <= last_rank) || classes > CLASSES_MAX)
             return false;
         line = breakdown_line_of(out, class_name);
-        last_kind = kind;
-        (void)mp_read_uint(reader, 0);
-        line->active[kind - 1] = (uint32_t)mp_read_uint(reader, left[kind - 1]);
-        line->expired[kind - 1] = (uint32_t)mp_read_uint(reader, line->active[kind - 1]);
-        if (line->active[kind - 1] == 0)
+        last_rank = rank;
+        part.active = (uint32_t)mp_read_uint(reader, left[kind - 1]);
+        part.expired = (uint32_t)mp_read_uint(reader, part.active);
+        if (part.active == 0)
             return false;
-        left[kind - 1] -= line->active[kind - 1];
+        breakdown_line_add(line, (int)kind - 1, link, part);
+        left[kind - 1] -= part.active;
     }
     return (left[0] | left[1] | left[2]) == 0;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* breakdown.h - Divide a chapter's counted members by class, kind and expiry, and sign that.
+/* breakdown.h - Divide a chapter's counted members by class, kind, link and expiry.
  *
  * A tally has only three figures.  Its breakdown is a second signed statement, from which dues
  * by class and the number of voters follow (PROTOCOL.md, R23.25). */
@@ -19,22 +19,31 @@ struct breakdown {
     struct breakdown_line {
         char name[CLASS_NAME_SIZE]; /* "" for members without a class */
         uint32_t active[KINDS];
-        uint32_t expired[KINDS];  /* those of them whose end date was before the count date */
+        uint32_t expired[KINDS]; /* those of them whose end date was before the count date */
+        /* The linked members among them (application.h). */
+        struct breakdown_part {
+            uint32_t active, expired;
+        } home[KINDS], extra[KINDS];
     } lines[BREAKDOWN_LINES_MAX]; /* sorted by class */
 };
 
 /* Find or add the line of a class.  Returns NULL if there is no room. */
 struct breakdown_line *breakdown_line_of(struct breakdown *breakdown, const char *class_name);
+/* Add members to a line.  Those whose link has ended count as not linked. */
+void breakdown_line_add(struct breakdown_line *line, int kind_index, enum hq_link link,
+                        struct breakdown_part members);
 /* Add another breakdown's figures.  Returns false if there is no room. */
 bool breakdown_add(struct breakdown *sum, const struct breakdown *other) MUST_CHECK;
 uint64_t breakdown_expired(const struct breakdown *breakdown);
+/* Count the linked members by kind, and return their sum.  HQ's figures include them too. */
+uint64_t breakdown_linked(const struct breakdown *breakdown, uint32_t out[KINDS]);
 /* Make the breakdown that applies to a tally that has none. */
 void breakdown_by_kind(const uint32_t active[KINDS], struct breakdown *out);
 
 /* Return how many of a line's members of one kind are billed. */
 uint32_t breakdown_billed(const struct day_terms *terms, const struct breakdown_line *line,
                           int kind_index);
-/* Check whether a member may vote.  Which kinds vote is chosen later. */
+/* Check whether a member who is not linked may vote.  Which kinds vote is chosen later. */
 bool breakdown_may_vote(const struct day_terms *terms, const char *class_name, bool expired);
 void breakdown_voters(const struct day_terms *terms, const struct breakdown *breakdown,
                       uint32_t out[KINDS]);

@@ -13,7 +13,7 @@
 #define TAG_SIZE 16
 #define ENVELOPE_VERSION 1
 #define ENVELOPE_SIZE_MAX SIGNED_HEAD_SIZE_MAX
-#define ENVELOPE_LARGE_MAX 4096 /* for those that contain a list */
+#define ENVELOPE_LARGE_MAX 4608 /* for those that contain a list */
 
 struct sign_key {
     uint8_t secret[64]; /* libsodium's format: seed || public key */

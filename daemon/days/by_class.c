@@ -44,6 +44,7 @@ enum status by_class_walk(struct node *node, uint32_t feed, int32_t date,
         const struct counted_member member = {
             .id = row.id,
             .kind = facts.kind,
+            .link = facts.hq_link,
             .member_class = classes_of_member(classes, values[TIER_HQ]),
             .expired = date_parse(history_text(values, "expires"), &expires) && expires < date
         };
@@ -58,8 +59,8 @@ void by_class_add(struct breakdown *breakdown, const struct counted_member *memb
     struct breakdown_line *line = breakdown_line_of(
         breakdown, member->member_class != NULL ? member->member_class->name : "");
 
-    line->active[member->kind - 1]++;
-    line->expired[member->kind - 1] += member->expired;
+    breakdown_line_add(line, (int)member->kind - 1, member->link,
+                       (struct breakdown_part){ 1, member->expired });
 }
 
 static enum status add_member(void *context, const struct counted_member *member)

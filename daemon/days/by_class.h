@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* by_class.h - Count a feed's active members by class and expiry.
+/* by_class.h - Count a feed's active members by class, link and expiry.
  *
- * The member counters have neither, so this module reads the rows, all in one turn so that the
- * result fits the counters.  It serves a chapter's own count and roll, HQ's count in case that
- * never arrives (R23.14), and estimates of dues. */
+ * The member counters have no class or expiry, so this module reads the rows, all in one turn
+ * so that the result fits the counters.  It serves a chapter's own count and roll, HQ's count
+ * in case that never arrives (R23.14), and estimates of dues. */
 #ifndef CHAPTERD_DAYS_BY_CLASS_H
 #define CHAPTERD_DAYS_BY_CLASS_H
 
@@ -14,6 +14,7 @@ struct node;
 struct counted_member {
     const uint8_t *id;
     enum member_kind kind;
+    enum hq_link link;
     const struct member_class *member_class; /* NULL if none, or if this node cannot see it */
     bool expired; /* this node holds an end date, and it is before the count date */
 };

@@ -34,9 +34,10 @@ static void test_dues_and_voters(void **state)
 {
     const struct breakdown members = { true,
                                        3,
-                                       { { "", { 10, 2, 1 }, { 3, 1, 0 } },
-                                         { "honorary", { 4, 0, 0 }, { 0 } },
-                                         { "student", { 5, 0, 1 }, { 2, 0, 0 } } } };
+                                       { { "", .active = { 10, 2, 1 }, .expired = { 3, 1, 0 } },
+                                         { "honorary", .active = { 4, 0, 0 } },
+                                         { "student", .active = { 5, 0, 1 },
+                                           .expired = { 2, 0, 0 } } } };
     struct day_terms terms = { .currency = "EUR", .rates = { 100, 1000, -10 } };
     uint32_t voters[KINDS];
     struct bill bill;
@@ -82,13 +83,13 @@ static bool has_breakdown(ptrdiff_t at, size_t *out_size)
 static void test_a_wrong_breakdown_is_missing(void **state)
 {
     static const struct breakdown wrong[] = {
-        { true, 1, { { "", { 2 }, { 0 } } } },
-        { true, 1, { { "", { 4 }, { 0 } } } },
-        { true, 1, { { "", { 3 }, { 4 } } } },
-        { true, 1, { { "", { 2, 1 }, { 0 } } } },
-        { true, 1, { { "chapter", { 3 }, { 0 } } } },
-        { true, 2, { { "b", { 2 }, { 0 } }, { "a", { 1 }, { 0 } } } },
-        { true, 2, { { "a", { 2 }, { 0 } }, { "a", { 1 }, { 0 } } } }
+        { true, 1, { { "", .active = { 2 } } } },
+        { true, 1, { { "", .active = { 4 } } } },
+        { true, 1, { { "", .active = { 3 }, .expired = { 4 } } } },
+        { true, 1, { { "", .active = { 2, 1 } } } },
+        { true, 1, { { "chapter", .active = { 3 } } } },
+        { true, 2, { { "b", .active = { 2 } }, { "a", .active = { 1 } } } },
+        { true, 2, { { "a", .active = { 2 } }, { "a", .active = { 1 } } } }
     };
     size_t size;
 

@@ -102,9 +102,10 @@ static inline void sample_day_add_classes(struct sample_day *made)
 {
     struct day_terms *terms = &made->day.result.terms;
 
-    made->records[0].claimed =
-        (struct breakdown){ true, 2, { { "", { 2 }, { 1 } }, { "student", { 1 }, { 0 } } } };
-    made->records[1].claimed = (struct breakdown){ true, 1, { { "", { 3 }, { 0 } } } };
+    made->records[0].claimed = (struct breakdown){
+        true, 2, { { "", .active = { 2 }, .expired = { 1 } }, { "student", .active = { 1 } } }
+    };
+    made->records[1].claimed = (struct breakdown){ true, 1, { { "", .active = { 3 } } } };
     made->day.result.has_supplement = true;
     terms->paid_up = true;
     ASSERT(terms_set_rate(terms, slice_of_text("student"), &(int64_t){ 400 }) &&
