@@ -162,6 +162,7 @@ static enum status follow_classes(struct node *node)
 
     if (status != OK || classes.count == 0)
         return status;
+    classes.applications = false; /* which moves no value */
     mp_writer_init(&writer, bytes, sizeof bytes);
     classes_write(&writer, &classes);
     status = store_get_meta(&node->turn->txn, META_TIERS_CLASSES, &followed);
