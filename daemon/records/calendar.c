@@ -86,11 +86,19 @@ static void read_change(struct node *node, const struct change *change)
     const struct slice value = change->value[TIER_FEDERATION];
     struct calendar_day *entry;
     struct tally_record record;
+    struct classes classes;
     struct day day;
 
+    if (change->type == RECORD_CLASSES) {
+        classes_read(value, &classes);
+        node->calendar->applications = classes.applications;
+    }
     if (change->type == RECORD_DAY && day_read(value, &day) == OK && !day.withdrawn &&
-        (entry = enter(node, change, day.result.terms.date)) != NULL)
+        (entry = enter(node, change, day.result.terms.date)) != NULL) {
         entry->purpose = day.result.terms.purpose;
+        entry->shows_rates =
+            !day.closed && !day.expects_linked && day.result.terms.currency[0] != '\0';
+    }
     if (change->type == RECORD_TALLY && tally_record_read(value, &record) == OK &&
         (entry = enter(node, change, record.tally.date)) != NULL) {
         entry->opened = true;
@@ -109,6 +117,7 @@ enum status calendar_load(struct node *node, struct store_txn *txn)
 
     node->calendar->count = 0;
     node->calendar->newest = 0;
+    node->calendar->applications = false;
     node->pending_work->calendar_changed = false;
     if (generation == 0)
         return OK;
@@ -123,7 +132,7 @@ enum status calendar_load(struct node *node, struct store_txn *txn)
 
 void calendar_note(struct node *node, uint32_t feed, enum record_type type)
 {
-    if (type != RECORD_TALLY && type != RECORD_DAY)
+    if (type != RECORD_TALLY && type != RECORD_DAY && type != RECORD_CLASSES)
         return;
     node->pending_work->tallies[feed] = true;
     node->pending_work->tallies_due = true;

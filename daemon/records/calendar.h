@@ -19,10 +19,12 @@ struct calendar_day {
     int32_t date;
     enum day_purpose purpose;
     bool opened;
+    bool shows_rates; /* the date is not closed, and its dues do not expect linked members */
 };
 
 struct calendar {
-    int32_t newest; /* the latest opened date; 0 if none */
+    int32_t newest;    /* the latest opened date; 0 if none */
+    bool applications; /* as in HQ's classes */
     size_t count;
     struct calendar_day list[CALENDAR_DAYS_MAX]; /* sorted by date */
 };
