@@ -7,8 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define LINKS (HQ_LINK_EXTRA + 1)
-#define ROWS_MAX ((size_t)KINDS * LINKS * (1 + CLASSES_MAX))
+#define ROWS_MAX ((size_t)KINDS * BREAKDOWN_LINKS * (1 + CLASSES_MAX))
 #define ROW_SIZE_MAX (CLASS_NAME_SIZE + 13)
 _Static_assert(ROWS_MAX *ROW_SIZE_MAX + 128 <= ENVELOPE_LARGE_MAX, "every breakdown fits");
 
@@ -32,16 +31,25 @@ struct breakdown_line *breakdown_line_of(struct breakdown *breakdown, const char
     return line;
 }
 
-static struct breakdown_part part_of(const struct breakdown_line *line, int kind,
-                                     enum hq_link link)
+struct breakdown_part breakdown_line_part(const struct breakdown_line *line, int kind_index,
+                                          enum hq_link link)
 {
-    const struct breakdown_part home = line->home[kind];
-    const struct breakdown_part extra = line->extra[kind];
+    const struct breakdown_part home = line->home[kind_index];
+    const struct breakdown_part extra = line->extra[kind_index];
 
     if (link != HQ_LINK_NONE)
         return link == HQ_LINK_HOME ? home : extra;
-    return (struct breakdown_part){ line->active[kind] - home.active - extra.active,
-                                    line->expired[kind] - home.expired - extra.expired };
+    return (struct breakdown_part){ line->active[kind_index] - home.active - extra.active,
+                                    line->expired[kind_index] - home.expired - extra.expired };
+}
+
+uint64_t breakdown_line_count(const struct breakdown_line *line, enum hq_link link)
+{
+    uint64_t count = 0;
+
+    for (int kind = 0; kind < KINDS; kind++)
+        count += breakdown_line_part(line, kind, link).active;
+    return count;
 }
 
 void breakdown_line_add(struct breakdown_line *line, int kind_index, enum hq_link link,
@@ -65,8 +73,9 @@ bool breakdown_add(struct breakdown *sum, const struct breakdown *other)
         if (line == NULL)
             return false;
         for (int kind = 0; kind < KINDS; kind++)
-            for (enum hq_link link = HQ_LINK_NONE; link < LINKS; link++)
-                breakdown_line_add(line, kind, link, part_of(&other->lines[i], kind, link));
+            for (enum hq_link link = HQ_LINK_NONE; link < BREAKDOWN_LINKS; link++)
+                breakdown_line_add(line, kind, link,
+                                   breakdown_line_part(&other->lines[i], kind, link));
     }
     return true;
 }
@@ -86,11 +95,14 @@ uint64_t breakdown_linked(const struct breakdown *breakdown, uint32_t out[KINDS]
     uint64_t sum = 0;
 
     for (int kind = 0; kind < KINDS; kind++) {
-        out[kind] = 0;
+        uint32_t count = 0;
+
         for (size_t i = 0; i < breakdown->count; i++)
-            out[kind] +=
+            count +=
                 breakdown->lines[i].home[kind].active + breakdown->lines[i].extra[kind].active;
-        sum += out[kind];
+        if (out != NULL)
+            out[kind] = count;
+        sum += count;
     }
     return sum;
 }
@@ -125,7 +137,7 @@ void breakdown_voters(const struct day_terms *terms, const struct breakdown *bre
         out[kind] = 0;
         for (size_t i = 0; i < breakdown->count; i++) {
             const struct breakdown_line *line = &breakdown->lines[i];
-            const struct breakdown_part own = part_of(line, kind, HQ_LINK_NONE);
+            const struct breakdown_part own = breakdown_line_part(line, kind, HQ_LINK_NONE);
 
             if (breakdown_may_vote(terms, line->name, false))
                 out[kind] += own.active - own.expired;
@@ -140,7 +152,7 @@ void breakdown_voters(const struct day_terms *terms, const struct breakdown *bre
 static void write_row(struct mp_writer *writer, const struct breakdown_line *line, int kind,
                       enum hq_link link)
 {
-    const struct breakdown_part part = part_of(line, kind, link);
+    const struct breakdown_part part = breakdown_line_part(line, kind, link);
 
     if (part.active == 0)
         return;
@@ -158,12 +170,12 @@ static void write_rows(struct mp_writer *writer, const struct breakdown *breakdo
 
     for (size_t i = 0; i < breakdown->count; i++)
         for (int kind = 0; kind < KINDS; kind++)
-            for (enum hq_link link = HQ_LINK_NONE; link < LINKS; link++)
-                rows += part_of(&breakdown->lines[i], kind, link).active != 0;
+            for (enum hq_link link = HQ_LINK_NONE; link < BREAKDOWN_LINKS; link++)
+                rows += breakdown_line_part(&breakdown->lines[i], kind, link).active != 0;
     mp_write_array(writer, rows);
     for (size_t i = 0; i < breakdown->count; i++)
         for (int kind = 0; kind < KINDS; kind++)
-            for (enum hq_link link = HQ_LINK_NONE; link < LINKS; link++)
+            for (enum hq_link link = HQ_LINK_NONE; link < BREAKDOWN_LINKS; link++)
                 write_row(writer, &breakdown->lines[i], kind, link);
 }
 
@@ -198,8 +210,8 @@ static bool read_rows(struct mp_reader *reader, uint32_t left[KINDS], struct bre
         mp_read_array_exact(reader, 5);
         const uint64_t kind = mp_read_uint(reader, KINDS);
         const struct slice name = mp_read_str(reader, CLASS_NAME_SIZE - 1);
-        const enum hq_link link = (enum hq_link)mp_read_uint(reader, LINKS - 1);
-        const uint64_t rank = kind * LINKS + link;
+        const enum hq_link link = (enum hq_link)mp_read_uint(reader, BREAKDOWN_LINKS - 1);
+        const uint64_t rank = kind * BREAKDOWN_LINKS + link;
 
         if (kind == 0 || (name.size != 0 && !class_name_is_valid(name)) ||
             !slice_copy_text(name, class_name, sizeof class_name))

@@ -12,6 +12,7 @@
 /* A chapter signs at most 1 + CLASSES_MAX lines.  A sum over chapters that knew different
  * classes can have more. */
 #define BREAKDOWN_LINES_MAX (3 * CLASSES_MAX)
+#define BREAKDOWN_LINKS (HQ_LINK_EXTRA + 1)
 
 struct breakdown {
     bool known; /* otherwise the only line has the tally's figures, and nobody has expired */
@@ -29,13 +30,19 @@ struct breakdown {
 
 /* Find or add the line of a class.  Returns NULL if there is no room. */
 struct breakdown_line *breakdown_line_of(struct breakdown *breakdown, const char *class_name);
+/* Get the members of one kind who have that link, which is below BREAKDOWN_LINKS. */
+struct breakdown_part breakdown_line_part(const struct breakdown_line *line, int kind_index,
+                                          enum hq_link link);
+/* Count a line's members of all kinds who have that link. */
+uint64_t breakdown_line_count(const struct breakdown_line *line, enum hq_link link);
 /* Add members to a line.  Those whose link has ended count as not linked. */
 void breakdown_line_add(struct breakdown_line *line, int kind_index, enum hq_link link,
                         struct breakdown_part members);
 /* Add another breakdown's figures.  Returns false if there is no room. */
 bool breakdown_add(struct breakdown *sum, const struct breakdown *other) MUST_CHECK;
 uint64_t breakdown_expired(const struct breakdown *breakdown);
-/* Count the linked members by kind, and return their sum.  HQ's figures include them too. */
+/* Count the linked members by kind, unless `out` is NULL, and return their sum.  HQ's figures
+ * include these people too. */
 uint64_t breakdown_linked(const struct breakdown *breakdown, uint32_t out[KINDS]);
 /* Make the breakdown that applies to a tally that has none. */
 void breakdown_by_kind(const uint32_t active[KINDS], struct breakdown *out);

@@ -167,6 +167,7 @@ static const char *check_details(struct mp_reader *reader, const struct parts *p
 {
     const struct slice supplement = mp_read_bin(reader, ENVELOPE_LARGE_MAX);
     uint8_t hash[HASH_SIZE] = { 0 };
+    uint64_t linked = 0;
 
     if (day_supplement_verify(supplement, parts->keys[parts->succession_count]) != OK ||
         day_supplement_read(supplement, parts->result, &out->result) != OK)
@@ -174,7 +175,7 @@ static const char *check_details(struct mp_reader *reader, const struct parts *p
     mp_read_array_exact(reader, parts->tally_count);
     for (size_t i = 0; i < parts->tally_count; i++) {
         const struct slice envelope = mp_read_bin(reader, ENVELOPE_LARGE_MAX);
-        struct breakdown breakdown;
+        struct breakdown breakdown = { .count = 0 };
 
         out->envelopes[i].tally = parts->tallies[i];
         out->envelopes[i].breakdown = envelope;
@@ -182,10 +183,11 @@ static const char *check_details(struct mp_reader *reader, const struct parts *p
                                    breakdown_verify(envelope, out->tallies[i].key) != OK))
             return "a chapter's figures by class are not valid";
         day_hash_breakdown(hash, envelope);
+        linked += breakdown_linked(&breakdown, NULL);
     }
     if (mp_reader_finish(reader) != OK)
         return "it is truncated, damaged, or followed by extra data";
-    return memcmp(hash, out->result.breakdowns, HASH_SIZE) == 0
+    return memcmp(hash, out->result.breakdowns, HASH_SIZE) == 0 && linked == out->result.linked
                ? NULL
                : "the figures by class are not the ones that HQ signed";
 }

@@ -18,7 +18,7 @@
 
 #define CERTIFICATE_VERSION 1
 #define CERTIFICATE_DETAILED_VERSION 2
-#define CERTIFICATE_SIZE_MAX ((size_t)1024 * 1024)
+#define CERTIFICATE_SIZE_MAX ((size_t)ORIGINS_MAX * (ENVELOPE_SIZE_MAX + ENVELOPE_LARGE_MAX))
 
 struct certificate {
     struct genesis genesis;

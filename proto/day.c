@@ -28,10 +28,12 @@ void day_id_of(const uint8_t federation[HASH_SIZE], enum record_type type, const
     uuid_mark_v8(out_id);
 }
 
-/* R23.22, R23.27: write nil instead of rates that older nodes would reject or misapply. */
-static void write_small_rates(struct mp_writer *writer, const struct day_terms *terms)
+/* R23.22, R23.27, R23.31: write nil instead of rates that older nodes would reject or
+ * misapply. */
+static void write_small_rates(struct mp_writer *writer, const struct day_terms *terms,
+                              bool linked)
 {
-    if (day_rates_are_large(terms) || !terms_bill_by_kind(terms))
+    if (linked || day_rates_are_large(terms) || !terms_bill_by_kind(terms))
         mp_write_nil(writer);
     else
         terms_write_rates(writer, terms);
@@ -56,7 +58,7 @@ static size_t result_sign(const struct day_result *result, const struct sign_key
         mp_write_uint(&writer, result->active[kind]);
     mp_write_uint(&writer, result->count);
     mp_write_bin(&writer, result->list, HASH_SIZE);
-    write_small_rates(&writer, &result->terms);
+    write_small_rates(&writer, &result->terms, result->linked != 0);
     ASSERT(writer.status == OK);
     return envelope_write(day_tag, mp_writer_bytes(&writer), key, out, ENVELOPE_SIZE_MAX);
 }
@@ -113,12 +115,14 @@ static size_t supplement_sign(const struct day_result *result, struct slice sign
 
     crypto_hash_sha256(hash, signed_result.data, signed_result.size);
     mp_writer_init(&writer, body, sizeof body);
-    mp_write_array(&writer, 5);
+    mp_write_array(&writer, 5 + (result->linked != 0));
     mp_write_bin(&writer, hash, HASH_SIZE);
     mp_write_bin(&writer, result->breakdowns, HASH_SIZE);
     terms_write_no_vote(&writer, &result->terms);
     terms_write_class_rates(&writer, &result->terms);
     mp_write_bool(&writer, result->terms.paid_up);
+    if (result->linked != 0)
+        mp_write_uint(&writer, result->linked);
     ASSERT(writer.status == OK);
     return envelope_write(supplement_tag, mp_writer_bytes(&writer), key, out,
                           ENVELOPE_LARGE_MAX);
@@ -137,15 +141,18 @@ enum status day_supplement_read(struct slice envelope, struct slice result,
         return INVALID;
     crypto_hash_sha256(hash, result.data, result.size);
     mp_reader_init(&reader, opened.body);
-    mp_read_array_exact(&reader, 5);
+    const size_t count = mp_read_array(&reader, 6);
+
     mp_read_bin_exact(&reader, named, HASH_SIZE);
     mp_read_bin_exact(&reader, whole.breakdowns, HASH_SIZE);
     terms_read_no_vote(&reader, &whole.terms);
     terms_read_class_rates(&reader, &whole.terms);
     whole.terms.paid_up = mp_read_bool(&reader);
+    whole.linked = count == 6 ? (uint32_t)mp_read_uint(&reader, kinds_sum(out->active)) : 0;
     whole.has_supplement = true;
     /* Rates in the result are what older nodes apply, so the two must agree. */
     if (mp_reader_finish(&reader) != OK || memcmp(named, hash, HASH_SIZE) != 0 ||
+        count != 5u + (whole.linked != 0) ||
         (out->terms.currency[0] != '\0' && !day_rates_equal(&out->terms, &whole.terms)))
         return INVALID;
     *out = whole;
@@ -225,9 +232,10 @@ void day_write(struct mp_writer *writer, const struct day *day, const struct sig
     const struct day_terms *terms = &day->result.terms;
     /* R23.21: older nodes ignore a record without "for". */
     const bool withdrawn = day->withdrawn && !day->closed;
+    const bool linked = day->closed ? day->result.linked != 0 : day->expects_linked;
 
     const size_t map = mp_map_begin(writer);
-    if (!day->closed && !terms_bill_by_kind(terms)) {
+    if (!day->closed && !linked && !terms_bill_by_kind(terms)) {
         mp_write_text(writer, "class_rates");
         terms_write_class_rates(writer, terms);
     }
@@ -235,9 +243,13 @@ void day_write(struct mp_writer *writer, const struct day *day, const struct sig
     if (!withdrawn)
         mp_write_key_text(writer, "for", day_purpose_name(terms->purpose));
     write_former(writer, day);
-    if (day_rates_are_large(terms) && terms_bill_by_kind(terms)) {
+    if (!linked && day_rates_are_large(terms) && terms_bill_by_kind(terms)) {
         mp_write_text(writer, "large_rates");
         terms_write_rates(writer, terms);
+    }
+    if (!day->closed && linked) {
+        mp_write_text(writer, "linked_rates");
+        terms_write_class_rates(writer, terms);
     }
     if (!day->closed && terms->no_vote.count != 0) {
         mp_write_text(writer, "no_vote");
@@ -246,7 +258,7 @@ void day_write(struct mp_writer *writer, const struct day *day, const struct sig
     if (!day->closed && terms->paid_up)
         mp_write_key_bool(writer, "paid_up", true);
     mp_write_text(writer, "rates");
-    write_small_rates(writer, terms);
+    write_small_rates(writer, terms, linked);
     if (day->closed)
         write_closed(writer, day, key);
     if (withdrawn)
@@ -304,12 +316,12 @@ static enum status read_closed(struct slice value, struct day *out)
 }
 
 /* The date stays a count date, as it does at older nodes, even if these keys are malformed. */
-static void read_class_terms(struct slice value, struct day_terms *out)
+static void read_class_terms(struct slice value, const char *rates_key, struct day_terms *out)
 {
     struct day_terms terms = *out;
     struct mp_reader reader;
 
-    mp_reader_init(&reader, mp_map_get(value, "class_rates"));
+    mp_reader_init(&reader, mp_map_get(value, rates_key));
     terms_read_class_rates(&reader, &terms);
     if (mp_reader_finish(&reader) != OK)
         terms = *out;
@@ -340,7 +352,8 @@ static enum status read_declared(struct slice value, struct day *out)
     terms->purpose = day_purpose_of(purpose);
     mp_reader_init(&reader, mp_map_get(value, "rates"));
     terms_read_rates(&reader, INT32_MAX, terms);
-    read_class_terms(value, terms);
+    out->expects_linked = mp_map_get(value, "linked_rates").size != 0;
+    read_class_terms(value, out->expects_linked ? "linked_rates" : "class_rates", terms);
     return mp_reader_finish(&reader) == OK && terms->purpose != FOR_COUNT ? OK : INVALID;
 }
 

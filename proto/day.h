@@ -24,6 +24,7 @@ struct day_result {
     /* A supplement adds the terms that the result has no room for, and this hash (R23.28). */
     bool has_supplement;
     uint8_t breakdowns[HASH_SIZE];
+    uint32_t linked; /* the linked members in `active`, who are counted at HQ as well */
 };
 
 /* Decode a result without verifying its signature.  Returns INVALID if it is malformed. */
@@ -43,7 +44,8 @@ void day_hash_breakdown(uint8_t hash[HASH_SIZE], struct slice envelope);
 struct day {
     struct day_result result;
     bool closed;
-    bool withdrawn; /* HQ canceled its declaration, so there is no purpose and no rate */
+    bool withdrawn;      /* HQ canceled its declaration, so there is no purpose and no rate */
+    bool expects_linked; /* the date is not closed, and HQ takes applications (R23.31) */
     size_t former_count;
     struct day_former {
         uint64_t until_s;

@@ -33,8 +33,6 @@ struct day_terms {
     struct named_rate class_rates[CLASSES_MAX]; /* sorted by name */
     bool paid_up;           /* members whose end date has passed neither pay nor vote */
     struct classes no_vote; /* the classes without a vote */
-    /* There may be linked members, so the rates are hidden from older nodes (R23.31). */
-    bool linked;
 };
 
 #define RATES_MAX (KINDS + 1 + CLASSES_MAX)

@@ -45,8 +45,12 @@ static json_t *classes_of(const struct breakdown *breakdown)
 
     for (size_t i = 0; i < breakdown->count && breakdown->known; i++) {
         const struct breakdown_line *line = &breakdown->lines[i];
-        json_t *row = json_pack("{ss?sI}", "class", line->name[0] != '\0' ? line->name : NULL,
-                                "expired", (json_int_t)kinds_sum(line->expired));
+        const json_int_t extra = (json_int_t)breakdown_line_count(line, HQ_LINK_EXTRA);
+        json_t *row =
+            json_pack("{ss?sIsIsI}", "class", line->name[0] != '\0' ? line->name : NULL,
+                      "expired", (json_int_t)kinds_sum(line->expired), "linked",
+                      (json_int_t)breakdown_line_count(line, HQ_LINK_HOME) + extra,
+                      "billed_elsewhere", extra);
 
         (void)json_object_update_new(row, figures_of(line->active));
         (void)json_array_append_new(rows, row);
@@ -88,11 +92,13 @@ static void add_details(const struct certificate *certificate, json_t *summary)
                                bill_compute(terms, &breakdown, &bill);
 
         (void)json_object_update_new(
-            row, json_pack("{soso}", "classes", classes_of(&breakdown), "amount",
+            row, json_pack("{sosIso}", "classes", classes_of(&breakdown), "linked",
+                           (json_int_t)breakdown_linked(&breakdown, NULL), "amount",
                            is_billed ? json_integer(bill.amount) : json_null()));
     }
     (void)json_object_update_new(summary, terms_of(terms));
     (void)json_object_set_new(summary, "classes", classes_of(&sum));
+    (void)json_object_set_new(summary, "linked", json_integer(certificate->result.linked));
 }
 
 bool checked_singles_out(const struct checked *checked)

@@ -6,6 +6,7 @@
 #include "daemon/days/ledger.h"
 #include "daemon/days/publish.h"
 #include "daemon/own/batch.h"
+#include "daemon/records/calendar.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -50,12 +51,14 @@ static enum status put_day(struct node *node, const struct day *day)
     return collect_turn(node);
 }
 
-enum status result_declare(struct node *node, const struct day *day)
+enum status result_declare(struct node *node, struct day *day)
 {
     const enum status status = publish_make_room(node, 1, size_of(day));
 
     if (status == TOO_LARGE)
         return status;
+    day->expects_linked =
+        calendar_of(node)->applications && day->result.terms.currency[0] != '\0';
     return turn_check(node, status == OK ? put_day(node, day) : status);
 }
 
@@ -110,6 +113,7 @@ static enum status take_tally(struct node *node, struct day *day, size_t index, 
     crypto_hash_sha256_update(list, hash, sizeof hash);
     memcpy(day->tallies[index].mark, hash, DAY_MARK_SIZE);
     day_hash_breakdown(day->result.breakdowns, tally_breakdown(&entry.record, &breakdown));
+    day->result.linked += (uint32_t)breakdown_linked(&breakdown, NULL);
     for (int kind = 0; kind < KINDS; kind++)
         day->result.active[kind] += entry.record.tally.active[kind];
     return OK;

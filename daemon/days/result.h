@@ -15,7 +15,7 @@ struct node;
 /* Publish a count date that is not closed, or its withdrawal.  This function and result_close()
  * return TOO_LARGE, without doing anything, if HQ's feed is full.  Any other error fails the
  * turn. */
-enum status result_declare(struct node *node, const struct day *day) MUST_CHECK;
+enum status result_declare(struct node *node, struct day *day) MUST_CHECK;
 /* Sign the sum of the chapters' first tallies.  For each chapter whose index is set in
  * `without`, HQ's own count is used instead (R23.15). */
 enum status result_close(struct node *node, struct day *day, const bool *without) MUST_CHECK;

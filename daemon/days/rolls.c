@@ -10,6 +10,7 @@
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/application.h"
 #include "proto/date.h"
 #include "proto/roll.h"
 #include "proto/tally.h"
@@ -197,6 +198,16 @@ static void classes_in(const struct tally_record *record, struct classes *out)
                    CLASS_NAME_SIZE);
 }
 
+/* Keep only the leaf, so that no proof exists. */
+static void take_vote(struct roll_place *place)
+{
+    struct roll_place blank = { .kind = KIND_NONE };
+
+    memset(blank.id, ID_WITHOUT_VOTE, ID_SIZE);
+    leaf_of(place, blank.token);
+    *place = blank;
+}
+
 struct drawing {
     struct classes classes;
     struct breakdown recount; /* of the members in `list` */
@@ -222,6 +233,8 @@ static enum status draw_place(void *context, const struct counted_member *member
     memcpy(drawn->place.id, member->id, ID_SIZE);
     randombytes_buf(drawn->place.token, ROLL_TOKEN_SIZE);
     leaf_of(&drawn->place, drawn->leaf);
+    if (hq_link_is_linked(member->link)) /* the person votes on HQ's roll */
+        take_vote(&drawn->place);
     return OK;
 }
 
@@ -299,17 +312,13 @@ static void settle_place(const struct day_terms *terms, const struct classes *cl
 {
     const size_t class_number = place->kind >> PLACE_CLASS_SHIFT;
     const bool has_class = class_number != 0 && class_number <= classes->count;
-    struct roll_place blank = { .kind = KIND_NONE };
 
     if (place->kind == KIND_NONE ||
         breakdown_may_vote(terms, has_class ? classes->list[class_number - 1].name : "",
-                           (place->kind & PLACE_EXPIRED) != 0)) {
+                           (place->kind & PLACE_EXPIRED) != 0))
         place->kind = (uint8_t)roll_place_kind(place);
-        return;
-    }
-    memset(blank.id, ID_WITHOUT_VOTE, ID_SIZE);
-    leaf_of(place, blank.token);
-    *place = blank;
+    else
+        take_vote(place);
 }
 
 enum status rolls_leave_voters(struct node *node, const struct tally_record *record,

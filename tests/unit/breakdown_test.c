@@ -60,6 +60,34 @@ static void test_dues_and_voters(void **state)
     assert_memory_equal(voters, ((uint32_t[]){ 11, 1, 1 }), sizeof voters);
 }
 
+static void test_linked_members(void **state)
+{
+    struct day_terms terms = { .currency = "EUR", .rates = { 100 } };
+    struct breakdown members = { .known = true };
+    struct breakdown twice = { .known = true };
+    struct breakdown_line *line = breakdown_line_of(&members, "");
+    uint32_t by_kind[KINDS];
+    struct bill bill;
+
+    (void)state;
+    breakdown_line_add(line, 0, HQ_LINK_NONE, (struct breakdown_part){ 1000, 100 });
+    breakdown_line_add(line, 0, HQ_LINK_ENDED, (struct breakdown_part){ 2000, 200 });
+    breakdown_line_add(line, 0, HQ_LINK_HOME, (struct breakdown_part){ 40, 4 });
+    breakdown_line_add(line, 0, HQ_LINK_EXTRA, (struct breakdown_part){ 9, 2 });
+    for (int paid_up = 0; paid_up <= 1; paid_up++) {
+        terms.paid_up = paid_up;
+        assert_true(bill_compute(&terms, &members, &bill));
+        assert_int_equal(bill.amount, (3040 - paid_up * 304) * 100);
+        assert_int_equal(bill.not_billed, paid_up * 304);
+        assert_int_equal(bill.elsewhere, 9);
+        breakdown_voters(&terms, &members, by_kind);
+        assert_int_equal(by_kind[0], 3000 - paid_up * 300);
+    }
+    assert_true(breakdown_add(&twice, &members) && breakdown_add(&twice, &members));
+    assert_int_equal(breakdown_linked(&twice, by_kind), 98);
+    assert_memory_equal(by_kind, ((uint32_t[]){ 98, 0, 0 }), sizeof by_kind);
+}
+
 /* Sign fr's tally, change one byte of its breakdown unless `at` is negative, and read it. */
 static bool has_breakdown(ptrdiff_t at, size_t *out_size)
 {
@@ -142,6 +170,37 @@ static void test_older_nodes_see_no_rates(void **state)
     }
 }
 
+/* Version 0.4.0 also reads "class_rates", and a supplement of five elements. */
+static void test_older_nodes_see_no_rates_for_linked_members(void **state)
+{
+    static struct day read;
+
+    (void)state;
+    for (int variant = 0; variant < 6; variant++) {
+        sample_day_init(&made);
+        made.day.closed = variant % 2;
+        made.day.expects_linked = !made.day.closed;
+        made.day.result.has_supplement = true;
+        made.day.result.linked = 2;
+        if (variant >= 2)
+            set_rate(&made.day.result.terms, variant < 4 ? "student" : "individual",
+                     DAY_RATE_MAX);
+        const struct slice value = write_day(&made.day);
+
+        assert_true(value_is_removal(mp_map_get(value, "rates")));
+        assert_int_equal(mp_map_get(value, "large_rates").size, 0);
+        assert_int_equal(mp_map_get(value, "class_rates").size, 0);
+        assert_int_equal(day_read(value, &read), OK);
+        assert_true(day_rates_equal(&read.result.terms, &made.day.result.terms));
+        assert_int_equal(read.expects_linked, made.day.expects_linked);
+        assert_int_equal(read.result.linked, made.day.closed ? 2 : 0);
+        if (made.day.closed) {
+            assert_int_equal(day_result_read(read.envelope, &read.result), OK);
+            assert_string_equal(read.result.terms.currency, "");
+        }
+    }
+}
+
 static void test_the_largest_lists_fit(void **state)
 {
     struct day_terms *terms = &made.day.result.terms;
@@ -159,11 +218,13 @@ static void test_the_largest_lists_fit(void **state)
         set_rate(terms, name, -DAY_RATE_MAX);
         assert_true(classes_set(&terms->no_vote, slice_of_text(name), false));
         for (int kind = 0; kind < KINDS; kind++) {
-            breakdown_line_of(&record->claimed, name)->active[kind] = 1000000;
+            for (enum hq_link link = HQ_LINK_NONE; link < BREAKDOWN_LINKS; link++)
+                breakdown_line_add(breakdown_line_of(&record->claimed, name), kind, link,
+                                   (struct breakdown_part){ 1000000, 1000000 });
             figures_add(&record->figures,
                         &(struct member_facts){ .kind = (enum member_kind)(kind + 1),
                                                 .status = MEMBER_ACTIVE },
-                        1000000);
+                        3000000);
         }
     }
     assert_false(terms_set_rate(terms, slice_of_text("one-more"), &(int64_t){ 1 }));
@@ -200,14 +261,35 @@ static void test_a_detailed_certificate(void **state)
                         "the figures by class are not the ones that HQ signed");
 }
 
+static void test_a_certificate_proves_its_linked_members(void **state)
+{
+    struct mp_writer writer;
+
+    (void)state;
+    for (uint32_t stated = 0; stated <= 3; stated++) {
+        sample_day_init(&made);
+        sample_day_add_classes(&made);
+        made.records[0].claimed.lines[0].home[0].active = 1;
+        made.records[0].claimed.lines[1].extra[0].active = 1;
+        made.day.result.linked = stated;
+        mp_writer_init(&writer, bytes, sizeof bytes);
+        sample_day_write_detailed(&made, &writer);
+        assert_int_equal(certificate_check(mp_writer_bytes(&writer), &certificate) == NULL,
+                         stated == 2);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_dues_and_voters),
+        cmocka_unit_test(test_linked_members),
         cmocka_unit_test(test_a_wrong_breakdown_is_missing),
         cmocka_unit_test(test_older_nodes_see_no_rates),
+        cmocka_unit_test(test_older_nodes_see_no_rates_for_linked_members),
         cmocka_unit_test(test_the_largest_lists_fit),
         cmocka_unit_test(test_a_detailed_certificate),
+        cmocka_unit_test(test_a_certificate_proves_its_linked_members),
     };
 
     return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);

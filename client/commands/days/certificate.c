@@ -96,6 +96,7 @@ static void print_sentence(const json_t *summary)
 {
     const json_t *by_hq = json_object_get(summary, "counted_by_hq");
     char codes[ORIGINS_MAX * (CODE_SIZE + 1) + 64] = "";
+    const json_int_t members = day_members(summary);
     size_t used = 0;
 
     for (size_t i = 0; i < json_array_size(by_hq); i++)
@@ -107,9 +108,8 @@ static void print_sentence(const json_t *summary)
         " %s at the start of %s. The figures were signed by %zu of %" JSON_INTEGER_FORMAT
         " %s%s. The certificate does not prove that each member is a real person, that no one "
         "is counted twice, or when it was signed.",
-        json_text(summary, "name"), json_text(summary, "federation"),
-        json_count(summary, "memberships"),
-        json_plural(summary, "memberships", "member", "members"), json_text(summary, "date"),
+        json_text(summary, "name"), json_text(summary, "federation"), members,
+        members == 1 ? "member" : "members", json_text(summary, "date"),
         json_array_size(json_object_get(summary, "signed_by")), json_count(summary, "chapters"),
         json_plural(summary, "chapters", "chapter", "chapters"), codes);
 }
@@ -120,6 +120,7 @@ static enum exit_code print_details(const struct options *options, const json_t 
 
     if (json_text(summary, "currency")[0] != '\0')
         print_line("%s", day_rates_text(summary, rates));
+    day_note_linked(options, summary);
     day_note_no_vote(options, summary);
     const enum exit_code code = day_print_classes(options, summary);
 
@@ -239,8 +240,9 @@ COMMAND(counts_certificate, "counts", "certificate", "DATE -o FILE [--detailed]"
         "countries. Anyone can check it with chapterctl certificate FILE.\n"
         "\n"
         "  -o FILE     write the certificate to FILE\n"
-        "  --detailed  include the figures by class, the rates and the voting rights.\n"
-        "              Older versions cannot check such a file.\n"
+        "  --detailed  include the figures by class, the rates and the voting rights,\n"
+        "              and count a person who joined through HQ only once. Older\n"
+        "              versions cannot check such a file.\n"
         "\n"
         "Example:\n"
         "  chapterctl counts certificate 2027-07-01 -o july.cert\n",
@@ -264,6 +266,12 @@ static enum exit_code run_counts_certificate(struct session *session,
                            json_is_true(json_object_get(arguments.args, "detailed")),
                            &issued)) != EXIT_OK)
         return code;
+    if (json_count(issued.reply, "linked") != 0 &&
+        !issued.checked.certificate.result.has_supplement)
+        report_warning(
+            options,
+            "this certificate counts a person who joined through HQ once at HQ and again at "
+            "each chapter. Add --detailed for a certificate that counts each person once.");
     return write_file(options, json_text(arguments.args, "file"),
                       slice_of(issued.bytes, issued.size), &issued.checked);
 }

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define LIST_SIZE ((1 + CLASSES_MAX) * (CLASS_NAME_SIZE + 40))
+#define LIST_SIZE ((1 + CLASSES_MAX) * (CLASS_NAME_SIZE + 96))
 
 static const char *name_of(const json_t *row)
 {
@@ -53,11 +53,17 @@ static const char *list_of(const json_t *rows, char out[LIST_SIZE])
     out[0] = '\0';
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const json_t *row = json_array_get(rows, i);
+        char linked[80] = "";
 
+        if (json_count(row, "linked") != 0)
+            (void)snprintf(linked, sizeof linked,
+                           ", %" JSON_INTEGER_FORMAT " linked, %" JSON_INTEGER_FORMAT
+                           " billed elsewhere",
+                           json_count(row, "linked"), json_count(row, "billed_elsewhere"));
         (void)snprintf(out + strlen(out), LIST_SIZE - strlen(out),
-                       "%s%s %" JSON_INTEGER_FORMAT " (%" JSON_INTEGER_FORMAT " expired)",
+                       "%s%s %" JSON_INTEGER_FORMAT " (%" JSON_INTEGER_FORMAT " expired%s)",
                        i == 0 ? "" : ", ", name_of(row), json_count(row, "memberships"),
-                       json_count(row, "expired"));
+                       json_count(row, "expired"), linked);
     }
     return out[0] != '\0' ? out : "no figures by class";
 }

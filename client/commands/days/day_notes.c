@@ -111,6 +111,44 @@ void day_note_expired(const struct options *options, const json_t *day, const js
     }
 }
 
+json_int_t day_members(const json_t *day)
+{
+    return json_count(day, "memberships") - json_count(day, "linked");
+}
+
+void day_note_linked(const struct options *options, const json_t *day)
+{
+    char note[NOTE_SIZE];
+
+    (void)snprintf(note, sizeof note,
+                   "%" JSON_INTEGER_FORMAT " of the %" JSON_INTEGER_FORMAT
+                   " memberships %s to a record at HQ. Those people count and vote only at HQ, "
+                   "so the federation has %" JSON_INTEGER_FORMAT " %s.",
+                   json_count(day, "linked"), json_count(day, "memberships"),
+                   json_plural(day, "linked", "is linked", "are linked"), day_members(day),
+                   day_members(day) == 1 ? "member" : "members");
+    if (json_count(day, "linked") != 0)
+        print_note(options, note);
+}
+
+void day_note_elsewhere(const struct options *options, const json_t *rows)
+{
+    char note[NOTE_SIZE];
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+
+        (void)snprintf(note, sizeof note,
+                       "%s: %" JSON_INTEGER_FORMAT
+                       " %s not billed here. A person who joined through HQ is billed only to "
+                       "their home chapter.",
+                       json_text(row, "chapter"), json_count(row, "billed_elsewhere"),
+                       json_plural(row, "billed_elsewhere", "member is", "members are"));
+        if (json_count(row, "billed_elsewhere") != 0)
+            print_note(options, note);
+    }
+}
+
 void day_note_unknown(const struct options *options, const json_t *day)
 {
     note_list(options, "", json_object_get(day, "lapses_unknown"),

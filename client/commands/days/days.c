@@ -172,6 +172,7 @@ static void print_heading(const struct options *options, const json_t *day)
                    json_plural(day, "organizations", "organization", "organizations"),
                    json_count(day, "affiliates"),
                    json_plural(day, "affiliates", "affiliate", "affiliates"));
+    day_note_linked(options, day);
     day_note_closed_twice(options, day);
 }
 
@@ -256,6 +257,7 @@ static enum exit_code print_day(const struct options *options, const json_t *day
 
     if (options->form == OUTPUT_CSV) {
         withheld_note(options, day, WITHHELD_IN_TALLIES);
+        day_note_linked(options, day);
         day_note_former_rates(options, day);
         day_note_without_classes(options, day);
         day_note_expired(options, day, chapters);

@@ -200,6 +200,7 @@ static enum exit_code run_dues(struct session *session, struct arguments argumen
     else if (options->form == OUTPUT_TEXT && json_count(dues, "total") > 0)
         day_print_payment(dues);
     day_note_without_classes(options, dues);
+    day_note_elsewhere(options, json_object_get(dues, "rows"));
     day_note_expired(options, dues, json_object_get(dues, "rows"));
     day_note_unknown(options, dues);
     day_note_former_rates(options, dues);

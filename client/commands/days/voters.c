@@ -163,6 +163,7 @@ static void print_quorum(const struct options *options, const struct electorate 
                    ? json_plural(result, "voters", "voter", "voters")
                    : json_plural(result, "voters", "individual", "individuals"),
                json_text(result, "date"));
+    day_note_linked(options, day);
     day_note_no_vote(options, day);
     day_note_without_classes(options, day);
     day_note_expired(options, day, json_object_get(day, "chapters"));
@@ -183,7 +184,8 @@ static void print_quorum(const struct options *options, const struct electorate 
                    "included in this figure. Only that node can tell, with chapterctl status.",
                    json_string_value(json_array_get(doubted, i)));
     report_notice(options,
-                  "A member of two chapters is counted twice. This node cannot check that "
+                  "A person who joined two chapters directly is counted twice. This node "
+                  "cannot check that "
                   "other chapters still have their rolls. At each chapter, chapterctl roll "
                   "export %s --for belenios reports the voters who would get no ballot.",
                   json_text(result, "date"));

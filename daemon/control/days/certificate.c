@@ -90,6 +90,7 @@ enum status control_days_certificate(struct request *request, struct mp_writer *
     crypto_hash_sha256(hash, file.data, file.size);
     const size_t map = mp_map_begin(writer);
     status = write_base64(writer, "certificate", mp_writer_bytes(&file));
+    mp_write_key_uint(writer, "linked", held.day.result.linked);
     value_write_key_hex(writer, "sha256", hash, sizeof hash);
     mp_map_end(writer, map);
     return status;

@@ -271,6 +271,7 @@ static void write_line(struct request *request, const struct day_terms *terms,
     mp_write_key_uint(writer, "countries", countries);
     mp_write_key_uint(writer, "individuals", tally->active[KIND_INDIVIDUAL - 1]);
     mp_write_key_uint(writer, "lapses_waiting", day_expired(record));
+    mp_write_key_uint(writer, "linked", breakdown_linked(&breakdown, NULL));
     mp_write_key_uint(writer, "memberships", kinds_sum(tally->active));
     mp_write_key_text(writer, "name", roster_name_of(request->node, line->code));
     mp_write_key_uint(writer, "organizations", tally->active[KIND_ORGANIZATION - 1]);
@@ -343,6 +344,7 @@ static enum status write_groups(struct node *node, const struct ledger_day *held
 
 struct sum {
     uint64_t active[KINDS];
+    uint64_t linked;
     size_t lines; /* chapters that have figures */
     size_t missing;
     uint64_t waiting;          /* counted members whose membership had expired */
@@ -367,7 +369,11 @@ static enum status add_up(struct node *node, const struct day *day, struct sum *
         out->lines += line.held || line.has_own;
         for (int kind = 0; kind < KINDS && line.held; kind++)
             out->active[kind] += line.entry.record.tally.active[kind];
+        /* A list of dates cannot afford to verify each breakdown, and the feed is signed. */
+        out->linked += line.held ? breakdown_linked(&line.entry.record.claimed, NULL) : 0;
     }
+    if (day->closed)
+        out->linked = day->result.linked;
     for (int kind = 0; kind < KINDS && day->closed; kind++)
         out->active[kind] = day->result.active[kind];
     return OK;
@@ -399,6 +405,7 @@ static void write_summary(struct mp_writer *writer, const struct ledger_day *hel
     day_write_lapses_unknown(writer, &held->day, sum->unknown);
     mp_write_key_uint(writer, "lapses_waiting", sum->waiting);
     mp_write_key_bool(writer, "large_rates", day_rates_are_large(terms));
+    mp_write_key_uint(writer, "linked", sum->linked);
     mp_write_key_uint(writer, "memberships", sum->active[0] + sum->active[1] + sum->active[2]);
     mp_write_text(writer, "missing");
     mp_write_array(writer, sum->missing);

@@ -46,15 +46,16 @@ enum status day_classes_add_up(struct node *node, const struct day *day,
     out->disputed = has_all && day->result.has_supplement &&
                     memcmp(hash, day->result.breakdowns, HASH_SIZE) != 0;
     out->complete = !day->closed || (has_all && !out->disputed);
-    out->knows_voters = out->complete || !terms_vote_by_breakdown(&day->result.terms);
+    out->knows_voters = out->complete || (!terms_vote_by_breakdown(&day->result.terms) &&
+                                          day->result.linked == 0);
     if (out->knows_voters && !out->complete)
         memcpy(out->voters, day->result.active, sizeof out->voters);
     return OK;
 }
 
-/* Compare the members of each class and kind.  Lapses that HQ had not received when it counted
- * do not change the number of paid-up members.  If HQ saw nobody expired, it may not see the
- * end dates, so its figures are only upper limits. */
+/* Compare the members of each class, kind and link.  Lapses that HQ had not received when it
+ * counted do not change the number of paid-up members.  If HQ saw nobody expired, it may not
+ * see the end dates, so its figures are only upper limits. */
 static bool contradicts(const struct day_terms *terms, struct breakdown own,
                         struct breakdown hqs)
 {
@@ -69,11 +70,15 @@ static bool contradicts(const struct day_terms *terms, struct breakdown own,
         const struct breakdown_line *at_hq = breakdown_line_of(&hqs, line->name);
 
         for (int kind = 0; kind < KINDS; kind++) {
-            const uint32_t signed_count = line->active[kind] - line->expired[kind];
-            const uint32_t counted = at_hq->active[kind] - at_hq->expired[kind];
+            for (enum hq_link link = HQ_LINK_NONE; link < BREAKDOWN_LINKS; link++) {
+                const struct breakdown_part stated = breakdown_line_part(line, kind, link);
+                const struct breakdown_part seen = breakdown_line_part(at_hq, kind, link);
+                const uint32_t signed_count = stated.active - stated.expired;
+                const uint32_t counted = seen.active - seen.expired;
 
-            in_paid_up |= sees_dates ? signed_count != counted : signed_count > counted;
-            in_active |= line->active[kind] != at_hq->active[kind];
+                in_paid_up |= sees_dates ? signed_count != counted : signed_count > counted;
+                in_active |= stated.active != seen.active;
+            }
         }
     }
     return in_paid_up && (terms->paid_up || in_active);
@@ -82,15 +87,18 @@ static bool contradicts(const struct day_terms *terms, struct breakdown own,
 bool day_classes_differ(struct node *node, const struct day_terms *terms,
                         const struct tally_record *record, struct breakdown *out_hqs)
 {
+    const bool links_matter = terms->currency[0] != '\0' || terms->purpose == FOR_ELECTION;
     struct ledger_entry draft;
     struct breakdown own;
 
-    if (!needs_breakdown(terms) ||
+    if ((!needs_breakdown(terms) && !links_matter) ||
         ledger_get(node, terms->date, record->tally.code, LEDGER_HQ_DRAFT, &draft) != OK ||
         tally_breakdown(&draft.record, out_hqs).size == 0)
         return false;
     (void)tally_breakdown(record, &own);
-    return contradicts(terms, own, *out_hqs);
+    return (needs_breakdown(terms) ||
+            breakdown_linked(&own, NULL) + breakdown_linked(out_hqs, NULL) != 0) &&
+           contradicts(terms, own, *out_hqs);
 }
 
 void day_classes_write(struct mp_writer *writer, const char *key,
@@ -104,12 +112,15 @@ void day_classes_write(struct mp_writer *writer, const char *key,
     mp_write_array(writer, breakdown->count);
     for (size_t i = 0; i < breakdown->count; i++) {
         const struct breakdown_line *line = &breakdown->lines[i];
+        const uint64_t extra = breakdown_line_count(line, HQ_LINK_EXTRA);
 
         const size_t map = mp_map_begin(writer);
         mp_write_key_uint(writer, "affiliates", line->active[KIND_AFFILIATE - 1]);
+        mp_write_key_uint(writer, "billed_elsewhere", extra);
         value_write_key_text(writer, "class", slice_of_text(line->name));
         mp_write_key_uint(writer, "expired", kinds_sum(line->expired));
         mp_write_key_uint(writer, "individuals", line->active[KIND_INDIVIDUAL - 1]);
+        mp_write_key_uint(writer, "linked", breakdown_line_count(line, HQ_LINK_HOME) + extra);
         mp_write_key_uint(writer, "memberships", kinds_sum(line->active));
         mp_write_key_uint(writer, "organizations", line->active[KIND_ORGANIZATION - 1]);
         mp_map_end(writer, map);

@@ -19,8 +19,8 @@ struct day_classes {
 
 enum status day_classes_add_up(struct node *node, const struct day *day,
                                struct day_classes *out) MUST_CHECK;
-/* Check whether the terms need a breakdown, and HQ's own count of a chapter contradicts the one
- * in `record` or has the one that it lacks.  If so, set `out_hqs` to HQ's. */
+/* Check whether dues or votes depend on a chapter's breakdown, and HQ's own count contradicts
+ * the one in `record` or has the one that it lacks.  If so, `out_hqs` is set to HQ's. */
 bool day_classes_differ(struct node *node, const struct day_terms *terms,
                         const struct tally_record *record, struct breakdown *out_hqs);
 

@@ -63,11 +63,14 @@ static void write_statement(struct mp_writer *writer, const struct node *node, i
                             const struct statement *statement, bool estimate)
 {
     const struct bill *bill = &statement->bill;
+    const uint64_t elsewhere = statement->expiring.elsewhere;
+    const bool bills_expired = bill->not_billed == 0 && statement->expired > elsewhere;
     char reference[PAYMENT_REFERENCE_SIZE];
 
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "affiliates", bill->billed[KIND_AFFILIATE - 1]);
     write_amount(writer, "amount", bill->amount);
+    mp_write_key_uint(writer, "billed_elsewhere", bill->elsewhere);
     mp_write_key_text(writer, "chapter", statement->code);
     mp_write_key_text(writer, "counted_by", statement->counted_by);
     if (estimate) {
@@ -78,7 +81,9 @@ static void write_statement(struct mp_writer *writer, const struct node *node, i
     }
     mp_write_key_uint(writer, "individuals", bill->billed[KIND_INDIVIDUAL - 1]);
     write_items(writer, bill);
-    mp_write_key_uint(writer, "lapses_waiting", bill->not_billed != 0 ? 0 : statement->expired);
+    mp_write_key_uint(writer, "lapses_waiting",
+                      bills_expired ? statement->expired - elsewhere : 0);
+    mp_write_key_uint(writer, "linked", breakdown_linked(&statement->breakdown, NULL));
     mp_write_key_text(writer, "name", roster_name_of(node, statement->code));
     mp_write_key_uint(writer, "not_billed", bill->not_billed);
     mp_write_key_uint(writer, "organizations", bill->billed[KIND_ORGANIZATION - 1]);
@@ -189,9 +194,15 @@ static bool compute(const struct day_terms *terms, struct statement *statement)
 
     per_member.paid_up = false;
     per_member.chapter_rate = 0;
-    for (size_t i = 0; i < expired.count; i++)
-        memcpy(expired.lines[i].active, expired.lines[i].expired,
-               sizeof expired.lines[i].active);
+    for (size_t i = 0; i < expired.count; i++) {
+        struct breakdown_line *line = &expired.lines[i];
+
+        for (int kind = 0; kind < KINDS; kind++) {
+            line->active[kind] = line->expired[kind];
+            line->home[kind].active = line->home[kind].expired;
+            line->extra[kind].active = line->extra[kind].expired;
+        }
+    }
     if (!bill_compute(&per_member, &expired, &statement->expiring))
         statement->expiring.amount = 0;
     return bill_compute(terms, &statement->breakdown, &statement->bill);
@@ -209,7 +220,8 @@ static enum status check_day(struct request *request, const struct day *day,
         return request_refuse(request, REFUSAL("no-dues"), NOT_FOUND,
                               "chapterctl help days declare",
                               "HQ declared no dues rates for that count date");
-    if (out_classes->disputed && terms_bill_by_breakdown(&day->result.terms))
+    if (out_classes->disputed &&
+        (terms_bill_by_breakdown(&day->result.terms) || day->result.linked != 0))
         return request_refuse(request, REFUSAL("not-received"), NOT_FOUND,
                               "ask HQ for the statement",
                               "this node has other figures by class than those that HQ signed");

@@ -64,7 +64,8 @@ static enum status open_roll(struct request *request, const uint8_t *id, struct 
         return request_refuse(
             request, REFUSAL("not-on-roll"), NOT_FOUND, "chapterctl roll export DATE",
             "that id is not on the voter roll. The person was not an active member of this "
-            "chapter when the count date began, had no right to vote, or has been erased.");
+            "chapter when the count date began, had no right to vote, or has been erased. A "
+            "member who joined through HQ is on HQ's roll.");
     return status == OK ? OK : request_store_error(request, status);
 }
 
