@@ -5,8 +5,9 @@
  * Only the chapters' names and the warnings come from elsewhere, and the page says so. */
 import { moneyOf } from "./amounts.js";
 import { drawClasses, hasClasses } from "./day_classes.js";
-import { drawNotes, note, noteChapters, noteClosedTwice, notesOfExpired, notesOfSigning, notesOfVoters } from "./day_notes.js";
-import { countColumns, describeRates, longDate } from "./day_terms.js";
+import { drawNotes, note, noteChapters, noteClosedTwice, noteLinked, notesOfExpired, notesOfSigning,
+         notesOfVoters } from "./day_notes.js";
+import { countColumns, describeRates, longDate, membersOf } from "./day_terms.js";
 import { button, el, fill, replace } from "./dom.js";
 import { _, date, n_, number } from "./language.js";
 import { backLink, heading, save } from "./pieces.js";
@@ -29,8 +30,12 @@ function drawChapters(certificate, nameOf, money) {
 }
 
 async function drawCertificate(certificate, fileName, day, nameOf) {
-    const { memberships, chapters, federation } = certificate;
-    const warnings = drawNotes(noteClosedTwice(day), notesOfSigning(day, nameOf),
+    const { chapters, federation } = certificate;
+    const members = membersOf(certificate);
+    const countsTwice = day.linked > 0 && certificate.linked === undefined &&
+        note(_("This figure counts a person who joined through headquarters once there and again at each chapter."
+          + " The certificate that includes the classes and the dues counts each person once."));
+    const warnings = drawNotes(countsTwice, noteClosedTwice(day), notesOfSigning(day, nameOf),
                                notesOfExpired(day, day.chapters, nameOf),
                                noteChapters(_("Interest groups are left out: {names}."),
                                             day.groups?.map((row) => row.chapter), nameOf));
@@ -40,8 +45,8 @@ async function drawCertificate(certificate, fileName, day, nameOf) {
         el("h2", {}, _("Membership certificate")),
         el("p", { class: "certified" }, fill(
             n_("{name} had {count} active member at the start of {date} (00:00 UTC).",
-               "{name} had {count} active members at the start of {date} (00:00 UTC).", memberships),
-            { name: certificate.name, count: number(memberships), date: longDate(certificate.date) })),
+               "{name} had {count} active members at the start of {date} (00:00 UTC).", members),
+            { name: certificate.name, count: number(members), date: longDate(certificate.date) })),
         el("p", {}, fill(_("Headquarters signed the total. Chapters that signed their own count: {signed} of"
           + " {count}."), { signed: number(certificate.signed_by.length), count: number(chapters) }), " ",
            noteChapters(_("Headquarters counted on behalf of: {names}."), certificate.counted_by_hq, nameOf)),
@@ -49,7 +54,7 @@ async function drawCertificate(certificate, fileName, day, nameOf) {
           + " certificate belongs to your federation. Compare its fingerprint with one that you trust."))),
         drawChapters(certificate, nameOf, certificate.currency && await moneyOf(certificate.currency)),
         certificate.currency && el("p", {}, fill(_("Dues rates: {rates}"), { rates: await describeRates(certificate) })),
-        drawClasses(certificate), drawNotes(notesOfVoters(certificate)),
+        drawClasses(certificate), drawNotes(noteLinked(certificate), notesOfVoters(certificate)),
         el("p", { class: "hint" }, _("The certificate does not prove that each member is a real person, that"
           + " no one is counted twice, or when it was signed. The signed file identifies chapters by their"
           + " codes. Their current names were added here.")),
@@ -75,7 +80,7 @@ export async function showCertificate(main, page, when, detailed) {
                      heading(_("Certificate"),
                              button(_("Download the signed file"), () => save(fileName, new Blob([bytes]))),
                              button(_("Print"), () => print(), "main")),
-                     (detailed || hasClasses(day) || day.paid_up) && el("p", {}, detailed
+                     (detailed || hasClasses(day) || day.paid_up || day.linked > 0) && el("p", {}, detailed
                          ? el("a", { href: `#/day/${when}/certificate` }, _("Leave out the classes and the dues"))
                          : el("a", { href: `#/day/${when}/certificate/detailed` }, _("Include the classes and the dues"))),
                      drawNotes(certificate.singles_out && note(_("A class has only one member in some chapter, so the"

@@ -3,9 +3,9 @@
 import { drawProblems, problemsOf } from "./alarms.js";
 import { drawClasses, notesOfDifferences } from "./day_classes.js";
 import { closeDay, editDay, editPayment, withdrawDay } from "./day_dialogs.js";
-import { drawNotes, note, noteClosedTwice, notesOfExpired, notesOfRates, notesOfSigning, notesOfVoters,
-         noteWithoutClasses } from "./day_notes.js";
-import { countColumns, describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
+import { drawNotes, note, noteClosedTwice, noteLinked, notesOfExpired, notesOfRates, notesOfSigning,
+         notesOfVoters, noteWithoutClasses } from "./day_notes.js";
+import { countColumns, describeRates, isMonthly, markDay, membersOf, purposeOf, titleOfDays } from "./day_terms.js";
 import { dialogButton } from "./dialog_button.js";
 import { el, fill, replace, update } from "./dom.js";
 import { askDues, askDuesOf, drawAllDues, drawDuesCard } from "./dues.js";
@@ -143,8 +143,8 @@ async function drawSummary(day, page, nameOf, redraw) {
               day.currency && el("p", { class: "detail" }, await describeRates(day)),
               !day.opened && el("p", { class: "detail" },
                                 _("Every chapter will count its active members at 00:00 UTC on this date."))),
-           day.opened && figures([_("Members in the federation"), day.memberships])),
-        drawNotes(noteClosedTwice(day), notesOfExpired(day, day.chapters, nameOf),
+           day.opened && figures([_("Members in the federation"), membersOf(day)])),
+        drawNotes(noteClosedTwice(day), noteLinked(day), notesOfExpired(day, day.chapters, nameOf),
                   day.for === "election" && notesOfVoters(day),
                   noteWithoutClasses(day.without_classes, nameOf, Boolean(day.opened)), notesOfDifferences(day, nameOf),
                   notesOfSigning(day, nameOf), await notesOfRates(day),

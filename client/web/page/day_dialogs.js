@@ -4,7 +4,7 @@ import { drawProblems, problemsOf } from "./alarms.js";
 import { notesOfDifferences } from "./day_classes.js";
 import { drawPayment, drawTerms, readPayment } from "./day_form.js";
 import { drawNotes, note, noteChapters, notesOfExpired, notesOfSigning, noteWithoutClasses } from "./day_notes.js";
-import { describeRates, isMonthly, purposeOf, purposes, types } from "./day_terms.js";
+import { describeRates, isMonthly, membersOf, purposeOf, purposes, types } from "./day_terms.js";
 import { openDialog } from "./dialog.js";
 import { el, fill, fillText, replace } from "./dom.js";
 import { askDues } from "./dues.js";
@@ -100,7 +100,7 @@ export function withdrawDay(day) {
 async function drawTotals(day, replaced) {
     const dues = day.currency && await askDues(day, undefined, replaced.map((row) => row.chapter));
     const members = [...day.chapters.filter((row) => row.counted_by && !replaced.includes(row)),
-                     ...replaced.flatMap((row) => row.classes_at_hq)].reduce((sum, row) => sum + row.memberships, 0);
+                     ...replaced.flatMap((row) => row.classes_at_hq)].reduce((sum, row) => sum + membersOf(row), 0);
 
     return [el("strong", {}, fill(_("Members: {count}"), { count: number(members) })), el("br", {}),
             dues && [el("strong", {}, fill(_("Total dues: {amount}"), { amount: dues.money.format(dues.total) })),

@@ -39,6 +39,17 @@ export const notesOfExpired = (day, rows, nameOf) => [
     noteChapters(_("{names}: it is not known whether the count includes expired memberships."),
                  day.lapses_unknown, nameOf)];
 
+export const noteLinked = ({ linked }) => linked > 0 && note(
+    n_("{count} chapter membership belongs to a person who joined through headquarters. That person counts and votes only there.",
+       "{count} chapter memberships belong to people who joined through headquarters. These people count and vote only there.",
+       linked), { count: number(linked) });
+
+/* row has one chapter's dues. */
+export const noteElsewhere = ({ billed_elsewhere: count }) => count > 0 && note(
+    n_("{count} member is not billed here. A person who joined through headquarters is billed only to their home chapter.",
+       "{count} members are not billed here. A person who joined through headquarters is billed only to their home chapter.",
+       count), { count: number(count) });
+
 export const noteWithoutClasses = (codes, nameOf, counted = true) => noteChapters(counted
     ? _("{names}: no figures by class were signed, so all active members count by type, whatever their class"
       + " and paid-until date.")

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* dues.js - Draw the dues of one chapter or of all chapters.  The daemon computes every amount. */
 import { moneyOf } from "./amounts.js";
+import { drawNotes, noteElsewhere } from "./day_notes.js";
 import { rateNamed } from "./day_terms.js";
 import { el, fill, fillText } from "./dom.js";
 import { _, date, number } from "./language.js";
@@ -76,7 +77,7 @@ export function drawDuesCard(title, dues, notes = false) {
         el("div", { class: "apart" }, el("h2", {}, title), markDues(dues)),
         drawOwed(dues, row),
         dues.state === "final" && row.amount > 0 && el("p", {}, fill(_("Due on {date}"), { date: date(dues.due) })),
-        drawItems(dues, row), el("p", { class: "hint" }, explainState(dues)), notes,
+        drawItems(dues, row), drawNotes(noteElsewhere(row)), el("p", { class: "hint" }, explainState(dues)), notes,
         el("p", { class: "screen-only" },
            el("a", { href: `#/day/${dues.date}/statements/${row.chapter}` }, _("View statement"))));
 }
@@ -102,6 +103,7 @@ export function drawAllDues(day, dues) {
             regionColumn(rows),
             day.opened && rows.some((row) => row.counted_by !== "chapter") &&
                 [_("Counted by"), (row) => counters[row.counted_by]],
+            rows.some((row) => row.billed_elsewhere > 0) && figureColumn(_("Not billed here"), "billed_elsewhere"),
             ...dues.items.filter(isUsed).map((item) => [`${rateNamed(item.name).title} × ${money.format(item.rate)}`,
                 (row) => number(itemOf(row, item.name).count), "figure", (row) => itemOf(row, item.name).count]),
             amount,

@@ -36,6 +36,10 @@ const drawVerdict = (good, ...text) => el("p", { class: `verdict ${good ? "good"
 const sayOtherType = (kind) => fill(_("Members of this type ({type}) do not vote."),
                                     { type: kinds[kind] });
 
+const hasLinked = (day, page) => day.chapters.some((row) => row.chapter === page.chapter && row.linked > 0);
+
+const sayLinkedVote = _("Members who joined through headquarters are on its roll instead.");
+
 function quorumPart({ day, nameOf, voting }) {
     const result = el("div", { role: "status" });
     const share = field("share", _("Quorum in your bylaws"),
@@ -54,7 +58,7 @@ function quorumPart({ day, nameOf, voting }) {
             }
         }
         return [figures([_("Voters in the federation"), all.voters], [_("Quorum"), wanted.quorum]),
-                el("p", { class: "hint" }, _("The quorum is rounded up. A member of two chapters is counted twice.")),
+                el("p", { class: "hint" }, _("The quorum is rounded up. A person who joined two chapters directly is counted twice.")),
                 drawNotes(noteChapters(_("{names}: included in these figures, but without a voter roll. These"
                   + " members cannot get proofs."), all.without_roll, nameOf),
                           noteChapters(_("{names}: the voter roll may have been lost in a recovery after the"
@@ -79,10 +83,11 @@ function lookUpPart({ day, page, voting }) {
                                      new Blob([place.proof, "\n"]));
 
         if (place.number === null) {
-            return drawVerdict(false, fill(day.paid_up || day.no_vote.length > 0
+            return drawVerdict(false, fill(day.paid_up || day.no_vote.length > 0 || hasLinked(day, page)
                 ? _("{name} may not vote here: not a member of this chapter with a right to vote when the count"
                   + " date began.")
                 : _("{name} may not vote here: not an active member of this chapter when the count date began."), { name }), " ",
+                               hasLinked(day, page) && [sayLinkedVote, " "],
                                _("For someone who was transferred here since then, ask the former chapter."));
         }
         if (!voting().includes(place.kind)) {
@@ -172,7 +177,8 @@ function explainRoll(day, page) {
         return _("This chapter has no signed voter roll for this date.");
     }
     return page.isHq ? _("This roll has only the direct members of headquarters. Each chapter keeps its own.")
-        : _("The members who had a vote when the count date began, with their current names and addresses.");
+        : [_("The members who had a vote when the count date began, with their current names and addresses."),
+           hasLinked(day, page) && [" ", sayLinkedVote]];
 }
 
 /* Draw the election of a count date that has begun. */
