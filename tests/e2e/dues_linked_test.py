@@ -1,0 +1,115 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Test that a person who joined through HQ is billed once, has one vote and counts once."""
+
+import os
+
+from applying import approve, becomes, linked, sign_up
+from dated import Dated
+from days_test import bytes_of, column, equal, fill, refused
+from dues_classes_test import DAY, EXPIRED, roll
+from dues_test import has
+from federation import MENDED, check, main, wait_until
+
+RATES = ["--currency", "EUR", "--rate", "individual=10"]
+
+
+def by_chapter(dues, key):
+    return {row["chapter"]: row[key] for row in dues["rows"]}
+
+
+def join_both(f, de, fr, name):
+    """Make a person a member of both chapters, with de as the home.  Return the three ids."""
+    person = sign_up(f.hq, name, "de fr")
+    at_de = approve(de, person)
+    becomes(de, at_de, hq_link="home")
+    return person, at_de, approve(fr, person)
+
+
+def test_billed_once_and_one_vote():
+    with Dated() as f:
+        hq, de, fr = f.hq, f.join("de"), f.join("fr")
+        hq.ctl("days", "declare", DAY, "--for", "election", *RATES)
+        f.agree()
+        check(not f.files_contain("de", "linked_rates"), "older nodes can read the rates")
+        own = fill(fr, 2)
+        matched = fr.add(name="Bea Roy", email="bea.roy@example.org")["id"]
+        ann, ann_at_de, ann_at_fr = join_both(f, de, fr, "Ann Lee")
+        bea = sign_up(hq, "Bea Roy", "fr")
+        review = wait_until(lambda: fr.json("import", "review"), MENDED, "the review")
+        fr.ctl("import", "review", review[0]["id"], "same")
+        linked(fr, bea, id=matched, hq_link="home")
+        hq.ctl("classes", "set", "student=vote")
+        f.agree()
+        check(f.files_contain("de", "linked_rates"), "HQ hides the rates from older nodes")
+        equal(de.json("days", "show", DAY)["former_rates"], [])
+        amounts = {"de": 1000, "fr": 3000}
+        for node in hq, de:
+            equal(by_chapter(node.ask("dues.estimate", date=DAY), "amount"), amounts)
+
+        f.pass_to(DAY)
+        day = f.signed(DAY)
+        equal((day["memberships"], day["linked"], day["voters"]["individuals"]), (7, 3, 4))
+        equal(column(day, "linked"), {"de": 1, "fr": 2, "hq": 0})
+        refused(hq, ["days", "close", DAY, "--without", "fr"], "has signed")
+        has(hq.ctl("days", "close", DAY)[1], "the federation has 4 members")
+        f.agree()
+        equal([one["linked"] for one in de.json("days", "list") if one["date"] == DAY], [3])
+
+        dues = de.json("dues", DAY)
+        equal(by_chapter(dues, "amount"), amounts)
+        equal(by_chapter(dues, "billed_elsewhere"), {"de": 0, "fr": 1})
+        has(fr.ctl("dues", DAY, "fr")[1], "1 member is not billed here")
+
+        equal((roll(hq), roll(de), roll(fr)), ({ann, bea}, set(), set(own)))
+        for node, member in (de, ann_at_de), (fr, ann_at_fr), (fr, matched):
+            refused(node, ["roll", "prove", DAY, member], "is on HQ's roll")
+        for node, member in (hq, ann), (fr, own[0]):
+            de.ctl("roll", "check", node.json("roll", "prove", DAY, member)["line"])
+        equal(fr.json("roll", "quorum", DAY, "1/2")["quorum"], 2)
+
+        paths = [os.path.join(f.dir, name) for name in ("hq.cert", "de.cert", "plain.cert")]
+        for node, path in (hq, paths[0]), (de, paths[1]):
+            warnings = node.ctl("counts", "certificate", DAY, "-o", path, "--detailed")[2]
+            check("--detailed" not in warnings, warnings)
+        has(de.ctl("counts", "certificate", DAY, "-o", paths[2])[2], "Add --detailed")
+        equal(bytes_of(paths[0]), bytes_of(paths[1]))
+        has(fr.ctl("certificate", paths[0])[1], "had 4 members")
+        audited = fr.json("certificate", paths[0])
+        equal((audited["memberships"], audited["linked"]), (7, 3))
+        equal(by_chapter(audited, "amount"), {**amounts, "hq": None})
+        f.check_logs()
+
+
+def test_hq_checks_and_counts_linked_members():
+    """fr signs a linked member of whom HQ has not heard, and de signs nothing."""
+    with Dated() as f:
+        hq, de, fr = f.hq, f.join("de"), f.join("fr")
+        _, at_de, at_fr = join_both(f, de, fr, "Ann Lee")
+        waiting = linked(fr, sign_up(hq, "Bea Roy", "fr"), status="pending")["id"]
+        hq.ctl("days", "declare", DAY, *RATES)
+        for node, member in (de, at_de), (fr, at_fr):
+            node.ctl("members", "year", "ends=12-31", "grace_days=30")
+            node.ctl("members", "edit", member, "expires=" + EXPIRED)
+        f.agree()
+        equal(by_chapter(hq.ask("dues.estimate", date=DAY), "expiring"),
+              {"de": {"amount": 1000, "count": 1}, "fr": {"amount": 0, "count": 0}})
+        de.stop()
+        hq.stop()
+        fr.ctl("members", "edit", waiting, "status=active")
+        fr.stop()
+        hq.start()
+        f.pass_to(DAY)
+        f.signed(DAY, missing=["de", "fr"])
+        fr.start()
+        f.signed(DAY, missing=["de"])
+        has(hq.ctl("days", "show", DAY)[1], "fr signed none 2 (1 expired, 2 linked, 2 billed",
+            "HQ counted none 1 (1 expired, 1 linked, 1 billed")
+        day = hq.json("days", "close", DAY, "--without", "de,fr")
+        equal((day["memberships"], day["linked"]), (4, 2))
+        dues = hq.json("dues", DAY)
+        equal(by_chapter(dues, "amount"), {"de": 1000, "fr": 0})
+        equal(by_chapter(dues, "lapses_waiting"), {"de": 1, "fr": 0})
+
+
+if __name__ == "__main__":
+    main(test_billed_once_and_one_vote, test_hq_checks_and_counts_linked_members)
