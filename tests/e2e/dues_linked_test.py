@@ -36,9 +36,10 @@ def test_billed_once_and_one_vote():
         ann, ann_at_de, ann_at_fr = join_both(f, de, fr, "Ann Lee")
         bea = sign_up(hq, "Bea Roy", "fr")
         review = wait_until(lambda: fr.json("import", "review"), MENDED, "the review")
+        hq.ctl("classes", "set", "student=vote")  # rewrites the record that tells fr to ask HQ
+        f.agree()
         fr.ctl("import", "review", review[0]["id"], "same")
         linked(fr, bea, id=matched, hq_link="home")
-        hq.ctl("classes", "set", "student=vote")
         f.agree()
         check(f.files_contain("de", "linked_rates"), "HQ hides the rates from older nodes")
         equal(de.json("days", "show", DAY)["former_rates"], [])

@@ -12,6 +12,7 @@ from xml.etree import ElementTree
 from browser import browser_of, run
 from dated import Dated
 from days_test import equal, fill
+from dues_linked_test import join_both
 from federation import Federation, check, wait_until
 from page_server import page_of
 
@@ -214,6 +215,38 @@ def declare_with_classes(browser):
     browser.sees(".dues tfoot", "€134.00")
 
 
+def check_linked_members(f, fr, browser):
+    """One more person joins through HQ, so two chapters and HQ have a record of them."""
+    when = "2031-07-15"
+    de = f.join("de")
+    join_both(f, de, fr, "Ann Lee")
+    f.hq.ctl("days", "declare", when, "--for", "election", "--currency", "EUR", "--rate", "individual=10")
+    f.agree()
+    f.pass_to(when)
+    f.signed(when)
+    browser.open("day/" + when)
+    browser.press("Close this count date")
+    browser.sees("dialog", "Members: 11\nTotal dues: €110.00")
+    finish_dialog(browser, "Close permanently")
+    browser.sees(".day-summary", "11")
+    browser.sees(".day-notes", "2 chapter memberships belong to people who joined through headquarters")
+    browser.fits("day-linked")
+    browser.press("All statements")
+    browser.sees(".statement .day-notes", "1 member is not billed here")
+    browser.fits("statement-linked")
+    f.agree()
+    browser.open("day/%s/certificate" % when)
+    browser.sees(".certificate .day-notes", "once there and again at each chapter")
+    browser.press("Include the classes and the dues")
+    browser.sees(".certified", "had 11 active members")
+    browser.fits("certificate-linked")
+    with browser_of(fr) as at_fr:
+        at_fr.open("day/" + when)
+        at_fr.sees(".dues .day-notes", "1 member is not billed here")
+        look_up(at_fr, "Ann Lee", "are on its roll instead")
+        at_fr.fits("day-linked-chapter")
+
+
 def test_classes_and_payment():
     with Dated() as f:
         fr = f.join("fr")
@@ -260,6 +293,7 @@ def test_classes_and_payment():
             browser.sees(".certificate tr", "€134.00")
             browser.sees(".day-notes", "may identify that person")
             browser.fits("certificate-classes")
+            check_linked_members(f, fr, browser)
 
 
 def look_up(browser, name, verdict):

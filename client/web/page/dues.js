@@ -93,8 +93,9 @@ export function drawAllDues(day, dues) {
         el("div", { class: "heading" }, el("h2", {}, _("Dues"), " ", markDues(dues)), rows.length > 0 &&
            el("a", { class: "button", href: `#/day/${dues.date}/statements` }, _("All statements"))),
         el("p", { class: "detail" }, explainState(dues), " ",
-           unbilled > 0 && [fill(_("Direct members of headquarters ({count}) are not billed."),
-                                 { count: number(unbilled) }), " "],
+           unbilled > 0 && [day.linked > 0
+               ? _("A person who joined through headquarters is billed only to their home chapter.")
+               : fill(_("Direct members of headquarters ({count}) are not billed."), { count: number(unbilled) }), " "],
            rows.some((row) => row.amount < 0) && _("A negative amount is owed by headquarters to the chapter.")),
         table(name(_("Dues")), [
             [_("Chapter"), (row) => row.chapter === undefined ? _("Total")
