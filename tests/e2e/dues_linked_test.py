@@ -34,6 +34,8 @@ def test_billed_once_and_one_vote():
         own = fill(fr, 2)
         matched = fr.add(name="Bea Roy", email="bea.roy@example.org")["id"]
         ann, ann_at_de, ann_at_fr = join_both(f, de, fr, "Ann Lee")
+        f.agree()
+        check(f.files_contain("de", "linked_rates"), "HQ hides the rates from older nodes")
         bea = sign_up(hq, "Bea Roy", "fr")
         review = wait_until(lambda: fr.json("import", "review"), MENDED, "the review")
         hq.ctl("classes", "set", "student=vote")  # rewrites the record that tells fr to ask HQ
@@ -41,7 +43,6 @@ def test_billed_once_and_one_vote():
         fr.ctl("import", "review", review[0]["id"], "same")
         linked(fr, bea, id=matched, hq_link="home")
         f.agree()
-        check(f.files_contain("de", "linked_rates"), "HQ hides the rates from older nodes")
         equal(de.json("days", "show", DAY)["former_rates"], [])
         amounts = {"de": 1000, "fr": 3000}
         for node in hq, de:
@@ -86,6 +87,7 @@ def test_hq_checks_and_counts_linked_members():
     with Dated() as f:
         hq, de, fr = f.hq, f.join("de"), f.join("fr")
         _, at_de, at_fr = join_both(f, de, fr, "Ann Lee")
+        join_both(f, de, fr, "Cem Kaya")
         waiting = linked(fr, sign_up(hq, "Bea Roy", "fr"), status="pending")["id"]
         hq.ctl("days", "declare", DAY, *RATES)
         for node, member in (de, at_de), (fr, at_fr):
@@ -103,12 +105,12 @@ def test_hq_checks_and_counts_linked_members():
         f.signed(DAY, missing=["de", "fr"])
         fr.start()
         f.signed(DAY, missing=["de"])
-        has(hq.ctl("days", "show", DAY)[1], "fr signed none 2 (1 expired, 2 linked, 2 billed",
-            "HQ counted none 1 (1 expired, 1 linked, 1 billed")
+        has(hq.ctl("days", "show", DAY)[1], "fr signed none 3 (1 expired, 3 linked, 3 billed",
+            "HQ counted none 2 (1 expired, 2 linked, 2 billed")
         day = hq.json("days", "close", DAY, "--without", "de,fr")
-        equal((day["memberships"], day["linked"]), (4, 2))
+        equal((day["memberships"], day["linked"]), (7, 4))
         dues = hq.json("dues", DAY)
-        equal(by_chapter(dues, "amount"), {"de": 1000, "fr": 0})
+        equal(by_chapter(dues, "amount"), {"de": 2000, "fr": 0})
         equal(by_chapter(dues, "lapses_waiting"), {"de": 1, "fr": 0})
 
 

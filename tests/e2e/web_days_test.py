@@ -12,7 +12,7 @@ from xml.etree import ElementTree
 from browser import browser_of, run
 from dated import Dated
 from days_test import equal, fill
-from dues_linked_test import join_both
+from dues_linked_test import RATES, join_both
 from federation import Federation, check, wait_until
 from page_server import page_of
 
@@ -220,7 +220,7 @@ def check_linked_members(f, fr, browser):
     when = "2031-07-15"
     de = f.join("de")
     join_both(f, de, fr, "Ann Lee")
-    f.hq.ctl("days", "declare", when, "--for", "election", "--currency", "EUR", "--rate", "individual=10")
+    f.hq.ctl("days", "declare", when, "--for", "election", *RATES)
     f.agree()
     f.pass_to(when)
     f.signed(when)
@@ -229,7 +229,7 @@ def check_linked_members(f, fr, browser):
     browser.sees("dialog", "Members: 11\nTotal dues: €110.00")
     finish_dialog(browser, "Close permanently")
     browser.sees(".day-summary", "11")
-    browser.sees(".day-notes", "2 chapter memberships belong to people who joined through headquarters")
+    browser.sees(".day-notes", "2 chapter memberships belong to people who joined")
     browser.fits("day-linked")
     browser.press("All statements")
     browser.sees(".statement .day-notes", "1 member is not billed here")

@@ -12,6 +12,7 @@
 #include "client/output/table.h"
 #include "client/session/session.h"
 #include "proto/certificate.h"
+#include "proto/words.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -109,7 +110,7 @@ static void print_sentence(const json_t *summary)
         " %s%s. The certificate does not prove that each member is a real person, that no one "
         "is counted twice, or when it was signed.",
         json_text(summary, "name"), json_text(summary, "federation"), members,
-        members == 1 ? "member" : "members", json_text(summary, "date"),
+        words_plural((uint64_t)members, "member", "members"), json_text(summary, "date"),
         json_array_size(json_object_get(summary, "signed_by")), json_count(summary, "chapters"),
         json_plural(summary, "chapters", "chapter", "chapters"), codes);
 }

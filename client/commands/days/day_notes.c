@@ -7,6 +7,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "proto/record.h"
+#include "proto/words.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -126,7 +127,7 @@ void day_note_linked(const struct options *options, const json_t *day)
                    "so the federation has %" JSON_INTEGER_FORMAT " %s.",
                    json_count(day, "linked"), json_count(day, "memberships"),
                    json_plural(day, "linked", "is linked", "are linked"), day_members(day),
-                   day_members(day) == 1 ? "member" : "members");
+                   words_plural((uint64_t)day_members(day), "member", "members"));
     if (json_count(day, "linked") != 0)
         print_note(options, note);
 }

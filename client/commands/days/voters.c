@@ -185,9 +185,9 @@ static void print_quorum(const struct options *options, const struct electorate 
                    json_string_value(json_array_get(doubted, i)));
     report_notice(options,
                   "A person who joined two chapters directly is counted twice. This node "
-                  "cannot check that "
-                  "other chapters still have their rolls. At each chapter, chapterctl roll "
-                  "export %s --for belenios reports the voters who would get no ballot.",
+                  "cannot check that other chapters still have their rolls. At each chapter, "
+                  "chapterctl roll export %s --for belenios reports the voters who would get "
+                  "no ballot.",
                   json_text(result, "date"));
 }
 
