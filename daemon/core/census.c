@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* census.c - Map a member to the counters that include it. */
 #include "daemon/core/census.h"
+#include "proto/application.h"
 
 #include <string.h>
 
@@ -13,7 +14,7 @@ static void keys_of(const struct member_facts *facts, uint8_t country[CENSUS_COU
         (uint8_t)facts->status,
         (uint8_t)facts->country[0],
         (uint8_t)facts->country[1],
-        0,
+        hq_link_is_linked(facts->hq_link),
     };
     const uint8_t by_month[CENSUS_COUNTER_SIZE] = {
         CENSUS_MONTH,
@@ -21,7 +22,7 @@ static void keys_of(const struct member_facts *facts, uint8_t country[CENSUS_COU
         (uint8_t)facts->status,
         (uint8_t)(facts->joined_month >> 8),
         (uint8_t)(facts->joined_month & 0xff),
-        0,
+        hq_link_is_linked(facts->hq_link),
     };
     memcpy(country, by_country, CENSUS_COUNTER_SIZE);
     memcpy(month, by_month, CENSUS_COUNTER_SIZE);
@@ -71,6 +72,7 @@ void census_group_of(const uint8_t key[CENSUS_COUNTER_SIZE], struct census_group
     memset(out_group, 0, sizeof *out_group);
     out_group->kind = (enum member_kind)key[1];
     out_group->status = (enum member_status)key[2];
+    out_group->linked = key[CENSUS_LINKED_AT] != 0;
     if (key[0] == CENSUS_COUNTRY)
         memcpy(out_group->country, key + 3, 2);
     else

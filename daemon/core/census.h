@@ -2,9 +2,9 @@
 /* census.h - Compute how a change to one member changes the member counters (the census).
  *
  * Each chapter has two sets of counters: by (kind, status, country) and by (kind, status, month
- * of joining). A query therefore reads one counter per group and never reads the members. The
- * code that stores member records calls census_deltas() for each one. The functions are
- * pure. */
+ * of joining). Linked members (proto/application.h) have counters of their own in each set, so
+ * a reader must add up. A query reads these counters and never reads the members. The code that
+ * stores member records calls census_deltas() for each one. The functions are pure. */
 #ifndef CHAPTERD_CENSUS_H
 #define CHAPTERD_CENSUS_H
 
@@ -13,9 +13,10 @@
 #define CENSUS_COUNTRY 'c'
 #define CENSUS_MONTH 'm'
 #define CENSUS_COUNTER_SIZE 6
+#define CENSUS_LINKED_AT 5 /* the byte that is 1 for linked members, and otherwise 0 */
 
 struct census_delta {
-    uint8_t key[CENSUS_COUNTER_SIZE]; /* dimension, kind, status, value (2 bytes), 0 */
+    uint8_t key[CENSUS_COUNTER_SIZE]; /* dimension, kind, status, value (2 bytes), linked */
     int delta;
 };
 #define CENSUS_DELTAS_MAX 4
@@ -30,6 +31,7 @@ size_t census_deltas(struct slice old_value, struct slice new_value,
 struct census_group {
     enum member_kind kind;
     enum member_status status;
+    bool linked;
     char country[3];       /* for CENSUS_COUNTRY; "" if the field is withdrawn */
     uint16_t joined_month; /* for CENSUS_MONTH; encoded as in member_facts */
 };

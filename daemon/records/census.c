@@ -72,30 +72,47 @@ enum status census_add(struct node *node, uint32_t generation, const struct cens
     }
 }
 
+struct sums {
+    uint64_t by_status[MEMBER_STATUS_COUNT];
+    uint64_t linked; /* only active ones */
+};
+
 static enum status add_up(void *context, const uint8_t key[CENSUS_KEY_SIZE], uint64_t count)
 {
-    uint64_t *by_status = context;
+    struct sums *sums = context;
     struct census_group group;
 
     census_group_of(key, &group);
-    by_status[MEMBER_NONE] += count;
+    sums->by_status[MEMBER_NONE] += count;
     if (group.status < MEMBER_STATUS_COUNT)
-        by_status[group.status] += count;
+        sums->by_status[group.status] += count;
+    if (group.status == MEMBER_ACTIVE && group.linked)
+        sums->linked += count;
     return OK;
+}
+
+static struct sums sums_of(struct node *node, const struct node_feed *feed)
+{
+    static const uint8_t dimension = CENSUS_COUNTRY;
+    const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
+    struct store_txn *txn = generation == 0 ? NULL : turn_read(node);
+    struct sums sums = { 0 };
+
+    if (txn == NULL || turn_check(node, census_flush(node)) != OK ||
+        store_census_scan(txn, generation, &dimension, 1, add_up, &sums) != OK)
+        return (struct sums){ 0 };
+    return sums;
 }
 
 uint64_t census_members(struct node *node, const struct node_feed *feed,
                         enum member_status status)
 {
-    static const uint8_t dimension = CENSUS_COUNTRY;
-    const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
-    struct store_txn *txn = generation == 0 ? NULL : turn_read(node);
-    uint64_t by_status[MEMBER_STATUS_COUNT] = { 0 };
+    return sums_of(node, feed).by_status[status];
+}
 
-    if (txn == NULL || turn_check(node, census_flush(node)) != OK ||
-        store_census_scan(txn, generation, &dimension, 1, add_up, by_status) != OK)
-        return 0;
-    return by_status[status];
+uint64_t census_linked(struct node *node, const struct node_feed *feed)
+{
+    return sums_of(node, feed).linked;
 }
 
 static enum status add_active(void *context, const uint8_t key[CENSUS_KEY_SIZE], uint64_t count)

@@ -15,6 +15,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/application.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -108,14 +109,15 @@ struct statement {
 };
 _Static_assert(ID_SIZE == MIN_QUEUE_KEY_SIZE, "statements are sorted by id");
 
-static bool is_active_individual(struct slice value)
+static bool counts_as_person(struct slice value)
 {
     struct member_facts facts;
 
     if (value.size == 0)
         return false;
     member_facts_of(value, &facts);
-    return facts.kind == KIND_INDIVIDUAL && facts.status == MEMBER_ACTIVE;
+    return facts.kind == KIND_INDIVIDUAL && facts.status == MEMBER_ACTIVE &&
+           !hq_link_is_linked(facts.hq_link);
 }
 
 static enum status state(struct node *node, uint32_t index, const struct change *change,
@@ -132,7 +134,7 @@ static enum status state(struct node *node, uint32_t index, const struct change 
         return OK;
     if ((status = value_of_tier(node, feed, TIER_FEDERATION, change, &value)) != OK)
         return status;
-    if (is_active_individual(value)) {
+    if (counts_as_person(value)) {
         /* The chapter may share the address with everyone, only with HQ, or not at all. */
         const bool open =
             mp_map_get_text(value, "email", &email) && persons_email_hash(email, out->hash);
@@ -208,8 +210,8 @@ bool persons_affected(const struct node *node, uint32_t index, const struct slic
             (node->persons->households.known &&
              differs_in("name", old[tier], change->value[tier])))
             return true;
-    return is_active_individual(old[TIER_FEDERATION]) !=
-           is_active_individual(change->value[TIER_FEDERATION]);
+    return counts_as_person(old[TIER_FEDERATION]) !=
+           counts_as_person(change->value[TIER_FEDERATION]);
 }
 
 static bool has_run(const struct node *node, uint32_t index)

@@ -2,9 +2,10 @@
 /* persons.h - Match memberships to people, so that headquarters (HQ) can count distinct people.
  *
  * Active individual members with the same e-mail address count as one person, even across
- * chapters. Members of interest groups and revoked chapters are left out. At HQ, the code that
- * stores or deletes a member calls persons_state(). Large updates are deferred, and node_turn()
- * works through them in batches with persons_slice(). */
+ * chapters. Members of interest groups and revoked chapters are left out. So are linked
+ * members, for whom HQ's own record counts. At HQ, the code that stores or deletes a member
+ * calls persons_state(). Large updates are deferred, and node_turn() works through them in
+ * batches with persons_slice(). */
 #ifndef CHAPTERD_RECORDS_PERSONS_H
 #define CHAPTERD_RECORDS_PERSONS_H
 

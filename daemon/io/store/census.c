@@ -3,7 +3,7 @@
  *
  * The key is generation 4, counter 6, and the value is count 8. A counter of zero is not
  * stored. This example has 3 active individuals in France, in generation 5 ('c', kind 1, status
- * 1, "FR", 0):
+ * 1, "FR", not linked):
  *
  *   key     00000005 630101465200
  *   value   0000000000000003 */
