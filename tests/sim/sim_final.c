@@ -272,7 +272,8 @@ static void count_persons(struct store_txn *txn, const struct node_feed *feed,
         if (change.type != RECORD_MEMBER || value_is_removal(change.value[0]))
             continue;
         member_facts_of(change.value[0], &facts);
-        if (facts.status != MEMBER_ACTIVE || facts.kind != KIND_INDIVIDUAL)
+        if (facts.status != MEMBER_ACTIVE || facts.kind != KIND_INDIVIDUAL ||
+            facts.hq_link == HQ_LINK_HOME || facts.hq_link == HQ_LINK_EXTRA)
             continue;
         found = store_get_row(txn, feed->stored.tier[1].generation, change.id, &row) == OK;
         if (!mp_map_get_text(change.value[0], "email", &email) && found &&
