@@ -36,6 +36,7 @@
 #include "daemon/own/write.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
+#include "daemon/records/census_upgrade.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/expiry.h"
@@ -261,8 +262,9 @@ static enum status open_parts(struct node *node)
     if ((status = address_choose(node)) != OK || (status = boot_count(node)) != OK)
         return status;
     start_timers(node);
-    if ((status = load_node(node)) != OK || (status = epoch_check_marker(node)) != OK ||
-        (status = found_roster(node)) != OK || (status = last_backup_load(node)) != OK)
+    if ((status = load_node(node)) != OK || (status = census_upgrade(node)) != OK ||
+        (status = epoch_check_marker(node)) != OK || (status = found_roster(node)) != OK ||
+        (status = last_backup_load(node)) != OK)
         return status;
     if ((status = open_transport(node)) != OK)
         return status;

@@ -33,11 +33,14 @@ static enum status count_recent(struct node *node, struct store_txn *txn)
 static enum status put_boot(struct node *node)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
+    uint64_t census_boot = 0; /* see records/census_upgrade.h */
     enum status status;
 
     store_abort(&node->turn->txn);
     if ((status = store_begin_write(node->turn->store, &txn)) != OK ||
         (status = store_get_meta_uint(&txn, META_BOOT, &node->self->boot)) != OK ||
+        (status = store_get_meta_uint(&txn, META_CENSUS_BOOT, &census_boot)) != OK ||
+        (status = store_put_meta_uint(&txn, META_CENSUS_BOOT, census_boot + 1)) != OK ||
         (status = store_put_meta_uint(&txn, META_BOOT, ++node->self->boot)) != OK ||
         (status = count_recent(node, &txn)) != OK)
         return status;

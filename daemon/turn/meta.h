@@ -91,6 +91,9 @@
 #define META_FLOOR_EPOCH "floor_epoch"
 #define META_FLOOR_SEQ "floor_seq"
 
+/* Equal to META_BOOT, unless a version before 0.5.0 has run since: records/census_upgrade.c */
+#define META_CENSUS_BOOT "census_boot"
+
 #define META_HQ_KEYS "hq_keys"     /* [succession, ...] */
 #define META_VOID_KEYS "void_keys" /* retired keys: [[epoch, seq, key], ...] */
 
