@@ -23,11 +23,13 @@ static enum status visit_counter(void *context, const uint8_t key[CENSUS_KEY_SIZ
     census_group_of(key, &group);
     if (group.status != MEMBER_ACTIVE || group.kind == KIND_NONE || group.kind >= KIND_COUNT)
         return OK;
-    return walk->visit(walk->context, walk->feed,
-                       &(struct member_facts){ .kind = group.kind,
-                                               .status = group.status,
-                                               .joined_month = group.joined_month },
-                       count);
+    return walk->visit(
+        walk->context, walk->feed,
+        &(struct member_facts){ .kind = group.kind,
+                                .status = group.status,
+                                .hq_link = group.linked ? HQ_LINK_EXTRA : HQ_LINK_NONE,
+                                .joined_month = group.joined_month },
+        count);
 }
 
 static enum status visit_rows(struct store_txn *txn, uint32_t generation,

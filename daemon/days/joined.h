@@ -14,7 +14,8 @@ typedef enum status joined_visit(void *context, uint32_t feed, const struct memb
                                  uint64_t count);
 
 /* Visit the members of all feeds, in the turn's transaction.  The cost
- * is proportional to the number of months, or with `countries` to the number of members. */
+ * is proportional to the number of months, or with `countries` to the number of members.
+ * `hq_link` tells only whether the members are linked. */
 enum status joined_walk(struct node *node, bool countries, joined_visit *visit,
                         void *context) MUST_CHECK;
 

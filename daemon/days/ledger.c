@@ -235,3 +235,14 @@ enum status ledger_get_counting(struct node *node, const struct day *day, size_t
     }
     return NOT_FOUND;
 }
+
+/* Verifying a breakdown is slow, and needless if it claims no linked members. */
+void ledger_count_linked(const struct ledger_entry *entry, uint32_t out[KINDS])
+{
+    struct breakdown breakdown;
+
+    if (breakdown_linked(&entry->record.claimed, out) == 0)
+        return;
+    (void)tally_breakdown(&entry->record, &breakdown);
+    (void)breakdown_linked(&breakdown, out);
+}

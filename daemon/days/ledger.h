@@ -66,6 +66,8 @@ bool ledger_has_group(const struct ledger_day *held, const char *code);
  * node has no valid one. */
 enum status ledger_get_group(struct node *node, int32_t date, const char *code,
                              struct ledger_entry *out) MUST_CHECK;
+/* Count the active linked members of a tally by kind. */
+void ledger_count_linked(const struct ledger_entry *entry, uint32_t out[KINDS]);
 
 static inline bool ledger_is_hqs(enum ledger_slot slot)
 {

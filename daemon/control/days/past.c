@@ -85,6 +85,7 @@ static enum status visit_day(struct node *node, const struct day *day,
             continue;
         }
         out->chapters_signed += is_chapter && !ledger_is_hqs(slot);
+        ledger_count_linked(&entry, out->linked[feed]);
         for (enum member_kind kind = KIND_INDIVIDUAL; kind < KIND_COUNT && status == OK; kind++)
             status = visit_kind(walk, feed, COUNTED_IN_TOTAL, &entry.record.figures, kind);
         if (status != OK)
@@ -105,6 +106,7 @@ static enum status visit_groups(const struct ledger_day *held, int32_t date,
         if (status == NOT_FOUND || feed == NO_PEER)
             continue;
         out->groups_signed++;
+        ledger_count_linked(&entry, out->linked[feed]);
         for (enum member_kind kind = KIND_INDIVIDUAL; kind < KIND_COUNT && status == OK; kind++)
             status = visit_kind(walk, feed, COUNTED_AS_GROUP, &entry.record.figures, kind);
         if (status != OK)

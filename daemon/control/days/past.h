@@ -9,7 +9,7 @@
 
 #include "daemon/control/request.h"
 #include "daemon/trust/counted.h"
-#include "proto/record.h"
+#include "proto/tally.h"
 
 struct past {
     uint64_t as_of; /* an estimate is as of the first of the month */
@@ -17,6 +17,8 @@ struct past {
     uint64_t chapters, chapters_signed; /* on a count date, excluding HQ */
     uint64_t missing;                   /* chapters for which this node has no figures */
     uint64_t groups, groups_signed;     /* interest groups on a count date */
+    /* By feed, the linked ones among a tally's active members.  A visit shows no link then. */
+    uint32_t linked[ORIGINS_MAX][KINDS];
 };
 
 typedef enum status past_visit(void *context, uint32_t feed, enum counted_as as,
