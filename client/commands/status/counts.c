@@ -23,13 +23,24 @@ static const struct table_column count_columns[] = {
     { "NAME", "name", NULL, COLUMN_SHRINKS, 8 }
 };
 
-static const struct table_column region_columns[] = {
-    { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT, 0 },
-    { "INDIVIDUALS", "individuals", NULL, COLUMN_RIGHT, 5 },
-    { "ORGANIZATIONS", "organizations", NULL, COLUMN_RIGHT, 6 },
-    { "AFFILIATES", "affiliates", NULL, COLUMN_RIGHT, 7 },
-    { "REGION", "name", NULL, COLUMN_SHRINKS, 0 }
-};
+static const struct table_column region_column = { "REGION", "name", NULL, COLUMN_SHRINKS, 0 };
+static const struct table_column linked_column = { "LINKED", "linked", NULL, COLUMN_RIGHT, 0 };
+
+/* Copy the totals or a row, and take the linked members out of its figures. */
+static json_t *without_linked(const json_t *figures)
+{
+    static const char *const keys[][2] = { { "memberships", "linked" },
+                                           { "individuals", "linked_individuals" },
+                                           { "organizations", "linked_organizations" },
+                                           { "affiliates", "linked_affiliates" } };
+    json_t *copy = json_deep_copy(figures);
+
+    for (size_t i = 0; i < COUNT_OF(keys); i++)
+        (void)json_object_set_new(
+            copy, keys[i][0],
+            json_integer(json_count(figures, keys[i][0]) - json_count(figures, keys[i][1])));
+    return copy;
+}
 
 #define SENTENCE_SIZE 160
 
@@ -77,15 +88,18 @@ static void print_apart(const json_t *counts)
                    json_plural(counts, "revoked", "membership", "memberships"));
 }
 
-static void print_totals(const json_t *counts)
+static void print_totals(const json_t *all)
 {
+    json_auto_t *counts = without_linked(all);
     const json_t *persons = json_object_get(counts, "persons");
+    const json_int_t linked = json_count(counts, "linked");
 
     print_line("%" JSON_INTEGER_FORMAT " %s in %" JSON_INTEGER_FORMAT
                " %s: %" JSON_INTEGER_FORMAT " %s, %" JSON_INTEGER_FORMAT
                " %s, %" JSON_INTEGER_FORMAT " %s",
                json_count(counts, "memberships"),
-               json_plural(counts, "memberships", "membership", "memberships"),
+               linked != 0 ? json_plural(counts, "memberships", "member", "members")
+                           : json_plural(counts, "memberships", "membership", "memberships"),
                json_count(counts, "countries"),
                json_plural(counts, "countries", "country", "countries"),
                json_count(counts, "individuals"),
@@ -94,6 +108,10 @@ static void print_totals(const json_t *counts)
                json_plural(counts, "organizations", "organization", "organizations"),
                json_count(counts, "affiliates"),
                json_plural(counts, "affiliates", "affiliate", "affiliates"));
+    if (linked != 0)
+        print_line("counted once: people who joined at HQ also have %" JSON_INTEGER_FORMAT
+                   " linked %s in chapters",
+                   linked, json_plural(counts, "linked", "membership", "memberships"));
     if (json_is_integer(persons))
         print_line("%" JSON_INTEGER_FORMAT " distinct %s", json_count(counts, "persons"),
                    json_plural(counts, "persons", "person", "people"));
@@ -129,22 +147,58 @@ static void print_totals(const json_t *counts)
             json_string_value(json_array_get(stale, i)));
 }
 
-static enum exit_code print_rows(const struct options *options, const json_t *rows)
+/* Print rows of memberships, with a column for the linked ones if there are any.  If `once`,
+ * take those out instead.  Scripts rely on the order of CSV columns, so a new one is last. */
+static enum exit_code print_rows(const struct options *options, const json_t *rows,
+                                 bool regions, bool once)
 {
-    return table_print_objects(options, count_columns, COUNT_OF(count_columns), rows);
-}
+    struct table_column columns[COUNT_OF(count_columns) + 1];
+    CLEANUP(table_free) struct table *table = NULL;
+    size_t count = COUNT_OF(count_columns);
+    bool linked = false;
 
-static enum exit_code print_regions(const struct options *options, const json_t *rows)
-{
-    CLEANUP(table_free)
-    struct table *table = table_new(options, region_columns, COUNT_OF(region_columns));
-
+    memcpy(columns, count_columns, sizeof count_columns);
+    for (size_t i = 0; i < json_array_size(rows); i++)
+        linked |= json_count(json_array_get(rows, i), "linked") != 0;
+    if (regions)
+        columns[count - 1] = region_column;
+    if (once) {
+        columns[1].title = "MEMBERS";
+    } else if (linked) {
+        columns[count] = columns[count - 1];
+        columns[options->form == OUTPUT_CSV ? count : count - 1] = linked_column;
+        count++;
+    }
+    table = table_new(options, columns + regions, count - regions);
     for (size_t i = 0; i < json_array_size(rows); i++) {
-        table_row_of(table, json_array_get(rows, i));
-        if (json_is_null(json_object_get(json_array_get(rows, i), "key")))
+        json_t *given = json_array_get(rows, i);
+        json_auto_t *row = once ? without_linked(given) : json_incref(given);
+
+        if (json_count(row, "memberships") == 0)
+            continue;
+        table_row_of(table, row);
+        if (regions && json_is_null(json_object_get(row, "key")))
             table_cell(table, "name", NO_REGION);
     }
     return table_print(table);
+}
+
+/* A chapter's or region's row has all its members.  Other rows add up to the total. */
+static enum exit_code print_grouped(const struct options *options, const json_t *counts)
+{
+    const char *by = json_text(counts, "by");
+    const bool regions = strcmp(by, "region") == 0;
+    bool once = json_count(counts, "linked") != 0 && !regions && strcmp(by, "chapter") != 0;
+
+    if (once && strcmp(json_text(counts, "source"), "tallies") == 0 &&
+        strcmp(by, "kind") != 0) {
+        print_line("The rows count memberships, because a tally does not divide its linked "
+                   "members by %s.",
+                   by);
+        once = false;
+    }
+    fputc('\n', stdout);
+    return print_rows(options, json_object_get(counts, "rows"), regions, once);
 }
 
 static enum exit_code print_rows_apart(const struct options *options, const char *title,
@@ -153,17 +207,17 @@ static enum exit_code print_rows_apart(const struct options *options, const char
     if (json_array_size(rows) == 0)
         return EXIT_OK;
     printf("\n%s (not in the total):\n", title);
-    return print_rows(options, rows);
+    return print_rows(options, rows, false, false);
 }
 
-/* Scripts rely on the order of the totals, so `groups` comes last and only if there are any. */
+/* Scripts rely on the order of the totals, so `groups` and `linked` come last, if at all. */
 static enum exit_code print_csv(const struct options *options, const json_t *counts)
 {
-    static const char *const order[] = { "as_of",       "chapters_current", "chapters_total",
-                                         "memberships", "persons",          "countries",
-                                         "individuals", "organizations",    "affiliates",
-                                         "revoked",     "source",           "groups",
-                                         NULL };
+    static const char *const order[] = {
+        "as_of",     "chapters_current", "chapters_total", "memberships", "persons",
+        "countries", "individuals",      "organizations",  "affiliates",  "revoked",
+        "source",    "groups",           "linked",         NULL
+    };
     const json_t *rows = json_object_get(counts, "rows");
     json_auto_t *totals = json_object();
     char text[SENTENCE_SIZE];
@@ -173,12 +227,14 @@ static enum exit_code print_csv(const struct options *options, const json_t *cou
             report_notice(options, "%s", say_apart(counts, true, text));
         if (json_array_size(json_object_get(counts, "revoked_rows")) != 0)
             report_notice(options, "%s", say_apart(counts, false, text));
-        return print_rows(options, rows);
+        return print_rows(options, rows, false, false);
     }
     for (size_t i = 0; order[i] != NULL; i++)
         (void)json_object_set(totals, order[i], json_object_get(counts, order[i]));
     if (json_count(counts, "groups_total") == 0)
         (void)json_object_del(totals, "groups");
+    if (json_count(counts, "linked") == 0)
+        (void)json_object_del(totals, "linked");
     return table_print_object(options, order, totals);
 }
 
@@ -216,11 +272,8 @@ static enum exit_code print_counts(const struct options *options, const json_t *
     }
     print_totals(counts);
     note_withheld(options, counts);
-    if (json_array_size(rows) > 0) {
-        fputc('\n', stdout);
-        code = strcmp(by, "region") == 0 ? print_regions(options, rows)
-                                         : print_rows(options, rows);
-    }
+    if (json_array_size(rows) > 0)
+        code = print_grouped(options, counts);
     if (code == EXIT_OK && strcmp(by, "chapter") == 0)
         code =
             print_rows_apart(options, "Interest groups", json_object_get(counts, "group_rows"));

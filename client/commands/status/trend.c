@@ -25,15 +25,30 @@
 /* The number of members over time, for the whole federation or for one series. */
 struct line {
     const json_t *points;
-    const json_t *values; /* NULL: use the totals in points */
+    const json_t *series; /* NULL: use the totals in points */
     size_t last;
 };
 
+static double figure_at(const struct line *line, size_t point, const char *key)
+{
+    return (uint32_t)(line->series != NULL
+                          ? json_integer_value(
+                                json_array_get(json_object_get(line->series, key), point))
+                          : json_count(json_array_get(line->points, point), key));
+}
+
 static double value_at(const struct line *line, size_t point)
 {
-    return (uint32_t)(line->values != NULL
-                          ? json_integer_value(json_array_get(line->values, point))
-                          : json_count(json_array_get(line->points, point), "memberships"));
+    return figure_at(line, point, "memberships") - figure_at(line, point, "linked");
+}
+
+/* Check whether any of the totals has that figure. */
+static bool has_any(const struct line *line, const char *key)
+{
+    for (size_t point = 0; point <= line->last; point++)
+        if (figure_at(line, point, key) != 0)
+            return true;
+    return false;
 }
 
 static const char *text_at(const struct line *line, size_t point, const char *key)
@@ -133,13 +148,13 @@ static void add_figures(struct table *table, const struct line *line, size_t poi
 /* Print each January 1 and every point of the last year.  With -v, print all points. */
 static enum exit_code print_points(const struct options *options, const struct line *line)
 {
-    static const struct table_column columns[] = {
-        { "DATE", "date", NULL, 0, 0 },
-        { "MEMBERSHIPS", "members", NULL, COLUMN_RIGHT, 0 },
-        { "IN A MONTH", "month", NULL, COLUMN_RIGHT, 0 },
-        { "IN A YEAR", "year", NULL, COLUMN_RIGHT, 0 },
-        { "BY", "by", NULL, 0, 0 }
-    };
+    const struct table_column columns[] = { { "DATE", "date", NULL, 0, 0 },
+                                            { has_any(line, "linked") ? "MEMBERS"
+                                                                      : "MEMBERSHIPS",
+                                              "members", NULL, COLUMN_RIGHT, 0 },
+                                            { "IN A MONTH", "month", NULL, COLUMN_RIGHT, 0 },
+                                            { "IN A YEAR", "year", NULL, COLUMN_RIGHT, 0 },
+                                            { "BY", "by", NULL, 0, 0 } };
     CLEANUP(table_free) struct table *table = table_new(options, columns, COUNT_OF(columns));
     char by[64];
 
@@ -193,7 +208,7 @@ static enum exit_code print_series(const struct options *options, struct line li
     char text[3 * CHART_COLUMNS + 1];
 
     for (size_t i = 0; i < json_array_size(series); i++) {
-        line.values = json_object_get(json_array_get(series, i), "memberships");
+        line.series = json_array_get(series, i);
         table_row_of(table, json_array_get(series, i));
         table_cell(table, "key", key_of(json_array_get(series, i)));
         add_figures(table, &line, line.last);
@@ -202,18 +217,12 @@ static enum exit_code print_series(const struct options *options, struct line li
     return table_print(table);
 }
 
-static bool has_groups(const struct line *line)
-{
-    for (size_t point = 0; point <= line->last; point++)
-        if (json_count(json_array_get(line->points, point), "groups") != 0)
-            return true;
-    return false;
-}
-
-/* Print a row for each point and a column for each series.  Interest groups come last. */
+/* Print a row for each point and a column for each series.  They count memberships, so
+ * linked members are in them.  Optional columns come last. */
 static void print_csv(const struct line *all, const json_t *series)
 {
-    const bool groups = has_groups(all);
+    const bool groups = has_any(all, "groups");
+    const bool linked = has_any(all, "linked");
 
     fputs("date,source,memberships", stdout);
     for (size_t i = 0; i < json_array_size(series); i++) {
@@ -222,6 +231,8 @@ static void print_csv(const struct line *all, const json_t *series)
     }
     if (groups)
         fputs(",interest_groups", stdout);
+    if (linked)
+        fputs(",linked", stdout);
     for (size_t point = 0; point <= all->last; point++) {
         struct line line = *all;
 
@@ -230,12 +241,13 @@ static void print_csv(const struct line *all, const json_t *series)
         fputc(',', stdout);
         table_print_csv_field(stdout, text_at(all, point, "source"));
         for (size_t i = 0; i <= json_array_size(series); i++) {
-            printf(",%.0f", value_at(&line, point));
-            line.values = json_object_get(json_array_get(series, i), "memberships");
+            printf(",%.0f", figure_at(&line, point, "memberships"));
+            line.series = json_array_get(series, i);
         }
         if (groups)
-            printf(",%" JSON_INTEGER_FORMAT,
-                   json_count(json_array_get(all->points, point), "groups"));
+            printf(",%.0f", figure_at(all, point, "groups"));
+        if (linked)
+            printf(",%.0f", figure_at(all, point, "linked"));
     }
     fputc('\n', stdout);
 }
@@ -264,7 +276,7 @@ static enum exit_code print_groups(const struct options *options, const json_t *
     if (json_array_size(series) != 0) {
         fputs("\nInterest groups (not in the total):\n", stdout);
         code = print_series(options, *line, series, false);
-    } else if (has_groups(line)) {
+    } else if (has_any(line, "groups")) {
         print_line("not included: %" JSON_INTEGER_FORMAT " %s in interest groups on %s",
                    json_count(last, "groups"),
                    json_plural(last, "groups", "membership", "memberships"),
@@ -279,8 +291,14 @@ static enum exit_code print_groups(const struct options *options, const json_t *
 
 static void print_pace(const json_t *trend, const struct line *line)
 {
+    const char *by = json_text(trend, "by");
     size_t estimated = 0;
 
+    if (has_any(line, "linked"))
+        print_line("People who joined at HQ and belong to chapters count once%s.",
+                   by[0] == '\0' || strcmp(by, "kind") == 0
+                       ? ""
+                       : " in the chart. The table counts each of their memberships");
     if (json_count(trend, "doubling_months") != 0)
         print_line(
             "at the growth rate since %s, the membership doubles in %" JSON_INTEGER_FORMAT

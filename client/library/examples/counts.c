@@ -15,6 +15,13 @@ static int fail(const struct chapterd_client *client)
     return 1;
 }
 
+/* A linked member is also a member at HQ, and counts there. */
+static int64_t members_of(const struct chapterd_value *figures)
+{
+    return chapterd_number(chapterd_get(figures, "memberships")) -
+           chapterd_number(chapterd_get(figures, "linked"));
+}
+
 static int print_counts(struct chapterd_client *client)
 {
     const struct chapterd_value *counts;
@@ -22,11 +29,11 @@ static int print_counts(struct chapterd_client *client)
 
     if (chapterd_counts(client, "country", &counts) != CHAPTERD_OK)
         return fail(client);
-    printf("%" PRId64 " members\n", chapterd_number(chapterd_get(counts, "memberships")));
+    printf("%" PRId64 " members\n", members_of(counts));
     for (row = chapterd_first(chapterd_get(counts, "rows")); row != NULL;
          row = chapterd_next(row))
         printf("  %-2s %" PRId64 "\n", chapterd_text(chapterd_get(row, "key")),
-               chapterd_number(chapterd_get(row, "memberships")));
+               members_of(row));
     return 0;
 }
 

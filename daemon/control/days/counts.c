@@ -3,7 +3,7 @@
  *
  * Current figures come from stored counters (the census), so the cost depends on the number of
  * counters and not on the number of members.  Interest groups and revoked chapters are reported
- * apart from all totals. */
+ * apart from all totals.  Every figure counts memberships, and says how many are linked. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/past.h"
 #include "daemon/control/diagnosis/in_sync.h"
@@ -23,6 +23,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/application.h"
 #include "proto/country.h"
 
 #include <stdio.h>
@@ -34,12 +35,14 @@
 /* Numbers of members, by kind. */
 struct kinds {
     uint64_t kind[KIND_COUNT];
+    uint64_t linked[KIND_COUNT]; /* those of them for whom HQ's record counts too */
 };
 
 struct row {
     char key[REGION_SIZE];
     bool no_region; /* the last row of BY_REGION, which has no key */
     const char *name;
+    uint64_t rank; /* rows are sorted by this figure */
     struct kinds kinds;
 };
 
@@ -54,13 +57,19 @@ enum grouping { BY_NOTHING, BY_CHAPTER, BY_COUNTRY, BY_KIND, BY_STATUS, BY_MONTH
 static const char *const grouping_names[] = { NULL,     "chapter", "country", "kind",
                                               "status", "month",   "region" };
 
-static uint64_t sum_of(const struct kinds *kinds)
+static uint64_t sum_of(const uint64_t by_kind[KIND_COUNT])
 {
     uint64_t sum = 0;
 
     for (int kind = 0; kind < KIND_COUNT; kind++)
-        sum += kinds->kind[kind];
+        sum += by_kind[kind];
     return sum;
+}
+
+static void kinds_add(struct kinds *kinds, int kind, uint64_t count, uint64_t linked)
+{
+    kinds->kind[kind] += count;
+    kinds->linked[kind] += linked;
 }
 
 /* --- the census --------------------------------------------------------------------------- */
@@ -113,7 +122,7 @@ static enum status grow_values(struct dimension *dimension)
 }
 
 static enum status count_value(struct dimension *dimension, uint16_t value,
-                               enum member_kind kind, uint64_t count)
+                               enum member_kind kind, uint64_t count, uint64_t linked)
 {
     struct value_kinds *found;
     enum status status;
@@ -125,7 +134,7 @@ static enum status count_value(struct dimension *dimension, uint16_t value,
         dimension->used++;
     found->used = true;
     found->value = value;
-    found->kinds.kind[kind] += count;
+    kinds_add(&found->kinds, kind, count, linked);
     return OK;
 }
 
@@ -140,10 +149,12 @@ static enum status visit(void *context, const uint8_t key[CENSUS_KEY_SIZE], uint
         return STORE_DAMAGED;
     if (dimension->subtracts)
         count = 0 - count; /* the unsigned sums wrap around */
-    dimension->by_status[group.status].kind[group.kind] += count;
+    const uint64_t linked = group.linked ? count : 0;
+
+    kinds_add(&dimension->by_status[group.status], group.kind, count, linked);
     if (!dimension->by_value || group.status != MEMBER_ACTIVE)
         return OK;
-    return count_value(dimension, (uint16_t)(key[3] << 8 | key[4]), group.kind, count);
+    return count_value(dimension, (uint16_t)(key[3] << 8 | key[4]), group.kind, count, linked);
 }
 
 static enum status scan(struct request *request, uint32_t generation, uint8_t letter,
@@ -182,7 +193,7 @@ static enum status add_row(struct rows *rows, const char *key, const char *name,
 {
     struct row *row;
 
-    if (sum_of(kinds) == 0)
+    if (sum_of(kinds->kind) == 0)
         return OK;
     if (rows->count == rows->capacity) {
         const size_t capacity = rows->capacity == 0 ? 64 : 2 * rows->capacity;
@@ -238,7 +249,8 @@ static enum status rows_by_region(const struct node *node, const struct feed_cou
     counted_regions(node, first);
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
         for (int kind = 0; kind < KIND_COUNT && by_feed[i].as == COUNTED_IN_TOTAL; kind++)
-            by_region[first[i]].kind[kind] += by_feed[i].kinds.kind[kind];
+            kinds_add(&by_region[first[i]], kind, by_feed[i].kinds.kind[kind],
+                      by_feed[i].kinds.linked[kind]);
     for (uint32_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++)
         status = add_row(rows, counted_region(node, i), counted_region(node, i), &by_region[i]);
     return status;
@@ -269,7 +281,7 @@ static enum status rows_by_value(const struct dimension *dimension, bool month,
     return status;
 }
 
-static enum status rows_by_kind(const struct dimension *dimension, struct rows *rows)
+static enum status rows_by_kind(const struct kinds *active, struct rows *rows)
 {
     enum status status = OK;
 
@@ -277,7 +289,7 @@ static enum status rows_by_kind(const struct dimension *dimension, struct rows *
         const char *name = member_kind_name((enum member_kind)kind);
         struct kinds kinds = { 0 };
 
-        kinds.kind[kind] = dimension->by_status[MEMBER_ACTIVE].kind[kind];
+        kinds_add(&kinds, kind, active->kind[kind], active->linked[kind]);
         if (name != NULL)
             status = add_row(rows, name, name, &kinds);
     }
@@ -302,18 +314,20 @@ static int compare_rows(const void *a, const void *b)
 {
     const struct row *left = a;
     const struct row *right = b;
-    const uint64_t left_sum = sum_of(&left->kinds);
-    const uint64_t right_sum = sum_of(&right->kinds);
 
     if (left->no_region != right->no_region)
         return left->no_region ? 1 : -1;
-    if (left_sum != right_sum)
-        return left_sum > right_sum ? -1 : 1;
+    if (left->rank != right->rank)
+        return left->rank > right->rank ? -1 : 1;
     return strcmp(left->key, right->key);
 }
 
-static void rows_sort(struct rows *rows)
+/* A chapter's size includes its linked members.  A country's does not. */
+static void rows_sort(struct rows *rows, bool with_linked)
 {
+    for (size_t i = 0; i < rows->count; i++)
+        rows->list[i].rank = sum_of(rows->list[i].kinds.kind) -
+                             (with_linked ? 0 : sum_of(rows->list[i].kinds.linked));
     if (rows->count > 0)
         qsort(rows->list, rows->count, sizeof rows->list[0], compare_rows);
 }
@@ -323,7 +337,7 @@ static uint64_t rows_sum(const struct rows *rows)
     uint64_t sum = 0;
 
     for (size_t i = 0; i < rows->count; i++)
-        sum += sum_of(&rows->list[i].kinds);
+        sum += sum_of(rows->list[i].kinds.kind);
     return sum;
 }
 
@@ -423,18 +437,32 @@ static enum status gather(struct request *request, struct counts *counts)
 static enum status visit_past(void *context, uint32_t feed, enum counted_as as,
                               const struct member_facts *facts, uint64_t count)
 {
+    const uint64_t linked = hq_link_is_linked(facts->hq_link) ? count : 0;
     struct counts *counts = context;
 
     counts->by_feed[feed].as = as;
     if (facts->status == MEMBER_ACTIVE)
-        counts->by_feed[feed].kinds.kind[facts->kind] += count;
+        kinds_add(&counts->by_feed[feed].kinds, facts->kind, count, linked);
     if (as != COUNTED_IN_TOTAL)
         return OK;
-    counts->whole.by_status[facts->status].kind[facts->kind] += count;
+    kinds_add(&counts->whole.by_status[facts->status], facts->kind, count, linked);
     if (facts->status != MEMBER_ACTIVE)
         return OK;
     return count_value(&counts->whole, (uint16_t)(facts->country[0] << 8 | facts->country[1]),
-                       facts->kind, count);
+                       facts->kind, count, linked);
+}
+
+/* A tally tells only how many of its active members of each kind are linked. */
+static void add_past_linked(const struct past *past, struct counts *counts)
+{
+    for (size_t feed = 0; feed < ORIGINS_MAX; feed++)
+        for (int kind = KIND_INDIVIDUAL; kind < KIND_COUNT; kind++) {
+            const uint64_t linked = past->linked[feed][kind - 1];
+
+            counts->by_feed[feed].kinds.linked[kind] += linked;
+            if (counts->by_feed[feed].as == COUNTED_IN_TOTAL)
+                counts->whole.by_status[MEMBER_ACTIVE].linked[kind] += linked;
+        }
 }
 
 static enum status gather_past(struct request *request, struct counts *counts)
@@ -448,6 +476,7 @@ static enum status gather_past(struct request *request, struct counts *counts)
             "the figures of a past date cannot be grouped by month of joining");
     if ((status = past_walk(request, visit_past, counts, &past)) != OK)
         return status;
+    add_past_linked(&past, counts);
     counts->as_of = past.as_of;
     counts->source = past.estimated ? "joined" : "tallies";
     counts->chapters_current = past.chapters_signed;
@@ -482,7 +511,7 @@ static enum status gather_rows(struct request *request, struct counts *counts)
         status = rows_by_value(&counts->whole, false, &counts->rows);
         break;
     case BY_KIND:
-        status = rows_by_kind(&counts->whole, &counts->rows);
+        status = rows_by_kind(&counts->whole.by_status[MEMBER_ACTIVE], &counts->rows);
         break;
     case BY_STATUS:
         status = rows_by_status(&counts->whole, &counts->rows);
@@ -497,10 +526,20 @@ static enum status gather_rows(struct request *request, struct counts *counts)
         status = rows_by_chapter(node, counts->by_feed, COUNTED_AS_GROUP, &counts->groups);
     if (status == OK)
         status = rows_by_chapter(node, counts->by_feed, COUNTED_AS_REVOKED, &counts->revoked);
-    rows_sort(&counts->rows);
-    rows_sort(&counts->groups);
-    rows_sort(&counts->revoked);
+    rows_sort(&counts->rows, counts->by == BY_CHAPTER || counts->by == BY_REGION);
+    rows_sort(&counts->groups, true);
+    rows_sort(&counts->revoked, true);
     return status;
+}
+
+static void write_linked(struct mp_writer *writer, const struct kinds *kinds)
+{
+    mp_write_key_uint(writer, "linked", sum_of(kinds->linked));
+    if (sum_of(kinds->linked) == 0)
+        return;
+    mp_write_key_uint(writer, "linked_affiliates", kinds->linked[KIND_AFFILIATE]);
+    mp_write_key_uint(writer, "linked_individuals", kinds->linked[KIND_INDIVIDUAL]);
+    mp_write_key_uint(writer, "linked_organizations", kinds->linked[KIND_ORGANIZATION]);
 }
 
 static void write_row(struct mp_writer *writer, const struct row *row)
@@ -509,7 +548,8 @@ static void write_row(struct mp_writer *writer, const struct row *row)
     mp_write_key_uint(writer, "affiliates", row->kinds.kind[KIND_AFFILIATE]);
     mp_write_key_uint(writer, "individuals", row->kinds.kind[KIND_INDIVIDUAL]);
     value_write_key_string(writer, "key", row->no_region ? NULL : row->key);
-    mp_write_key_uint(writer, "memberships", sum_of(&row->kinds));
+    write_linked(writer, &row->kinds);
+    mp_write_key_uint(writer, "memberships", sum_of(row->kinds.kind));
     value_write_key_string(writer, "name", row->name);
     mp_write_key_uint(writer, "organizations", row->kinds.kind[KIND_ORGANIZATION]);
     mp_map_end(writer, map);
@@ -544,11 +584,13 @@ static void write_counts(struct mp_writer *writer, struct node *node,
     mp_write_key_uint(writer, "groups_total", counts->groups_total);
     mp_write_key_bool(writer, "incomplete", counts->incomplete);
     mp_write_key_uint(writer, "individuals", active->kind[KIND_INDIVIDUAL]);
-    mp_write_key_uint(writer, "memberships", sum_of(active));
+    write_linked(writer, active);
+    mp_write_key_uint(writer, "members", sum_of(active->kind) - sum_of(active->linked));
+    mp_write_key_uint(writer, "memberships", sum_of(active->kind));
     mp_write_key_uint(writer, "missing", counts->missing);
     mp_write_key_uint(writer, "organizations", active->kind[KIND_ORGANIZATION]);
     value_write_key_uint_if(writer, "own_group", own->as == COUNTED_AS_GROUP,
-                            sum_of(&own->kinds));
+                            sum_of(own->kinds.kind));
     value_write_key_uint_if(writer, "persons", counts->persons_known, counts->persons);
     mp_write_key_uint(writer, "revoked", rows_sum(&counts->revoked));
     write_rows(writer, "revoked_rows", &counts->revoked);

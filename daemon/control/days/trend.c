@@ -17,6 +17,7 @@
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
+#include "proto/application.h"
 #include "proto/country.h"
 #include "proto/date.h"
 #include "proto/tally.h"
@@ -78,6 +79,19 @@ static uint32_t *line_of(const struct trend *trend, size_t line)
     return trend->values + line * trend->count;
 }
 
+/* Return the linked members within the line of all members or of a kind.  A tally does not tell
+ * their countries, and for a chapter or region they are members like any other. */
+static uint32_t *linked_of(const struct trend *trend, size_t line)
+{
+    return line_of(trend, trend->lines + line);
+}
+
+static uint32_t members_at(const struct trend *trend, size_t line, size_t point)
+{
+    return line_of(trend, line)[point] -
+           (line < KIND_COUNT ? linked_of(trend, line)[point] : 0);
+}
+
 static void add(struct trend *trend, size_t point, uint32_t feed, enum counted_as as,
                 size_t country, enum member_kind kind, uint32_t count)
 {
@@ -95,6 +109,12 @@ static void add(struct trend *trend, size_t point, uint32_t feed, enum counted_a
         line_of(trend, LINE_OTHERS + trend->region[feed])[point] += count;
     else if (trend->by == TREND_COUNTRY)
         line_of(trend, LINE_OTHERS + country)[point] += count;
+}
+
+static void add_linked(struct trend *trend, size_t point, enum member_kind kind, uint32_t count)
+{
+    linked_of(trend, LINE_ALL)[point] += count;
+    linked_of(trend, kind)[point] += count;
 }
 
 static void lay_out_lines(struct trend *trend)
@@ -145,6 +165,8 @@ static enum status add_joined(void *context, uint32_t feed, const struct member_
     if (point >= trend->estimated)
         point = trend->estimated - 1;
     add(trend, point, feed, as, figures_country(facts->country), facts->kind, (uint32_t)count);
+    if (as == COUNTED_IN_TOTAL && hq_link_is_linked(facts->hq_link))
+        add_linked(trend, point, facts->kind, (uint32_t)count);
     if (as == COUNTED_IN_TOTAL && facts->joined_month != 0 && point < trend->first)
         trend->first = point;
     return OK;
@@ -156,7 +178,7 @@ static enum status estimate(struct node *node, struct trend *trend)
 
     trend->first = trend->estimated - trend->until_now;
     status = joined_walk(node, trend->by == TREND_COUNTRY, add_joined, trend);
-    for (size_t line = 0; line < trend->lines; line++)
+    for (size_t line = 0; line < trend->lines + KIND_COUNT; line++)
         for (size_t point = 1; point < trend->estimated; point++)
             line_of(trend, line)[point] += line_of(trend, line)[point - 1];
     return status;
@@ -169,8 +191,14 @@ struct newest {
 };
 
 static void add_figures(struct trend *trend, size_t point, uint32_t feed, enum counted_as as,
-                        const struct figures *figures)
+                        const struct ledger_entry *entry)
 {
+    const struct figures *figures = &entry->record.figures;
+    uint32_t linked[KINDS];
+
+    ledger_count_linked(entry, linked);
+    for (int kind = 0; kind < KINDS && as == COUNTED_IN_TOTAL; kind++)
+        add_linked(trend, point, (enum member_kind)(kind + 1), linked[kind]);
     for (size_t country = 0; country < COUNTRIES; country++)
         for (int kind = 0; kind < KINDS; kind++)
             if (figures->by_country[country][kind] != 0)
@@ -198,7 +226,7 @@ static enum status add_groups(struct trend *trend, size_t point, const struct le
             status =
                 ledger_get(trend->node, newest[feed].date, code, newest[feed].slot, &entry);
         if (status == OK)
-            add_figures(trend, point, feed, COUNTED_AS_GROUP, &entry.record.figures);
+            add_figures(trend, point, feed, COUNTED_AS_GROUP, &entry);
     }
     return status == NOT_FOUND ? OK : status;
 }
@@ -225,7 +253,7 @@ static enum status add_day(struct node *node, struct trend *trend, size_t point,
         if (status == NOT_FOUND && newest[feed].date != 0)
             status = ledger_get(node, newest[feed].date, code, newest[feed].slot, &entry);
         if (status == OK)
-            add_figures(trend, point, feed, COUNTED_IN_TOTAL, &entry.record.figures);
+            add_figures(trend, point, feed, COUNTED_IN_TOTAL, &entry);
     }
     return status == OK || status == NOT_FOUND ? add_groups(trend, point, &held, newest)
                                                : status;
@@ -252,8 +280,8 @@ static void write_doubling(struct mp_writer *writer, const struct trend *trend, 
 {
     const size_t base = base_of(trend);
     const double days = trend->points[trend->count - 1].date - trend->points[base].date;
-    const double then = line_of(trend, line)[base];
-    const double now = line_of(trend, line)[trend->count - 1];
+    const double then = members_at(trend, line, base);
+    const double now = members_at(trend, line, trend->count - 1);
 
     mp_write_text(writer, "doubling_months");
     if (days < SPAN_DAYS_MIN || then < 1 || now <= then)
@@ -272,6 +300,7 @@ static void write_point(struct mp_writer *writer, const struct trend *trend, siz
     mp_write_key_uint(writer, "groups", line_of(trend, LINE_GROUPS)[point]);
     mp_write_key_uint(writer, "groups_missing", trend->points[point].groups_missing);
     mp_write_key_uint(writer, "individuals", line_of(trend, KIND_INDIVIDUAL)[point]);
+    mp_write_key_uint(writer, "linked", linked_of(trend, LINE_ALL)[point]);
     mp_write_key_uint(writer, "memberships", line_of(trend, LINE_ALL)[point]);
     mp_write_key_uint(writer, "missing", trend->points[point].missing);
     mp_write_key_uint(writer, "organizations", line_of(trend, KIND_ORGANIZATION)[point]);
@@ -288,6 +317,15 @@ static bool is_shown(const struct trend *trend, size_t line)
         if (line_of(trend, line)[point] != 0)
             return true;
     return false;
+}
+
+static void write_values(struct mp_writer *writer, const char *key, const struct trend *trend,
+                         const uint32_t *values)
+{
+    mp_write_text(writer, key);
+    mp_write_array(writer, trend->count - trend->first);
+    for (size_t point = trend->first; point < trend->count; point++)
+        mp_write_uint(writer, values[point]);
 }
 
 static void write_series(struct mp_writer *writer, const struct node *node,
@@ -314,10 +352,9 @@ static void write_series(struct mp_writer *writer, const struct node *node,
     const size_t map = mp_map_begin(writer);
     write_doubling(writer, trend, line);
     value_write_key_string(writer, "key", key);
-    mp_write_text(writer, "memberships");
-    mp_write_array(writer, trend->count - trend->first);
-    for (size_t point = trend->first; point < trend->count; point++)
-        mp_write_uint(writer, line_of(trend, line)[point]);
+    if (line < KIND_COUNT)
+        write_values(writer, "linked", trend, linked_of(trend, line));
+    write_values(writer, "memberships", trend, line_of(trend, line));
     value_write_key_string(writer, "name", name != NULL ? name : key);
     mp_map_end(writer, map);
 }
@@ -375,7 +412,8 @@ enum status control_trend(struct request *request, struct mp_writer *writer)
     lay_out_lines(&trend);
     lay_out(node->calendar, &trend);
     ASSERT(trend.lines > 0 && trend.count > 0);
-    if ((trend.values = calloc(trend.lines * trend.count, sizeof *trend.values)) == NULL)
+    if ((trend.values =
+             calloc((trend.lines + KIND_COUNT) * trend.count, sizeof *trend.values)) == NULL)
         return NO_MEMORY;
     status = estimate(node, &trend);
     for (size_t point = trend.estimated; point < trend.count && status == OK; point++)

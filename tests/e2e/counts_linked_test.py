@@ -1,0 +1,111 @@
+# SPDX-License-Identifier: MPL-2.0
+"""A person who joins at HQ and belongs to chapters counts once on every node."""
+
+import re
+
+from applying import approve, becomes, linked, sign_up
+from counts_test import dupes, equal, says
+from dated import Dated
+from federation import check, main
+
+DATE = "2031-07-01"
+
+
+def settle(f):
+    f.agree()
+    f.hq_has_all()
+
+
+def fill(f):
+    """Make 6 members with 10 memberships.  4 more are in an interest group or wait."""
+    de = f.join("de", token=f.invite("de", "--region", "East"))
+    fr, lu = f.join("fr"), f.join("lu")
+    group = f.join("ig", token=f.invite("ig", "--type", "group"))
+    old = {"joined": "2020-03-04", "country": "DE"}
+    ann = sign_up(f.hq, "Ann", "de fr ig", **old)
+    bob = f.hq.add(name="Bob", applies_to="de fr", **old)["id"]  # without an e-mail address
+    acme = sign_up(f.hq, "Acme", "de", kind="organization", **old)
+    sign_up(f.hq, "Cem", "fr ig", joined="2021-01-01", country="FR")
+    lu.add(name="Ann", email="ann@example.org", joined="2021-01-01", country="FR")
+    lu.add(name="Dan", joined="2021-01-01", country="FR")
+    for chapter, person in ((de, ann), (group, ann), (de, bob), (de, acme)):
+        approve(chapter, person)
+    member = approve(fr, ann)
+    becomes(f.hq, ann, home="de", answers="de:active fr:active ig:active")
+    fr.ctl("members", "edit", member, "email=other@example.org", "country=JP")
+    for person in (ann, bob, acme):
+        linked(de, person, hq_link="home")
+    settle(f)
+    return ann
+
+
+def table(node, *args):
+    """Return the cells of the table that `counts` prints, by key."""
+    lines = node.ctl("counts", *args)[1].split("\n\n")[1].splitlines()
+    return {line.split()[0]: line.split()[1:] for line in lines}
+
+
+def check_today(node):
+    counts = node.json("counts")
+    equal([counts[key] for key in ("members", "memberships", "linked", "individuals", "groups")],
+          [6, 10, 4, 8, 1])
+    says(node, ["counts"], "6 members in", ": 5 individuals, 1 organization", "4 linked memberships")
+    for by in ("chapter", "region", "country", "kind", "month"):
+        rows = node.ask("counts", by=by)["rows"]
+        equal([sum(row[key] for row in rows) for key in ("memberships", "linked")], [10, 4])
+    for by, expected in (("country", {"DE": "3", "FR": "3"}), ("status", {"active": "6"}),
+                         ("kind", {"individual": "5", "organization": "1"}),
+                         ("month", {"2020-03": "3", "2021-01": "3"})):
+        equal({key: row[0] for key, row in table(node, "--by", by).items()},
+              {"KEY": "MEMBERS", **expected})
+    equal(table(node, "--by", "chapter")["de"], ["3", "2", "1", "0", "3", "Chapter", "de"])
+    equal(table(node, "--by", "region")["3"], ["2", "1", "0", "3", "East"])
+    equal(node.ctl("--csv", "counts", "--by", "kind")[1].splitlines()[:2],
+          ["key,memberships,individuals,organizations,affiliates,name,linked",
+           "individual,8,8,0,0,individual,3"])
+    equal(re.findall(r'feed_linked_members\{chapter="(\w+)"\} (\d+)', node.ctl("metrics")[1]),
+          [("de", "3"), ("fr", "1")])
+    last = node.ask("trend")["points"][-1]
+    equal([last["source"], last["memberships"], last["linked"]], ["joined", 10, 4])
+    equal(node.ask("counts", date="2031-01-01")["members"], 6)
+
+
+def check_date(node):
+    says(node, ["counts", "--at", DATE], "6 members in", ": 5 individuals, 1 organization")
+    equal(table(node, "--at", DATE, "--by", "kind")["individual"][0], "5")
+    equal(table(node, "--at", DATE, "--by", "chapter")["de"][4], "3")
+    says(node, ["counts", "--at", DATE, "--by", "country"], "The rows count memberships")
+    trend = node.ask("trend", by="kind")
+    equal([(row["memberships"][-1], row["linked"][-1]) for row in trend["series"]],
+          [(8, 3), (2, 1)])
+    equal(trend["doubling_months"], None)  # the chapters grew, but nobody has joined
+    says(node, ["counts", "--trend"], DATE + " 6 +0.0 %", "count once")
+    says(node, ["counts", "--trend", "--by", "kind"], "individual 5 ")
+    equal(node.ctl("--csv", "counts", "--trend")[1].splitlines()[-1], DATE + ",tallies,10,1,4")
+
+
+def test_counted_once():
+    with Dated() as f:
+        ann = fill(f)
+        nodes = [f.nodes[code] for code in ("hq", "de", "lu")]
+        for node in nodes:
+            check_today(node)
+        equal(f.hq.ask("counts")["persons"], 4)
+        equal(dupes(f.hq), {"ann@example.org": ["hq", "lu"]})
+        f.pass_to(DATE)
+        for node in nodes:
+            f.signed(DATE, at=node)
+            check_date(node)
+        f.verify_all()
+
+        f.hq.ctl("chapters", "revoke", "fr")
+        counts = f.hq.json("counts")
+        equal([counts[key] for key in ("members", "linked", "revoked")], [6, 3, 1])
+        f.hq.ctl("members", "edit", ann, "status=lapsed")
+        linked(f.nodes["de"], ann, status="lapsed")
+        equal([f.nodes["de"].ask("counts")[key] for key in ("members", "linked")], [5, 2])
+        check("linked" not in f.hq.ctl("counts", "--at", "2019-01-01")[1], "nobody was linked")
+
+
+if __name__ == "__main__":
+    main(test_counted_once)
