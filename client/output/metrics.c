@@ -115,6 +115,8 @@ static const struct {
     { "feed_active_members", "active",
       "Active members in this node's copy of the chapter's data, as in chapterctl counts.",
       "" },
+    { "feed_linked_members", "linked",
+      "Those of the active members who are also counted at HQ. Absent if there are none.", "" },
     { "feed_group_members", "active",
       "Active members of an interest group, which are in no total.", "group" },
     { "feed_revoked_members", "active",
