@@ -5,6 +5,7 @@ import os
 import re
 
 from browser import browser_of, run
+from counts_linked_test import fill
 from dated import Dated
 from federation import Federation, check, wait_until
 from web_download_test import download_table
@@ -146,6 +147,24 @@ def test_overview():
             browser.sees("#banner", "Headquarters has revoked this chapter.")
             browser.open("federation")
             browser.sees(".sum", "Individuals")
+
+
+def test_linked_members():
+    """A person who joined at HQ counts once, in each figure of the overview."""
+    with Dated() as f:
+        fill(f)
+        for node, parts in ((f.hq, [4, 1, 1]), (f.nodes["lu"], [5, 1])):
+            with browser_of(node) as browser:
+                browser.open("federation")
+                browser.sees("h1", "6 members")
+                check(numbers(browser, ".sum dd") == parts, numbers(browser, ".sum dd"))
+                browser.sees(".notes", "count once. They also have 4 memberships in chapters.")
+                browser.sees(".countries", "6 in 2 countries")
+                browser.sees(".chart[aria-label*=', 6 on']")
+                browser.sees(".gain", "+0 this year")
+                for title in ("Chapters", "Members by region"):
+                    browser.sees("[aria-label='%s'] tfoot" % title, "10\t4")
+                browser.fits("federation-linked")
 
 
 def edit_chapters(f, browser):
@@ -325,4 +344,4 @@ def test_funding_and_invitation():
 
 
 if __name__ == "__main__":
-    run(test_overview, test_chapters, test_funding_and_invitation)
+    run(test_overview, test_linked_members, test_chapters, test_funding_and_invitation)

@@ -51,6 +51,16 @@ function keepHeaderCurrent(feeds) {
     }
 }
 
+/* Take the linked members out of a reply to `counts`, one of its rows, or a point of the trend. */
+export const countOnce = (figures) => ({
+    ...figures, memberships: figures.memberships - (figures.linked ?? 0),
+    ...Object.fromEntries(["individuals", "organizations", "affiliates"].map(
+        (kind) => [kind, figures[kind] - (figures[`linked_${kind}`] ?? 0)])) });
+
+/* Make the column that explains why the chapters have more members than the federation. */
+export const linkedColumn = (nodes) => nodes.some((node) => node.linked > 0) &&
+    [_("Also counted at headquarters"), ({ linked }) => linked > 0 && number(linked), "figure"];
+
 /* Fetch the state of the federation.  nodes has headquarters and the chapters, first those that need
  * attention, then by size.  A node's active members are either `counted` or `apart` from the total. */
 export async function askChapters() {
@@ -72,6 +82,7 @@ export async function askChapters() {
             region: entry.region, type: entry.type, dissolved: entry.dissolved,
             name: feed.name || feed.chapter,
             counted: counted.has(feed.chapter) ? memberships : 0,
+            linked: counted.get(feed.chapter)?.linked ?? 0,
             apart: apart.has(feed.chapter) ? memberships : 0,
             health: healths.get(feed.chapter),
             heard: feed.head_time === null ? _("unknown") : ago(feed.head_time, counts.as_of),
@@ -106,7 +117,8 @@ export function drawMembers(page, count, filter) {
 }
 
 /* Make a row that stands for several chapters. */
-const subtotal = (name, rows) => ({ name, counted: sumOf(rows, "counted"), apart: sumOf(rows, "apart") });
+const subtotal = (name, rows) =>
+    ({ name, counted: sumOf(rows, "counted"), linked: sumOf(rows, "linked"), apart: sumOf(rows, "apart") });
 
 function drawName(row) {
     if (row.chapter === undefined) {
@@ -139,6 +151,7 @@ export function drawChapters(page, nodes, { most = Infinity, versions = false } 
         [_("List last read"), (row) => row.listRead, "detail screen-only", (row) => row.source?.last_read?.slice(0, 10) ?? null],
         versions && [_("Version"), (row) => row.entry?.version, "detail screen-only"],
         [_("Members"), (row) => !row.left_out && members(row, "counted"), "figure"],
+        linkedColumn(nodes),
         nodes.some((node) => node.apart > 0) &&
         [_("Not in the total"), (row) => row.apart > 0 && members(row, "apart"), "figure"],
     ], [...rest.length > 0 ? [...chapters.slice(0, most), others] : chapters, ...direct],

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* federation.js - Show the federation at a glance: its members, their countries, growth and chapters. */
-import { askChapters, drawChapters, inStep } from "./chapters.js";
+import { askChapters, countOnce, drawChapters, inStep } from "./chapters.js";
 import { button, el, fill, replace, update } from "./dom.js";
 import { endingNames, endingOf } from "./endings.js";
 import { drawGrowth } from "./growth.js";
@@ -37,10 +37,13 @@ function drawParts(counts) {
 function drawNotes({ counts, chapters }) {
     const note = (count, text, values) =>
         count > 0 && el("p", { class: "small" }, fill(text, { ...values, count: number(count) }));
-    const { groups } = counts;
+    const { groups, linked } = counts;
     const extra = extraOf(counts);
 
     return el("div", { class: "notes" },
+        note(linked, n_("People who joined at headquarters count once. They also have {count} membership in a chapter.",
+                        "People who joined at headquarters count once. They also have {count} memberships in chapters.",
+                        linked)),
         note(extra, n_("{count} extra membership has the e-mail address of someone who is already counted, such as"
                        + " a member of two chapters.",
                        "{count} extra memberships have the e-mail addresses of people who are already counted, such as"
@@ -54,7 +57,8 @@ function drawNotes({ counts, chapters }) {
 }
 
 function drawState(all, countries) {
-    const { counts, status } = all;
+    const { status, chapters } = all;
+    const counts = countOnce(all.counts);
 
     return [
         el("div", { class: "apart" },
@@ -62,7 +66,7 @@ function drawState(all, countries) {
            el("div", { class: "key-figures" }, drawParts(counts),
               figures([_("Countries"), countries.rows.filter((row) => row.key).length],
                       [_("Chapters"), counts.chapters_total]))),
-        drawNotes(all)];
+        drawNotes({ counts, chapters })];
 }
 
 function drawChapterList(page, { nodes, chapters }) {
@@ -114,6 +118,7 @@ export async function showFederation(main, page) {
 
         if (hasChanged) {
             countries = await ask("counts", { by: "country" });
+            countries.rows = countries.rows.map(countOnce).filter((row) => row.memberships > 0);
         }
         update(printedAt, fill(_("Active members as of {time}"), { time: time(counts.as_of) }));
         update(state, drawState(all, countries));

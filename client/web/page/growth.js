@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* growth.js - Chart the number of members over time, up to today. */
+import { countOnce } from "./chapters.js";
 import { el, fill, fillText, svg, update } from "./dom.js";
 import { _, date, locale, n_, number } from "./language.js";
 import { downloadButton, figureColumn, table } from "./table.js";
@@ -100,8 +101,9 @@ function drawNotes({ points, doubling_months: months, chapters_revoked: revoked,
 
 /* trend and counts are the daemon's replies.  The line ends at today's figure from counts. */
 export function drawGrowth(place, trend, counts) {
-    const today = { ...counts, date: counts.as_of.slice(0, 10) };
-    const points = [...trend.points.filter((point) => point.source === "tallies" || point.date < today.date), today];
+    const today = { ...countOnce(counts), date: counts.as_of.slice(0, 10) };
+    const points = [...trend.points.filter((point) => point.source === "tallies" || point.date < today.date)
+        .map(countOnce), today];
     const years = points.filter((point, at) => point === today ||
                                                point.date.slice(0, 4) !== points[at - 1]?.date.slice(0, 4));
     const sources = { joined: _("Estimate"), tallies: _("Count date"), now: _("Today") };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* region_totals.js - Draw the table of chapters and members by region. */
-import { drawMembers, sumOf } from "./chapters.js";
+import { drawMembers, linkedColumn, sumOf } from "./chapters.js";
 import { el } from "./dom.js";
 import { _, number } from "./language.js";
 import { addressOf } from "./navigation.js";
@@ -9,7 +9,7 @@ import { figureColumn, table } from "./table.js";
 
 function totalsOf(nodes) {
     const counted = nodes.filter((node) => !node.left_out);
-    const sums = ["individuals", "organizations", "affiliates"].map((key) => [key, sumOf(counted, key)]);
+    const sums = ["individuals", "organizations", "affiliates", "linked"].map((key) => [key, sumOf(counted, key)]);
 
     return { ...Object.fromEntries(sums), counted: sumOf(nodes, "counted"), apart: sumOf(nodes, "apart"),
              chapters: counted.filter((node) => node.chapter !== "hq").length };
@@ -34,6 +34,7 @@ export function drawRegionTotals(page, nodes, more = false) {
         figureColumn(_("Organizations"), "organizations"),
         total.affiliates > 0 && figureColumn(_("Affiliates"), "affiliates"),
         [_("Members"), ({ counted, region }) => drawMembers(page, counted, isListed(region) && { region }), "figure"],
+        linkedColumn(nodes),
         total.apart > 0 && [_("Not in the total"), ({ apart }) => apart > 0 && number(apart), "figure"],
         more,
     ], others.chapters + others.counted + others.apart > 0 ? [...named, others] : named, { total }),
