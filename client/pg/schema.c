@@ -93,11 +93,14 @@ static bool is_usable(struct pg *pg, const struct about *about)
                        "the database %s mirrors the node %s of federation %.8s, but this node "
                        "is %s of federation %.8s",
                        pg->name, about->node, about->federation, pg->node, pg->federation);
-    if (about->version == SCHEMA_WITH_REGIONS && about->version != pg->schema)
+    if (about->version >= SCHEMA_WITH_REGIONS && about->version < VERSION &&
+        about->version != pg->schema)
         pg_log(pg,
-               "the schema in %s has version %u. It is kept up to date, but lacks the member "
-               "classes. To migrate it, %s.",
-               pg->name, about->version, init);
+               "the schema in %s has version %u. It is kept up to date, but %scounts linked "
+               "members twice. To migrate it, %s.",
+               pg->name, about->version,
+               about->version < SCHEMA_WITH_CLASSES ? "lacks the member classes and " : "",
+               init);
     else if (about->version < VERSION && about->version != pg->schema)
         pg_log(
             pg,

@@ -349,14 +349,12 @@ static void write_groups(struct mp_writer *rows, struct slice groups)
     row_jsonb(rows, codes);
 }
 
-static void write_breakdown(struct mp_writer *rows, const struct tally_record *record)
+static void write_lines(struct mp_writer *rows, const struct breakdown *breakdown)
 {
     json_auto_t *lines = json_array();
-    struct breakdown breakdown;
 
-    row_bytes(rows, tally_breakdown(record, &breakdown));
-    for (size_t i = 0; i < breakdown.count; i++) {
-        const struct breakdown_line *line = &breakdown.lines[i];
+    for (size_t i = 0; i < breakdown->count; i++) {
+        const struct breakdown_line *line = &breakdown->lines[i];
         json_t *object = json_pack(
             "{s:s?, s:I, s:I, s:I, s:I}", "class", line->name[0] == '\0' ? NULL : line->name,
             "individuals", (json_int_t)line->active[KIND_INDIVIDUAL - 1], "organizations",
@@ -376,17 +374,21 @@ static void write_tally(struct mp_writer *rows, const struct record *record)
     const bool newer = record->schema > TABLES_FORMER_SCHEMA;
     const bool with_groups = record->schema >= SCHEMA_WITH_REGIONS;
     const bool with_classes = record->schema >= SCHEMA_WITH_CLASSES;
+    const bool with_links = record->schema >= SCHEMA_WITH_LINKS;
     char mark[2 * DAY_MARK_SIZE + 1];
     uint8_t hash[HASH_SIZE];
+    struct breakdown breakdown;
     struct tally_record read;
 
     if (tally_record_read(record->open->value[TIER_FEDERATION], &read) != OK ||
         (strcmp(record->chapter, "hq") != 0 && strcmp(record->chapter, read.tally.code) != 0))
         return;
     begin_row(rows, record->chapter, record,
-              4u + newer + with_groups + 2u * with_classes + KINDS);
-    if (with_classes)
-        write_breakdown(rows, &read);
+              4u + newer + with_groups + 2u * with_classes + with_links + KINDS);
+    if (with_classes) {
+        row_bytes(rows, tally_breakdown(&read, &breakdown));
+        write_lines(rows, &breakdown);
+    }
     row_date(rows, read.tally.date);
     row_text(rows, read.tally.code);
     if (read.tally.at == 0)
@@ -403,6 +405,8 @@ static void write_tally(struct mp_writer *rows, const struct record *record)
     row_text(rows, mark);
     if (with_groups)
         write_groups(rows, read.groups);
+    if (with_links)
+        row_bigint(rows, (int64_t)breakdown_linked(&breakdown, (uint32_t[KINDS]){ 0 }));
 }
 
 /* Write a row for a count date that HQ has closed. */
@@ -455,19 +459,21 @@ const struct derived_table tables[TABLE_COUNT] = {
     { "member", RECORD_MEMBER,
       "kind, status, name, email, mailbox, unsubscribed, country, language, joined, expires,"
       " city, phone, external_id, notes, updated, other",
-      "chapter", write_member, ", shared_country, shared_joined", "", "member_class, ", "" },
+      "chapter", write_member, ", shared_country, shared_joined", "", "member_class, ", "",
+      "" },
     { "chapter", RECORD_CHAPTER, "name, country, state, address", "'hq'", write_chapter, "",
-      ", region, type, dissolved, dissolved_into", "", "" },
+      ", region, type, dissolved, dissolved_into", "", "", "" },
     { "office", RECORD_OFFICE, "body, seat, holder, appointed_by, begins, ends, other",
-      "chapter", write_office, "", "", "", "" },
+      "chapter", write_office, "", "", "", "", "" },
     { "income", RECORD_INCOME, "source, year, amount, currency, other", "chapter", write_income,
-      "", "", "", "" },
+      "", "", "", "", "" },
     { "tally", RECORD_TALLY,
       "date, counted, counted_at, individuals, organizations, affiliates, countries", "chapter",
-      write_tally, ", mark", ", groups", "breakdown, classes, ", "" },
+      write_tally, ", mark", ", groups", "breakdown, classes, ", "", ", linked" },
     { "result", RECORD_DAY, "date, purpose, individuals, organizations, affiliates, marks",
-      "chapter", write_result, "", "", "breakdowns, ", "" },
-    { "class", RECORD_CLASSES, "name, votes", "chapter", write_classes, "", "", "", ", name" },
+      "chapter", write_result, "", "", "breakdowns, ", "", "" },
+    { "class", RECORD_CLASSES, "name, votes", "chapter", write_classes, "", "", "", ", name",
+      "" },
 };
 
 size_t tables_count(unsigned schema)

@@ -5,6 +5,7 @@ import os
 import subprocess
 
 import postgres
+from counts_linked_test import fill as fill_linked
 from dated import Dated
 from federation import CLEARED, MENDED, check, main, wait_until
 from pg_lists_test import LIST, STAND_IN, SYNC, addresses, migrate
@@ -151,7 +152,35 @@ def test_chapters_change():
         unsubscriptions_outlast_the_purge(f, db, ids)
 
 
+def test_linked_members():
+    with Dated() as f, postgres.Server() as server:
+        fill_linked(f)
+        f.pass_to(DATE)
+        f.signed(DATE)
+        f.hq.ctl("days", "close", DATE)
+        settle(f)
+        third = server.database("third", f.nodes["lu"], init=False)
+        scripts = [f"-f{SCHEMA}/{script}.sql" for script in (1, 2, 3, 4, 5, 6, "rights")]
+        server.tool("psql", "-X1", "-vON_ERROR_STOP=1", *scripts, third.name)
+        third.psql("GRANT chapterd_writer TO chapterd; GRANT chapterd_reader TO sympa")
+        third.start().proves()
+        says(third.pg("status"), "counts linked members twice")
+        same(migrate(third), 6)
+        for db in (third, server.database("view", f.hq).start()):
+            db.proves()
+            totals = db.node.ask("counts")
+            row, = db.rows("TABLE counts")
+            same(row, {key: totals[key] for key in row})
+            same([row["members"], row["memberships"]], [6, 10])
+            for by in ("chapter", "region", "country"):
+                same({x[by]: x["linked"] for x in db.rows("TABLE counts_by_" + by)},
+                     {x["key"]: x["linked"] for x in db.node.ask("counts", by=by)["rows"]})
+            same(db.column("SELECT max(members) FROM growth"), [6])
+            for view in ("closed_tallies", "closed_tallies_by_region"):
+                same(db.column("SELECT sum(memberships - linked) FROM " + view), [6])
+
+
 if __name__ == "__main__":
     if not postgres.available():
         finish()
-    main(test_chapters_change)
+    main(test_chapters_change, test_linked_members)

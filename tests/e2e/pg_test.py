@@ -77,7 +77,7 @@ def tables_and_views(db):
                                              {"email": "zoé@example.fr", "gecos": "Zoé"}])
     same(db.column("TABLE mailman ORDER BY 1"), ["home@example.fr", "zoé@example.fr"])
     same([list(r.values()) for r in db.rows("TABLE growth ORDER BY month")],
-         [["1969-05-01", 1, 6], ["2001-05-01", 2, 8], [None, 5, 5]])
+         [["1969-05-01", 1, 6, 6], ["2001-05-01", 2, 8, 8], [None, 5, 5, 5]])
     same(db.column("SELECT c.name FROM member m JOIN chapter c USING (chapter) WHERE m.name = 'Gone'"), ["Chapter lu"])
     same(db.column("SELECT in_step FROM proof"), [True] * 6)
 
