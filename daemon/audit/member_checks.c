@@ -9,6 +9,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/turn.h"
+#include "proto/application.h"
 #include "proto/date.h"
 
 #include <string.h>
@@ -25,14 +26,24 @@ static bool read_values(struct node *node, uint32_t feed, const struct change *m
     return true;
 }
 
-bool member_checks_is_active(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE])
+static struct member_facts facts_of(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE])
 {
     struct member_facts facts = { .status = MEMBER_NONE };
     struct change member;
 
     if (typed_records_get(node, feed, RECORD_MEMBER, id, &member))
         member_facts_of(member.value[TIER_FEDERATION], &facts);
-    return facts.status == MEMBER_ACTIVE;
+    return facts;
+}
+
+bool member_checks_is_active(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE])
+{
+    return facts_of(node, feed, id).status == MEMBER_ACTIVE;
+}
+
+bool member_checks_is_linked(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE])
+{
+    return hq_link_is_linked(facts_of(node, feed, id).hq_link);
 }
 
 /* A chapter may keep names to itself, so no other node can tell. */

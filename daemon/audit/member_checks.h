@@ -18,5 +18,6 @@ void member_checks_read_history(struct node *node, const struct store_history_en
 void member_checks_judge(struct node *node, struct audit_item suspect,
                          const struct change *member);
 bool member_checks_is_active(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE]);
+bool member_checks_is_linked(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE]);
 
 #endif

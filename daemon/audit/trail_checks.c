@@ -260,7 +260,9 @@ static void report_pair(struct node *node, const struct trail_stop *one,
     memcpy(item.other, second->member, ID_SIZE);
     item.miscounted = member_checks_is_active(node, item.feed, item.id) &&
                       member_checks_is_active(node, item.other_feed, item.other);
-    if (involves_this_node(node, &item))
+    /* A linked member is there because the person has applied, and is counted at HQ. */
+    if (involves_this_node(node, &item) && !member_checks_is_linked(node, item.feed, item.id) &&
+        !member_checks_is_linked(node, item.other_feed, item.other))
         items_report(node->audit, item);
 }
 

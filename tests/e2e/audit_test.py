@@ -3,6 +3,7 @@
 
 import re
 
+from applying import linked
 from dated import Dated
 from federation import HEARD, check, main, wait_until
 from gate_test import imported
@@ -141,6 +142,24 @@ def test_a_list_has_added_a_mover_again():
         all_is_well(f)
 
 
+def test_a_linked_member_is_no_second_record():
+    with Dated() as f:
+        fr = f.join("fr")
+        f.agree()
+        answer(f.hq, "accept", offer(fr, f.hq, fr.add(**FIELDS)["id"]))
+        ends_at(f.hq, fr)
+        imported(fr, [{**FIELDS, "email": "namesake@example.org"}])
+        fr.ctl("members", "edit", own(fr)[0]["id"], "email=" + FIELDS["email"])
+        check(found(fr) == ["member-twice"], fr.status())
+        person = own(f.hq)[0]["id"]
+        f.hq.ctl("members", "edit", person, "applies_to=fr")
+        row, = wait_until(lambda: fr.json("import", "review"), HEARD, "a row to review")
+        fr.ctl("import", "review", row["id"], "same")
+        linked(fr, person)
+        f.agree()
+        all_is_well(f)
+
+
 def test_erased_but_in_a_revoked_feed():
     with Dated() as f:
         fr, lu = f.join("fr"), f.join("lu")
@@ -245,6 +264,7 @@ def test_a_member_in_no_chapter():
 
 if __name__ == "__main__":
     main(test_repeated_numbers, test_twice_and_erased_after_a_dissolution,
-         test_a_list_has_added_a_mover_again, test_erased_but_in_a_revoked_feed,
+         test_a_list_has_added_a_mover_again, test_a_linked_member_is_no_second_record,
+         test_erased_but_in_a_revoked_feed,
          test_a_hidden_name_is_lost_in_a_dissolution, test_lapsed_by_a_wrong_clock,
          test_ordinary_and_stuck_transfers, test_a_member_in_no_chapter)
