@@ -116,7 +116,7 @@ static const struct {
       "Active members in this node's copy of the chapter's data, as in chapterctl counts.",
       "" },
     { "feed_linked_members", "linked",
-      "Those of the active members who are also counted at HQ. Absent if there are none.", "" },
+      "Those of the active members who are also counted at HQ.", "" },
     { "feed_group_members", "active",
       "Active members of an interest group, which are in no total.", "group" },
     { "feed_revoked_members", "active",

@@ -174,7 +174,6 @@ static void write_feed(struct mp_writer *writer, struct node *node, uint32_t ind
     const bool known = feeds_head(feed, &head);
     const uint64_t records = known ? head.count[TIER_FEDERATION] : 0;
     const struct moved moved = moved_from(node, index);
-    const uint64_t linked = census_linked(node, feed);
 
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "active",
@@ -194,8 +193,7 @@ static void write_feed(struct mp_writer *writer, struct node *node, uint32_t ind
     value_write_key_string(writer, "hold_reason", hold_reason(node, feed));
     mp_write_key_uint(writer, "hq_seq", mine[TIER_HQ].seq);
     value_write_key_string(writer, "left_out", counted_as_name(counted_as(node, index)));
-    if (linked != 0)
-        mp_write_key_uint(writer, "linked", linked);
+    mp_write_key_uint(writer, "linked", census_linked(node, feed));
     mp_write_key_uint(writer, "members", census_members(node, feed, MEMBER_NONE));
     if (moved.members != 0)
         mp_write_key_uint(writer, "moved", moved.members);
