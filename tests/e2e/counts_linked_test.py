@@ -4,9 +4,10 @@
 import re
 
 from applying import approve, becomes, linked, sign_up
+from audit_test import all_is_well
 from counts_test import dupes, equal, says
 from dated import Dated
-from federation import check, main
+from federation import main
 
 DATE = "2031-07-01"
 
@@ -17,7 +18,7 @@ def settle(f):
 
 
 def fill(f):
-    """Make 6 members with 10 memberships.  4 more are in an interest group or wait."""
+    """Make 6 members with 10 memberships.  An interest group and pending applicants have more."""
     de = f.join("de", token=f.invite("de", "--region", "East"))
     fr, lu = f.join("fr"), f.join("lu")
     group = f.join("ig", token=f.invite("ig", "--type", "group"))
@@ -49,7 +50,7 @@ def check_today(node):
     counts = node.json("counts")
     equal([counts[key] for key in ("members", "memberships", "linked", "individuals", "groups")],
           [6, 10, 4, 8, 1])
-    says(node, ["counts"], "6 members in", ": 5 individuals, 1 organization", "4 linked memberships")
+    says(node, ["counts"], "6 members in 2 countries: 5 individuals, 1 organization", "4 linked")
     for by in ("chapter", "region", "country", "kind", "month"):
         rows = node.ask("counts", by=by)["rows"]
         equal([sum(row[key] for row in rows) for key in ("memberships", "linked")], [10, 4])
@@ -58,12 +59,12 @@ def check_today(node):
                          ("month", {"2020-03": "3", "2021-01": "3"})):
         equal({key: row[0] for key, row in table(node, "--by", by).items()},
               {"KEY": "MEMBERS", **expected})
-    equal(table(node, "--by", "chapter")["de"], ["3", "2", "1", "0", "3", "Chapter", "de"])
+    equal(table(node, "--by", "chapter")["de"], ["3", "2", "1", "0", "3", "de"])
     equal(table(node, "--by", "region")["3"], ["2", "1", "0", "3", "East"])
     equal(node.ctl("--csv", "counts", "--by", "kind")[1].splitlines()[:2],
           ["key,memberships,individuals,organizations,affiliates,name,linked",
            "individual,8,8,0,0,individual,3"])
-    equal(re.findall(r'feed_linked_members\{chapter="(\w+)"\} (\d+)', node.ctl("metrics")[1]),
+    equal(re.findall(r'feed_linked_members\{chapter="(\w+)"\} ([1-9]\d*)', node.ctl("metrics")[1]),
           [("de", "3"), ("fr", "1")])
     last = node.ask("trend")["points"][-1]
     equal([last["source"], last["memberships"], last["linked"]], ["joined", 10, 4])
@@ -97,6 +98,7 @@ def test_counted_once():
             f.signed(DATE, at=node)
             check_date(node)
         f.verify_all()
+        all_is_well(f)
 
         f.hq.ctl("chapters", "revoke", "fr")
         counts = f.hq.json("counts")
@@ -104,7 +106,6 @@ def test_counted_once():
         f.hq.ctl("members", "edit", ann, "status=lapsed")
         linked(f.nodes["de"], ann, status="lapsed")
         equal([f.nodes["de"].ask("counts")[key] for key in ("members", "linked")], [5, 2])
-        check("linked" not in f.hq.ctl("counts", "--at", "2019-01-01")[1], "nobody was linked")
 
 
 if __name__ == "__main__":

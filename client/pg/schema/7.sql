@@ -28,7 +28,7 @@ WITH totals AS MATERIALIZED (
            count(*) FILTER (WHERE kind = 'individual') AS individuals,
            count(*) FILTER (WHERE kind = 'organization') AS organizations,
            count(*) FILTER (WHERE kind = 'affiliate') AS affiliates,
-           count(DISTINCT shared_country) FILTER (WHERE kind = 'individual') AS countries
+           count(DISTINCT shared_country) FILTER (WHERE kind = 'individual' AND NOT is_linked) AS countries
     FROM chapterd.active_members WHERE counted_as = 'chapter' AND kind IS NOT NULL),
 left_out AS MATERIALIZED (
     SELECT count(*) FROM chapterd.active_members WHERE counted_as = 'revoked' AND kind IS NOT NULL),

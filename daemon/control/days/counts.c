@@ -497,7 +497,8 @@ static enum status gather_rows(struct request *request, struct counts *counts)
 
     for (size_t i = 0; i < counts->whole.slots; i++)
         counts->countries += counts->whole.values[i].value != 0 &&
-                             counts->whole.values[i].kinds.kind[KIND_INDIVIDUAL] != 0;
+                             counts->whole.values[i].kinds.kind[KIND_INDIVIDUAL] !=
+                                 counts->whole.values[i].kinds.linked[KIND_INDIVIDUAL];
     switch (counts->by) {
     case BY_NOTHING:
         break;
