@@ -160,7 +160,7 @@ def test_linked_members():
                 check(numbers(browser, ".sum dd") == parts, numbers(browser, ".sum dd"))
                 browser.sees(".notes", "count once. They also have 4 memberships in chapters.")
                 browser.sees(".countries", "6 in 2 countries")
-                browser.sees(".chart[aria-label*=', 6 on']")
+                check(download_table(browser, "Growth")[-1][1:3] == ["Today", 6], "the chart")
                 browser.sees(".gain", "+0 this year")
                 for title in ("Chapters", "Members by region"):
                     browser.sees("[aria-label='%s'] tfoot" % title, "10\t4")

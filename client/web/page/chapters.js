@@ -57,9 +57,10 @@ export const countOnce = (figures) => ({
     ...Object.fromEntries(["individuals", "organizations", "affiliates"].map(
         (kind) => [kind, figures[kind] - (figures[`linked_${kind}`] ?? 0)])) });
 
-/* Make the column that explains why the chapters have more members than the federation. */
-export const linkedColumn = (nodes) => nodes.some((node) => node.linked > 0) &&
-    [_("Also counted at headquarters"), ({ linked }) => linked > 0 && number(linked), "figure"];
+/* Make the column of members.  With linked ones, its total exceeds the federation's, and a second column says why. */
+export const memberColumns = (nodes, draw) => !nodes.some((node) => node.linked > 0) ? [[_("Members"), draw, "figure"]]
+    : [[_("Memberships"), draw, "figure"],
+       [_("Also counted at headquarters"), ({ linked }) => linked > 0 && number(linked), "figure"]];
 
 /* Fetch the state of the federation.  nodes has headquarters and the chapters, first those that need
  * attention, then by size.  A node's active members are either `counted` or `apart` from the total. */
@@ -150,8 +151,7 @@ export function drawChapters(page, nodes, { most = Infinity, versions = false } 
         nodes.some((node) => node.listRead) &&
         [_("List last read"), (row) => row.listRead, "detail screen-only", (row) => row.source?.last_read?.slice(0, 10) ?? null],
         versions && [_("Version"), (row) => row.entry?.version, "detail screen-only"],
-        [_("Members"), (row) => !row.left_out && members(row, "counted"), "figure"],
-        linkedColumn(nodes),
+        ...memberColumns(nodes, (row) => !row.left_out && members(row, "counted")),
         nodes.some((node) => node.apart > 0) &&
         [_("Not in the total"), (row) => row.apart > 0 && members(row, "apart"), "figure"],
     ], [...rest.length > 0 ? [...chapters.slice(0, most), others] : chapters, ...direct],

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* region_totals.js - Draw the table of chapters and members by region. */
-import { drawMembers, linkedColumn, sumOf } from "./chapters.js";
+import { drawMembers, memberColumns, sumOf } from "./chapters.js";
 import { el } from "./dom.js";
 import { _, number } from "./language.js";
 import { addressOf } from "./navigation.js";
@@ -33,8 +33,7 @@ export function drawRegionTotals(page, nodes, more = false) {
         figureColumn(_("Individuals"), "individuals"),
         figureColumn(_("Organizations"), "organizations"),
         total.affiliates > 0 && figureColumn(_("Affiliates"), "affiliates"),
-        [_("Members"), ({ counted, region }) => drawMembers(page, counted, isListed(region) && { region }), "figure"],
-        linkedColumn(nodes),
+        ...memberColumns(nodes, ({ counted, region }) => drawMembers(page, counted, isListed(region) && { region })),
         total.apart > 0 && [_("Not in the total"), ({ apart }) => apart > 0 && number(apart), "figure"],
         more,
     ], others.chapters + others.counted + others.apart > 0 ? [...named, others] : named, { total }),
