@@ -52,7 +52,7 @@ def compare(db):
     for shown in day["chapters"]:
         same([{key: row[key] for key in FIGURES} for row in rows
               if row["chapter"] == shown["chapter"] and row["has_breakdown"]],
-             shown["classes"] or [])
+             [{key: row[key] for key in FIGURES} for row in shown["classes"] or []])
     same({row["class"]: row["sum"] for row in db.rows(
         "SELECT class, sum(memberships) FROM closed_tallies_by_class GROUP BY 1")},
         {row["class"]: row["memberships"] for row in day["classes"]})

@@ -30,7 +30,7 @@ FORMATS = sorted(int(name[len("store-"):]) for name in os.listdir(HERE)
 # keys that store 1's version did not tell
 ADDED_TO_COUNTS = {"incomplete": False, "missing": 0, "revoked": 0, "source": "now",
                    "chapters_revoked": 0, "group_rows": [], "groups": 0, "groups_current": 0,
-                   "groups_total": 0, "own_group": None, "revoked_rows": []}
+                   "groups_total": 0, "own_group": None, "revoked_rows": [], "linked": 0}
 
 
 def own_network():
@@ -92,7 +92,10 @@ def all_is_there(node, expected):
     same({code: place[2] for code, place in node.feeds().items()}, expected["digests"],
          "digests at " + node.code)
     counts = node.json("counts", "--by", expected["counts"]["by"])
-    same(without_moment(counts), {**ADDED_TO_COUNTS, **without_moment(expected["counts"])},
+    old = without_moment(expected["counts"])
+    same(without_moment(counts),
+         {**ADDED_TO_COUNTS, **old, "members": old["memberships"],
+          "rows": [{**row, "linked": 0} for row in old["rows"]]},
          "counts at " + node.code)
 
 
