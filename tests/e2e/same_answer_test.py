@@ -66,7 +66,8 @@ def fill(f):
 def compare_sql(db):
     node = db.node
     totals = node.json("counts")
-    same(db.rows("TABLE counts"), [{key: totals[key] for key in (*TOTALS, "persons", "linked", "members")}],
+    same(db.rows("TABLE counts"),
+         [{key: totals[key] for key in (*TOTALS, "persons", "linked", "members")}],
          [dict(TOTALS, persons=6 if node.code == "hq" else None, linked=0, members=9)])
     for by in ("country", "chapter"):
         same(figures(db.rows("TABLE counts_by_" + by), by),
