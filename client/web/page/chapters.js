@@ -51,6 +51,17 @@ function keepHeaderCurrent(feeds) {
     }
 }
 
+/* Take the linked members out of a reply to `counts`, one of its rows, or a point of the trend. */
+export const countOnce = (figures) => ({
+    ...figures, memberships: figures.memberships - (figures.linked ?? 0),
+    ...Object.fromEntries(["individuals", "organizations", "affiliates"].map(
+        (kind) => [kind, figures[kind] - (figures[`linked_${kind}`] ?? 0)])) });
+
+/* Make the column of members.  With linked ones, its total exceeds the federation's, and a second column says why. */
+export const memberColumns = (nodes, draw) => !nodes.some((node) => node.linked > 0) ? [[_("Members"), draw, "figure"]]
+    : [[_("Memberships"), draw, "figure"],
+       [_("Also counted at headquarters"), ({ linked }) => linked > 0 && number(linked), "figure"]];
+
 /* Fetch the state of the federation.  nodes has headquarters and the chapters, first those that need
  * attention, then by size.  A node's active members are either `counted` or `apart` from the total. */
 export async function askChapters() {
@@ -72,6 +83,7 @@ export async function askChapters() {
             region: entry.region, type: entry.type, dissolved: entry.dissolved,
             name: feed.name || feed.chapter,
             counted: counted.has(feed.chapter) ? memberships : 0,
+            linked: counted.get(feed.chapter)?.linked ?? 0,
             apart: apart.has(feed.chapter) ? memberships : 0,
             health: healths.get(feed.chapter),
             heard: feed.head_time === null ? _("unknown") : ago(feed.head_time, counts.as_of),
@@ -106,7 +118,8 @@ export function drawMembers(page, count, filter) {
 }
 
 /* Make a row that stands for several chapters. */
-const subtotal = (name, rows) => ({ name, counted: sumOf(rows, "counted"), apart: sumOf(rows, "apart") });
+const subtotal = (name, rows) =>
+    ({ name, counted: sumOf(rows, "counted"), linked: sumOf(rows, "linked"), apart: sumOf(rows, "apart") });
 
 function drawName(row) {
     if (row.chapter === undefined) {
@@ -138,7 +151,7 @@ export function drawChapters(page, nodes, { most = Infinity, versions = false } 
         nodes.some((node) => node.listRead) &&
         [_("List last read"), (row) => row.listRead, "detail screen-only", (row) => row.source?.last_read?.slice(0, 10) ?? null],
         versions && [_("Version"), (row) => row.entry?.version, "detail screen-only"],
-        [_("Members"), (row) => !row.left_out && members(row, "counted"), "figure"],
+        ...memberColumns(nodes, (row) => !row.left_out && members(row, "counted")),
         nodes.some((node) => node.apart > 0) &&
         [_("Not in the total"), (row) => row.apart > 0 && members(row, "apart"), "figure"],
     ], [...rest.length > 0 ? [...chapters.slice(0, most), others] : chapters, ...direct],
