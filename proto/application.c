@@ -61,6 +61,21 @@ enum status applies_to_parse(struct slice text, struct applies_to *out)
     return OK;
 }
 
+bool applies_to_includes(struct slice text, struct slice other)
+{
+    struct applies_to list;
+    struct applies_to wanted;
+
+    if (applies_to_parse(other, &wanted) != OK)
+        return true;
+    if (applies_to_parse(text, &list) != OK)
+        return wanted.count == 0;
+    for (size_t i = 0; i < wanted.count; i++)
+        if (!applies_to_has(&list, wanted.codes[i]))
+            return false;
+    return true;
+}
+
 const char *applies_to_format(const struct applies_to *list, char out[APPLIES_TO_TEXT_SIZE])
 {
     size_t size = 0;

@@ -37,6 +37,8 @@ enum status applies_to_parse(struct slice text, struct applies_to *out) MUST_CHE
 /* Append a valid code, unless it is listed.  Return false if the list is full. */
 bool applies_to_add(struct applies_to *list, const char *code);
 bool applies_to_has(const struct applies_to *list, const char *code);
+/* Check whether one text of the field names every chapter of another. */
+bool applies_to_includes(struct slice text, struct slice other);
 /* Format the list as it is stored, and return `out`. */
 const char *applies_to_format(const struct applies_to *list, char out[APPLIES_TO_TEXT_SIZE]);
 /* Return a chapter's word in the field "answers", or an empty slice. */
