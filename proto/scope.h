@@ -7,9 +7,10 @@
 
 #include "proto/mp.h"
 
-/* Each scope includes the ones before it. */
-enum scope { SCOPE_NONE, SCOPE_CHECK, SCOPE_READ, SCOPE_WRITE };
+enum scope { SCOPE_NONE, SCOPE_APPLY, SCOPE_CHECK, SCOPE_READ, SCOPE_WRITE };
 
+/* Write includes every scope, and read includes check. */
+bool scope_includes(enum scope scope, enum scope needed);
 const char *scope_name(enum scope scope);
 /* Return SCOPE_NONE for an unknown name. */
 enum scope scope_of(struct slice name);

@@ -85,7 +85,7 @@
       TAKES(ops), WRITES)                                                                      \
     X("members.save", control_members_save,                                                    \
       TAKES(again) | TAKES(by) | TAKES(confirm) | TAKES(fields) | TAKES(id) | TAKES(remove) |  \
-          TAKES(idempotency_key) | TAKES(versions),                                            \
+          TAKES(idempotency_key) | TAKES(scope) | TAKES(versions),                             \
       0, WRITES)                                                                               \
     X("members.check", control_members_check, TAKES(email) | TAKES(external_id) | TAKES(id),   \
       0, READS)                                                                                \

@@ -19,7 +19,9 @@ from api import (DOCUMENT, OPERATIONS, Api, add, api_of, equal, member_list, new
 from federation import SLOW, Federation, check, main, wait_until
 from page_server import page_of
 
-SCOPES = ["check", "read", "write"]
+# The scopes that each one includes.
+SCOPES = {"apply": {"apply"}, "check": {"check"}, "read": {"check", "read"},
+          "write": {"apply", "check", "read", "write"}}
 MIB = 1024 * 1024
 CHUNKED = {"Transfer-Encoding": "chunked", "Content-Length": None}
 
@@ -52,21 +54,21 @@ def test_every_route_checks_its_token():
         page.enter()  # The cookie is sent with every request below, and must not count.
         before = own_members(f.hq)
         equal(Api(page, None).get("/openapi.json"), DOCUMENT)
-        requests = [(SCOPES.index(scope_of(x)), method, path.format(**values),
+        requests = [(scope_of(x), method, path.format(**values),
                      {"name": "Eve"} if "requestBody" in x else None)
                     for (method, path), x in OPERATIONS.items() if path != "/openapi.json"]
         for needed, *request in requests:
             for token in (None, revoked, link, page.token, tokens["write"][:-1], "\xff"):
                 Api(page, token).expect(401, *request)
-            for scope in SCOPES[:needed]:
+            for scope in (x for x in SCOPES if needed not in SCOPES[x]):
                 equal(Api(page, tokens[scope]).expect(403, *request)["cause"], "wrong-scope")
         with page_of(f.hq, "--read-only") as locked:
             for needed, *request in requests:
                 code = Api(locked, tokens["write"]).send(*request).code
-                equal(code == 403, SCOPES[needed] == "write")
+                equal(code == 403, needed in ("apply", "write"))
         equal(own_members(f.hq), before)
         for needed, *request in requests:
-            check(Api(page, tokens[SCOPES[needed]]).send(*request).code not in (401, 403), request)
+            check(Api(page, tokens[needed]).send(*request).code not in (401, 403), request)
         equal(page.ask("web.token_add")[0], 404)
         for token in tokens.values():
             equal(page.ask("sign-in", token=token)[0], 401)

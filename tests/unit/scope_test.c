@@ -10,6 +10,7 @@
 static void test_names(void **state)
 {
     (void)state;
+    assert_int_equal(scope_of(slice_of_text("apply")), SCOPE_APPLY);
     assert_int_equal(scope_of(slice_of_text("check")), SCOPE_CHECK);
     assert_int_equal(scope_of(slice_of_text("read")), SCOPE_READ);
     assert_int_equal(scope_of(slice_of_text("write")), SCOPE_WRITE);

@@ -76,7 +76,7 @@ static enum exit_code revoke_token(struct session *session, json_t *args)
     return EXIT_OK;
 }
 
-COMMAND(web_token, "web", "token", "add|list|revoke [NAME] [--scope read|write|check]",
+COMMAND(web_token, "web", "token", "add|list|revoke [NAME] [--scope SCOPE]",
         "give a program access to the HTTP API, or take it away", WORDS(1, 2),
         "chapterctl web also serves an API for other programs, under /api/v1.\n"
         "\n"
@@ -86,8 +86,9 @@ COMMAND(web_token, "web", "token", "add|list|revoke [NAME] [--scope read|write|c
         "  revoke NAME  make a token stop working at once\n"
         "\n"
         "A new token needs one of these scopes:\n"
+        "  --scope apply  only add a pending applicant, as a join form does\n"
         "  --scope check  only ask whether somebody is an active member\n"
-        "  --scope read   also read members, changes, counts and the status\n"
+        "  --scope read   check, and read members, changes, counts and the status\n"
         "  --scope write  also import, add, change and remove members\n"
         "\n"
         "Example:\n"
@@ -110,8 +111,7 @@ static enum exit_code run_web_token(struct session *session, struct arguments ar
         return list_tokens(session, arguments.args);
     if (strcmp(action, "revoke") == 0 && has_name && !has_scope)
         return revoke_token(session, arguments.args);
-    report_error(
-        options, "chapterctl help web token",
-        "web token needs \"add NAME --scope read|write|check\", \"list\" or \"revoke NAME\"");
+    report_error(options, "chapterctl help web token",
+                 "web token needs \"add NAME --scope SCOPE\", \"list\" or \"revoke NAME\"");
     return EXIT_USAGE;
 }

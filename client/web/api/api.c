@@ -88,19 +88,21 @@ static bool check_host(const struct api *api, const struct api_call *call)
 
 static bool check_token(const struct api *api, const struct route *route, struct api_call *call)
 {
+    /* A refusal names the scope that allows the request in full. */
+    const enum scope full = route->scope == SCOPE_APPLY ? SCOPE_WRITE : route->scope;
+
     if (route->scope == SCOPE_NONE)
         return true;
     if (!api_call_authenticate(call))
         return false;
-    if (call->scope < route->scope) {
+    if (!scope_includes(call->scope, route->scope)) {
         http_add_header(call->out, "WWW-Authenticate",
-                        "Bearer error=\"insufficient_scope\", scope=\"%s\"",
-                        scope_name(route->scope));
+                        "Bearer error=\"insufficient_scope\", scope=\"%s\"", scope_name(full));
         return problem_say(call->out, 403, "wrong-scope",
                            "this request needs the scope %s, but the token has the scope %s",
-                           scope_name(route->scope), scope_name(call->scope));
+                           scope_name(full), scope_name(call->scope));
     }
-    return route->scope != SCOPE_WRITE || !api->read_only ||
+    return full != SCOPE_WRITE || !api->read_only ||
            problem_say(call->out, 403, "read-only", "the server was started with --read-only");
 }
 

@@ -171,9 +171,24 @@ static void save(struct api_call *call)
     answer(call, created ? 201 : 200, result, result);
 }
 
+/* The daemon recognizes a repeated form by itself, so Idempotency-Key is not needed. */
+static void apply(struct api_call *call)
+{
+    json_auto_t *result = NULL;
+
+    if (json_object_set_new(call->args, "scope", json_string(scope_name(SCOPE_APPLY))) == 0)
+        result = api_call_ask(call, "members.save");
+    if (result != NULL)
+        reply_json(call->out, 202, json_pack("{s:b}", "received", true));
+}
+
 void api_add_member(struct api_call *call)
 {
-    if (read_fields(call) && read_key(call))
+    if (!read_fields(call))
+        return;
+    if (call->scope == SCOPE_APPLY)
+        apply(call);
+    else if (read_key(call))
         save(call);
 }
 

@@ -26,7 +26,7 @@ enum route_kind {
     X("POST", "/imports/{import}/undo", api_undo_import, WRITE, SLOW, "time")                  \
     X("GET", "/members", api_list_members, READ, SLOW,                                         \
       "chapter class country cursor expires_before kind limit search status")                  \
-    X("POST", "/members", api_add_member, WRITE, QUICK, "again")                               \
+    X("POST", "/members", api_add_member, APPLY, QUICK, "again")                               \
     X("GET", "/members/by-external-id/{external_id}", api_get_member, READ, QUICK, "")         \
     X("PUT", "/members/by-external-id/{external_id}", api_put_member, WRITE, QUICK, "again")   \
     X("GET", "/members/{id}", api_get_member, READ, QUICK, "")                                 \

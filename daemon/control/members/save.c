@@ -5,6 +5,7 @@
  * one external id, or both replace the same version. */
 #include "daemon/control/commands.h"
 #include "daemon/control/members/consequences.h"
+#include "daemon/control/members/join_form.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/operation.h"
 #include "daemon/control/search/lookup.h"
@@ -18,6 +19,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/scope.h"
 #include "proto/text_key.h"
 
 #include <sodium.h>
@@ -346,6 +348,17 @@ static enum status write_saved(const struct save *save, const struct op_outcome 
     return OK;
 }
 
+static enum status save_form(struct request *request, struct mp_writer *writer)
+{
+    if (scope_of(ARGUMENT(request, scope)->text) != SCOPE_APPLY ||
+        ARGUMENT(request, again)->flag || ARGUMENT(request, by)->given ||
+        ARGUMENT(request, id)->given || ARGUMENT(request, idempotency_key)->given ||
+        ARGUMENT(request, remove)->flag || ARGUMENT(request, versions)->given)
+        return request_error(request, USAGE, "",
+                             "the scope must be apply, which takes nothing but the fields");
+    return join_form_save(request, writer);
+}
+
 enum status control_members_save(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(operation_context_done) struct op_context context = { 0 };
@@ -364,6 +377,8 @@ enum status control_members_save(struct request *request, struct mp_writer *writ
     if (save.op.remove == ARGUMENT(request, fields)->given)
         return request_error(request, USAGE, "pass one of them",
                              "\"members.save\" needs either \"fields\" or \"remove\"");
+    if (ARGUMENT(request, scope)->given)
+        return save_form(request, writer);
     if (!save.op.remove && (status = read_fields(&save)) != OK)
         return status;
     status = server_may_write_for(request, operation_only_unsubscribes(&save.op)

@@ -240,7 +240,7 @@ enum status control_web_token_add(struct request *request, struct mp_writer *wri
 {
     if (scope_of(ARGUMENT(request, scope)->text) == SCOPE_NONE)
         return request_error(request, USAGE, "chapterctl help web token",
-                             "the scope must be read, write or check");
+                             "the scope must be read, write, check or apply");
     return add_credential(request, &tokens, writer);
 }
 
