@@ -39,6 +39,7 @@ const urgent = {
     "source-too-short": _("The scheduled import has stopped, because many members are missing from your list. Your members are unchanged."),
     "source-header": _("The scheduled import has stopped, because the columns of your list have changed. Your members are unchanged."),
     "source-question": _("The scheduled import has stopped, because something in your list is unclear."),
+    "join-form-closed": _("Your join form accepts nobody, because too many applicants are waiting. Approve or decline some of them."),
     "source-undone": _("The scheduled import has stopped, because one of its imports was undone."),
     "source-stopped": _("The scheduled import has stopped, so your members may be out of date."),
     "source-overdue": _("The scheduled import has not run on time, so your members may be out of date. Tell your administrator."),

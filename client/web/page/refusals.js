@@ -27,6 +27,7 @@ const texts = new Map(Object.entries({
     "gone": _("This entry was not found. Someone may have removed it."),
     "hq-only": _("Only headquarters can do this."),
     "not-joined-yet": _("Changes cannot be saved until headquarters has been reached for the first time. Try again later."),
+    "too-many-applicants": _("Too many applicants are waiting. The limit is {limit}."),
     "old-key": _("Changes cannot be saved, because this computer's security key is out of date. Tell your administrator."),
     "recovering": _("Changes cannot be saved while your data is being recovered. Try again when the recovery has finished."),
     "revoked": _("Changes cannot be saved, because headquarters has closed this chapter."),

@@ -11,6 +11,7 @@
 #include "daemon/control/diagnosis/losses.h"
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/diagnosis/sources.h"
+#include "daemon/control/members/join_form.h"
 #include "daemon/control/request.h"
 #include "daemon/core/freshness.h"
 #include "daemon/erasure/cut_off.h"
@@ -672,6 +673,10 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
     about_store(node, &alarms);
     alarms.count += backups_write_alarms(request->node, &alarms.list);
     alarms.count += sources_write_alarms(request->node, &alarms.list);
+    if (join_form_is_closed(request->node))
+        alarm_add(&alarms, ALARM("join-form-closed"), "chapterctl members applications",
+                  "the join form refuses new applicants, because %d or more are waiting",
+                  JOIN_FORM_WAITING_MAX);
     about_compaction(node, &alarms);
     about_databases(request->node, &alarms);
     about_delivery(node, &alarms);
