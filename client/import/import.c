@@ -15,7 +15,6 @@
 #include "client/import/interpret/class_column.h"
 #include "client/import/interpret/notes.h"
 #include "client/import/match/load.h"
-#include "client/import/match/own.h"
 #include "client/import/match/repeats.h"
 #include "client/import/plan/absent.h"
 #include "client/import/plan/decide.h"
@@ -58,7 +57,7 @@ static enum exit_code read_and_interpret(struct import *import)
         return state_no_memory(import);
     if ((exit_code = absent_check_daemon(import)) != EXIT_OK ||
         (exit_code = open_list(import)) != EXIT_OK ||
-        (exit_code = own_classes(import->session, &import->classes)) != EXIT_OK ||
+        (exit_code = load_federation(import)) != EXIT_OK ||
         (exit_code = rows_decide(import)) != EXIT_OK)
         return exit_code;
     return lock_and_load(import, import->lapse || import->settings->compare ||

@@ -93,6 +93,8 @@ struct import {
     struct values *row_values;
     const struct csv_row *file_row; /* the current row, as written in the file */
     struct classes classes;         /* that HQ has declared */
+    struct chapter_list chapters;   /* empty unless this is HQ */
+    char code[CODE_SIZE];           /* of this node's chapter */
     struct import_columns columns;
     struct import_members members;
     struct import_join join;

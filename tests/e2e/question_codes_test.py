@@ -74,6 +74,7 @@ LISTS = {
     "unknown-value": [listed("Status", "active", "zork", "zork")],
     "which-members": [listed("Group", "Members", "Friends")],
     "unknown-class": [listed("Grade", "zork"), "--answer=member_class = Grade"],
+    "unknown-chapter": [listed("Chapters", "Atlantis"), "--answer=applies_to = Chapters"],
     "empty-cells": [listed("Newsletter", "yes", "")],
     "columns-disagree": [listed("Status,Date left", "active,", "active,2020-01-31")],
     "on-hold": [listed("On Hold", "no", "yes")],

@@ -459,7 +459,7 @@ static bool is_local(const struct dialog *dialog)
     const json_t *last = json_array_get(dialog->typed, json_array_size(dialog->typed) - 1);
 
     return (map_topic_of(json_string_value(last)) &
-            (MAP_VALUES | MAP_CLASS | MAP_COUNTRY | MAP_ACCEPT)) != 0;
+            (MAP_VALUES | MAP_CLASS | MAP_CHAPTER | MAP_COUNTRY | MAP_ACCEPT)) != 0;
 }
 
 /* Ask one round of questions.  Return false if the user gives up. */

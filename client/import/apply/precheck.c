@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include "proto/application.h"
+
 #define RECORD_OVERHEAD 160 /* bytes of a new member that come from no column */
 #define FIELD_OVERHEAD 16   /* bytes of a field besides its name and its cell */
 
@@ -36,6 +38,10 @@ static bool read_watched(struct import *import, struct slice list)
     struct mp_reader reader;
     size_t count;
 
+    /* The daemon refuses to add a linked member. */
+    for (size_t at = 0; at < import->columns.count; at++)
+        import->requests.precheck.watched[at] =
+            strcmp(import->columns.column[at].name, HQ_LINK_FIELD) == 0;
     mp_reader_init(&reader, list);
     count = mp_read_array(&reader, RECORD_FIELDS_MAX);
     for (size_t i = 0; i < count; i++) {

@@ -8,7 +8,9 @@
 
 #include "client/csv/reader.h"
 #include "client/import/interpret/columns.h"
+#include "client/import/interpret/reading.h"
 #include "client/import/languages/page_headings.h"
+#include "proto/application.h"
 #include "proto/classes.h"
 #include "proto/fold.h"
 
@@ -149,6 +151,32 @@ static bool is_mapped(const struct survey *survey, size_t at, enum column_holds 
             map_find(survey->map, columns_cell(survey->header, at), out_holds));
 }
 
+static bool is_set_as(const struct survey *survey, size_t at, const char *key)
+{
+    const struct slice heading = columns_cell(survey->header, at);
+    char position[CLAIMS_LABEL_SIZE];
+
+    (void)snprintf(position, sizeof position, CSV_UNNAMED, at + 1);
+    return map_has(survey->map, key, slice_of_text(position)) ||
+           (heading.size > 0 && map_has(survey->map, key, heading));
+}
+
+size_t claims_find_setting(const struct survey *survey, const char *key,
+                           struct notices *notices)
+{
+    const struct slice given = map_setting(survey->map, key);
+
+    for (size_t i = 0; i < survey->count && given.size > 0; i++)
+        if (is_set_as(survey, i, key))
+            return i;
+    if (given.size > 0 && notices != NULL)
+        notices_add(notices, 0, NULL, "map-line-unused",
+                    "the answer about the column \"%.*s\" has no effect, because the file has "
+                    "no column with that name",
+                    READING_TEXT(given));
+    return COLUMN_NONE;
+}
+
 /* Let a column of the type `other` supply a field that no column claims. */
 static void stand_in(struct survey *survey, enum column_holds other, enum column_holds holds)
 {
@@ -177,8 +205,15 @@ void claims_read(struct survey *survey)
         survey->family_first |= vocabulary_has("family_first", header);
         if (slice_is_text(header, CLASS_FIELD)) /* see class_column.h */
             meaning = (struct header_meaning){ .holds = HOLDS_OWN, .match = HEADER_EXACT };
+        /* Names of chapters could pass for countries or categories (chapter_column.h). */
+        const bool has_chapters =
+            claims_is_named(header, APPLIES_TO_FIELD) ||
+            (is_set_as(survey, i, APPLIES_TO_FIELD) && meaning.holds != HOLDS_COUNTRY &&
+             meaning.holds != HOLDS_CITY);
+
+        meaning.holds = has_chapters ? HOLDS_OWN : meaning.holds;
         column->known = meaning.match != HEADER_UNKNOWN;
-        column->chosen = is_mapped(survey, i, &meaning.holds);
+        column->chosen = is_mapped(survey, i, &meaning.holds) || has_chapters;
         column->canonical =
             column->chosen || claims_is_named(header, header_holds_name(meaning.holds));
         column->rank = column->chosen      ? RANK_CHOSEN

@@ -7,6 +7,7 @@
 #define CHAPTERCTL_CLAIMS_H
 
 #include "client/import/interpret/survey.h"
+#include "client/import/notices.h"
 
 /* Set what each column holds from the survey's header and map. */
 void claims_read(struct survey *survey);
@@ -29,5 +30,9 @@ bool claims_mention(const struct survey *survey, size_t at, const char *list);
 struct slice claims_label(const struct survey *survey, size_t at, char out[CLAIMS_LABEL_SIZE]);
 /* Check whether the file has no header row. */
 bool claims_is_unnamed(const struct survey *survey);
+/* Return the column that a line such as "member_class = COLUMN" names, or COLUMN_NONE.  Report
+ * a line that names no column of the file, unless `notices` is NULL. */
+size_t claims_find_setting(const struct survey *survey, const char *key,
+                           struct notices *notices);
 
 #endif

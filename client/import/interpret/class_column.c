@@ -5,22 +5,11 @@
 #include <stdio.h>
 
 #include "client/base/language.h"
-#include "client/csv/reader.h"
 #include "client/import/interpret/claims.h"
 
 static size_t count_of(const struct reading *reading)
 {
     return reading->classes == NULL ? 0 : reading->classes->count;
-}
-
-static bool is_chosen(const struct reading *reading, size_t at)
-{
-    const struct slice heading = columns_cell(reading->header, at);
-    char position[CLAIMS_LABEL_SIZE];
-
-    (void)snprintf(position, sizeof position, CSV_UNNAMED, at + 1);
-    return map_has(reading->map, CLASS_FIELD, slice_of_text(position)) ||
-           (heading.size > 0 && map_has(reading->map, CLASS_FIELD, heading));
 }
 
 static bool is_declined(const struct reading *reading)
@@ -30,16 +19,11 @@ static bool is_declined(const struct reading *reading)
 
 size_t class_column_find(const struct reading *reading, const struct layout *layout)
 {
-    const struct slice given = map_setting(reading->map, CLASS_FIELD);
+    const size_t at = claims_find_setting(reading->survey, CLASS_FIELD,
+                                          is_declined(reading) ? NULL : reading->notices);
 
-    for (size_t i = 0; i < reading->survey->count && given.size > 0; i++)
-        if (is_chosen(reading, i))
-            return i;
-    if (given.size > 0 && !is_declined(reading))
-        notices_add(reading->notices, 0, NULL, "map-line-unused",
-                    "the answer about the column \"%.*s\" has no effect, because the file has "
-                    "no column with that name",
-                    READING_TEXT(given));
+    if (at != COLUMN_NONE)
+        return at;
     for (size_t i = 0; i < layout->count; i++)
         if (strcmp(layout->column[i].name, CLASS_FIELD) == 0)
             return layout->column[i].from;

@@ -106,7 +106,7 @@ size_t columns_place(const struct import_columns *columns, const char *name)
 
 static bool is_unknown(const struct import_column *column)
 {
-    return column->role == COLUMN_FIELD && column->rule == NULL;
+    return column->role == COLUMN_FIELD && column->rule == NULL && column->chapters == NULL;
 }
 
 enum status columns_read(const struct csv_row *header, struct import_columns *out_columns,

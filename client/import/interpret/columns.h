@@ -21,6 +21,8 @@ enum column_role {
 /* Where the spelling of a field name comes from, if this version does not know the field. */
 enum column_spelling { SPELLING_OF_HEADER, SPELLING_OF_MEMBERS, SPELLING_OF_BOTH };
 
+struct reading;
+
 struct import_column {
     char name[FIELD_NAME_MAX + 1];   /* the field's name */
     char header[FIELD_NAME_MAX + 1]; /* as written in the file, trimmed */
@@ -29,12 +31,13 @@ struct import_column {
     char label[FIELD_NAME_MAX + 1];
     enum column_spelling spelling;
     enum column_role role;
-    bool for_new;                  /* the values are guesses and apply only to new members */
-    bool fill_only;                /* the values are weak and only fill an empty field */
-    bool shortens_only;            /* dates of leaving, which never extend a membership */
-    bool counts_rows;              /* the values are 1, 2, 3 and may not be member numbers */
-    const struct classes *classes; /* the valid values if this is the class, or else NULL */
-    const struct field_rule *rule; /* NULL: a field that this version does not know */
+    bool for_new;                   /* the values are guesses and apply only to new members */
+    bool fill_only;                 /* the values are weak and only fill an empty field */
+    bool shortens_only;             /* dates of leaving, which never extend a membership */
+    bool counts_rows;               /* the values are 1, 2, 3 and may not be member numbers */
+    const struct classes *classes;  /* the valid values if this is the class, or else NULL */
+    const struct reading *chapters; /* set if this is HQ's field applies_to */
+    const struct field_rule *rule;  /* NULL: a field that this version does not know */
 };
 
 #define COLUMN_NONE SIZE_MAX

@@ -18,6 +18,7 @@ struct layout_column {
     bool fill_only; /* see struct import_column */
     bool counts_rows;
     bool of_class;    /* see class_column.h */
+    bool of_chapters; /* see chapter_column.h */
     bool of_deceased; /* see deceased.h */
     char name[FIELD_NAME_MAX + 1];
 };

@@ -12,6 +12,19 @@
 #include "client/import/questions/questions.h"
 #include "proto/classes.h"
 
+struct listed_chapter {
+    char code[CODE_SIZE];
+    char name[NAME_SIZE_MAX];
+    uint64_t code_key, name_key; /* from spelling_exact_key() */
+    bool revoked;
+};
+
+/* The chapters that a list at HQ can name. */
+struct chapter_list {
+    size_t count;
+    struct listed_chapter list[ORIGINS_MAX];
+};
+
 struct reading {
     const struct csv_row *header;
     const struct column_map *map; /* may be NULL */
@@ -19,9 +32,11 @@ struct reading {
     const struct distinct *values; /* of each column */
     struct notices *notices;
     struct questions *questions;
-    const char *path;              /* may be NULL */
-    const struct classes *classes; /* that HQ has declared; may be NULL */
-    size_t class_at;               /* the column with the classes, or COLUMN_NONE */
+    const char *path;                    /* may be NULL */
+    const struct classes *classes;       /* that HQ has declared; may be NULL */
+    size_t class_at;                     /* the column with the classes, or COLUMN_NONE */
+    const struct chapter_list *chapters; /* NULL unless this is HQ */
+    size_t chapters_at;                  /* the column with the chapters, or COLUMN_NONE */
     int32_t today;
     bool scheduled; /* a program sends the list, so nobody is there to answer */
     bool exported;  /* chapterctl exported the file; known once all rows were seen */

@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "client/base/language.h"
+#include "client/import/interpret/chapter_column.h"
 #include "client/import/interpret/class_column.h"
 #include "client/import/interpret/countries.h"
 #include "client/import/interpret/deceased.h"
@@ -37,6 +38,7 @@ enum status values_new(const struct csv_row *header, const struct column_map *ma
                                         .notices = notices,
                                         .questions = questions,
                                         .class_at = COLUMN_NONE,
+                                        .chapters_at = COLUMN_NONE,
                                         .today = (int32_t)(time(NULL) / DATE_SECONDS) };
     if ((values->dates = date_counts_new(&values->reading, dates)) == NULL) {
         free(values);
@@ -61,9 +63,11 @@ void values_set_path(struct values *values, const char *path)
     values->reading.path = path;
 }
 
-void values_set_classes(struct values *values, const struct classes *classes)
+void values_set_federation(struct values *values, const struct classes *classes,
+                           const struct chapter_list *chapters)
 {
     values->reading.classes = classes;
+    values->reading.chapters = chapters;
 }
 
 void values_set_scheduled(struct values *values)
@@ -161,6 +165,11 @@ static bool derive_copies(struct values *values)
             return false;
         column->of_deceased = true;
     }
+    if (values->reading.chapters_at != COLUMN_NONE) {
+        if ((column = column_named(&values->layout, APPLIES_TO_FIELD)) == NULL)
+            return false;
+        column->of_chapters = true;
+    }
     if (values->reading.class_at == COLUMN_NONE)
         return true;
     if ((column = column_named(&values->layout, CLASS_FIELD)) != NULL)
@@ -182,6 +191,7 @@ enum status values_decide(struct values *values, struct values_question *out_que
         return status;
     values->reading.exported = values->rules.exported;
     values->reading.class_at = class_column_find(&values->reading, &values->layout);
+    values->reading.chapters_at = chapter_column_find(&values->reading, &values->layout);
     row_status_settle_on_hold(&values->survey);
     date_columns_decide(values->dates);
     row_status_decide(&values->status_columns, &values->reading, values->dates);

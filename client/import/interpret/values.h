@@ -12,12 +12,12 @@
 #include "client/import/interpret/columns.h"
 #include "client/import/interpret/dates.h"
 #include "client/import/interpret/layout.h"
+#include "client/import/interpret/reading.h"
 #include "client/import/interpret/stray.h"
 #include "client/import/notices.h"
 #include "client/import/questions/map.h"
 #include "client/import/questions/questions.h"
 
-struct reading;
 struct status_columns;
 struct values;
 
@@ -30,8 +30,9 @@ void values_free(struct values **values);
 /* Give the name of the file, which can say that its people are unsubscribed.  path must stay
  * valid. */
 void values_set_path(struct values *values, const char *path);
-/* Give the classes that HQ has declared, which must stay valid. */
-void values_set_classes(struct values *values, const struct classes *classes);
+/* Give the classes that HQ has declared, and at HQ the chapters.  Both must stay valid. */
+void values_set_federation(struct values *values, const struct classes *classes,
+                           const struct chapter_list *chapters);
 /* Say that a program sends the list, so that a new category costs only its own rows. */
 void values_set_scheduled(struct values *values);
 /* Say that the last column is not from the file.  It sets the status and becomes no field. */

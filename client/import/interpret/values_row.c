@@ -7,6 +7,7 @@
 
 #include "client/base/language.h"
 #include "client/csv/write.h"
+#include "client/import/interpret/chapter_column.h"
 #include "client/import/interpret/class_column.h"
 #include "client/import/interpret/countries.h"
 #include "client/import/interpret/deceased.h"
@@ -390,6 +391,17 @@ static struct slice make_expires(struct values *values, const struct csv_row *ro
     return cell;
 }
 
+/* A cell that cannot be converted stays, so that the row is rejected. */
+static struct slice make_chapters(struct values *values, const struct csv_row *row)
+{
+    const struct slice cell = columns_cell(row, values->reading.chapters_at);
+    char codes[APPLIES_TO_TEXT_SIZE];
+
+    return chapter_column_read(&values->reading, cell, codes) == OK
+               ? keep(values, slice_of_text(codes))
+               : cell;
+}
+
 static struct slice make_cell(struct values *values, const struct csv_row *row, size_t column)
 {
     const struct layout_column *known = &values->layout.column[column];
@@ -400,6 +412,8 @@ static struct slice make_cell(struct values *values, const struct csv_row *row, 
         return values->reading.class_at < row->count
                    ? class_column_read(&values->reading, row->cells[values->reading.class_at])
                    : SLICE_NONE;
+    if (known->of_chapters)
+        return make_chapters(values, row);
     if (known->of_deceased)
         return deceased_word(&values->reading, row);
     if (known->holds == HOLDS_OWN && known->name[0] != '\0' && known->from < row->count &&

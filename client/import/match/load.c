@@ -7,6 +7,44 @@
 #include "client/import/match/wanted.h"
 #include "client/import/plan/row_dates.h"
 #include "client/import/read/rows.h"
+#include "client/output/json.h"
+
+static enum exit_code load_chapters(struct import *import)
+{
+    struct chapter_list *chapters = &import->chapters;
+    json_auto_t *args = json_object();
+    json_auto_t *result = NULL;
+    const enum exit_code exit_code =
+        session_request(import->session, "chapters.list", args, &result);
+    const json_t *list = json_object_get(result, "chapters");
+
+    for (size_t i = 0; i < json_array_size(list) && i < ORIGINS_MAX; i++) {
+        const json_t *chapter = json_array_get(list, i);
+        const struct slice code = slice_of_text(json_text(chapter, "chapter"));
+        const struct slice name = slice_of_text(json_text(chapter, "name"));
+        struct listed_chapter *listed = &chapters->list[chapters->count];
+
+        listed->code_key = spelling_exact_key(code);
+        listed->name_key = spelling_exact_key(name);
+        listed->revoked = strcmp(json_text(chapter, "state"), "revoked") == 0;
+        chapters->count += !slice_is_text(code, "hq") &&
+                           slice_copy_text(code, listed->code, sizeof listed->code) &&
+                           slice_copy_text(name, listed->name, sizeof listed->name);
+    }
+    return exit_code;
+}
+
+enum exit_code load_federation(struct import *import)
+{
+    struct own_chapter own;
+    enum exit_code exit_code;
+
+    if ((exit_code = own_chapter(import->session, NULL, &own)) != EXIT_OK ||
+        (exit_code = own_classes(import->session, &import->classes)) != EXIT_OK)
+        return exit_code;
+    memcpy(import->code, own.code, CODE_SIZE);
+    return strcmp(own.code, "hq") == 0 ? load_chapters(import) : EXIT_OK;
+}
 
 static enum exit_code take_member(void *context, struct slice member)
 {

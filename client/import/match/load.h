@@ -8,5 +8,7 @@
 /* Load all members, or only those that a row could match.  Then finish the columns, whose names
  * follow the spelling of the members' fields. */
 enum exit_code load_members(struct import *import, bool all) MUST_CHECK;
+/* Fetch this node's code, the classes, and at HQ the chapters. */
+enum exit_code load_federation(struct import *import) MUST_CHECK;
 
 #endif

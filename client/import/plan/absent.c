@@ -15,6 +15,7 @@
 #include "client/import/plan/row_dates.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
+#include "proto/application.h"
 #include "proto/words.h"
 
 bool absent_are_many(uint64_t absent, uint64_t members)
@@ -25,6 +26,19 @@ bool absent_are_many(uint64_t absent, uint64_t members)
 static bool is_absent(const struct import_member *member)
 {
     return !member->outdated && !member->mentioned && member->line == 0;
+}
+
+/* Leave an absent member whom HQ has sent out of every count, unless a mirrored list has had
+ * them.  Otherwise many such members would hide from the guards that a list is too short. */
+static bool skip_if_sent(struct import *import, const struct import_member *member)
+{
+    if (!application_made_member(import->code, member->id, existing_text(member, HQ_LINK_FIELD),
+                                 existing_text(member, HQ_ID_FIELD)) ||
+        existing_is_mirrored(member))
+        return false;
+    import->members.count--;
+    import->members.active_count -= member->active;
+    return true;
 }
 
 static void tell(struct import *import, const struct import_member *member)
@@ -55,7 +69,7 @@ static enum status keep_or_lapse(struct import *import, const struct reverts *re
     enum status status;
 
     while ((status = existing_next(&import->members, &number, &member)) == OK) {
-        if (!member.active || !is_absent(&member))
+        if (!member.active || !is_absent(&member) || skip_if_sent(import, &member))
             continue;
         import->counts.absent++;
         tell(import, &member);
@@ -175,7 +189,8 @@ static enum status settle_marked(struct mirror *mirror)
 
     while (status == OK &&
            (status = existing_next(&mirror->import->members, &number, &member)) == OK)
-        if (is_absent(&member) && !is_offered(mirror, &member))
+        if (is_absent(&member) && !is_offered(mirror, &member) &&
+            !skip_if_sent(mirror->import, &member))
             status = existing_is_mirrored(&member) ? settle(mirror, &member, true)
                                                    : add_id(mirror, member.id, number);
     return status == NOT_FOUND ? OK : status;

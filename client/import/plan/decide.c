@@ -3,6 +3,7 @@
  *
  * The decision is shown and counted.  It is also saved as a request for the daemon. */
 #include "client/import/plan/decide.h"
+#include "client/import/interpret/chapter_column.h"
 #include "client/import/interpret/class_column.h"
 #include "client/import/plan/preview.h"
 
@@ -25,6 +26,7 @@
 #include "client/import/plan/row_notes.h"
 #include "client/import/plan/suspended.h"
 #include "client/import/read/rows.h"
+#include "proto/words.h"
 
 /* --- matching ----------------------------------------------------------------------------- */
 
@@ -141,6 +143,31 @@ static void keep_exported(struct import *import, const struct csv_row *row)
     }
 }
 
+/* Plan no change to the fields that the daemon sets for an application, even if an export has
+ * older values. */
+static void keep_application(struct import *import, const struct csv_row *row,
+                             const struct import_member *member)
+{
+    const struct import_columns *columns = &import->columns;
+    const bool at_hq = strcmp(import->code, "hq") == 0;
+    const char *mark = at_hq ? HQ_VERSION_FIELD : HQ_LINK_FIELD;
+    const char *daemons = at_hq ? ANSWERS_FIELD " " HOME_FIELD " " HQ_VERSION_FIELD
+                                : HQ_ID_FIELD " " HQ_LINK_FIELD " " HQ_VERSION_FIELD;
+    struct applies_to list;
+
+    for (size_t i = 0; i < columns->count && i < row->count; i++) {
+        const struct import_column *column = &columns->column[i];
+
+        if (column->rule == NULL && words_contain(daemons, column->name) &&
+            existing_text(member, mark).size > 0)
+            import->values[i] = csv_restore(row->cells[i]);
+        /* An earlier version has stored the codes as a custom field, which applies nowhere. */
+        else if (column->chapters != NULL && existing_text(member, mark).size == 0 &&
+                 applies_to_parse(import->values[i], &list) == OK)
+            import->values[i] = SLICE_NONE;
+    }
+}
+
 /* CiviCRM has neither affiliates nor suspensions.  An export for it says "Organization" and
  * "Cancelled" instead, which must not change those members when they come back. */
 static void allow_for_civicrm(struct import *import)
@@ -175,6 +202,7 @@ static enum status plan(struct import *import, const struct repeat *repeat,
         import->plan.stored = existing_term(member);
         outdated_find(import, row, repeat->kind == REPEAT_LATEST, member);
         keep_exported(import, row);
+        keep_application(import, row, member);
         allow_for_civicrm(import);
     }
     /* A member who was matched by name keeps the stored spelling of the name. */
@@ -395,8 +423,9 @@ struct checks {
     struct symptoms symptoms;
     struct row_notes notes;
     struct distinct class_words; /* that have been asked about */
-    struct removed removed;      /* the members whom a mirror can bring back */
-    struct refused_row stale;    /* the next row to plan again */
+    struct distinct chapter_words;
+    struct removed removed;   /* the members whom a mirror can bring back */
+    struct refused_row stale; /* the next row to plan again */
 };
 
 static void count_superseded(struct import *import, uint64_t line, uint64_t latest_line)
@@ -426,6 +455,9 @@ static void count_row(struct import *import, struct checks *checks, const struct
     if (action == PLAN_REJECT && import->plan.unknown_class)
         class_column_ask_word(values_reading(import->row_values), import->file_row,
                               &checks->class_words);
+    if (action == PLAN_REJECT && import->plan.unknown_chapter)
+        chapter_column_ask(values_reading(import->row_values), import->file_row,
+                           &checks->chapter_words);
     if (verdict->renamed && name != NULL)
         notices_add(&import->notices, row->line, NULL, "renamed",
                     "the member %.*s is renamed to %.*s. Check that this is the same person",
@@ -528,9 +560,10 @@ enum exit_code decide_rows(struct import *import)
     if ((exit_code = checks_init(&checks, import)) != EXIT_OK ||
         (exit_code = rows_each(import, "checking", check_row, &checks)) != EXIT_OK)
         return exit_code;
-    implausible_ask(&checks.symptoms, import);
     row_notes_tell(&checks.notes, import);
-    return absent_plan(import, &checks.reverts);
+    exit_code = absent_plan(import, &checks.reverts);
+    implausible_ask(&checks.symptoms, import); /* absent_plan() has settled who counts */
+    return exit_code;
 }
 
 /* --- rows whose plan has become stale ----------------------------------------------------- */

@@ -10,6 +10,7 @@
 
 #include "client/base/language.h"
 #include "client/csv/write.h"
+#include "client/import/interpret/chapter_column.h"
 #include "client/import/interpret/email.h"
 #include "client/import/interpret/plain.h"
 #include "client/import/match/alike.h"
@@ -25,7 +26,7 @@ static void reject(struct plan *plan, const char *field, const char *objection)
     plan->kept_joined = false;
     plan->loss = PAID_TIME_SAFE;
     plan->kept_expires = false;
-    plan->unknown_class = plan->unknown_word = false;
+    plan->unknown_class = plan->unknown_chapter = plan->unknown_word = false;
     (void)snprintf(plan->reason, sizeof plan->reason, "%s%s%s", field,
                    field[0] == '\0' ? "" : " ", language_text(objection));
 }
@@ -70,10 +71,20 @@ static struct slice tidy(struct plan *plan, const struct field_rule *rule, struc
     return slice_of(begin, size);
 }
 
+static enum status check_chapters(const struct import_column *column, struct slice text)
+{
+    char codes[APPLIES_TO_TEXT_SIZE];
+
+    return column->chapters == NULL ? OK : chapter_column_read(column->chapters, text, codes);
+}
+
 const char *plan_objection(const struct import_column *column, struct slice text)
 {
+    const enum status chapters = check_chapters(column, text);
     const char *objection = NULL;
 
+    if (chapters != OK)
+        return chapters == NOT_FOUND ? UNEXPLAINED : N_("names more than 8 chapters");
     if (column->classes != NULL)
         return classes_find(column->classes, text) == NULL ? UNEXPLAINED : NULL;
     if (memchr(text.data, CSV_LOST[0], text.size) != NULL &&
@@ -168,7 +179,8 @@ static bool plan_cell(const struct import_columns *columns, enum plan_mode mode,
     struct slice text = text_trim(raw);
     const char *objection;
 
-    if (text.size == 0 && (!copies || old.size == 0 || at == columns->status))
+    if (text.size == 0 &&
+        (!copies || old.size == 0 || at == columns->status || column->chapters != NULL))
         return true;
     /* A cell that equals the stored value needs no change, even if tidy() would alter it. */
     if (old.size > 0 && slice_equal(raw, old))
@@ -182,7 +194,8 @@ static bool plan_cell(const struct import_columns *columns, enum plan_mode mode,
     if (text.size > 0 && (objection = plan_objection(column, text)) != NULL) {
         reject(plan, column->label[0] == '\0' ? column->name : column->label, objection);
         plan->unknown_class = column->classes != NULL;
-        plan->unknown_word = plan->unknown_class ||
+        plan->unknown_chapter = check_chapters(column, text) == NOT_FOUND;
+        plan->unknown_word = plan->unknown_class || plan->unknown_chapter ||
                              (column->rule != NULL && (column->rule->form == FIELD_STATUS ||
                                                        column->rule->form == FIELD_COUNTRY));
         return false;

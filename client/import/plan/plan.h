@@ -47,9 +47,10 @@ struct plan {
     bool mirrors;     /* the row is from a mirrored list */
     bool kept_joined; /* the row's join date is ignored, because it is later */
     enum paid_time_loss loss;
-    bool kept_expires;  /* the row's status and end date are ignored, because of that loss */
-    bool unknown_class; /* the row is rejected because its class is not declared */
-    bool unknown_word;  /* the same, or because its status or country is not known */
+    bool kept_expires;    /* the row's status and end date are ignored, because of that loss */
+    bool unknown_class;   /* the row is rejected because its class is not declared */
+    bool unknown_chapter; /* or because it applies to an unknown chapter */
+    bool unknown_word;    /* either of these, or because its status or country is not known */
     enum plan_action action;
     char reason[PLAN_REASON_SIZE]; /* why the row is rejected */
     size_t change_count;           /* for a new member: the number of fields */

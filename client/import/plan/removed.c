@@ -130,6 +130,7 @@ enum status removed_bring_back(struct import *import, uint64_t line, json_t *mem
         return NO_MEMORY;
     for (size_t i = 0; i < columns->count; i++)
         if (columns->column[i].role == COLUMN_FIELD &&
+            (columns->column[i].chapters == NULL || plan_change_of(&import->plan, i) != NULL) &&
             (!made_here || strcmp(columns->column[i].name, "mail") != 0))
             (void)json_object_del(kept, columns->column[i].name);
     json_object_foreach_safe(kept, next, name, value)

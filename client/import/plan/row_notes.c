@@ -6,6 +6,7 @@
 
 #include "client/base/language.h"
 #include "client/import/interpret/reading.h"
+#include "proto/application.h"
 
 static void count_if(struct row_notes *notes, enum row_note note, bool holds,
                      const struct import *import)
@@ -26,6 +27,17 @@ static bool keeps_status(const struct import *import)
                 0);
 }
 
+static bool drops_chapter(const struct import *import)
+{
+    for (size_t i = 0; i < import->plan.change_count; i++) {
+        const struct plan_change *change = &import->plan.changes[i];
+
+        if (import->columns.column[change->column].chapters != NULL)
+            return !applies_to_includes(change->text, change->old);
+    }
+    return false;
+}
+
 void row_notes_count(struct row_notes *notes, const struct import *import,
                      const struct csv_row *row, const struct match_verdict *verdict,
                      const struct import_member *member)
@@ -39,6 +51,7 @@ void row_notes_count(struct row_notes *notes, const struct import *import,
     count_if(notes, ROW_NAMESAKE, verdict->namesake && plan->action == PLAN_ADD, import);
     if (member == NULL)
         return;
+    count_if(notes, ROW_WITHDRAWN, drops_chapter(import), import);
     count_if(notes, ROW_UNSUBSCRIBED,
              columns->mail != COLUMN_NONE &&
                  slice_is_text(import->values[columns->mail], "no") &&
@@ -58,6 +71,14 @@ void row_notes_tell(const struct row_notes *notes, struct import *import)
 {
     const uint64_t *count = notes->count;
 
+    if (count[ROW_WITHDRAWN] > 0)
+        notices_add(&import->notices, 0, NULL, "leaves-chapter",
+                    ngettext("%" PRIu64 " person is taken out of a chapter, which ends the "
+                             "membership or application there. See row %s",
+                             "%" PRIu64 " people are taken out of a chapter, which ends their "
+                             "memberships or applications there. The first is row %s",
+                             count[ROW_WITHDRAWN]),
+                    count[ROW_WITHDRAWN], notes->first[ROW_WITHDRAWN]);
     if (count[ROW_GUESSED] > 0)
         notices_add(&import->notices, 0, NULL, "matched-by-name",
                     ngettext("%" PRIu64 " row has no known e-mail address and was matched to a "

@@ -11,6 +11,7 @@
 
 #include "client/base/language.h"
 #include "client/import/text.h"
+#include "proto/application.h"
 #include "proto/classes.h"
 #include "proto/country.h"
 #include "proto/fields.h"
@@ -38,6 +39,7 @@ static const struct left_side {
     { "accept", MAP_ACCEPT, NULL },
     { "dates", MAP_SETTING, "dmy, mdy, ymd" },
     { CLASS_FIELD, MAP_SETTING, NULL },
+    { APPLIES_TO_FIELD, MAP_SETTING, NULL },
     { "calendar", MAP_SETTING, NULL },
     { "names", MAP_SETTING, "last_first, as_written" },
     { "encoding", MAP_OPENING, NULL },
@@ -64,6 +66,9 @@ static struct left_side left_side_of(const char *name)
 
     if (names_class(name))
         return (struct left_side){ name, MAP_CLASS, NULL };
+    if (strncmp(name, MAP_CHAPTER_PREFIX, strlen(MAP_CHAPTER_PREFIX)) == 0 &&
+        code_valid(slice_of_text(name + strlen(MAP_CHAPTER_PREFIX))))
+        return (struct left_side){ name, MAP_CHAPTER, NULL };
     for (size_t i = 0; i < sizeof left_sides / sizeof left_sides[0]; i++)
         if (strcmp(left_sides[i].name, name) == 0)
             return left_sides[i];
@@ -432,6 +437,13 @@ const char *map_class(const struct column_map *map, struct slice cell)
     const size_t at = has_topic(map, MAP_CLASS) ? find_exact(map, cell, MAP_CLASS) : 0;
 
     return at == 0 ? NULL : map->lines[at - 1].left + strlen(MAP_CLASS_PREFIX);
+}
+
+const char *map_chapter(const struct column_map *map, struct slice text)
+{
+    const size_t at = has_topic(map, MAP_CHAPTER) ? find_exact(map, text, MAP_CHAPTER) : 0;
+
+    return at == 0 ? NULL : map->lines[at - 1].left + strlen(MAP_CHAPTER_PREFIX);
 }
 
 bool map_explains(const struct column_map *map, struct slice column)

@@ -27,7 +27,8 @@
 #define MAP_BUCKETS 4096
 #define MAP_REASON_SIZE 256
 #define MAP_CLASS_PREFIX "class "
-#define MAP_NONE "none" /* in place of a class, or of the column that has the classes */
+#define MAP_CHAPTER_PREFIX "chapter "
+#define MAP_NONE "none" /* in place of a class, a chapter, or the column that has the classes */
 
 /* What a line is about. */
 enum map_topic {
@@ -40,7 +41,8 @@ enum map_topic {
     MAP_SETTING = 1 << 6,
     MAP_OPENING = 1 << 7, /* a setting that is needed before the header is known */
     MAP_ACCEPT = 1 << 8,
-    MAP_CLASS = 1 << 9
+    MAP_CLASS = 1 << 9,
+    MAP_CHAPTER = 1 << 10
 };
 #define MAP_VALUES (MAP_STATUS | MAP_KIND | MAP_YES_NO | MAP_ANY_COLUMN)
 
@@ -106,6 +108,8 @@ const char *map_meaning_in(const struct column_map *map, struct slice cell, unsi
 /* Return the class that a line such as "class student = Schüler" gives a cell, or NULL.  It may
  * be MAP_NONE. */
 const char *map_class(const struct column_map *map, struct slice cell);
+/* Do the same for a line such as "chapter de = Deutschland". */
+const char *map_chapter(const struct column_map *map, struct slice text);
 /* Check whether a line gives a status to a value of this column, as "left = Old in Group"
  * does. */
 bool map_explains(const struct column_map *map, struct slice column);

@@ -143,10 +143,12 @@ static void label_column(struct import *import, size_t place)
     struct import_column *column = &import->columns.column[place];
     const struct slice name =
         columns_cell(csv_reader_header(import->reader),
-                     column->classes != NULL ? values_reading(import->row_values)->class_at
-                                             : values_source(import->row_values, place));
+                     column->classes != NULL    ? values_reading(import->row_values)->class_at
+                     : column->chapters != NULL ? column->chapters->chapters_at
+                                                : values_source(import->row_values, place));
 
-    if (column->rule == NULL || !slice_copy_text(name, column->label, sizeof column->label) ||
+    if ((column->rule == NULL && column->chapters == NULL) ||
+        !slice_copy_text(name, column->label, sizeof column->label) ||
         strcasecmp(column->label, column->name) == 0)
         column->label[0] = '\0';
 }
@@ -160,7 +162,8 @@ enum exit_code rows_decide(struct import *import)
     enum status status;
 
     values_set_path(import->row_values, import->path);
-    values_set_classes(import->row_values, &import->classes);
+    values_set_federation(import->row_values, &import->classes,
+                          strcmp(import->code, "hq") == 0 ? &import->chapters : NULL);
     if (import->settings->undated)
         values_set_scheduled(import->row_values);
     if (import->sheet.marks_left)
@@ -198,6 +201,8 @@ enum exit_code rows_decide(struct import *import)
             layout->column[i].holds == HOLDS_EXPIRES && layout->column[i].from == COLUMN_NONE;
         import->columns.column[i].classes =
             layout->column[i].of_class ? &import->classes : NULL;
+        import->columns.column[i].chapters =
+            layout->column[i].of_chapters ? values_reading(import->row_values) : NULL;
         label_column(import, i);
     }
     return EXIT_OK;

@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* chapter_column.c - Split a cell into chapters, and look each up in the map and the roster. */
+#include "client/import/interpret/chapter_column.h"
+
+#include <stdio.h>
+
+#include "client/import/interpret/claims.h"
+#include "client/import/text.h"
+
+size_t chapter_column_find(const struct reading *reading, struct layout *layout)
+{
+    size_t at = claims_find_setting(reading->survey, APPLIES_TO_FIELD, reading->notices);
+
+    if (reading->chapters == NULL) {
+        if (at != COLUMN_NONE)
+            notices_add(
+                reading->notices, 0, NULL, "map-line-unused",
+                "only headquarters reads a column as the chapters that people apply to");
+        return COLUMN_NONE;
+    }
+    for (size_t i = 0; i < layout->count; i++)
+        if (claims_is_named(slice_of_text(layout->column[i].name), APPLIES_TO_FIELD)) {
+            memcpy(layout->column[i].name, APPLIES_TO_FIELD, sizeof APPLIES_TO_FIELD);
+            at = at == COLUMN_NONE ? layout->column[i].from : at;
+        }
+    return at;
+}
+
+/* Return the code or MAP_NONE that a text stands for, or NULL if it is unknown or ambiguous. */
+static const char *code_of(const struct reading *reading, struct slice text)
+{
+    const struct chapter_list *chapters = reading->chapters;
+    const char *code = map_chapter(reading->map, text);
+    const uint64_t key = spelling_exact_key(text);
+    size_t namesakes = 0;
+
+    if (code != NULL || claims_is_named(text, MAP_NONE))
+        return code != NULL ? code : MAP_NONE;
+    for (size_t i = 0; i < chapters->count; i++) {
+        if (chapters->list[i].code_key == key)
+            return chapters->list[i].code;
+        if (chapters->list[i].name_key == key && !chapters->list[i].revoked && namesakes++ == 0)
+            code = chapters->list[i].code;
+    }
+    return namesakes == 1 ? code : NULL;
+}
+
+static bool is_separator(uint8_t byte)
+{
+    return byte == ',' || byte == ';' || byte == '|' || byte == '\n';
+}
+
+struct cell_reader {
+    const struct reading *reading;
+    struct slice rest;
+    struct applies_to list;
+    bool too_many;
+};
+
+static void add(struct cell_reader *reader, const char *code)
+{
+    reader->too_many |= strcmp(code, MAP_NONE) != 0 && !applies_to_add(&reader->list, code);
+}
+
+/* Only codes may be separated by spaces, or else "New Guinea" could be taken for Guinea. */
+static bool add_codes(struct cell_reader *reader, struct slice part)
+{
+    struct applies_to codes = { .count = 0 };
+    const enum status status = applies_to_parse(part, &codes);
+
+    reader->too_many |= status == TOO_LARGE;
+    for (size_t i = 0; i < codes.count; i++) {
+        const char *code = code_of(reader->reading, slice_of_text(codes.codes[i]));
+
+        if (code == NULL || strcmp(code, codes.codes[i]) != 0)
+            return false;
+        add(reader, code);
+    }
+    return status != INVALID;
+}
+
+/* Read on until a part of the cell is unknown, and return that part.  It is empty at the end.
+ * The longest known name wins, such as "Washington, D.C." over "Washington". */
+static struct slice next_unknown(struct cell_reader *reader)
+{
+    while (reader->rest.size > 0) {
+        const struct slice rest = reader->rest;
+        const char *code = NULL;
+        size_t size = 0;
+
+        while (size < rest.size && !is_separator(rest.data[size]))
+            size++;
+        const struct slice part = text_trim(slice_of(rest.data, size));
+
+        for (size_t end = size; part.size > 0 && end <= rest.size && end <= NAME_SIZE_MAX;
+             end++) {
+            const char *found =
+                end == rest.size || is_separator(rest.data[end])
+                    ? code_of(reader->reading, text_trim(slice_of(rest.data, end)))
+                    : NULL;
+
+            code = found != NULL ? found : code;
+            size = found != NULL ? end : size;
+        }
+        size += size < rest.size;
+        reader->rest = slice_of(rest.data + size, rest.size - size);
+        if (code != NULL)
+            add(reader, code);
+        else if (part.size > 0 && !add_codes(reader, part))
+            return part;
+    }
+    return SLICE_NONE;
+}
+
+enum status chapter_column_read(const struct reading *reading, struct slice cell,
+                                char out[APPLIES_TO_TEXT_SIZE])
+{
+    struct cell_reader reader = { .reading = reading, .rest = cell };
+    size_t separators = 0;
+
+    while (separators < cell.size &&
+           (is_separator(cell.data[separators]) || cell.data[separators] == ' '))
+        separators++;
+    if (next_unknown(&reader).size > 0)
+        return NOT_FOUND;
+    if (reader.too_many)
+        return TOO_LARGE;
+    out[0] = '\0';
+    if (separators < cell.size) /* only a word takes a person out of all chapters */
+        (void)applies_to_format(&reader.list, out);
+    return OK;
+}
+
+void chapter_column_ask(const struct reading *reading, const struct csv_row *row,
+                        struct distinct *asked)
+{
+    const struct slice heading = columns_cell(reading->header, reading->chapters_at);
+    const struct chapter_list *chapters = reading->chapters;
+    struct cell_reader reader = { .reading = reading,
+                                  .rest = columns_cell(row, reading->chapters_at) };
+    char key[sizeof MAP_CHAPTER_PREFIX + CODE_SIZE];
+
+    for (struct slice word; (word = next_unknown(&reader)).size > 0;) {
+        if (distinct_find(asked, word) < DISTINCT_MAX)
+            continue;
+        distinct_add(asked, word);
+        questions_add(reading->questions, "unknown-chapter", heading,
+                      "Column \"%.*s\" has the value \"%.*s\". Which chapter is that?",
+                      READING_TEXT(heading), READING_TEXT(word));
+        questions_sample(reading->questions, word);
+        for (size_t i = 0; i < chapters->count; i++) {
+            (void)snprintf(key, sizeof key, MAP_CHAPTER_PREFIX "%s", chapters->list[i].code);
+            if (!chapters->list[i].revoked)
+                questions_choice(reading->questions, key, word, "%s (%s)",
+                                 chapters->list[i].name, chapters->list[i].code);
+        }
+        questions_choice(reading->questions, MAP_CHAPTER_PREFIX MAP_NONE, word, "No chapter");
+        questions_only_rejects(reading->questions);
+    }
+}

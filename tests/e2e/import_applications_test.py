@@ -1,0 +1,148 @@
+# SPDX-License-Identifier: MPL-2.0
+"""HQ's list names the chapters that people apply to, and a chapter's list takes them over."""
+
+from api import api_of, equal
+from federation import Federation, check, main, wait_until
+from import_classes_test import NAMES, codes, give, listed
+from list_server import ListServer, alarms, runs, written
+from mirror_test import load, named, roster, text_of
+
+MIRROR = ("--apply", "--mode=mirror")
+
+
+def until(question, wanted, text):
+    wait_until(lambda: question() == wanted, 30, text)
+
+
+def own(node, field):
+    members = node.ask("members.list", chapter=node.code, private=True, limit=1000)["members"]
+    return [x.get(field) for x in sorted(members, key=lambda x: x["name"])]
+
+
+def check_unchanged(node, text):
+    for options in (), ("--apply",), MIRROR:
+        before = written(node)
+        result = give(node, text, options=options)
+        equal((result["same"], result["rows"], codes(result)), (3, 3, []))
+        check(options == MIRROR or written(node) == before, "the import has written")
+
+
+def check_cells(hq):
+    def read(cell):
+        result = give(hq, "name,Applies to\nZoe Roy,\"%s\"\n" % cell, options=())
+        return ([x["samples"][0] for x in result["questions"]] if codes(result)
+                else result["preview"]["rows"][0]["fields"].get("applies_to"))
+
+    for cell, wanted in {"DE  dc,de": "de dc", "washington, d.c. | Germany": "dc de", " ;": None,
+                         "Germany\ndc": "de dc", "None": "none", "Rio de Janeiro; de; hq":
+                         ["Rio de Janeiro", "hq"], "East Germany": ["East Germany"]}.items():
+        equal(read(cell), wanted)
+
+
+def test_the_list_at_hq():
+    with Federation() as f, api_of(f.hq) as api:
+        hq = f.hq
+        de, dc = (f.join(code, token=f.invite(code, "--name", name))
+                  for code, name in (("de", "Germany"), ("dc", "Washington, D.C.")))
+        check_cells(hq)
+        text = listed("Chapter", '"Washington, D.C., Germany"', "Deutschland", "Global")
+        result = give(hq, text, "applies_to = Chapter")
+        equal((codes(result), result["added"]), (["unknown-chapter"] * 2, 1))
+        equal([x["answer"] for x in result["questions"][0]["choices"]],
+              ["chapter %s = Deutschland" % code for code in ("dc", "de", "none")])
+        give(hq, text, "chapter de = Deutschland", "chapter none = Global")
+        equal(own(hq, "applies_to"), ["dc de", "de", "none"])
+        until(lambda: own(hq, "answers"), ["dc:pending de:pending", "de:pending", None], "answers")
+        check_unchanged(hq, text)
+
+        give(hq, listed("applies_to", "dc de", "de", "de"))
+        until(lambda: own(de, "status"), ["pending"] * 3, "de has its applicants")
+        exports = {node: node.ctl("export")[1] for node in (hq, de)}
+        de.ctl("members", "edit", named(de, NAMES[0])["id"], "status=active")
+        until(lambda: own(de, "hq_link"), ["home", "extra", "extra"], "de is the home")
+        until(lambda: own(hq, "home"), ["de", None, None], "HQ names the home")
+        check_unchanged(hq, exports[hq])  # The daemon's fields are out of date in both.
+        check_unchanged(de, exports[de].replace("pending", ""))
+        for node in hq, de:
+            check_unchanged(node, node.ctl("export")[1])
+            node.ctl("members", "edit", named(node, NAMES[0])["id"], "external_id=1")
+        with api_of(de) as at_de:
+            for client in api, at_de:
+                path = "/members/by-external-id/1"
+                for method in "PUT", "PATCH":
+                    member = client.get(path)
+                    target = path if method == "PUT" else "/members/" + member["id"]
+                    check("hq_version" in client.expect(200, method, target, member)["member"], method)
+
+        equal(give(hq, listed("applies_to", "", "", ""), options=MIRROR)["same"], 3)
+        result = give(hq, listed("applies_to", "de", "none", "dc de"), options=())
+        notice, = (x["text"] for x in result["notices"] if x["code"] == "leaves-chapter")
+        check(result["changed"] == 3 and notice.startswith("2 people"), result)
+
+        give(dc, "name,applies_to\nZoe Roy,Atlantis\n")
+        equal(own(dc, "applies_to"), [None, "Atlantis"])
+
+
+def test_a_chapter_that_mirrors_its_own_tool():
+    with Federation() as f, ListServer() as server, api_of(f.join("fr")) as api:
+        hq, fr = f.hq, f.nodes["fr"]
+        tool = [{key: row[key] for key in ("external_id", "name", "email")}
+                | {"status": "active", "country": "FR"} for row in roster(8)]
+
+        def run(**wanted):
+            server.serve(text_of(tool).encode())
+            runs(fr, **{"added": 0, "changed": 0, "removed": 0, "missing": 0, **wanted})
+            equal(alarms(fr), [])
+
+        def ann(node, *fields):
+            member = node.ask("members.get", id=ids[node])["member"]
+            return [member.get(field) for field in fields]
+
+        fr.ctl("source", "set", server.link, "--mode", "mirror")
+        run(added=8)
+        hq.apply([{"op": "put", "fields": {"name": name, "email": "p%d@hq.example.org" % i,
+                                           "country": "BE", "applies_to": "fr"}}
+                  for i, name in enumerate(NAMES + ["Person %d" % i for i in range(80)])])
+        until(lambda: own(fr, "status").count("pending"), 83, "the applicants arrive")
+        ids = {node: named(node, NAMES[0])["id"] for node in (hq, fr)}
+        pending = api.get("/members", chapter="fr", status="pending")["members"]
+        fr.apply([{"op": "put", "id": x["id"], "fields": {"status": "active"}}
+                  for x in pending if x["name"] not in NAMES])
+        run()
+        equal(load(fr, tool, "--absent=lapse", "--apply")["absent"], 0)
+        for option in "--absent=lapse", "--mode=mirror":
+            refused = load(fr, tool[:2], option, "--apply", status=(1,))
+            check("10%" in refused["stderr"], "HQ's members hide that the list is short")
+
+        tool += [{"external_id": str(900 + NAMES.index(x["name"])), "name": x["name"],
+                  "email": x["email"], "country": "FR",
+                  "status": ("active", "left", "pending")[NAMES.index(x["name"])]}
+                 for x in pending if x["name"] in NAMES]
+        run(changed=3)
+        until(lambda: own(hq, "answers")[:3], ["fr:active", "fr:left", "fr:pending"], "answers")
+        until(lambda: ann(fr, "hq_link"), ["home"], "fr is the home")
+        equal(ann(fr, "external_id", "country", "status"), ["900", "FR", "active"])
+        run()
+
+        hq.ctl("members", "edit", ids[hq], "email=new@example.org")
+        until(lambda: ann(fr, "email"), ["new@example.org"], "HQ's change arrives")
+        run(changed=1)
+        hq.ctl("members", "edit", ids[hq], "status=lapsed")
+        until(lambda: ann(fr, "status"), ["lapsed"], "HQ's lapse arrives")
+        server.serve(text_of(tool[::-1]).encode())
+        runs(fr)
+        equal(ann(fr, "email", "country", "status"), ["p0@hq.example.org", "FR", "lapsed"])
+        run()
+        hq.ctl("members", "edit", ids[hq], "status=active")
+        until(lambda: ann(fr, "status"), ["active"], "the member returns")
+
+        whole, tool = tool, [row for row in tool if row["name"] != NAMES[0]]
+        run(removed=1)
+        until(lambda: ann(hq, "answers"), ["fr:removed"], "HQ sees the removal")
+        tool = whole
+        run(added=1)
+        until(lambda: ann(hq, "answers", "home"), ["fr:active", "fr"], "the link is back")
+
+
+if __name__ == "__main__":
+    main(test_the_list_at_hq, test_a_chapter_that_mirrors_its_own_tool)
