@@ -12,7 +12,7 @@ const BUTTONS_MAX = 4; /* more choices become a list */
 const WORDS_MAX = 20; /* further countries are asked about after these */
 const NO_CLASS = "none";
 /* Each of these questions is about one word of a column, which is its sample. */
-const ABOUT_A_WORD = ["unknown-class", "unknown-value", "which-country", "unknown-country"];
+const ABOUT_A_WORD = ["unknown-chapter", "unknown-class", "unknown-value", "which-country", "unknown-country"];
 
 const capitalized = (text) => text.replace(/^\p{Ll}/u, (letter) => letter.toUpperCase());
 const className = (name) => name === NO_CLASS ? _("No class") : name;
@@ -125,7 +125,7 @@ export function drawQuestions(list, picture) {
 }
 
 const valueMeanings = { yes: _("Yes"), no: _("No"), no_mail: _("Unsubscribed"), empty: _("no effect"),
-                        member_class: _("Class") };
+                        member_class: _("Class"), applies_to: _("Chapters") };
 const settings = { dates: _("Dates"), calendar: _("Calendar"), names: _("Names with a comma"), sheet: _("Sheet"),
                    encoding: _("Character encoding"), header_row: _("Row with the headings"),
                    hidden_rows: _("Hidden rows"), hidden_columns: _("Hidden columns"),
@@ -137,12 +137,13 @@ const settingValues = new Map(Object.entries({
 
 /* Put a line of the map into words.  A remembered line has no label from this visit. */
 function describe(list, line) {
-    const [, left = "", text] = line.match(/^((?:class )?\S+?) ?= ?(.*)$/s) ?? [];
+    const [, left = "", text] = line.match(/^((?:class |chapter (?!=))?\S+?) ?= ?(.*)$/s) ?? [];
 
     if (left === "member_class" && text === NO_CLASS) {
         return _("No column has the class");
     }
-    const meaning = left.startsWith("class ") ? className(left.slice("class ".length))
+    const meaning = left.startsWith("chapter ") ? left.slice("chapter ".length).replace(/^none$/, _("No chapter"))
+        : left.startsWith("class ") ? className(left.slice("class ".length))
         : meanings.get(left) ?? statuses[left] ?? kinds[left] ?? (/^[A-Z]{2}$/.test(left) && country(left));
 
     if (meaning || (left in valueMeanings && !list.draft.labels.has(line))) {

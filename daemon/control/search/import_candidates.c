@@ -3,6 +3,7 @@
  * table. */
 #include "daemon/control/search/import_candidates.h"
 #include "chapterd/control.h"
+#include "proto/application.h"
 #include "proto/spelling.h"
 #include "proto/text_key.h"
 
@@ -189,7 +190,7 @@ static bool takes_value(struct import_candidates *candidates, struct slice value
         else if (status->size == 0 && slice_is_text(name, "status"))
             *status = text;
         else if (field_rule_of(name) == NULL)
-            taken |= is_new_field(candidates, name);
+            taken |= is_new_field(candidates, name) || slice_is_text(name, HQ_LINK_FIELD);
     }
     return taken;
 }
