@@ -67,10 +67,16 @@ static bool check_edit(struct node *node, const struct write_op *op, enum hq_lin
 {
     struct write_scratch *scratch = &node->batch->scratch;
     const struct field_edit person = fields_edit(scratch, HQ_ID_FIELD);
-    const bool is_linked =
-        hq_link_is_linked(hq_link_of(fields_edit(scratch, HQ_LINK_FIELD).text));
+    const struct slice link = fields_edit(scratch, HQ_LINK_FIELD).text;
+    const bool is_linked = hq_link_is_linked(hq_link_of(link));
+    /* A mirrored list has a member again whom it had removed. */
+    const bool returns =
+        op->mirrors && !fields_is_present(scratch) &&
+        (scratch->removed ||
+         application_made_member(node->self->code, result->id, link, person.text));
 
-    if (!puts_back(op) || (was != HQ_LINK_NONE && slice_equal(person.text, person.old)))
+    if (!(puts_back(op) || returns) ||
+        (was != HQ_LINK_NONE && slice_equal(person.text, person.old)))
         return fields_is_present(scratch) || !is_linked || op->transfers
                    ? keep_link(scratch, op, result)
                    : fields_refuse(result, REFUSAL("linked-member"), REFUSED, SLICE_NONE,
