@@ -5,8 +5,10 @@
 #include "daemon/applications/link_write.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/history.h"
 #include "daemon/own/linked.h"
 #include "daemon/own/member_index.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -15,6 +17,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/mirrored.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -65,9 +68,14 @@ static enum status write_fields(struct node *node, const struct arrival *arrival
                                 enum member_status status)
 {
     CLEANUP(mp_writer_done) struct mp_writer shared = { 0 };
+    struct slice values[TIERS_ALL];
+    /* The chapter's tool has the dates and the class, and would only change them back. */
+    const bool mirrored = typed_records_get_member(node, member->id, values) &&
+                          history_text(values, MIRRORED_FIELD).size != 0;
 
     mp_writer_init_heap(&shared, APPLICANT_SIZE_MAX);
-    applicant_copy_fields(&shared, arrival->entry.fields, applicant_shares(member->matched));
+    applicant_copy_fields(&shared, arrival->entry.fields,
+                          applicant_shares(member->matched || mirrored));
     if (shared.status != OK)
         return shared.status;
     return link_write(node, member->id,
