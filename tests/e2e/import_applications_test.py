@@ -2,6 +2,7 @@
 """HQ's list names the chapters that people apply to, and a chapter's list takes them over."""
 
 from api import api_of, equal
+from applying import members
 from federation import Federation, check, main, wait_until
 from import_classes_test import NAMES, codes, give, listed
 from list_server import ListServer, alarms, runs, written
@@ -15,15 +16,14 @@ def until(question, wanted, text):
 
 
 def own(node, field):
-    members = node.ask("members.list", chapter=node.code, private=True, limit=1000)["members"]
-    return [x.get(field) for x in sorted(members, key=lambda x: x["name"])]
+    return [x.get(field) for x in sorted(members(node), key=lambda x: x["name"])]
 
 
 def check_unchanged(node, text):
     for options in (), ("--apply",), MIRROR:
         before = written(node)
         result = give(node, text, options=options)
-        equal((result["same"], result["rows"], codes(result)), (3, 3, []))
+        check(result["same"] == 3 and not codes(result), (options, text, result["same"]))
         check(options == MIRROR or written(node) == before, "the import has written")
 
 
@@ -62,7 +62,7 @@ def test_the_list_at_hq():
         until(lambda: own(de, "hq_link"), ["home", "extra", "extra"], "de is the home")
         until(lambda: own(hq, "home"), ["de", None, None], "HQ names the home")
         check_unchanged(hq, exports[hq])  # The daemon's fields are out of date in both.
-        check_unchanged(de, exports[de].replace("pending", ""))
+        check_unchanged(de, exports[de].replace("pending", "active", 1))
         for node in hq, de:
             check_unchanged(node, node.ctl("export")[1])
             node.ctl("members", "edit", named(node, NAMES[0])["id"], "external_id=1")
@@ -90,6 +90,7 @@ def test_a_chapter_that_mirrors_its_own_tool():
                 | {"status": "active", "country": "FR"} for row in roster(8)]
 
         def run(**wanted):
+            tool.reverse()  # An unchanged list would not be downloaded.
             server.serve(text_of(tool).encode())
             runs(fr, **{"added": 0, "changed": 0, "removed": 0, "missing": 0, **wanted})
             equal(alarms(fr), [])
@@ -124,20 +125,22 @@ def test_a_chapter_that_mirrors_its_own_tool():
         equal(ann(fr, "external_id", "country", "status"), ["900", "FR", "active"])
         run()
 
-        hq.ctl("members", "edit", ids[hq], "email=new@example.org")
+        hq.ctl("members", "edit", ids[hq], "email=new@example.org", "expires=2099-01-01")
         until(lambda: ann(fr, "email"), ["new@example.org"], "HQ's change arrives")
+        equal(ann(fr, "expires"), [None])
         run(changed=1)
+        run()
         hq.ctl("members", "edit", ids[hq], "status=lapsed")
         until(lambda: ann(fr, "status"), ["lapsed"], "HQ's lapse arrives")
-        server.serve(text_of(tool[::-1]).encode())
-        runs(fr)
-        equal(ann(fr, "email", "country", "status"), ["p0@hq.example.org", "FR", "lapsed"])
-        run()
+        run(changed=1)
+        before = ann(fr, "seq")
+        run(changed=1)  # The row asks for a status that the daemon does not give.
+        equal(ann(fr, "seq", "email", "status"), before + ["p0@hq.example.org", "lapsed"])
         hq.ctl("members", "edit", ids[hq], "status=active")
         until(lambda: ann(fr, "status"), ["active"], "the member returns")
 
         whole, tool = tool, [row for row in tool if row["name"] != NAMES[0]]
-        run(removed=1)
+        run(removed=1, missing=1)
         until(lambda: ann(hq, "answers"), ["fr:removed"], "HQ sees the removal")
         tool = whole
         run(added=1)

@@ -11,16 +11,13 @@ import urllib.parse
 import urllib.request
 
 from api import Api, add, equal, new_token, read
+from applying import members
 from federation import SLOW, Federation, check, free_port_pair, main, wait_until
 from list_server import written
 from page_server import page_of
 from skips import skip
 
 LIMIT = 1000
-
-
-def members(node):
-    return node.ask("members.list", chapter=node.code, private=True, limit=1000)["members"]
 
 
 def alarms(node):
