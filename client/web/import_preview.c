@@ -96,6 +96,7 @@ static void draw_columns(struct import_preview *preview, struct import *import)
 {
     const struct csv_row *header = csv_reader_header(import->reader);
     const size_t class_at = values_reading(import->row_values)->class_at;
+    const size_t chapters_at = values_reading(import->row_values)->chapters_at;
     json_t *columns = json_array();
     const struct csv_row *row;
 
@@ -115,6 +116,10 @@ static void draw_columns(struct import_preview *preview, struct import *import)
         (void)json_object_set_new(
             preview->object, "class_column",
             json_integer(class_at == COLUMN_NONE ? -1 : (json_int_t)class_at));
+    if (import->chapters.count > 0)
+        (void)json_object_set_new(
+            preview->object, "chapter_column",
+            json_integer(chapters_at == COLUMN_NONE ? -1 : (json_int_t)chapters_at));
     (void)json_object_set_new(preview->object, "map", map_lines(import->map));
 }
 

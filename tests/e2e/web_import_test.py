@@ -222,6 +222,23 @@ def check_classes(node, browser):
     check(not browser.all(".warnings", "Team"), "the column of the classes is recognized")
 
 
+def check_chapters(federation, browser):
+    federation.join("de")
+    browser.press("Cancel")
+    browser.drop("joined.csv", b"Name,Branch\nGus Elm,Berlin\nHal Elm,Global\nIda Elm,de\n")
+    browser.press("No column has the class", ".question button")
+    browser.press("Branch", "#chapter-column option")
+    answer_words(browser, Berlin="Chapter de (de)", Global="No chapter")
+    browser.sees(".answers", "No chapter")
+    browser.fits("import-chapters")
+    browser.press("Import 3 members")
+    browser.sees(".receipt h2", "joined.csv was imported")
+    stored = [federation.hq.ask("members.get", id=x["id"])["member"]["applies_to"]
+              for x in federation.hq.json("members", "list", "--chapter", "hq")
+              if x["name"].endswith("Elm")]
+    check(sorted(stored) == ["de", "de", "none"], stored)
+
+
 def check_other_programs(node, browser):
     for name, text in EXPORTS.items():
         browser.drop(name, text.encode())
@@ -246,6 +263,7 @@ def test_import_page():
         check_preview_and_undo(f.hq, browser)
         check_older_file(f.hq, browser)
         check_classes(f.hq, browser)
+        check_chapters(f, browser)
 
 
 def test_warnings():

@@ -169,7 +169,7 @@ size_t claims_find_setting(const struct survey *survey, const char *key,
     for (size_t i = 0; i < survey->count && given.size > 0; i++)
         if (is_set_as(survey, i, key))
             return i;
-    if (given.size > 0 && notices != NULL)
+    if (given.size > 0 && !map_has(survey->map, key, slice_of_text(MAP_NONE)))
         notices_add(notices, 0, NULL, "map-line-unused",
                     "the answer about the column \"%.*s\" has no effect, because the file has "
                     "no column with that name",

@@ -31,7 +31,7 @@ struct slice claims_label(const struct survey *survey, size_t at, char out[CLAIM
 /* Check whether the file has no header row. */
 bool claims_is_unnamed(const struct survey *survey);
 /* Return the column that a line such as "member_class = COLUMN" names, or COLUMN_NONE.  Report
- * a line that names no column of the file, unless `notices` is NULL. */
+ * a line that names no column of the file, unless it says "none". */
 size_t claims_find_setting(const struct survey *survey, const char *key,
                            struct notices *notices);
 

@@ -19,8 +19,7 @@ static bool is_declined(const struct reading *reading)
 
 size_t class_column_find(const struct reading *reading, const struct layout *layout)
 {
-    const size_t at = claims_find_setting(reading->survey, CLASS_FIELD,
-                                          is_declined(reading) ? NULL : reading->notices);
+    const size_t at = claims_find_setting(reading->survey, CLASS_FIELD, reading->notices);
 
     if (at != COLUMN_NONE)
         return at;

@@ -78,13 +78,12 @@ function drawMeaning(list, { name, holds, at, read }) {
         read?.fill_only && el("p", { class: "hint" }, _("Only fills in an empty field.")));
 }
 
-/* The column of the classes keeps its other meaning, so it is chosen apart from the table. */
-function drawClassColumn(list, { columns, class_column: chosen }) {
-    const options = [[-1, _("No column has the class")], ...columns.map(({ name }, at) => [at, name])]
-        .filter(([, name]) => name !== "");
+/* The columns of the classes and of the chapters keep their other meaning, so they are chosen apart from the table. */
+function drawColumnChoice(list, { columns }, { id, field, label, none, chosen }) {
+    const options = [[-1, none], ...columns.map(({ name }, at) => [at, name])].filter(([, name]) => name !== "");
 
-    return el("label", {}, _("Class"), drawSelect("class-column", _("Class"), drawOptions(options, chosen),
-        (at) => list.answer(mapLine("member_class", columns[at]?.name ?? "none"), "#class-column")));
+    return chosen !== undefined && el("label", {}, label, drawSelect(id, label, drawOptions(options, chosen),
+        (at) => list.answer(mapLine(field, columns[at]?.name ?? "none"), `#${id}`)));
 }
 
 function drawFormat(list, picture) {
@@ -99,7 +98,10 @@ function drawFormat(list, picture) {
         picture.sheet && el("label", {}, _("Sheet"), el("input", { id: "sheet", value: picture.sheet,
             onchange: (event) => list.answer(mapLine("sheet", event.target.value), "#sheet") })),
         drawChoice("dates", _("Dates"), orders, dates),
-        picture.class_column !== undefined && drawClassColumn(list, picture),
+        drawColumnChoice(list, picture, { id: "class-column", field: "member_class", label: _("Class"),
+                                          none: _("No column has the class"), chosen: picture.class_column }),
+        drawColumnChoice(list, picture, { id: "chapter-column", field: "applies_to", label: _("Chapters applied to"),
+                                          none: _("No column has the chapters"), chosen: picture.chapter_column }),
         encoding !== undefined && !/\.(xlsx|xlsm|ods)$/i.test(list.draft.name) &&
             drawChoice("encoding", _("Character encoding"), found.map((name) => [name, name]), encoding));
 }

@@ -125,7 +125,7 @@ export function drawQuestions(list, picture) {
 }
 
 const valueMeanings = { yes: _("Yes"), no: _("No"), no_mail: _("Unsubscribed"), empty: _("no effect"),
-                        member_class: _("Class"), applies_to: _("Chapters") };
+                        member_class: _("Class"), applies_to: _("Chapters applied to") };
 const settings = { dates: _("Dates"), calendar: _("Calendar"), names: _("Names with a comma"), sheet: _("Sheet"),
                    encoding: _("Character encoding"), header_row: _("Row with the headings"),
                    hidden_rows: _("Hidden rows"), hidden_columns: _("Hidden columns"),
@@ -139,8 +139,8 @@ const settingValues = new Map(Object.entries({
 function describe(list, line) {
     const [, left = "", text] = line.match(/^((?:class |chapter (?!=))?\S+?) ?= ?(.*)$/s) ?? [];
 
-    if (left === "member_class" && text === NO_CLASS) {
-        return _("No column has the class");
+    if (["member_class", "applies_to"].includes(left) && text === NO_CLASS) {
+        return left === "applies_to" ? _("No column has the chapters") : _("No column has the class");
     }
     const meaning = left.startsWith("chapter ") ? left.slice("chapter ".length).replace(/^none$/, _("No chapter"))
         : left.startsWith("class ") ? className(left.slice("class ".length))
