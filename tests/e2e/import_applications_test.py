@@ -30,6 +30,7 @@ def check_unchanged(node, text):
 def check_cells(hq):
     def read(cell):
         result = give(hq, "name,Applies to\nZoe Roy,\"%s\"\n" % cell, options=())
+        check("column-kept" not in codes(result, "notices"), "the column is called private")
         return ([x["samples"][0] for x in result["questions"]] if codes(result)
                 else result["preview"]["rows"][0]["fields"].get("applies_to"))
 
@@ -66,13 +67,15 @@ def test_the_list_at_hq():
         for node in hq, de:
             check_unchanged(node, node.ctl("export")[1])
             node.ctl("members", "edit", named(node, NAMES[0])["id"], "external_id=1")
+        until(lambda: own(de, "hq_number")[0], "1", "de has HQ's number")
         with api_of(de) as at_de:
             for client in api, at_de:
                 path = "/members/by-external-id/1"
                 for method in "PUT", "PATCH":
                     member = client.get(path)
                     target = path if method == "PUT" else "/members/" + member["id"]
-                    check("hq_version" in client.expect(200, method, target, member)["member"], method)
+                    saved = client.expect(200, method, target, member)["member"]
+                    equal((saved, "hq_version" in saved), (member, True))
 
         equal(give(hq, listed("applies_to", "", "", ""), options=MIRROR)["same"], 3)
         result = give(hq, listed("applies_to", "de", "none", "dc de"), options=())

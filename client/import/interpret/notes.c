@@ -7,11 +7,13 @@
 
 #include "client/base/language.h"
 #include "client/output/json.h"
+#include "proto/application.h"
 #include "proto/words.h"
 
 void note_columns(struct import *import)
 {
     const struct import_columns *columns = &import->columns;
+    const bool is_linked_export = columns_place(columns, HQ_VERSION_FIELD) != COLUMN_NONE;
 
     for (size_t i = 0; i < columns->count; i++) {
         const struct import_column *column = &columns->column[i];
@@ -21,7 +23,8 @@ void note_columns(struct import *import)
             notices_add(&import->notices, 0, column->header, "column-not-read",
                         "column %s is ignored because chapterd sets this field automatically",
                         column->name);
-        if (column->role != COLUMN_FIELD || column->rule != NULL ||
+        if (column->role != COLUMN_FIELD || column->rule != NULL || column->chapters != NULL ||
+            (is_linked_export && application_has_field(slice_of_text(column->name))) ||
             strcmp(column->name, "mail") == 0 ||
             values_source(import->row_values, i) == COLUMN_NONE)
             continue;

@@ -85,7 +85,7 @@ function drawReverts(list, picture) {
 function drawColumnFindings(picture) {
     const custom = picture.preview.columns
         .filter(({ holds, extra, field }, at) => holds === "own" && extra && fieldName(field) === field &&
-                                                 at !== picture.class_column)
+                                                 at !== picture.class_column && at !== picture.chapter_column)
         .map(({ column }) => column);
     const dropped = picture.preview.columns.filter(({ holds, filled }) => holds === "nothing" && filled > 0)
         .map(({ column }) => column || _("(empty)"));
