@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* transfer.c - Encode the two records of a transfer, and encrypt the member's fields. */
 #include "proto/transfer.h"
+#include "proto/application.h"
 #include "proto/typed_records.h"
 
 #include <sodium.h>
@@ -79,6 +80,24 @@ bool transfer_leaves_out(const struct transfer *transfer, struct slice name)
         if (memcmp(transfer->without.data + at, hash, sizeof hash) == 0)
             return true;
     return false;
+}
+
+static bool has_field(const struct slice values[TIERS_ALL], const char *name)
+{
+    for (int tier = 0; tier < TIERS_ALL; tier++)
+        if (mp_map_get(values[tier], name).size != 0)
+            return true;
+    return false;
+}
+
+bool transfer_is_link_field(const struct slice values[TIERS_ALL], struct slice name)
+{
+    if (slice_is_text(name, HQ_ID_FIELD))
+        return has_field(values, HQ_LINK_FIELD);
+    if (slice_is_text(name, APPLIES_TO_FIELD) || slice_is_text(name, ANSWERS_FIELD) ||
+        slice_is_text(name, HOME_FIELD))
+        return has_field(values, HQ_VERSION_FIELD) && !has_field(values, HQ_LINK_FIELD);
+    return slice_is_text(name, HQ_LINK_FIELD) || slice_is_text(name, HQ_VERSION_FIELD);
 }
 
 /* --- records ------------------------------------------------------------------------------ */
@@ -244,7 +263,8 @@ void transfer_write_fields(struct mp_writer *writer, const struct transfer *tran
         const struct slice name = mp_read_key(&reader, &last);
         const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
 
-        if (!transfer_leaves_out(transfer, name)) {
+        if (!transfer_leaves_out(transfer, name) &&
+            !transfer_is_link_field((struct slice[TIERS_ALL]){ fields }, name)) {
             mp_write_str(writer, name);
             mp_write_raw(writer, raw);
         }

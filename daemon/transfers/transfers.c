@@ -21,6 +21,7 @@
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
+#include "proto/application.h"
 #include "proto/bug.h"
 
 #include <sodium.h>
@@ -106,6 +107,20 @@ static enum status put(struct node *node, struct transfer transfer, enum transfe
 
 /* --- the old chapter ---------------------------------------------------------------------- */
 
+const char *transfers_link_objection(const struct slice values[TIERS_ALL])
+{
+    const struct slice field = slice_of_text(APPLIES_TO_FIELD);
+    struct applies_to chapters;
+
+    if (hq_link_is_linked(hq_link_of(history_text(values, HQ_LINK_FIELD))))
+        return "that member is linked to a record at HQ, and cannot be transferred";
+    return transfer_is_link_field(values, field) &&
+                   applies_to_parse(history_text(values, APPLIES_TO_FIELD), &chapters) == OK &&
+                   chapters.count != 0
+               ? "that member has applied to chapters, and cannot be transferred"
+               : NULL;
+}
+
 bool transfers_may_leave_out(struct slice field)
 {
     /* Without `mail`, a member who has unsubscribed would get mail again. */
@@ -168,6 +183,11 @@ static enum status put_sealed(struct node *node, const struct transfer_view *vie
     if (mp_map_get(fields, "name").size == 0 && !transfer_has_arrived(view))
         return refuse(result, "the member's name was lost in a recovery. Enter it with "
                               "chapterctl members edit, and then transfer the member");
+    /* The link may have begun after the offer. */
+    const char *objection = transfers_link_objection((struct slice[TIERS_ALL]){ fields });
+
+    if (objection != NULL && !transfer_has_arrived(view))
+        return refuse(result, objection);
     return put_box(node, view->old, fields, state, result);
 }
 
@@ -591,7 +611,7 @@ enum status transfers_step(struct node *node, struct transfer_view *view,
         status = release(node, view, &result);
         break;
     }
-    /* The member's fields have grown too large, or have been lost, since the offer. */
+    /* The member's fields have grown too large, been lost or been linked since the offer. */
     if (status != OK && !node->turn->failed && view->is_at_old)
         return take_back(node, view, TRANSFER_REFUSED, WHY_UNFIT, &result);
     return status;

@@ -45,6 +45,9 @@ void transfers_count_awaited(struct node *node);
 struct companions transfers_companions(const struct node *node, const struct transfer *offer,
                                        const struct transfer_acceptance *how);
 
+/* Return why a member with these values cannot be transferred because of an application to a
+ * chapter (R24.23), or NULL. */
+const char *transfers_link_objection(const struct slice values[TIERS_ALL]);
 /* Check whether a transfer may leave the field out. */
 bool transfers_may_leave_out(struct slice field);
 /* Hash the names of the offer's left-out fields, and point transfer->without into `hashes`. */

@@ -53,6 +53,7 @@ const texts = new Map(Object.entries({
     "email-taken": _("A member of your chapter already has this e-mail address."),
     "part-of-dissolution": _("This transfer is part of merging or dissolving a chapter, and cannot be withdrawn."),
     "transfer-arrived": _("The member has already arrived. Ask the other chapter to transfer them back."),
+    "transfer-linked": _("This person joined through headquarters and cannot be transferred. Headquarters can change their chapters instead."),
     "transfer-pending": _("A transfer of this member is already under way."),
     "transfer-released": _("The other chapter may already have added this member. Check with them first."),
     "transfer-settled": _("This transfer has already been answered or withdrawn."),

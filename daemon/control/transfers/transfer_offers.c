@@ -90,6 +90,16 @@ static bool is_known_field(const struct node *node, const struct slice values[TI
     return field_rule_of(name) != NULL || history_field(values, name).size != 0;
 }
 
+static enum status check_link(struct request *request, const struct slice values[TIERS_ALL])
+{
+    const char *objection = transfers_link_objection(values);
+
+    return objection == NULL
+               ? OK
+               : request_refuse(request, REFUSAL("transfer-linked"), REFUSED,
+                                "change applies_to at HQ instead", "%s", objection);
+}
+
 /* --- one member --------------------------------------------------------------------------- */
 
 static enum status check_member(struct request *request, const struct transfer_offer *offer)
@@ -105,7 +115,7 @@ static enum status check_member(struct request *request, const struct transfer_o
                 request, USAGE, SHOW_FIELDS,
                 "the member has no field \"%s\" to leave out. Nothing was sent.",
                 request_quote(offer->without[i], quoted));
-    return OK;
+    return check_link(request, values);
 }
 
 enum status control_members_transfer(struct request *request, struct mp_writer *writer)
@@ -168,7 +178,8 @@ static void count_member(struct preview *preview, const struct slice values[TIER
             const struct slice name = mp_read_key(&reader, &last);
 
             (void)mp_read_raw(&reader, RECORD_SIZE_MAX);
-            count_field(preview, name, tier);
+            if (!transfer_is_link_field(values, name))
+                count_field(preview, name, tier);
         }
     }
 }
@@ -286,7 +297,7 @@ static enum status offer_member(struct offer_batch *batch, const struct slice va
 
     for (size_t i = 0; batch->preview != NULL && i < batch->offer.without_count; i++)
         batch->preview->known[i] |= is_known_field(node, values, batch->offer.without[i]);
-    if (status != OK)
+    if (status != OK || (status = check_link(batch->request, values)) != OK)
         return status;
     if (batch->preview != NULL) {
         count_member(batch->preview, values);
