@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* leftovers.c - Apply the table in R25.5 to one record. */
 #include "daemon/dissolution/leftovers.h"
-#include "daemon/dissolution/whereabouts.h"
+#include "daemon/dissolution/handover.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/feed_end.h"
@@ -13,15 +13,18 @@
 #include <string.h>
 
 static enum status member_goes(struct node *node, const struct roster_entry *chapter,
-                               const uint8_t member[ID_SIZE], bool *out_goes)
+                               const struct change *member, bool *out_goes)
 {
-    const struct trail_stop here = trail_at(chapter->code, member);
-    const enum status status = whereabouts_is_erased(node, member, out_goes);
+    const struct trail_stop here = trail_at(chapter->code, member->id);
+    const enum status status = whereabouts_is_erased(node, member->id, out_goes);
 
     *out_goes = *out_goes && !BUG(REVOKED_NOT_ERASED);
     if (status != OK || *out_goes || chapter->dissolved == 0)
         return status;
-    *out_goes = chapter->into[0] == '\0';
+    /* An offer that was made stands, even if HQ's record has changed since. */
+    *out_goes = chapter->into[0] == '\0' ||
+                (whereabouts_stays_at_hq(node, chapter->code, member) &&
+                 handover_find(node, &here, &(struct transfer){ .seq = 0 }) == NOT_FOUND);
     return *out_goes ? OK : whereabouts_has_moved(node, &here, out_goes);
 }
 
@@ -93,7 +96,7 @@ static enum status transfer_goes(struct node *node, const struct roster_entry *c
     status = typed_records_read(node, feeds_find(node, chapter->code), RECORD_MEMBER,
                                 transfer.member, &member);
     if (status != NOT_FOUND)
-        return status == OK ? member_goes(node, chapter, transfer.member, out_goes) : status;
+        return status == OK ? member_goes(node, chapter, &member, out_goes) : status;
     status = transfer.state == TRANSFER_RELEASED ? is_awaited(node, &transfer, &awaited) : OK;
     *out_goes = !awaited;
     return status;
@@ -122,7 +125,7 @@ enum status leftovers_rule(struct node *node, const struct roster_entry *chapter
     enum status status = OK;
 
     if (record->type == RECORD_MEMBER)
-        status = member_goes(node, chapter, record->id, &goes);
+        status = member_goes(node, chapter, record, &goes);
     else if (record->type == RECORD_OFFICE)
         status = office_goes(node, chapter, record, &goes);
     else if (record->type == RECORD_TRANSFER)

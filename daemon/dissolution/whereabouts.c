@@ -2,10 +2,13 @@
 /* whereabouts.c - Search the feeds for a revoked chapter's member, and record where they
  * went. */
 #include "daemon/dissolution/whereabouts.h"
+#include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/feed_end.h"
+#include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
+#include "proto/application.h"
 #include "proto/bug.h"
 
 #include <string.h>
@@ -184,6 +187,43 @@ enum status whereabouts_note_move(struct node *node, const struct trail_stop *he
         (status = whereabouts_has_moved(node, here, &moved)) != OK)
         return status;
     return moved ? OK : TOO_LARGE;
+}
+
+/* Check whether `code` is the chapter, or was dissolved into it. */
+static bool leads_to(const struct node *node, const char *code, const char *chapter)
+{
+    const struct roster_node *place;
+
+    for (int i = 0; i < TRAIL_STOPS_MAX && (place = roster_find(node, code)) != NULL; i++) {
+        if (strcmp(code, chapter) == 0)
+            return true;
+        code = place->entry.into;
+    }
+    return false;
+}
+
+/* The chapter's own member must not be lost if HQ's record sends no applicant in their place. */
+bool whereabouts_stays_at_hq(struct node *node, const char *chapter,
+                             const struct change *member)
+{
+    struct slice values[TIERS_ALL] = { member->value[TIER_FEDERATION], member->value[TIER_HQ] };
+    const struct slice link = history_text(values, HQ_LINK_FIELD);
+    const struct slice hq_id = history_text(values, HQ_ID_FIELD);
+    struct applies_to chapters;
+    uint8_t person[ID_SIZE];
+
+    if (!hq_link_is_linked(hq_link_of(link)))
+        return false;
+    if (!uuid_parse(hq_id, person) || application_made_member(chapter, member->id, link, hq_id))
+        return true;
+    if (!typed_records_get_member(node, person, values) ||
+        member_status_of(history_text(values, "status")) != MEMBER_ACTIVE ||
+        applies_to_parse(history_text(values, APPLIES_TO_FIELD), &chapters) != OK)
+        return false;
+    for (size_t i = 0; i < chapters.count; i++)
+        if (leads_to(node, chapters.codes[i], chapter))
+            return true;
+    return false;
 }
 
 enum status whereabouts_is_erased(struct node *node, const uint8_t member[ID_SIZE],

@@ -17,6 +17,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/application.h"
 
 #include <sodium.h>
 #include <string.h>
@@ -123,6 +124,23 @@ static enum status publish(struct node *node)
     return reminders_put(node, &reminder);
 }
 
+/* R25.15: the chapter can no longer follow HQ's erasure of the applicant. */
+static bool is_erased_applicant(struct node *node, uint32_t feed, const struct trail_stop *stop)
+{
+    uint8_t person[ID_SIZE];
+    uint8_t made[ID_SIZE];
+    struct change member;
+    struct slice text;
+
+    if (!typed_records_get(node, feed, RECORD_MEMBER, stop->member, &member) ||
+        !mp_map_get_text(member.value[TIER_HQ], HQ_ID_FIELD, &text) ||
+        !uuid_parse(text, person))
+        return false;
+    application_member_id(person, stop->chapter, made);
+    return memcmp(made, stop->member, ID_SIZE) == 0 &&
+           erased_record(node, node->feeds->own, person, &text) == OK;
+}
+
 /* A claim must not erase a member whom HQ has taken in under the same id. */
 static bool is_erased_in_revoked(struct node *node, uint32_t feed,
                                  const struct trail_stop *stop)
@@ -130,7 +148,8 @@ static bool is_erased_in_revoked(struct node *node, uint32_t feed,
     struct change member;
     struct slice erasure;
 
-    if (!dissolution_holds(node, feed, stop->member) || !erased_trail_covers(node, stop) ||
+    if (!dissolution_holds(node, feed, stop->member) ||
+        !(erased_trail_covers(node, stop) || is_erased_applicant(node, feed, stop)) ||
         typed_records_get(node, node->feeds->own, RECORD_MEMBER, stop->member, &member))
         return false;
     /* The tombstone of the chapter's own erasure may stay, unless a node has purged it. */

@@ -22,6 +22,7 @@
 #define META_GONE_READ "gone_read" /* the last epoch in which the history was read for those */
 #define META_REMINDER "reminder."  /* + id of the erasure record, code: records/reminders.c */
 #define META_CUSTODY "custody."    /* + code: records/reminders.c */
+#define META_LINKED "linked."      /* + code: control/federation/dissolve.c */
 
 #define META_PURGE_DAY "purge_day"  /* last day (since 1970) on which purge_daily() ran */
 #define META_HORIZON_AGE "reached." /* + origin: records/horizon_age.c */

@@ -90,7 +90,9 @@ static void describe(const json_t *preview, char text[TEXT_SIZE])
     const char *code = json_text(preview, "chapter");
     const json_int_t members = json_count(preview, "members");
     const json_int_t elsewhere = json_count(preview, "elsewhere");
-    const char *who = elsewhere != 0 ? "others" : "members";
+    const json_int_t linked = json_count(preview, "linked");
+    const char *into = json_text(preview, "into");
+    const char *who = elsewhere + linked != 0 ? "others" : "members";
 
     text[0] = '\0';
     if (json_text(preview, "dissolved")[0] != '\0')
@@ -110,9 +112,16 @@ static void describe(const json_t *preview, char text[TEXT_SIZE])
             " of the members already %s to another chapter, and %s there.",
             elsewhere, json_plural(preview, "elsewhere", "belongs", "belong"),
             json_plural(preview, "elsewhere", "stays", "stay"));
-    if (members > elsewhere && json_text(preview, "into")[0] != '\0')
+    if (linked != 0)
+        add(text,
+            " %" JSON_INTEGER_FORMAT " of the members joined through HQ, and %s on its list.",
+            linked, json_plural(preview, "linked", "stays", "stay"));
+    if (linked != 0 && into[0] != '\0' && strcmp(into, "hq") != 0)
+        add(text, " %s gets them as new applicants, without what %s has recorded about them.",
+            into, code);
+    if (members > elsewhere + linked && into[0] != '\0')
         describe_handover(preview, who, text);
-    else if (members > elsewhere)
+    else if (members > elsewhere + linked)
         describe_purge(preview, who, text);
     add(text,
         " Its offices are deleted. The figures, dues and certificates of past count dates "
@@ -137,6 +146,7 @@ static void print_report(const struct options *options, const json_t *report)
 
     print_line("%s %s%s%s", is(report, "done") ? "dissolved" : "dissolving", code,
                into[0] != '\0' ? " into " : "", into);
+    print_figure(report, "linked", "on HQ's list");
     print_figure(report, "offered", "offered");
     print_figure(report, "refused", "refused");
     print_figure(report, "held", "in transfer");

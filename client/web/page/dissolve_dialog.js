@@ -61,8 +61,8 @@ function sayDeletion({ unsubscribed }, count) {
 }
 
 function drawPreview(preview, nodes) {
-    const { name, members, active, elsewhere, into } = preview;
-    const count = members - elsewhere;
+    const { name, members, active, elsewhere, linked = 0, into } = preview;
+    const count = members - elsewhere - linked;
     const receiver = nodes.find((node) => node.chapter === into)?.name ?? into;
 
     return preview.preview && el("ul", { class: "effects" }, [
@@ -70,6 +70,10 @@ function drawPreview(preview, nodes) {
                 members), { name, count: number(members), active: number(active) }),
         counted(elsewhere, n_("{count} of them already belongs to another chapter and stays there.",
                               "{count} of them already belong to another chapter and stay there.", elsewhere)),
+        counted(linked, n_("{count} of them joined through headquarters and stays on its list.",
+                           "{count} of them joined through headquarters and stay on its list.", linked)),
+        linked > 0 && into && into !== "hq" &&
+            fill(_("{receiver} gets those who joined through headquarters as new applicants."), { receiver }),
         ...count <= 0 ? [] : into ? sayHandover(preview, count, receiver) : sayDeletion(preview, count),
         !preview.revoked && _("The chapter is permanently excluded from the federation."),
         !preview.dissolved && _("Its officers are deleted. The figures, dues and certificates of past count"

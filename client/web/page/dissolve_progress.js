@@ -89,6 +89,7 @@ export function drawDissolution({ entry, members }, nodes, report, act) {
             : [drawWait(report, nameOf),
                figures([_("Awaiting an answer"), report.offered || null], [_("Refused"), report.refused || null],
                        [_("In transfer"), report.held || null])]),
+        report?.linked > 0 && figures([_("Still on the list of headquarters"), report.linked]),
         isStuck && el("div", { class: "tools" },
             report.cause === "hq-refused" && act(_("Merge those with the same name and address"), mergeRemaining, "main"),
             act(_("Move or delete the remaining members"), placeRemaining,

@@ -16,9 +16,11 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #define HELP "chapterctl help chapters dissolve"
@@ -165,7 +167,8 @@ static enum status make_plan(struct request *request, struct plan *plan)
 
 struct preview {
     uint64_t elsewhere; /* members who have a new chapter; the other figures leave them out */
-    uint64_t nameless;  /* members whose name HQ does not hold */
+    uint64_t linked;   /* members who stay on HQ's list; the figures below leave them out too */
+    uint64_t nameless; /* members whose name HQ does not hold */
     uint64_t unsubscribed; /* members with mail=no */
 };
 
@@ -195,6 +198,10 @@ static void survey(struct node *node, uint32_t feed, struct preview *preview)
             preview->elsewhere++;
             continue;
         }
+        if (whereabouts_stays_at_hq(node, here.chapter, &member)) {
+            preview->linked++;
+            continue;
+        }
         memcpy(values, member.value, sizeof member.value);
         preview->nameless += history_text(values, "name").size == 0;
         preview->unsubscribed += tiers_says_no_mail(mail, history_field(values, mail));
@@ -204,7 +211,7 @@ static void survey(struct node *node, uint32_t feed, struct preview *preview)
 static void write_preview(struct mp_writer *writer, struct node *node, const struct plan *plan)
 {
     const struct node_feed *feed = node->feeds->list[plan->feed];
-    struct preview preview = { 0, 0, 0 };
+    struct preview preview = { .elsewhere = 0 };
 
     survey(node, plan->feed, &preview);
     const size_t map = mp_map_begin(writer);
@@ -217,6 +224,7 @@ static void write_preview(struct mp_writer *writer, struct node *node, const str
     value_write_key_time(writer, "dissolved", plan->chapter->dissolved);
     mp_write_key_uint(writer, "elsewhere", preview.elsewhere);
     value_write_key_text(writer, "into", slice_of_text(plan->into));
+    mp_write_key_uint(writer, "linked", preview.linked);
     mp_write_key_uint(writer, "members", plan->members);
     mp_write_key_text(writer, "name", roster_name_of(node, plan->chapter->code));
     mp_write_key_uint(writer, "nameless", preview.nameless);
@@ -229,6 +237,19 @@ static void write_preview(struct mp_writer *writer, struct node *node, const str
 }
 
 /* --- the command -------------------------------------------------------------------------- */
+
+/* Keep the number for the report, because the linked members are purged at once. */
+static enum status note_linked(struct node *node, const struct plan *plan)
+{
+    struct preview preview = { .linked = 0 };
+    char key[META_NAME_SIZE];
+
+    survey(node, plan->feed, &preview);
+    (void)snprintf(key, sizeof key, META_LINKED "%s", plan->chapter->code);
+    if (preview.linked == 0 || turn_write(node) == NULL)
+        return node->turn->failed ? node->turn->error : OK;
+    return turn_check(node, store_put_meta_uint(&node->turn->txn, key, preview.linked));
+}
 
 static enum status carry_out(struct request *request, const struct plan *plan)
 {
@@ -248,6 +269,8 @@ static enum status carry_out(struct request *request, const struct plan *plan)
                               "try again when chapterctl status shows it as "
                               "current, or suspend it first to go without those changes",
                               "%s is still sending changes to HQ. Nothing was changed.", code);
+    if ((status = note_linked(node, plan)) != OK)
+        return request_store_error(request, status);
     if ((status = dissolution_decide(node, code, plan->into, &error)) != OK)
         return request_error(request, status, "try again", "%s", error);
     log_event(LOG_NOTICE, "event=dissolved chapter=%s into=%s members=%llu uid=%lld", code,

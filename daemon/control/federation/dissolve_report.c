@@ -13,7 +13,9 @@
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
+#include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
 #include "proto/words.h"
 
 #include <stdio.h>
@@ -196,8 +198,9 @@ static void write_word(struct mp_writer *writer, const char *key, const char *wo
 }
 
 static void write_report(struct mp_writer *writer, const struct roster_entry *chapter,
-                         const struct dissolution_findings *found, bool working,
-                         const struct erase_report *report, const struct wait *wait)
+                         const struct dissolution_findings *found, uint64_t linked,
+                         bool working, const struct erase_report *report,
+                         const struct wait *wait)
 {
     const size_t map = mp_map_begin(writer);
     write_word(writer, "awaited", wait->chapter);
@@ -209,6 +212,7 @@ static void write_report(struct mp_writer *writer, const struct roster_entry *ch
     mp_write_key_bool(writer, "done", wait->text[0] == '\0');
     mp_write_key_uint(writer, "held", found->members[HANDOVER_HELD] + found->in_transit);
     value_write_key_text(writer, "into", slice_of_text(chapter->into));
+    mp_write_key_uint(writer, "linked", linked);
     confirmations_write_codes(writer, "missing", report->waiting, report->waiting_count);
     mp_write_key_uint(writer, "offered", found->members[HANDOVER_OFFERED]);
     mp_write_key_bool(writer, "preview", false);
@@ -230,6 +234,8 @@ enum status dissolve_report_write(struct node *node, uint32_t feed, struct mp_wr
     struct erase_report report;
     const char *error;
     const char *remedy;
+    char key[META_NAME_SIZE];
+    uint64_t linked = 0;
     bool working = false;
     enum status status;
 
@@ -249,11 +255,13 @@ enum status dissolve_report_write(struct node *node, uint32_t feed, struct mp_wr
         node, own_horizon_needed(node, chapter->code), feed,
         wait.text[0] != '\0' ? ERASE_NOT_YET : feeds_mark(node, feed, TIER_FEDERATION)->horizon,
         &report);
-    if (status != OK)
+    (void)snprintf(key, sizeof key, META_LINKED "%s", chapter->code);
+    if (status != OK || (status = store_get_meta_uint(&node->turn->txn, key, &linked)) != OK)
         return status;
     if (wait.text[0] == '\0')
         explain_purge(&report, &wait);
-    write_report(writer, chapter, found != NULL ? found : &nothing, working, &report, &wait);
+    write_report(writer, chapter, found != NULL ? found : &nothing, linked, working, &report,
+                 &wait);
     return OK;
 }
 
