@@ -59,8 +59,9 @@ struct write_scratch {
     size_t field_count;
     uint8_t values[TIERS_ALL][RECORD_SIZE_MAX];
     size_t value_size[TIERS_ALL];
-    uint8_t status[16];  /* the value that fields_set_status() encoded */
-    uint8_t expires[16]; /* the value that membership_apply() filled in */
+    uint8_t joined[16];   /* the date that membership_apply() gave an approved member */
+    uint8_t status[16];   /* the value that fields_set_status() encoded */
+    uint8_t expires[16];  /* the value that membership_apply() filled in */
     uint8_t routing[160]; /* the values that applying.c encoded */
 };
 

@@ -152,6 +152,7 @@ static enum status put(struct node *node, const struct write_op *op, const char 
                 .listed = op->listed,
                 .whole_row = op->whole_row,
                 .renews = op->renews,
+                .entered = op->entered,
                 .leaves_end_open = op->entered && mp_map_get(op->fields, "expires").size == 0 },
             result);
     if (!fields_pack(scratch, op->updated_s != 0 ? op->updated_s : clock_wall_s(), &published,

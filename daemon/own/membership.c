@@ -102,9 +102,28 @@ static void fill_in_end(struct node *node, struct write_scratch *scratch)
     fields_set(scratch, "expires", mp_writer_bytes(&writer));
 }
 
+/* Let the membership of an applicant who is accepted begin today. */
+static void fill_in_start(struct node *node, struct write_scratch *scratch)
+{
+    char text[DATE_TEXT_SIZE];
+    struct mp_writer writer;
+    const struct field_edit status = fields_edit(scratch, "status");
+    const struct field_edit joined = fields_edit(scratch, "joined");
+
+    if (member_status_of(status.old) != MEMBER_PENDING ||
+        member_status_of(status.text) != MEMBER_ACTIVE || joined.given ||
+        joined.text.size != 0 || today_stamp_s(node) < TODAY_FIRST_S)
+        return;
+    mp_writer_init(&writer, scratch->joined, sizeof scratch->joined);
+    mp_write_text(&writer, date_format(today_stamp_date(node), text));
+    fields_set(scratch, "joined", mp_writer_bytes(&writer));
+}
+
 void membership_apply(struct node *node, struct write_scratch *scratch,
                       struct membership_source source, struct write_result *result)
 {
+    if (source.entered)
+        fill_in_start(node, scratch);
     if (source.leaves_end_open)
         fill_in_end(node, scratch);
     const struct field_edit status = fields_edit(scratch, "status");

@@ -37,7 +37,7 @@ struct membership_change {
 
 /* Where a write comes from.  struct write_op explains the flags. */
 struct membership_source {
-    bool listed, whole_row, renews;
+    bool listed, whole_row, renews, entered;
     bool leaves_end_open; /* the write is `entered`, and does not name the expiry date */
 };
 
