@@ -45,7 +45,7 @@
     X("invite.list", "", false)                                                                \
     X("invite.revoke", "invitation", true)                                                     \
     X("log", "after", false)                                                                   \
-    X("members.apply", "ops undoable", true)                                                   \
+    X("members.apply", "ops undoable bulk", true)                                              \
     X("members.find",                                                                          \
       "search chapter region status kind country tag days expires_from expires_to "            \
       "class fields sort by order offset limit brief",                                         \
@@ -54,7 +54,7 @@
     X("members.get", "id", false)                                                              \
     X("members.history", "id cursor", false)                                                   \
     X("members.removed", "search cursor limit", false)                                         \
-    X("members.lapse", "confirm dry_run", true)                                                \
+    X("members.lapse", "confirm count dry_run", true)                                          \
     X("members.merge", "id member", true)                                                      \
     X("members.merge_preview", "id member", false)                                             \
     X("members.remove", "ids confirm bulk dry_run", true)                                      \

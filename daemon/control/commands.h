@@ -80,7 +80,7 @@
       TAKES(chapter) | TAKES(cursor) | TAKES(limit) | TAKES(private) | TAKES(search), 0,       \
       READS)                                                                                   \
     X("members.apply", control_members_apply,                                                  \
-      TAKES(brief) | TAKES(confirm) | TAKES(import) | TAKES(ops) | TAKES(plan) |               \
+      TAKES(brief) | TAKES(bulk) | TAKES(confirm) | TAKES(import) | TAKES(ops) | TAKES(plan) | \
           TAKES(undoable),                                                                     \
       TAKES(ops), WRITES)                                                                      \
     X("members.save", control_members_save,                                                    \
@@ -94,7 +94,8 @@
     X("members.erase", control_members_erase, TAKES(id), TAKES(id), WRITES)                    \
     X("members.restore", control_members_restore, TAKES(id), TAKES(id), WRITES)                \
     X("members.who_sees", control_members_who_sees, TAKES(id), TAKES(id), READS)               \
-    X("members.lapse", control_members_lapse, TAKES(confirm) | TAKES(dry_run), 0, ACTS)        \
+    X("members.lapse", control_members_lapse, TAKES(confirm) | TAKES(count) | TAKES(dry_run),  \
+      0, ACTS)                                                                                 \
     X("members.year", control_members_year, 0, 0, READS)                                       \
     X("members.year_set", control_members_year_set, TAKES(fields), TAKES(fields), WRITES)      \
     X("members.transfer", control_members_transfer, TAKES(id) | TAKES(to) | TAKES(without),    \

@@ -2,6 +2,7 @@
 /* alarms.c - List the problems that need the operator's attention, each with a remedy. */
 #include "daemon/control/diagnosis/alarms.h"
 #include "daemon/control/diagnosis/alarm_code.h"
+#include "daemon/control/diagnosis/applications.h"
 #include "daemon/control/diagnosis/at_hq.h"
 #include "daemon/control/diagnosis/audit_report.h"
 #include "daemon/control/diagnosis/backups.h"
@@ -672,6 +673,7 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
     about_store(node, &alarms);
     alarms.count += backups_write_alarms(request->node, &alarms.list);
     alarms.count += sources_write_alarms(request->node, &alarms.list);
+    alarms.count += applications_write_alarms(node, &alarms.list);
     about_compaction(node, &alarms);
     about_databases(request->node, &alarms);
     about_delivery(node, &alarms);

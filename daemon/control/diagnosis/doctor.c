@@ -5,6 +5,7 @@
  * the feeds. */
 #include "chapterd/version.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/diagnosis/applications.h"
 #include "daemon/control/diagnosis/audit_report.h"
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/cause_own.h"
@@ -422,6 +423,14 @@ static void look_versions(struct diagnosis *diagnosis)
          "other nodes run version %s, but this node still runs %s", version, CHAPTERD_VERSION);
 }
 
+static void look_applicants(struct diagnosis *diagnosis)
+{
+    struct finding finding = { .cause = CAUSE_NONE };
+
+    if (applications_find_older(diagnosis->node, &finding) != 0)
+        tell(diagnosis, "versions", finding.remedy, "%s", finding.text);
+}
+
 enum status control_doctor(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(diagnosis_done) struct diagnosis diagnosis = { .node = request->node };
@@ -442,6 +451,7 @@ enum status control_doctor(struct request *request, struct mp_writer *writer)
     look_from_outside(&diagnosis);
     look_readers(&diagnosis);
     look_versions(&diagnosis);
+    look_applicants(&diagnosis);
     look_backup(&diagnosis);
     look_members(&diagnosis);
     const size_t map = mp_map_begin(writer);

@@ -2,6 +2,7 @@
 /* notices.c - Report terms and memberships that are ending, and pending or failed transfers. */
 #include "daemon/control/diagnosis/notices.h"
 #include "daemon/control/diagnosis/alarm_code.h"
+#include "daemon/control/diagnosis/applications.h"
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/fetch_report.h"
 #include "daemon/control/diagnosis/losses.h"
@@ -223,6 +224,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
     losses_add_notices(node, &notices);
     backups_add_notices(node, &notices);
     sources_add_notices(node, &notices);
+    applications_add_notices(node, &notices);
     about_retention(node, &notices);
     about_log(&notices);
     status = about_terms(node, &notices);

@@ -96,7 +96,8 @@ enum status bulk_open(struct request *request, enum bulk_action action, struct s
     if (status != OK || !ARGUMENT(request, bulk)->given || is_forgotten(request) ||
         (status = bulk_get(request, record)) != OK)
         return status;
-    if (record->action != action || !slice_is_text(subject, record->file))
+    if (record->action != action ||
+        (action != BULK_EDIT && !slice_is_text(subject, record->file)))
         return request_error(request, USAGE, "begin a new bulk change",
                              "that bulk change was begun for a different action");
     if (record->undone_by != 0)

@@ -31,7 +31,8 @@ enum status bulk_check_time(struct request *request, const struct import *record
 /* Read the bulk change that the argument "bulk" names, or set the request's error. */
 enum status bulk_get(struct request *request, struct import *out_record) MUST_CHECK;
 /* Check that the node may write, and that the bulk change, if the request names one, was begun
- * with this action and subject.  If it can no longer be undone, the changes go unrecorded. */
+ * with this action and subject.  An edit's subject is only a label.  If the bulk change can no
+ * longer be undone, the changes go unrecorded. */
 enum status bulk_open(struct request *request, enum bulk_action action, struct slice subject,
                       struct bulk *out_bulk) MUST_CHECK;
 /* Return the record to pass to imports_apply(), which may be NULL. */

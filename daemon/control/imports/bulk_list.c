@@ -28,8 +28,9 @@ enum status control_bulk_begin(struct request *request, struct mp_writer *writer
     while (action < BULK_ACTION_COUNT &&
            !slice_is_text(ARGUMENT(request, kind)->text, bulk_action_name(action)))
         action++;
-    if (action >= BULK_MERGE)
-        return form_wrong(request, "kind", "must be renew, tag, untag, remove or transfer");
+    if (action >= BULK_MERGE && action != BULK_EDIT)
+        return form_wrong(request, "kind",
+                          "must be renew, tag, untag, remove, transfer or edit");
     if (subject.size >= IMPORT_FILE_SIZE ||
         (subject.size != 0 && memchr(subject.data, '\0', subject.size) != NULL))
         return form_wrong(request, "name", "must be a short text");

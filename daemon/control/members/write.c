@@ -2,6 +2,7 @@
 /* write.c - Handle "members.apply", its dry run "import.check", and "members.lapse".  A change
  * is acknowledged only when the turn that contains it has committed. */
 #include "daemon/own/write.h"
+#include "daemon/applications/endings.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/imports/bulk.h"
@@ -119,6 +120,11 @@ static void read_op(struct slice raw, bool trial, struct op_read *out)
         out->error = "\"expect\" needs an \"id\"";
 }
 
+static bool is_undoable(const struct request *request)
+{
+    return ARGUMENT(request, undoable)->flag || ARGUMENT(request, bulk)->given;
+}
+
 static enum status apply_one(struct request *request, struct op_context *context,
                              struct slice raw, const char *who, struct op_outcome *out)
 {
@@ -133,7 +139,7 @@ static enum status apply_one(struct request *request, struct op_context *context
     if (read.error == NULL && read.op.trial && read.op.remove)
         read.error = "only a put can be checked";
     /* Only a member who exists can have the expected values. */
-    if (read.error == NULL && ARGUMENT(request, undoable)->flag &&
+    if (read.error == NULL && is_undoable(request) &&
         (read.op.remove || read.op.expect.size == 0))
         read.error = "with \"undoable\", a change must be a put with \"expect\"";
     if (read.error == NULL)
@@ -313,19 +319,22 @@ static enum status apply_import(struct request *request, struct mp_reader *ops, 
     return status == OK ? imports_put(request->node, &import) : status;
 }
 
-/* Like apply(), but record the changes as a bulk change of their own. */
+/* Like apply(), but record the changes as a bulk change, which is new unless one is named. */
 static enum status apply_undoable(struct request *request, struct mp_reader *ops, size_t count,
                                   const char *who, struct mp_writer *writer)
 {
-    struct import bulk;
-    enum status status = imports_begin_bulk(request->node, who, BULK_EDIT, SLICE_NONE, &bulk);
+    struct bulk bulk;
+    enum status status =
+        ARGUMENT(request, bulk)->given
+            ? bulk_open(request, BULK_EDIT, SLICE_NONE, &bulk)
+            : imports_begin_bulk(request->node, who, BULK_EDIT, SLICE_NONE, &bulk.record);
 
     if (status != OK)
         return status;
-    request->import = &bulk;
+    request->import = bulk_record(&bulk);
     status = apply_all(request, ops, count, who, writer);
     request->import = NULL;
-    return status == OK ? imports_put(request->node, &bulk) : status;
+    return status == OK ? bulk_close(request, &bulk) : status;
 }
 
 static bool only_unsubscribes(struct mp_reader ops, size_t count)
@@ -355,7 +364,7 @@ static enum status open_ops(struct request *request, struct mp_reader *ops, size
 enum status control_members_apply(struct request *request, struct mp_writer *writer)
 {
     const bool confirmed = ARGUMENT(request, confirm)->flag;
-    const bool undoable = ARGUMENT(request, undoable)->flag;
+    const bool undoable = is_undoable(request);
     const struct argument *plan = ARGUMENT(request, plan);
     struct mp_reader ops;
     uint64_t removals;
@@ -452,6 +461,26 @@ static void write_listed(struct request *request, struct mp_writer *writer)
     }
 }
 
+/* Report the endings from HQ that wait, and confirm them unless more of them are erasures than
+ * the user has been shown. */
+static enum status settle_endings(struct request *request, struct mp_writer *writer)
+{
+    const struct endings_found found = request->node->endings->found;
+    const struct argument *shown = ARGUMENT(request, count);
+    const bool confirms = ARGUMENT(request, confirm)->flag &&
+                          !ARGUMENT(request, dry_run)->flag &&
+                          (!shown->given || found.erasures <= shown->number);
+
+    if (!request->node->endings->held)
+        return OK;
+    mp_write_text(writer, "endings");
+    mp_write_map(writer, 3);
+    mp_write_key_bool(writer, "confirmed", confirms);
+    mp_write_key_uint(writer, "due", found.due);
+    mp_write_key_uint(writer, "erasures", found.erasures);
+    return confirms ? endings_confirm(request->node) : OK;
+}
+
 #define CLOCK_WAIT_MS 12000 /* for a peer to confirm the date after a start */
 #define CLOCK_RETRY_MS 250
 
@@ -503,6 +532,8 @@ enum status control_members_lapse(struct request *request, struct mp_writer *wri
         mp_write_key_text(writer, "clock_doubt", request->clock_doubt);
     mp_write_key_bool(writer, "confirmed", confirmed);
     mp_write_key_uint(writer, "due", request->lapsed.due);
+    if ((status = settle_endings(request, writer)) != OK)
+        return status;
     mp_write_key_uint(writer, "in_grace", request->lapsed.in_grace);
     mp_write_key_uint(writer, "lapsed", request->lapsed.lapsed);
     if (request->listed != NULL)

@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* applications.c - Word the alarms and notices about people who have joined at HQ. */
+#include "daemon/control/diagnosis/applications.h"
+#include "daemon/applications/endings.h"
+#include "daemon/control/diagnosis/alarm_code.h"
+#include "daemon/control/diagnosis/finding.h"
+#include "daemon/members/reviews.h"
+#include "daemon/records/classes.h"
+#include "daemon/sync/hello.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/application.h"
+#include "proto/words.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define FIRST_VERSION_WITH_APPLICANTS 0x000500 /* 0.5.0 */
+
+static bool is_in_use(struct node *node)
+{
+    struct classes classes;
+
+    return classes_get(node, &classes) == OK && classes.applications;
+}
+
+static bool is_older(struct node *node, const struct roster_entry *entry)
+{
+    const uint32_t version = hello_version_of(node, entry->code);
+
+    return entry->state != CHAPTER_REVOKED && version != 0 &&
+           version < FIRST_VERSION_WITH_APPLICANTS;
+}
+
+static size_t find_older(struct node *node, struct finding *out, struct finding *names)
+{
+    size_t count = 0;
+
+    if (!node->self->is_hq || !is_in_use(node))
+        return 0;
+    finding_adds(out, "these chapters must upgrade to chapterd 0.5.0 to get their applicants:");
+    finding_remedy(out, "ask their operators to upgrade. The applicants then arrive by "
+                        "themselves.");
+    for (size_t i = 0; i < node->roster->count; i++) {
+        const struct roster_entry *entry = &node->roster->list[i]->entry;
+
+        if (!is_older(node, entry))
+            continue;
+        finding_adds(out, " %s", entry->code);
+        finding_adds(names, "%s%s", count++ == 0 ? "" : ", ",
+                     entry->name[0] != '\0' ? entry->name : entry->code);
+    }
+    return count;
+}
+
+size_t applications_find_older(struct node *node, struct finding *out)
+{
+    struct finding names = { .cause = CAUSE_NONE };
+
+    return find_older(node, out, &names);
+}
+
+static uint64_t count_in_review(struct node *node)
+{
+    struct store_txn *txn = turn_read(node);
+    const uint8_t *after = NULL;
+    uint8_t last[ID_SIZE];
+    struct review review;
+    uint64_t count = 0;
+
+    if (txn == NULL || node->self->is_hq || !is_in_use(node))
+        return 0;
+    while (reviews_next(txn, after, &review) == OK) {
+        count += mp_map_get(review.fields, HQ_ID_FIELD).size != 0;
+        after = memcpy(last, review.id, ID_SIZE);
+    }
+    return count;
+}
+
+void applications_add_notices(struct node *node, struct listing *notices)
+{
+    struct finding finding = { .cause = CAUSE_NONE };
+    struct finding names = { .cause = CAUSE_NONE };
+    uint64_t count = find_older(node, &finding, &names);
+
+    if (count != 0) {
+        alarm_code_write(listing_add(notices),
+                         ALARM("applicants-need-upgrade", .count = count, .name = names.text),
+                         NULL, finding.text, finding.remedy);
+    } else if ((count = count_in_review(node)) != 0) {
+        finding_adds(&finding,
+                     "%" PRIu64 " %s from HQ may already be in this chapter, and %s for review",
+                     count, words_plural(count, "applicant", "applicants"),
+                     words_plural(count, "waits", "wait"));
+        alarm_code_write(listing_add(notices), ALARM("applicants-in-review", .count = count),
+                         NULL, finding.text, "chapterctl import review");
+    }
+}
+
+static void write_held(const struct endings_found *found, struct mp_writer *writer)
+{
+    struct finding finding = { .cause = CAUSE_NONE };
+
+    finding_adds(&finding,
+                 "HQ has lapsed, ended or erased %" PRIu64 " %s of this chapter. That is "
+                 "unusually many for one day, so they stay as they are until you confirm.",
+                 found->due, words_plural(found->due, "member", "members"));
+    if (found->erasures != 0)
+        finding_adds(&finding,
+                     " Confirming erases %" PRIu64 " of them, which cannot be undone.",
+                     found->erasures);
+    alarm_code_write(writer, ALARM("endings-waiting", .count = found->due), "warning",
+                     finding.text,
+                     "chapterctl members lapse --confirm   (first ask HQ whether this was "
+                     "intended)");
+}
+
+static void write_erased(const struct endings_found *found, struct mp_writer *writer)
+{
+    struct finding finding = { .cause = CAUSE_NONE };
+    char id[UUID_TEXT_SIZE];
+
+    uuid_format(found->example, id);
+    finding_adds(&finding,
+                 "HQ has erased %" PRIu64 " %s whom this chapter had before they applied, "
+                 "such as %s. Decide whether the request for erasure covers this chapter too.",
+                 found->erased_at_hq, words_plural(found->erased_at_hq, "member", "members"),
+                 id);
+    finding_remedy(&finding,
+                   "chapterctl members erase %s   (or keep the member: chapterctl members edit "
+                   "%s " HQ_ERASED_FIELD "=)",
+                   id, id);
+    alarm_code_write(writer, ALARM("erased-at-hq", .count = found->erased_at_hq, .member = id),
+                     "warning", finding.text, finding.remedy);
+}
+
+size_t applications_write_alarms(const struct node *node, struct mp_writer *writer)
+{
+    const struct endings *endings = node->endings;
+
+    if (endings->held)
+        write_held(&endings->found, writer);
+    if (endings->found.erased_at_hq != 0)
+        write_erased(&endings->found, writer);
+    return (size_t)endings->held + (endings->found.erased_at_hq != 0);
+}
