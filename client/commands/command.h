@@ -21,6 +21,7 @@
     X(members_add)                                                                             \
     X(members_edit)                                                                            \
     X(members_renew)                                                                           \
+    X(members_applications)                                                                    \
     X(members_merge)                                                                           \
     X(members_remove)                                                                          \
     X(members_restore)                                                                         \

@@ -52,6 +52,29 @@ bool confirm_ask(const struct options *options, const char *subject, const char 
     return !can_ask(options) || ask(options, subject, question);
 }
 
+bool confirm_endings(struct session *session, json_t *args)
+{
+    const struct options *options = session_options(session);
+    json_auto_t *trial = json_pack("{s:b}", "dry_run", true);
+    json_auto_t *result = NULL;
+    char subject[SUBJECT_SIZE];
+
+    if (!can_ask(options))
+        return true;
+    if (session_request(session, "members.lapse", trial, &result) != EXIT_OK)
+        return false;
+    const json_t *endings = json_object_get(result, "endings");
+
+    if (endings != NULL)
+        (void)json_object_set(args, "count", json_object_get(endings, "erasures"));
+    (void)snprintf(
+        subject, sizeof subject,
+        "HQ has erased %" JSON_INTEGER_FORMAT
+        " %s of this chapter. Confirming erases them here too, and cannot be undone.",
+        json_count(endings, "erasures"), json_plural(endings, "erasures", "member", "members"));
+    return json_count(endings, "erasures") == 0 || ask(options, subject, "Erase them?");
+}
+
 bool confirm_revoke(struct session *session, const char *code)
 {
     const struct options *options = session_options(session);

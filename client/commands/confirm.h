@@ -7,6 +7,7 @@
 #ifndef CHAPTERCTL_CONFIRM_H
 #define CHAPTERCTL_CONFIRM_H
 
+#include <jansson.h>
 #include <stdbool.h>
 
 struct options;
@@ -17,6 +18,8 @@ bool confirm_ask(const struct options *options, const char *subject, const char 
 bool confirm_revoke(struct session *session, const char *code);
 bool confirm_dissolve(struct session *session, const char *subject);
 bool confirm_erase(struct session *session, const char *id);
+/* Ask if "members.lapse" would erase members, and add their number to its arguments. */
+bool confirm_endings(struct session *session, json_t *args);
 bool confirm_withdraw(struct session *session, const char *date);
 bool confirm_close(struct session *session, const char *date);
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "client/commands/command.h"
+#include "client/commands/confirm.h"
 #include "client/commands/written.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -270,23 +271,49 @@ static enum exit_code run_members_remove(struct session *session, struct argumen
                      "removed");
 }
 
-COMMAND(members_lapse, "members", "lapse", "[--confirm]", "mark expired memberships as lapsed",
-        WORDS(0, 0),
+static void print_endings(const struct options *options, const json_t *endings)
+{
+    const bool confirmed = json_is_true(json_object_get(endings, "confirmed"));
+
+    if (endings == NULL)
+        return;
+    print_line(
+        "%" JSON_INTEGER_FORMAT
+        " %s that HQ has lapsed, ended or erased %s (erasures: %" JSON_INTEGER_FORMAT ")",
+        json_count(endings, "due"), json_plural(endings, "due", "member", "members"),
+        confirmed ? "will now be changed here too" : "cannot be changed until you confirm",
+        json_count(endings, "erasures"));
+    if (!confirmed)
+        report_notice(
+            options,
+            "to follow HQ, run: %s members lapse --confirm   (erasures cannot be undone)",
+            options->program);
+}
+
+COMMAND(members_lapse, "members", "lapse", "[--confirm] [--dry-run]",
+        "mark expired memberships as lapsed", WORDS(0, 0),
         "Sets the status of active members whose expiry date has passed to lapsed.\n"
         "Members in their grace period stay active. See: chapterctl help members year\n"
         "\n"
         "  --confirm  go ahead even if this affects more than five members and more\n"
-        "             than 10% of the active members\n",
-        RULES({ "--confirm", "confirm", ARGUMENT_FLAG }));
+        "             than 10% of the active members. This also confirms the lapses,\n"
+        "             resignations and erasures from HQ that wait for the same reason.\n"
+        "  --dry-run  show the numbers, and change nothing\n",
+        RULES({ "--confirm", "confirm", ARGUMENT_FLAG },
+              { "--dry-run", "dry_run", ARGUMENT_FLAG }));
 
 static enum exit_code run_members_lapse(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
     json_auto_t *result = NULL;
+    const bool dry_run = json_object_get(arguments.args, "dry_run") != NULL;
     json_int_t due;
     enum exit_code code;
 
     session_extend_timeout(session, LAPSE_SECONDS_EXTRA);
+    if (!dry_run && json_object_get(arguments.args, "confirm") != NULL &&
+        !confirm_endings(session, arguments.args))
+        return EXIT_FAILED;
     code = session_request(session, "members.lapse", arguments.args, &result);
     if (code != EXIT_OK)
         return code;
@@ -298,7 +325,8 @@ static enum exit_code run_members_lapse(struct session *session, struct argument
                    " %s marked as lapsed",
                    json_count(result, "due"),
                    json_plural(result, "due", "membership has", "memberships have"),
-                   json_count(result, "lapsed"), json_plural(result, "lapsed", "was", "were"));
+                   json_count(result, "lapsed"),
+                   dry_run ? "would be" : json_plural(result, "lapsed", "was", "were"));
         if (json_count(result, "in_grace") != 0)
             print_line("%" JSON_INTEGER_FORMAT " more %s still in the grace period",
                        json_count(result, "in_grace"),
@@ -309,6 +337,7 @@ static enum exit_code run_members_lapse(struct session *session, struct argument
                 "to mark all of them as lapsed, run: %s members lapse --confirm   (if your "
                 "memberships normally end together, see: %s help members year)",
                 options->program, options->program);
+        print_endings(options, json_object_get(result, "endings"));
     }
     if (json_object_get(result, "clock_doubt") != NULL)
         report_notice(options,

@@ -1,0 +1,312 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* applications.c - Implement `members applications`: list pending members, and answer them.
+ *
+ * An answer is an edit that expects the status pending, so the daemon decides whom it changes.
+ * The edits form a bulk change whose name is the answer. */
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "client/commands/command.h"
+#include "client/commands/written.h"
+#include "client/import/match/own.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/report.h"
+#include "client/session/list.h"
+#include "proto/application.h"
+
+/* --- the list ----------------------------------------------------------------------------- */
+
+static const struct table_column columns[] = { { "ID", "id", NULL, 0, 0 },
+                                               { "NAME", "name", NULL, COLUMN_SHRINKS, 0 },
+                                               { "CHAPTER", "chapter", NULL, 0, 1 },
+                                               { "STATE", "state", NULL, 0, 2 },
+                                               { "EMAIL", "email", NULL, 0, 3 } };
+
+struct waiting {
+    struct list rows;
+    const char *own;
+    json_t *not_received; /* the set of the chapters that lack an applicant */
+};
+
+static void add_row(struct waiting *waiting, const json_t *member, const char *chapter,
+                    const char *state)
+{
+    json_auto_t *row =
+        json_pack("{s:s, s:O?, s:O?, s:s, s:s}", "id", json_text(member, "id"), "name",
+                  json_object_get(member, "name"), "email", json_object_get(member, "email"),
+                  "chapter", chapter, "state", state);
+
+    list_add(&waiting->rows, row);
+}
+
+/* Add a row for each chapter that has not answered an active member of HQ. */
+static void add_unanswered(struct waiting *waiting, const json_t *member)
+{
+    const struct slice answers = slice_of_text(json_text(member, ANSWERS_FIELD));
+    struct applies_to named;
+
+    if (json_object_get(member, HQ_VERSION_FIELD) == NULL ||
+        applies_to_parse(slice_of_text(json_text(member, APPLIES_TO_FIELD)), &named) != OK)
+        return;
+    for (size_t i = 0; i < named.count; i++) {
+        const struct slice answer = application_answer(answers, named.codes[i]);
+
+        if (answer.size == 0)
+            (void)json_object_set_new(waiting->not_received, named.codes[i], json_null());
+        if (answer.size == 0 || slice_is_text(answer, "pending"))
+            add_row(waiting, member, named.codes[i],
+                    answer.size == 0 ? "not-received" : "pending");
+    }
+}
+
+/* Add the rows for this node's members who have the status. */
+static enum exit_code find_waiting(struct waiting *waiting, const char *status)
+{
+    json_auto_t *args =
+        json_pack("{s:s, s:s, s:s}", "by", "id", "chapter", waiting->own, "status", status);
+    CLEANUP(pages_done)
+    struct pages pages = pages_of(waiting->rows.session, "members.list", args);
+    const json_t *member;
+    size_t at;
+
+    while (waiting->rows.code == EXIT_OK && pages_next(&pages))
+        json_array_foreach(json_object_get(pages.reply, "members"), at, member)
+        {
+            if (strcmp(status, "pending") == 0)
+                add_row(waiting, member, waiting->own, status);
+            else
+                add_unanswered(waiting, member);
+        }
+    return pages.code != EXIT_OK ? pages.code : waiting->rows.code;
+}
+
+/* Say why some applicants are not in a chapter's list of pending members. */
+static void warn_of_obstacles(struct session *session, const json_t *not_received)
+{
+    const struct options *options = session_options(session);
+    json_auto_t *status = session_look_up(session, "status", NULL, NULL);
+    const json_t *item;
+    size_t at;
+
+    json_array_foreach(json_object_get(status, "notices"), at, item)
+    {
+        if (strncmp(json_text(item, "code"), "applicants-", strlen("applicants-")) == 0)
+            report_warning(options, "%s (%s)", json_text(item, "text"),
+                           json_text(item, "remedy"));
+    }
+    json_array_foreach(json_object_get(status, "peers"), at, item)
+    {
+        if (strcmp(json_text(item, "state"), "up") != 0 &&
+            json_object_get(not_received, json_text(item, "chapter")) != NULL)
+            report_warning(options, "%s is offline, and gets its applicants when it is back",
+                           json_text(item, "chapter"));
+    }
+}
+
+static enum exit_code list_waiting(struct waiting *waiting)
+{
+    struct session *session = waiting->rows.session;
+    const struct options *options = session_options(session);
+    enum exit_code code = find_waiting(waiting, "pending");
+
+    if (code == EXIT_OK && strcmp(waiting->own, "hq") == 0)
+        code = find_waiting(waiting, "active");
+    if (code == EXIT_OK)
+        code = list_print(&waiting->rows, options, columns, sizeof columns / sizeof columns[0]);
+    if (code != EXIT_OK)
+        return code;
+    if (waiting->rows.count == 0)
+        report_notice(options, "nobody is waiting for an answer");
+    warn_of_obstacles(session, waiting->not_received);
+    return EXIT_OK;
+}
+
+/* --- answers ------------------------------------------------------------------------------ */
+
+/* Answer the next members of `rows` in one request, and add them to `outcome`. */
+static enum exit_code answer_some(struct list *rows, uint64_t left, const char *status,
+                                  json_t *outcome)
+{
+    const struct options *options = session_options(rows->session);
+    json_auto_t *args =
+        json_pack("{s:O, s:[]}", "bulk", json_object_get(outcome, "bulk"), "ops");
+    json_auto_t *reply = NULL;
+    enum exit_code code;
+    json_t *result;
+    size_t at;
+
+    for (at = 0; at < left && at < CONTROL_RENEWALS_MAX; at++)
+        (void)json_array_append_new(json_object_get(args, "ops"),
+                                    json_pack("{s:s, s:s, s:{s:s}, s:{s:s}}", "op", "put", "id",
+                                              json_text(list_next(rows), "id"), "fields",
+                                              "status", status, "expect", "status", "pending"));
+    if ((code = rows->code) != EXIT_OK ||
+        (code = session_request(rows->session, "members.apply", args, &reply)) != EXIT_OK)
+        return code;
+    json_array_foreach(json_object_get(reply, "results"), at, result)
+    {
+        const bool ok = json_is_true(json_object_get(result, "ok"));
+        const json_t *conflict = json_object_get(result, "conflict");
+        const char *id = json_text(result, "id");
+
+        (void)json_array_append(json_object_get(outcome, ok ? "answered" : "failed"),
+                                ok ? json_object_get(result, "id") : result);
+        if (conflict != NULL)
+            report_warning(options, "%s was not changed: the status is %s, not pending", id,
+                           json_text(conflict, "value"));
+        else if (!ok)
+            report_warning(options, "%s was not changed: %s", id, json_text(result, "error"));
+        written_report(options, result, id);
+    }
+    return EXIT_OK;
+}
+
+static enum exit_code answer(struct list *rows, const char *word)
+{
+    const struct options *options = session_options(rows->session);
+    const bool approves = strcmp(word, "approve") == 0;
+    json_auto_t *args = json_pack("{s:s, s:s}", "kind", "edit", "name", word);
+    json_auto_t *outcome = NULL;
+    enum exit_code code = session_request(rows->session, "bulk.begin", args, &outcome);
+
+    if (code != EXIT_OK)
+        return code;
+    (void)json_object_update_new(outcome, json_pack("{s:[], s:[]}", "answered", "failed"));
+    for (uint64_t at = 0; at < rows->count && code == EXIT_OK; at += CONTROL_RENEWALS_MAX)
+        code = answer_some(rows, rows->count - at, approves ? "active" : "left", outcome);
+    const size_t answered = json_array_size(json_object_get(outcome, "answered"));
+
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, outcome);
+    else
+        print_line("%s: %zu", approves ? "approved" : "declined", answered);
+    if (answered != 0)
+        report_notice(options, "to undo this, run: %s members applications --undo",
+                      options->program);
+    if (code != EXIT_OK || answered == rows->count)
+        return code;
+    return answered == 0 ? EXIT_FAILED : EXIT_DIFFERENCES;
+}
+
+static bool is_answer(const char *word)
+{
+    return strcmp(word, "approve") == 0 || strcmp(word, "decline") == 0;
+}
+
+/* --- undo --------------------------------------------------------------------------------- */
+
+static enum exit_code undo_change(struct session *session, const json_t *change)
+{
+    const struct options *options = session_options(session);
+    json_auto_t *args = json_pack("{s:I, s:s}", "bulk", json_count(change, "bulk"), "time",
+                                  json_text(change, "time"));
+    json_auto_t *left = json_array();
+    json_int_t done = 0;
+    const json_t *member;
+    size_t at;
+
+    for (bool more = true; more;) {
+        json_auto_t *reply = NULL;
+        const enum exit_code code = session_request(session, "bulk.undo", args, &reply);
+
+        if (code != EXIT_OK)
+            return code;
+        done += json_count(reply, "done");
+        (void)json_array_extend(left, json_object_get(reply, "left"));
+        more = json_is_true(json_object_get(reply, "more"));
+    }
+    json_auto_t *outcome = json_pack("{s:I, s:O}", "done", done, "left", left);
+
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, outcome);
+    else
+        print_line("pending again: %" JSON_INTEGER_FORMAT, done);
+    json_array_foreach(left, at, member)
+    {
+        report_warning(options, "not undone for %s: %s", json_text(member, "id"),
+                       json_text(member, "reason"));
+    }
+    return json_array_size(left) == 0 ? EXIT_OK : EXIT_DIFFERENCES;
+}
+
+static enum exit_code undo_latest(struct session *session)
+{
+    json_auto_t *args = json_object();
+    CLEANUP(pages_done) struct pages pages = pages_of(session, "bulk.list", args);
+    const json_t *change;
+    size_t at;
+
+    while (pages_next(&pages))
+        json_array_foreach(json_object_get(pages.reply, "changes"), at, change)
+        {
+            if (strcmp(json_text(change, "kind"), "edit") == 0 &&
+                is_answer(json_text(change, "name")) &&
+                json_is_true(json_object_get(change, "undoable")))
+                return undo_change(session, change);
+        }
+    if (pages.code != EXIT_OK)
+        return pages.code;
+    report_error(session_options(session), "chapterctl members edit ID status=pending",
+                 "there is no answer that can still be undone");
+    return EXIT_FAILED;
+}
+
+COMMAND(members_applications, "members", "applications", "[approve|decline ID...|all] [--undo]",
+        "list, approve or decline applicants", WORDS(0, INT_MAX),
+        "Without an answer, lists the pending members. At HQ, it also lists the people\n"
+        "whom a chapter has not answered, and names chapters that are offline or too old.\n"
+        "\n"
+        "approve sets the status of pending members to active, and decline sets it to\n"
+        "left. Other members stay as they are. An approved member without a join date\n"
+        "gets today's date.\n"
+        "\n"
+        "  --undo  take back the latest answer, so that its members are pending again\n"
+        "\n"
+        "Examples:\n"
+        "  chapterctl members applications decline ID\n"
+        "  chapterctl members applications approve all\n",
+        RULES({ "--undo", "undo", ARGUMENT_FLAG }));
+
+static void waiting_done(struct waiting *waiting)
+{
+    list_done(&waiting->rows);
+    json_decref(waiting->not_received);
+}
+
+static enum exit_code run_members_applications(struct session *session,
+                                               struct arguments arguments)
+{
+    const struct options *options = session_options(session);
+    const bool undoes = json_object_get(arguments.args, "undo") != NULL;
+    const bool all = arguments.word_count == 2 && strcmp(arguments.words[1], "all") == 0;
+    struct own_chapter own;
+    CLEANUP(waiting_done)
+    struct waiting waiting = { .rows = { .session = session, .sort = { "chapter", "name" } },
+                               .own = own.code,
+                               .not_received = json_object() };
+    enum exit_code code;
+
+    if (arguments.word_count != 0 &&
+        (undoes || arguments.word_count == 1 || !is_answer(arguments.words[0]))) {
+        report_error(options, "chapterctl help members applications",
+                     "give approve or decline with ids or all, or give only --undo");
+        return EXIT_USAGE;
+    }
+    for (int i = 1; i < arguments.word_count && !all; i++) {
+        json_auto_t *row = json_pack("{s:s}", "id", arguments.words[i]);
+
+        if (!arguments_id(options, arguments.words[i]))
+            return EXIT_USAGE;
+        list_add(&waiting.rows, row);
+    }
+    if (undoes)
+        return undo_latest(session);
+    if ((code = own_chapter(session, NULL, &own)) != EXIT_OK)
+        return code;
+    if (arguments.word_count == 0)
+        return list_waiting(&waiting);
+    code = all ? find_waiting(&waiting, "pending") : waiting.rows.code;
+    return code == EXIT_OK ? answer(&waiting.rows, arguments.words[0]) : code;
+}
