@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* action_lapse.js - Name the expired members who wait for confirmation, and mark them as lapsed. */
+/* action_lapse.js - Name the expired members who wait for confirmation, and mark them as lapsed.
+ * The same request confirms the endings from headquarters that wait. */
 import { counted, drawGroup, undoButton } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { el } from "./dom.js";
@@ -23,20 +24,35 @@ function drawMembers({ lapsed, members }) {
     return group;
 }
 
+/* Without the tick, the expired members lapse and all the endings go on waiting. */
+const drawEndings = ({ due, erasures }, required) => el("div", { class: "caution" },
+    el("p", {}, counted(n_("Headquarters has lapsed, ended or erased {count} of your members. If you confirm, the same happens here.",
+                           "Headquarters has lapsed, ended or erased {count} of your members. If you confirm, the same happens to them here.", due), due),
+       " ", _("If you did not expect this, ask headquarters first.")),
+    erasures > 0 && el("label", { class: "choice" }, el("input", { type: "checkbox", name: "erase", required }),
+        el("span", {}, counted(n_("Yes, erase {count} member. This cannot be undone.",
+                                  "Yes, erase {count} members. This cannot be undone.", erasures), erasures))));
+
 export async function confirmLapses(changed) {
     const preview = await ask("members.lapse", { confirm: true, dry_run: true });
+    const { endings } = preview;
+    const onlyEndings = endings !== undefined && preview.lapsed === 0;
     const done = await openDialog({
-        title: _("Mark expired members as lapsed?"),
-        content: [el("p", {}, _("Lapsed members are not counted. Renew those who have paid first. If you renew a member later, they become active again.")),
-                  drawMembers(preview)],
-        confirm: preview.lapsed > 0 && _("Mark as lapsed"),
-        run: () => ask("members.lapse", { confirm: true }),
+        title: onlyEndings ? _("Follow the changes at headquarters?") : _("Mark expired members as lapsed?"),
+        content: [!onlyEndings && [el("p", {}, _("Lapsed members are not counted. Renew those who have paid first. If you renew a member later, they become active again.")),
+                                   drawMembers(preview)],
+                  endings && drawEndings(endings, onlyEndings)],
+        confirm: endings ? _("Confirm") : preview.lapsed > 0 && _("Mark as lapsed"),
+        danger: endings?.erasures > 0,
+        run: ({ erase }) => ask("members.lapse", { confirm: true, count: erase ? endings.erasures : 0 }),
     });
 
     if (done !== null) {
-        const { lapsed, bulk } = done.result;
+        const { lapsed, bulk, endings: settled } = done.result;
 
-        say(counted(n_("{count} member was marked as lapsed.", "{count} members were marked as lapsed.", lapsed), lapsed),
+        say([!onlyEndings && counted(n_("{count} member was marked as lapsed.", "{count} members were marked as lapsed.", lapsed), lapsed),
+             " ", (settled || onlyEndings) && (settled?.confirmed === false ? _("The changes from headquarters are still waiting.")
+                                                                            : _("The changes from headquarters are being made."))],
             bulk !== undefined && undoButton(done.result, changed));
         await changed();
     }

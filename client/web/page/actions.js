@@ -18,6 +18,9 @@ const lazy = (file, name) => async (selection) => {
 };
 
 export const renewMembers = lazy("action_renew", "renew");
+export const approveMembers = lazy("action_answer", "approve");
+export const declineMembers = lazy("action_answer", "decline");
+export const chooseChapters = lazy("action_apply", "chooseChapters");
 export const tagMembers = lazy("action_tag", "tag");
 export const copyAddresses = lazy("action_export", "copyAddresses");
 export const exportMembers = lazy("action_export", "exportFile");

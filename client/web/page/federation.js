@@ -9,6 +9,7 @@ import { makeLatestChanges } from "./latest_changes.js";
 import { follow } from "./live.js";
 import { makeMap } from "./map.js";
 import { trouble } from "./message.js";
+import { drawWaitingApplicants } from "./moves.js";
 import { figures, headline } from "./pieces.js";
 import { drawReceiving } from "./progress.js";
 import { drawRegionTotals } from "./region_totals.js";
@@ -97,12 +98,13 @@ export async function showFederation(main, page) {
         (look) => el("section", { class: `card ${look}` }));
     const [chapters, regions, board] = [el("section", {}), el("section", {}), el("section", {})];
     const printedAt = el("p", { class: "print-only detail" });
+    const applicants = el("div", {});
     const drawMap = makeMap(world);
     const drawChanges = makeLatestChanges(changes, page);
     let countries = null;
     let drawn = "";
 
-    replace(main, el("div", { class: "overview" },
+    replace(main, applicants, el("div", { class: "overview" },
         printedAt, state, world, el("div", { class: "beside" }, growth, changes), regions, chapters, board,
         el("div", { class: "tools" }, button(_("Print this overview"), () => print()))));
     await follow(state, page, async () => {
@@ -120,6 +122,7 @@ export async function showFederation(main, page) {
         update(regions, drawRegionList(page, all));
         update(chapters, drawChapterList(page, all));
         await Promise.all([
+            drawWaitingApplicants(page).then((line) => update(applicants, line)),
             hasChanged && drawMap(countries),
             hasChanged && ask("trend").then((trend) => drawGrowth(growth, trend, counts),
                                             (error) => replace(growth, trouble(error))),

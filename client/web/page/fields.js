@@ -26,6 +26,19 @@ const names = {
 
 export const standardFields = Object.keys(names);
 
+/* The fields of a person who joined at headquarters (proto/application.h). */
+const linkNames = new Map([
+    ["applies_to", _("Chapters applied to")], ["hq_number", _("Member number at headquarters")],
+    ["hq_link", _("Link to headquarters")], ["hq_id", _("Record at headquarters")],
+    ["hq_version", _("Version at headquarters")], ["hq_erased", _("Erased at headquarters")],
+]);
+
+const links = new Map([
+    ["home", _("Joined at headquarters. This chapter is billed for the member.")],
+    ["extra", _("Joined at headquarters. This chapter is not billed for the member.")],
+    ["ended", _("Joined at headquarters, but is no longer linked to the record there.")],
+]);
+
 export const kinds = {
     individual: _("Person"),
     organization: _("Organization"),
@@ -73,7 +86,7 @@ export function fieldName(field) {
     if (field === "chapter") {
         return _("Chapter");
     }
-    return Object.hasOwn(names, field) ? names[field] : field;
+    return Object.hasOwn(names, field) ? names[field] : linkNames.get(field) ?? field;
 }
 
 export function fieldValue(field, value) {
@@ -82,7 +95,10 @@ export function fieldValue(field, value) {
         return kinds[value] ?? value;
     case "status":
         return statuses[value] ?? value;
+    case "hq_link":
+        return links.get(value) ?? value;
     case "mail":
+    case "hq_erased":
         return new Map([["yes", _("Yes")], ["no", _("No")]]).get(String(value).toLowerCase()) ?? value;
     case "language":
         return languageName(value);
@@ -100,12 +116,21 @@ export function fieldValue(field, value) {
 export const drawStatus = (status) =>
     el("span", { class: `badge ${status}` }, fieldValue("status", status));
 
+/* Leave out the fields that the daemon keeps for an application.  Unless the list has a version from
+ * headquarters, "answers" and "home" are custom fields. */
+export function withoutLinkFields(fields) {
+    const kept = ["hq_version", "hq_link", "hq_erased", "hq_id",
+                  ...fields.includes("hq_version") && fields.includes("applies_to") ? ["applies_to", "answers", "home"] : []];
+
+    return fields.filter((field) => !kept.includes(field));
+}
+
 /* The fields that a member has: those of the table first, then the chapter's own. */
 export function fieldsOf(member) {
     const known = Object.keys(names);
     const place = (field) => (known.indexOf(field) + known.length + 1) % (known.length + 1);
 
-    return Object.keys(member)
+    return withoutLinkFields(Object.keys(member))
         .filter((field) => !hidden.has(field) && member[field] !== null && member[field] !== "")
         .sort((a, b) => place(a) - place(b) || a.localeCompare(b));
 }

@@ -4,7 +4,7 @@ import { fetchClasses } from "./classes.js";
 import { undoButton } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { busy, button, el, fill, replace } from "./dom.js";
-import { fieldName, fieldsOf, isTagsField, splitTags, textOf } from "./fields.js";
+import { fieldName, fieldsOf, isTagsField, splitTags, textOf, withoutLinkFields } from "./fields.js";
 import { field, FieldError, markField, unmarkFields } from "./forms.js";
 import { _, n_, number } from "./language.js";
 import { Control } from "./member_controls.js";
@@ -70,7 +70,7 @@ function drawTagChoices(control, tags) {
 }
 
 function drawGroups(draft, values, facets, classes) {
-    const used = facets.fields.map(({ field: name }) => name);
+    const used = withoutLinkFields(facets.fields.map(({ field: name }) => name));
     const tags = [...fieldsOf(values), ...used].find(isTagsField) ?? "tags";
     const fields = new Set([...editableFields(classes), tags, ...fieldsOf(values), ...used.filter(isOwnField)]);
     const adder = el("div", { class: "add-field" }, button(_("Add a field"), () => addField(draft, adder)));

@@ -29,7 +29,8 @@ function authorOf({ who, automatic }) {
     return who.startsWith("uid ") ? _("by an administrator") : fill(_("by {name}"), { name: who });
 }
 
-function drawDifferences({ op, fields }) {
+function drawDifferences({ op, fields: all }) {
+    const fields = all.filter(({ field }) => field !== "hq_version" && field !== "hq_id");
     const order = groupsOf(fields.map(({ field }) => field)).flatMap((group) => group.fields);
     const drawDifference = ({ field, before, after }) => el("div", {},
         el("dt", {}, el("bdi", {}, fieldName(field))),

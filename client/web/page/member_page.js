@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* member_page.js - Show one member with their details and history, or say what became of them. */
-import { removeMembers, renewMembers, transferMembers } from "./actions.js";
+import { approveMembers, chooseChapters, declineMembers, removeMembers, renewMembers, transferMembers } from "./actions.js";
 import { el, fill, replace } from "./dom.js";
 import { askToErase, erasedHere, showErasure } from "./erasure.js";
 import { drawStatus, fieldName, fieldsOf, isTagsField, splitTags, tiers } from "./fields.js";
 import { _, date, time } from "./language.js";
 import { follow } from "./live.js";
+import { drawApplications, drawLinkNotes } from "./member_applications.js";
 import { drawValue, groupsOf } from "./member_fields.js";
 import { drawHistory } from "./member_history.js";
 import { describeAbsence, destinationOf, fetchReport, isErased, isRestorable, lookUp, nameIn,
@@ -73,24 +74,29 @@ function drawMember(main, page, { member, revoked }, seen, nameOf) {
     const editable = own && !page.readOnly;
     const erasable = (own || (page.isHq && revoked)) && !page.readOnly;
     const chapter = nameOf(member.chapter);
-    const act = (text, work, look) => action(text, () => work({ page, ids: [id], name, changed: () => redraw(id) }), look);
+    const changed = () => redraw(id);
+    const act = (text, work, look) => action(text, () => work({ page, ids: [id], name, member, changed }), look);
     const notes = el("div", {},
         revoked && el("p", { class: "note" }, fill(_("{chapter} is closed, so this record is not counted or used for mail."), { chapter })),
         !revoked && !own && el("p", { class: "detail" },
-            fill(_("This member belongs to {chapter}. Only that chapter can make changes."), { chapter })));
+            fill(_("This member belongs to {chapter}. Only that chapter can make changes."), { chapter })),
+        own && drawLinkNotes(member, editable, changed));
     const history = el("div", {}, el("p", { class: "hint" }, _("Loading the history")));
 
     replace(main, backLink(lastTableAddress(), _("Members")),
         el("div", { class: "heading" },
            el("div", {}, el("h1", {}, el("bdi", {}, name)), drawSummary(member, own)),
            editable && el("div", { class: "tools" }, el("a", { class: "button", href: `#/member/${id}/edit` }, _("Edit")),
-                          act(_("Renew"), renewMembers, "main"))),
+                          member.status === "pending"
+                              ? [act(_("Decline"), declineMembers), act(_("Approve"), approveMembers, "main")]
+                              : act(_("Renew"), renewMembers, "main"))),
         notes,
         el("div", { class: "member-page" },
-           el("div", {}, drawDetails(member, seen)),
+           el("div", {}, drawApplications(member, nameOf), drawDetails(member, seen)),
            el("div", {},
               el("section", { class: "card screen-only" }, el("h2", {}, _("More actions")),
                  el("div", { class: "more-actions" }, drawDataLink(id),
+                    editable && page.isHq && act(_("Choose chapters"), chooseChapters),
                     editable && [act(_("Transfer"), transferMembers), act(_("Remove"), removeMembers)],
                     erasable && drawEraseButton(id, name))),
               own && el("section", { class: "card" }, el("h2", {}, _("History")), history))));

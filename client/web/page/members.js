@@ -6,10 +6,11 @@
 import { button, el, fill, replace, update } from "./dom.js";
 import { drawExpiring } from "./expiring.js";
 import { drawOwnEnding } from "./endings.js";
+import { withoutLinkFields } from "./fields.js";
 import { _, n_, number } from "./language.js";
 import { follow } from "./live.js";
 import { action, trouble } from "./message.js";
-import { drawWaitingTransfers } from "./moves.js";
+import { drawWaitingApplicants, drawWaitingTransfers } from "./moves.js";
 import { go, record } from "./navigation.js";
 import { heading } from "./pieces.js";
 import { ask } from "./server.js";
@@ -137,7 +138,9 @@ class MemberTable {
         const facets = await askComplete("members.facets", { chapter, name }, this.#page.signal);
 
         if (chapter === this.#chapter() && name === this.#state.field) {
-            this.#lists.facets = facets;
+            const shown = new Set(withoutLinkFields(facets.fields.map(({ field }) => field)));
+
+            this.#lists.facets = { ...facets, fields: facets.fields.filter(({ field }) => shown.has(field)) };
         }
     }
 
@@ -255,7 +258,8 @@ export async function showMembers(main, page) {
     const [{ chapters }, classes, empty] = await Promise.all([
         ask("chapters.list"), ask("classes"), !isFiltered(readState(page.query)) && isEmpty(page)]);
     const transfers = el("div", {});
-    const lookForTransfers = async () => update(transfers, await Promise.all([drawWaitingTransfers(page), drawExpiring(page)]));
+    const lookForTransfers = async () => update(transfers, await Promise.all([
+        drawWaitingApplicants(page), drawWaitingTransfers(page), drawExpiring(page)]));
 
     main.className = "members-page";
     if (empty) {

@@ -13,7 +13,8 @@ const PAGE_NAMES = 500;
 
 function describe({ kind, name, members, member_name: member }, nameOf) {
     const text = {
-        edit: _("Edit: {members}"),
+        edit: new Map([["approve", _("Approved: {members}")], ["decline", _("Declined: {members}")]]).get(name) ??
+            _("Edit: {members}"),
         lapse: _("Marked as lapsed: {members}"),
         renew: _("Renewal: {members}"),
         tag: _("Tag \"{name}\" added: {members}"),

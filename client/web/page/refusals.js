@@ -48,6 +48,11 @@ const texts = new Map(Object.entries({
     "too-many-fields": _("This member has too many fields. Empty one before you add another."),
     "too-old": _("This was too long ago and can no longer be undone."),
 
+    /* An application to a chapter */
+    "linked-member": _("This person joined at headquarters. Ask headquarters to change the chapters that they apply to."),
+    "too-many-chapters applies_to": _("Choose fewer chapters."),
+    "unknown-chapter": _("One of these chapters does not exist or is closed."),
+
     /* A transfer */
     "cannot-receive": _("This chapter cannot receive these members. Choose another one."),
     "email-taken": _("A member of your chapter already has this e-mail address."),
@@ -115,8 +120,8 @@ export function addRefusals(more) {
 }
 
 /* Return null if the cause is unknown. */
-export function describeRefusal({ cause, values = {} }) {
-    return texts.has(cause)
-        ? fillText(texts.get(cause), { chapter: values.chapter, date: date(values.date), limit: number(values.limit) })
-        : null;
+export function describeRefusal({ cause, field, values = {} }) {
+    const text = texts.get(`${cause} ${field}`) ?? texts.get(cause);
+
+    return text ? fillText(text, { chapter: values.chapter, date: date(values.date), limit: number(values.limit) }) : null;
 }

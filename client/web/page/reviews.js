@@ -8,7 +8,7 @@ import { ask, pages } from "./server.js";
 import { drawConsequences } from "./written.js";
 
 function drawPair({ fields: row, member }) {
-    const sides = [[_("In the file"), row], member && [_("Existing member"), member]].filter(Boolean);
+    const sides = [[row.hq_id ? _("At headquarters") : _("In the file"), row], member && [_("Existing member"), member]].filter(Boolean);
     const differs = (field) => new Set(sides.map(([, who]) => textOf(who, field)).filter(Boolean)).size > 1;
     const drawRow = (field) => el("tr", { class: differs(field) ? "differs" : null },
         el("th", { scope: "row" }, el("bdi", {}, fieldName(field))),
@@ -20,6 +20,7 @@ function drawPair({ fields: row, member }) {
 }
 
 function drawReview(review, answered) {
+    const applies = review.fields.hq_id !== undefined;
     const problems = el("div", {});
     const name = review.fields.name ?? "";
     const answer = (text, word) => button(text, (event) => busy(event.target, async () => {
@@ -34,10 +35,13 @@ function drawReview(review, answered) {
     return el("div", { class: "card question review" },
         el("h3", {}, fill(review.member ? _("Is {name} the same person as this member?")
                                         : _("Is {name} a new member?"), { name })),
-        el("p", { class: "detail sentence" }, review.reason), drawPair(review), problems,
+        el("p", { class: "detail sentence" }, applies
+            ? _("This person joined at headquarters and applies to your chapter. A member already has the same e-mail address.")
+            : review.reason), drawPair(review), problems,
         el("div", { class: "tools" },
            review.member && answer(_("Same person: update the member"), "same"),
-           answer(_("Add as a new member"), "new"), answer(_("Skip this row"), "skip")));
+           answer(applies ? _("Add as a new applicant") : _("Add as a new member"), "new"),
+           answer(applies ? _("Ignore this application") : _("Skip this row"), "skip")));
 }
 
 /* changed() is called after each answer. */

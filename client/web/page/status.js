@@ -31,8 +31,9 @@ function drawFacts({ node, peers }, summary, page) {
 }
 
 export function showStatus(main, page) {
-    const toolsOf = (code) => code === "lapses-waiting" && !page.readOnly &&
-        el("p", {}, action(_("Mark as lapsed"), () => confirmLapses(look)));
+    const labels = new Map([["lapses-waiting", _("Mark as lapsed")], ["endings-waiting", _("Review and confirm")]]);
+    const toolsOf = (code) => labels.has(code) && !page.readOnly &&
+        el("p", {}, action(labels.get(code), () => confirmLapses(look)));
     const section = (title, problems) => problems.length > 0 && [el("h2", {}, title), drawProblems(problems, toolsOf)];
 
     async function look() {

@@ -79,7 +79,8 @@ async function fillDetails({ target }) {
 }
 
 function drawBanner({ tone, text, code, details, failed }) {
-    const sentence = el("p", {}, text, code === "lapses-waiting" && [" ", el("a", { href: "#/status" }, _("See what to do"))]);
+    const sentence = el("p", {}, text, ["lapses-waiting", "endings-waiting"].includes(code) &&
+        [" ", el("a", { href: "#/status" }, _("See what to do"))]);
 
     if (!text) {
         banner.replaceChildren();

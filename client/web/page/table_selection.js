@@ -6,6 +6,7 @@ import { action, warn } from "./message.js";
 import { idsOf } from "./table_requests.js";
 
 /* [label, function in actions.js, whether it changes the members, the number of members if that is fixed] */
+const ANSWERS = [[_("Approve"), "approveMembers", true], [_("Decline"), "declineMembers", true]];
 const ACTIONS = [
     [_("Renew"), "renewMembers", true],
     [_("Edit tags"), "tagMembers", true],
@@ -17,7 +18,7 @@ const ACTIONS = [
 ];
 
 export class Selection {
-    #members = new Map(); /* id -> {chapter, name}, as far as they are known */
+    #members = new Map(); /* id -> {chapter, name, status}, as far as they are known */
     #page;
     #source;
     #since = null; /* the table's position when the first member was selected */
@@ -88,9 +89,9 @@ export class Selection {
         this.bar.querySelector(".tools button")?.focus();
     }
 
-    #set({ id, chapter, name }, selected) {
+    #set({ id, chapter, name, status }, selected) {
         if (selected) {
-            this.#members.set(id, { chapter, name });
+            this.#members.set(id, { chapter, name, status });
         } else {
             this.#members.delete(id);
         }
@@ -102,7 +103,7 @@ export class Selection {
         const ids = await idsOf(request, this.#page.signal);
 
         if (clearings === this.#clearings && JSON.stringify(request) === JSON.stringify(this.#view.request)) {
-            this.#members = new Map(ids.map((id) => [id, { chapter: request.chapter }]));
+            this.#members = new Map(ids.map((id) => [id, { chapter: request.chapter, status: request.status }]));
             this.#draw();
             this.#focusActions();
         }
@@ -167,7 +168,8 @@ export class Selection {
         const here = this.#markRows();
         const count = this.#members.size;
         const own = [...this.#members.values()].every(({ chapter }) => chapter === this.#page.chapter);
-        const offered = ACTIONS.filter(([, , changes, needed = count]) =>
+        const anyPending = [...this.#members.values()].some(({ status }) => status === "pending");
+        const offered = [...anyPending ? ANSWERS : [], ...ACTIONS].filter(([, , changes, needed = count]) =>
             needed === count && (!changes || (own && !this.#page.readOnly)));
 
         this.bar.hidden = count === 0;
@@ -183,7 +185,7 @@ export class Selection {
                !own && !this.#page.readOnly && el("span", { class: "detail" },
                    _("Only a member's own chapter can make changes.")),
                offered.map(([label, name, changes]) => action(label, () => this.#actOnce(name, changes),
-                   { renewMembers: "main", removeMembers: "danger" }[name]))),
+                   { [anyPending ? "approveMembers" : "renewMembers"]: "main", removeMembers: "danger" }[name]))),
         ]);
     }
 }
