@@ -31,9 +31,11 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/application.h"
 #include "proto/bug.h"
 #include "proto/governance.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #define PURGE_ROWS 1024 /* history entries, or rows to review, per turn */
@@ -90,6 +92,51 @@ enum status erase_load(struct node *node, struct store_txn *txn)
     return purge_load(node, txn);
 }
 
+/* --- links between HQ's record and a chapter's member ------------------------------------- */
+
+static const char *link_fact(const uint8_t id[ID_SIZE], const char *code,
+                             char out[META_NAME_SIZE])
+{
+    char fact[sizeof FACT_LINK + CODE_SIZE];
+    uint8_t record[ID_SIZE];
+
+    erased_record_id(RECORD_ERASURE, id, record);
+    (void)snprintf(fact, sizeof fact, FACT_LINK "%.15s", code);
+    return erased_fact(record, fact, out);
+}
+
+/* The other id may be erased later, so only someone who knows `id` can read it. */
+static void mask_link(const uint8_t id[ID_SIZE], const uint8_t other[ID_SIZE],
+                      uint8_t out[ID_SIZE])
+{
+    application_member_id(id, "", out);
+    for (size_t i = 0; i < ID_SIZE; i++)
+        out[i] ^= other[i];
+}
+
+enum status erase_note_link(struct node *node, const uint8_t id[ID_SIZE],
+                            const struct trail_stop *other)
+{
+    char key[META_NAME_SIZE];
+    uint8_t masked[ID_SIZE];
+
+    mask_link(id, other->member, masked);
+    return store_put_meta(&node->turn->txn, link_fact(id, other->chapter, key),
+                          slice_of(masked, ID_SIZE));
+}
+
+bool erase_get_link(struct node *node, const uint8_t id[ID_SIZE], struct trail_stop *other)
+{
+    char key[META_NAME_SIZE];
+    struct slice masked;
+
+    if (store_get_meta(&node->turn->txn, link_fact(id, other->chapter, key), &masked) != OK ||
+        masked.size != ID_SIZE)
+        return false;
+    mask_link(id, masked.data, other->member);
+    return true;
+}
+
 /* --- the history -------------------------------------------------------------------------- */
 
 /* The report about the kept member must also find offices under a merged record's name. */
@@ -117,6 +164,9 @@ static enum status note_version(struct node *node, const uint8_t id[ID_SIZE],
                                 const struct slice values[TIERS_ALL], const char *who)
 {
     char name[RECORD_SIZE_MAX] = "";
+    struct trail_stop at_hq = { .chapter = "hq" };
+    const bool has_link = application_takes_part(values) &&
+                          uuid_parse(history_text(values, HQ_ID_FIELD), at_hq.member);
     struct slice text;
     enum status status;
 
@@ -126,6 +176,8 @@ static enum status note_version(struct node *node, const uint8_t id[ID_SIZE],
     /* Someone who did not ask to be erased may simply rejoin, so only lists are checked. */
     status = strcmp(who, ERASED_BY_RULE) == 0 ? gone_note(node, id, values, false)
                                               : erased_note_traits(node, id, values, who);
+    if (status == OK && has_link)
+        status = erase_note_link(node, id, &at_hq);
     if (status != OK || name[0] == '\0')
         return status;
     status = note_name_for_kept(node, id, name, who);
@@ -431,9 +483,10 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
     struct horizon *horizon = node->horizon;
     struct transfer_view view;
     struct trail_stop later;
-    const bool may_have_left = !scratch->exists || scratch->removed ||
-                               transfer_view_of_member(node, id, &view) ||
-                               trail_follow(node, RECORD_DEPARTURE, &here, &later) == OK;
+    const bool is_awaited = !scratch->exists || scratch->removed ||
+                            strcmp(who, HISTORY_BY_HQ) == 0 ||
+                            transfer_view_of_member(node, id, &view) ||
+                            trail_follow(node, RECORD_DEPARTURE, &here, &later) == OK;
     enum status status;
 
     if ((status = begin_erasure(node)) != OK ||
@@ -447,7 +500,7 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
         (status = transfers_forget(node, id)) != OK || (status = trail_forget(node, id)) != OK)
         return status;
     /* A full feed must not prevent the erasure.  The report says that the record is missing. */
-    if ((status = write_erasure_record(node, id, who, may_have_left)) == TOO_LARGE)
+    if ((status = write_erasure_record(node, id, who, is_awaited)) == TOO_LARGE)
         status = node->batch->changes == 0 ? OK : typed_records_wipe(node);
     if (status != OK)
         return status;

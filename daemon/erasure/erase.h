@@ -18,6 +18,7 @@
 
 struct node;
 struct store_txn;
+struct trail_stop;
 struct write_result;
 
 enum status erase_load(struct node *node, struct store_txn *txn) MUST_CHECK;
@@ -28,6 +29,11 @@ void erase_plan(struct node *node);
  * text. */
 enum status erase_member(struct node *node, const uint8_t id[ID_SIZE], const char *who,
                          struct write_result *out_result) MUST_CHECK;
+/* Note for the report that the erasure of `id` leaves this linked record in place. */
+enum status erase_note_link(struct node *node, const uint8_t id[ID_SIZE],
+                            const struct trail_stop *other) MUST_CHECK;
+/* Get the id that was noted for `other->chapter`.  Return false if there is none. */
+bool erase_get_link(struct node *node, const uint8_t id[ID_SIZE], struct trail_stop *other);
 /* Delete all erased members from the history, the review queue and the rolls, and compact the
  * store.  The turn must have a write transaction. */
 enum status erase_purge_again(struct node *node) MUST_CHECK;

@@ -12,6 +12,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
+#include "proto/application.h"
 #include "proto/bug.h"
 
 #include <string.h>
@@ -173,14 +174,20 @@ static enum status find_revoked(struct node *node, const uint8_t id[ID_SIZE],
     for (uint32_t feed = 0; node->self->is_hq && feed < node->feeds->replica.feed_count;
          feed++) {
         const struct node_feed *held = node->feeds->list[feed];
+        uint8_t made[ID_SIZE];
         bool was_there = false;
         enum status status;
 
         if (!held->replica.revoked)
             continue;
-        if ((status = erased_was_in_feed(node, id, held->stored.origin, &was_there)) != OK)
+        application_member_id(id, held->stored.origin, made); /* R25.15 */
+        if ((status = erased_was_in_feed(node, made, held->stored.origin, &was_there)) != OK)
             return status;
-        if (dissolution_holds(node, feed, id))
+        const uint8_t *member = was_there ? made : id;
+
+        if ((status = erased_was_in_feed(node, member, held->stored.origin, &was_there)) != OK)
+            return status;
+        if (dissolution_holds(node, feed, member))
             report->revoked[feed] = ERASE_NOT_YET;
         else if (was_there)
             report->revoked[feed] = held->stored.tier[TIER_FEDERATION].horizon;

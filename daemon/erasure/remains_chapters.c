@@ -2,12 +2,15 @@
 /* remains_chapters.c - Follow an erased person's trail, and say what each chapter has done. */
 #include "daemon/erasure/remains_chapters.h"
 #include "daemon/dissolution/whereabouts.h"
+#include "daemon/own/erased_trail.h"
 #include "daemon/own/merges.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+#include "proto/application.h"
 #include "proto/transfer.h"
 
 #include <string.h>
@@ -341,5 +344,93 @@ enum status remains_find_merged_chapters(const struct remains_search *search)
         if (trail_follow(search->node, RECORD_ARRIVAL, &branch.here, &former) == OK)
             status = remains_find_former_chapters(&branch);
     }
+    return status;
+}
+
+/* --- linked records ----------------------------------------------------------------------- */
+
+/* Report a record that the erasure leaves in place, unless it has been erased too. */
+static void add_kept(const struct remains_search *search, const struct trail_stop *kept)
+{
+    const struct trail_stop at_hq = trail_at("hq", kept->member);
+    const bool revoked = remains_is_revoked(search->node, kept->chapter);
+    char remedy[REMAINS_COMMAND_SIZE];
+    struct remain remain = remains_at_chapter("linked", revoked ? &at_hq : kept, "", remedy);
+
+    remain.chapter = kept->chapter;
+    if (erased_trail_covers(search->node, kept))
+        return;
+    if (strcmp(kept->chapter, "hq") == 0)
+        remains_add(search, remain, "This person has a record at HQ, which stays.");
+    else
+        remains_add(
+            search, remain,
+            "%s has this person as a member of its own, who is not erased automatically.",
+            kept->chapter);
+}
+
+/* Report how far a chapter has got with the member whom an application made (R29.10). */
+static void add_applicant(const struct remains_search *search, uint32_t feed,
+                          const struct trail_stop *made, bool has_matched)
+{
+    struct node *node = search->node;
+    const uint32_t generation =
+        node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
+    char remedy[REMAINS_COMMAND_SIZE];
+    struct trail_stop last = *made;
+    struct member_facts facts;
+    struct store_row row;
+    struct slice value;
+    size_t stops = 0;
+
+    /* After the link had ended, the member may have been transferred or merged. */
+    while (stops < TRAIL_STOPS_MAX && follow_later(node, &last) == OK)
+        stops++;
+    if (stops != 0 && !(has_matched && strcmp(last.chapter, made->chapter) == 0))
+        add_kept(search, &last);
+    if (erased_record(node, feed, made->member, &value) == OK) {
+        add_erased(search, made, erase_read_state(value));
+        return;
+    }
+    if (generation == 0 ||
+        store_get_row(&node->turn->txn, generation, made->member, &row) != OK)
+        return;
+    member_facts_of(row.value[TIER_FEDERATION], &facts);
+    struct remain remain =
+        remains_at_chapter("former_chapter", made, " if it does not happen by itself", remedy);
+
+    remain.awaited = is_enrolled(node, made->chapter);
+    if (remains_is_revoked(node, made->chapter))
+        add_revoked(search, made, facts.status != MEMBER_NONE, REACH_RECORDED);
+    else if (facts.hq_link == HQ_LINK_ENDED && facts.status != MEMBER_PENDING &&
+             facts.status != MEMBER_LEFT)
+        add_kept(search, made);
+    else
+        remains_add(
+            search, remain,
+            "%s received this person as an applicant, and has not erased them yet. It may "
+            "be offline or suspended, need an upgrade, or wait for chapterctl members "
+            "lapse --confirm.",
+            made->chapter);
+}
+
+enum status remains_find_linked(const struct remains_search *search)
+{
+    struct node *node = search->node;
+    struct merged_records records = { .count = 1, .list = { search->here } };
+    const enum status status = merges_collect(node, &search->here, &records);
+
+    for (size_t i = 0; i < records.count && status == OK; i++)
+        for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
+            const uint8_t *id = records.list[i].member;
+            struct trail_stop other = trail_at(node->feeds->list[feed]->stored.origin, id);
+            const bool is_noted = erase_get_link(node, id, &other);
+
+            if (is_noted)
+                add_kept(search, &other);
+            application_member_id(id, other.chapter, other.member);
+            if (node->self->is_hq)
+                add_applicant(search, feed, &other, is_noted);
+        }
     return status;
 }

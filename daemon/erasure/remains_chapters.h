@@ -12,5 +12,7 @@ enum status remains_find_receiver(const struct remains_search *search) MUST_CHEC
 enum status remains_find_former_chapters(const struct remains_search *search) MUST_CHECK;
 /* Report the former chapters of the records that were merged into the person's. */
 enum status remains_find_merged_chapters(const struct remains_search *search) MUST_CHECK;
+/* Report the records that were linked to the person's: HQ's, or at HQ the chapters'. */
+enum status remains_find_linked(const struct remains_search *search) MUST_CHECK;
 
 #endif

@@ -111,6 +111,7 @@ enum status erased_recall(struct node *node, const struct change *row) MUST_CHEC
 #define FACT_ARRIVED "arrived" /* 1: the history showed a transfer from another chapter */
 #define FACT_LEFT "left"       /* 1: the history ended with a transfer to another chapter */
 #define FACT_FEED "feed."      /* + code; 1: HQ erased the member from that revoked feed */
+#define FACT_LINK "link."      /* + code; no number, but a masked id (erasure/erase.c) */
 #define FACT_ROLL "roll."      /* + date; 1: the member was on that roll */
 #define FACT_NAME "name."      /* + keyed hash; 1: the member had that name */
 

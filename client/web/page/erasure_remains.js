@@ -16,6 +16,7 @@ const texts = {
     author: _("The history names this person as the author of changes to other members. The name disappears when that history expires."),
     former_chapter: _("The person's former chapter, {chapter}, has not finished erasing them. If this item stays, ask that chapter."),
     later_chapter: _("The person moved to {chapter}, which may still have their data. Ask that chapter to erase them too."),
+    linked: _("{chapter} has its own record of this person, which stays. If the person wants to be erased there too, tell {chapter}."),
     merged: _("This record was merged into another one, which still has the person's data. Erase that member too."),
     excluded: _("{chapter} is suspended or has left the federation, and may still have the data. Ask that chapter to delete it."),
     dissolved: _("The computers of merged or dissolved chapters may have an old copy of the details that all chapters could see."),

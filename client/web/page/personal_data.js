@@ -41,6 +41,8 @@ function drawCurrent({ fields, updated }) {
 
 const otherTexts = {
     appointment: _("Someone with this name is recorded as having appointed an officer."),
+    applied: _("A chapter has received this person's details, because they applied to it. That chapter has a separate report."),
+    linked: _("This person joined through headquarters, which has a separate report."),
     income: _("A funding entry has this name as its source."),
     api_token: _("An API token has this name. Changes made with the token are recorded under that name."),
     web_link: _("An access link has this name. Changes made with the link are recorded under that name."),

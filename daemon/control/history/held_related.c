@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* held_related.c - Find what this node holds about a person outside the member's record and
  * history. */
+#include "daemon/applications/hq_links.h"
 #include "daemon/control/federation/offices.h"
 #include "daemon/control/history/held.h"
 #include "daemon/control/members/dupes.h"
@@ -8,6 +9,7 @@
 #include "daemon/days/rolls.h"
 #include "daemon/governance/offices.h"
 #include "daemon/members/reviews.h"
+#include "daemon/own/history.h"
 #include "daemon/own/merges.h"
 #include "daemon/own/provisional.h"
 #include "daemon/own/trail.h"
@@ -165,12 +167,36 @@ static enum status list_trail(struct held *held, struct trail_stop stop, enum re
     return status == NOT_FOUND ? OK : status;
 }
 
+/* Name the record at the other end of a link between HQ and a chapter. */
+static void list_link(struct held *held, uint32_t feed)
+{
+    struct linked_member member;
+    char id[UUID_TEXT_SIZE];
+    uint8_t hq_id[ID_SIZE];
+
+    if (held->node->self->is_hq && hq_links_find(held->node, feed, held->id, &member)) {
+        uuid_format(member.id, id);
+        add_other(held, "applied",
+                  "%s has received this person's details from HQ. It has a separate report "
+                  "for the id %s.",
+                  code_of(held, feed), id);
+    } else if (held->node->feeds->list[feed] == held->feed &&
+               application_takes_part(held->current) &&
+               uuid_parse(history_text(held->current, HQ_ID_FIELD), hq_id)) {
+        uuid_format(hq_id, id);
+        add_other(held, "linked",
+                  "This person joined through HQ, which has a separate report for the id %s.",
+                  id);
+    }
+}
+
 static enum status list_memberships(struct held *held, uint32_t feed)
 {
     struct trail_stop stop = trail_here(held->node, held->id);
     struct merged_records merged = { .count = 0 };
     enum status status;
 
+    list_link(held, feed);
     memcpy(stop.chapter, code_of(held, feed), CODE_SIZE);
     if ((status = list_trail(held, stop, RECORD_ARRIVAL)) == OK)
         status = merges_collect_earlier(held->node, &stop, &merged);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* erase.c - Handle "members.erase": erase a member and report the progress of the erasure. */
 #include "daemon/erasure/erase.h"
+#include "daemon/applications/hq_links.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/privacy/confirmations.h"
@@ -12,6 +13,9 @@
 #include "daemon/own/fields.h"
 #include "daemon/trust/signing.h"
 #include "daemon/trust/standing.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
 
 #include <stdlib.h>
 
@@ -84,6 +88,23 @@ static enum status answer_report(struct request *request, struct mp_writer *writ
     return status == OK ? OK : request_store_error(request, status);
 }
 
+/* A chapter deletes the link of a matched member, so the report could not find them later. */
+static enum status note_matched(struct node *node, const uint8_t id[ID_SIZE])
+{
+    struct linked_member member;
+    enum status status = OK;
+
+    for (uint32_t feed = 0;
+         node->self->is_hq && feed < node->feeds->replica.feed_count && status == OK; feed++)
+        if (hq_links_find(node, feed, id, &member) && member.matched) {
+            const struct trail_stop there =
+                trail_at(node->feeds->list[feed]->stored.origin, member.id);
+
+            status = erase_note_link(node, id, &there);
+        }
+    return turn_check(node, status);
+}
+
 static enum status erase_now(struct request *request, struct mp_writer *writer,
                              const uint8_t id[ID_SIZE], struct erase_report *report)
 {
@@ -108,7 +129,8 @@ static enum status erase_now(struct request *request, struct mp_writer *writer,
     if (result.status != OK)
         return request_refuse(request, fields_refusal(&result), result.status,
                               "chapterctl members list --search TEXT", "%s", result.error);
-    if ((status = cut_off_note_erasure(request->node)) != OK ||
+    if ((status = note_matched(request->node, id)) != OK ||
+        (status = cut_off_note_erasure(request->node)) != OK ||
         (status = erase_report(request->node, id, report)) != OK)
         return request_store_error(request, status);
     return answer_report(request, writer, id, report);
