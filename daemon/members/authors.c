@@ -35,12 +35,13 @@ bool authors_name_automatic(struct slice name)
 {
     return slice_is_text(name, HISTORY_BY_TRANSFER) ||
            slice_is_text(name, ERASED_BY_RECOVERY) || slice_is_text(name, "tiers") ||
-           authors_name_lapses(name);
+           slice_is_text(name, HISTORY_BY_ANSWER) || authors_name_lapses(name);
 }
 
 bool authors_name_reserved(struct slice name)
 {
-    return authors_name_automatic(name) || begins_with(name, "uid ");
+    return authors_name_automatic(name) || slice_is_text(name, HISTORY_BY_HQ) ||
+           begins_with(name, "uid ");
 }
 
 bool authors_name_valid(struct slice name)

@@ -314,9 +314,12 @@ enum status imports_begin_bulk(struct node *node, const char *who, enum bulk_act
 
 /* --- marks -------------------------------------------------------------------------------- */
 
-static bool is_changed(const struct write_field *field)
+static bool is_changed(const struct write_scratch *scratch, const struct write_field *field)
 {
-    return !slice_is_text(field->name, "updated") &&
+    const struct slice values[TIERS_ALL] = { fields_value(scratch, TIER_FEDERATION),
+                                             fields_value(scratch, TIER_HQ) };
+
+    return !slice_is_text(field->name, "updated") && !history_is_derived(values, field->name) &&
            (field->dropped ? field->old_raw.size != 0
                            : !slice_equal(field->raw, field->old_raw));
 }
@@ -328,12 +331,12 @@ static void write_changed(struct mp_writer *writer, const struct write_scratch *
     size_t count = 0;
 
     for (size_t i = 0; i < scratch->field_count; i++)
-        count += is_changed(&scratch->fields[i]);
+        count += is_changed(scratch, &scratch->fields[i]);
     mp_write_map(writer, count);
     for (size_t i = 0; i < scratch->field_count; i++) {
         const struct write_field *field = &scratch->fields[i];
 
-        if (!is_changed(field))
+        if (!is_changed(scratch, field))
             continue;
         mp_write_str(writer, field->name);
         if (field->dropped)

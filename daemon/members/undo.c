@@ -13,6 +13,7 @@
 #include "daemon/records/expiry.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/application.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -253,13 +254,27 @@ static enum status put_removed(struct node *node, struct undo *undo,
 /* What the undo does with a field. */
 enum field_fate { FIELD_IS_BACK, FIELD_GOES_BACK, FIELD_STAYS };
 
-static enum field_fate fate_of(struct slice made, struct slice now, struct slice before)
+/* Return a raw value in the form in which it is compared.  The daemon switches a link between
+ * home and extra, and stores a deleted "applies_to" as "none". */
+static struct slice compared(struct slice name, struct slice raw)
 {
-    const bool taken_away = made.size == 1 && made.data[0] == 0xc0;
+    const struct slice text = raw.size == 0 ? raw : slice_of(raw.data + 1, raw.size - 1);
 
-    if (slice_equal(now, before))
+    if (slice_is_text(name, HQ_LINK_FIELD) && hq_link_is_linked(hq_link_of(text)))
+        return slice_of_text("linked");
+    return value_is_removal(raw) || (slice_is_text(name, APPLIES_TO_FIELD) &&
+                                     slice_is_text(text, APPLIES_TO_NONE))
+               ? SLICE_NONE
+               : raw;
+}
+
+static enum field_fate fate_of(struct slice name, struct slice made, struct slice now,
+                               struct slice before)
+{
+    now = compared(name, now);
+    if (slice_equal(now, compared(name, before)))
         return FIELD_IS_BACK;
-    return slice_equal(now, taken_away ? SLICE_NONE : made) ? FIELD_GOES_BACK : FIELD_STAYS;
+    return slice_equal(now, compared(name, made)) ? FIELD_GOES_BACK : FIELD_STAYS;
 }
 
 struct field_back {
@@ -277,7 +292,7 @@ static bool any_field_stays(const struct import_mark *mark, const struct history
     for (size_t left = mp_read_map(&reader, RECORD_FIELDS_MAX); left > 0; left--) {
         const struct slice name = mp_read_key(&reader, &last);
 
-        if (fate_of(mp_read_raw(&reader, SIZE_MAX), history_field(now, name),
+        if (fate_of(name, mp_read_raw(&reader, SIZE_MAX), history_field(now, name),
                     history_field(change->before, name)) == FIELD_STAYS)
             return true;
     }
@@ -330,7 +345,7 @@ static size_t sort_fields(struct undo *undo, const struct import_mark *mark,
         memcpy(left.id, mark->id, ID_SIZE);
         left.now = history_field(now, left.field);
         left.before = history_field(change->before, left.field);
-        switch (fate_of(made, left.now, left.before)) {
+        switch (fate_of(left.field, made, left.now, left.before)) {
         case FIELD_IS_BACK:
             break;
         case FIELD_STAYS:
@@ -349,7 +364,7 @@ static bool end_date_changed_since(const struct import_mark *mark,
 {
     const struct slice field = slice_of_text("expires");
 
-    return fate_of(mp_map_get(mark->fields, "expires"), history_field(now, field),
+    return fate_of(field, mp_map_get(mark->fields, "expires"), history_field(now, field),
                    history_field(change->before, field)) == FIELD_STAYS;
 }
 

@@ -4,6 +4,7 @@
 #include "daemon/io/store.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/application.h"
 #include "proto/date.h"
 
 #include <sodium.h>
@@ -184,6 +185,29 @@ enum status history_fields(const struct slice values[TIERS_ALL], struct mp_write
     return writer->status;
 }
 
+bool history_is_derived(const struct slice values[TIERS_ALL], struct slice name)
+{
+    if (slice_is_text(name, ANSWERS_FIELD) || slice_is_text(name, HOME_FIELD))
+        return application_takes_part(values) &&
+               mp_map_get(values[TIER_FEDERATION], HQ_LINK_FIELD).size == 0;
+    return slice_is_text(name, HQ_VERSION_FIELD) && application_takes_part(values);
+}
+
+/* Gather the fields that tell whether somebody has edited the member.  "hq_id" stands for the
+ * link, because the daemon switches "hq_link" between home and extra. */
+static void gather_edited(const struct slice values[TIERS_ALL], struct version *out)
+{
+    size_t kept = 0;
+
+    gather(values, out);
+    for (size_t i = 0; i < out->count; i++)
+        if (!history_is_derived(values, out->fields[i].name) &&
+            !(slice_is_text(out->fields[i].name, HQ_LINK_FIELD) &&
+              application_takes_part(values)))
+            out->fields[kept++] = out->fields[i];
+    out->count = kept;
+}
+
 static void hash_fields(const struct version_field *fields, size_t count,
                         uint8_t out[VERSION_HASH_SIZE])
 {
@@ -202,7 +226,7 @@ void history_hash(const struct slice values[TIERS_ALL], uint8_t out[VERSION_HASH
 {
     struct version version;
 
-    gather(values, &version);
+    gather_edited(values, &version);
     qsort(version.fields, version.count, sizeof version.fields[0], compare);
     hash_fields(version.fields, version.count, out);
 }
@@ -220,7 +244,7 @@ void history_short_hash(const struct slice values[TIERS_ALL],
     uint8_t one[VERSION_SHORT_HASH_SIZE];
     struct version version;
 
-    gather(values, &version);
+    gather_edited(values, &version);
     memset(out, 0, VERSION_SHORT_HASH_SIZE);
     for (size_t i = 0; i < version.count; i++) {
         const struct version_field *field = &version.fields[i];
@@ -246,7 +270,7 @@ bool history_has_hash(const struct slice values[TIERS_ALL], struct slice hash)
     history_hash(values, one);
     if (slice_equal(hash, slice_of(one, sizeof one)))
         return true;
-    gather(values, &version);
+    gather_edited(values, &version);
     for (size_t i = 0; i < version.count; i++) {
         hash_fields(&version.fields[i], 1, one);
         sodium_add(sum, one, sizeof sum);

@@ -57,8 +57,10 @@ bool history_is_nameless(const struct slice values[TIERS_ALL]);
  * gate_apply(). */
 enum status history_fields(const struct slice values[TIERS_ALL],
                            struct mp_writer *writer) MUST_CHECK;
-/* Hash a version's fields, ignoring their tiers and `updated`, so that versions can be
- * compared. */
+/* Check whether the daemon derives this field of a linked record, so that it is no edit. */
+bool history_is_derived(const struct slice values[TIERS_ALL], struct slice name);
+/* Hash a version's fields, ignoring their tiers, `updated` and derived fields, so that versions
+ * can be compared. */
 #define VERSION_HASH_SIZE 16
 void history_hash(const struct slice values[TIERS_ALL], uint8_t out[VERSION_HASH_SIZE]);
 /* Compute a shorter and faster hash of the same fields, for the mark of an imported member. */
