@@ -11,6 +11,7 @@
 #include "daemon/records/erased.h"
 #include "daemon/records/removals.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
@@ -80,6 +81,13 @@ static enum status plan(struct node *node, struct merge *merge, const uint8_t ke
 
     if (status != OK || result->status != OK)
         return status;
+    const char *objection =
+        merge_fields_objection(mp_writer_bytes(&merge->keep), mp_writer_bytes(&merge->other));
+
+    if (objection != NULL)
+        return refuse(result,
+                      node->self->is_hq ? REFUSAL("merge-keep-other") : REFUSAL("merge-linked"),
+                      REFUSED, objection);
     mp_writer_init_heap(&merge->merged, FIELDS_SIZE_MAX);
     const unsigned warnings =
         merge_fields(mp_writer_bytes(&merge->keep), mp_writer_bytes(&merge->other), false,

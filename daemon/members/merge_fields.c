@@ -2,6 +2,7 @@
 /* merge_fields.c - Choose the value of each field when two records become one. */
 #include "daemon/members/merge_fields.h"
 #include "daemon/own/gate.h"
+#include "proto/application.h"
 #include "proto/date.h"
 
 /* One of the two maps, and its next field in order of name. */
@@ -97,23 +98,68 @@ static enum member_status status_of(const struct side *preferred, const struct s
     return membership_status(&change, dates);
 }
 
+/* --- links between HQ and chapters -------------------------------------------------------- */
+
+static bool is_linked(struct slice fields)
+{
+    return hq_link_is_linked(hq_link_of(text_in(fields, HQ_LINK_FIELD)));
+}
+
+/* Return a field of a record at HQ that applies to chapters, or an empty slice. */
+static struct slice application_in(struct slice fields, const char *name)
+{
+    return application_version(fields) != 0 && text_in(fields, HQ_LINK_FIELD).size == 0
+               ? text_in(fields, name)
+               : SLICE_NONE;
+}
+
+const char *merge_fields_objection(struct slice preferred, struct slice other)
+{
+    if (is_linked(preferred) && is_linked(other) &&
+        !slice_equal(text_in(preferred, HQ_ID_FIELD), text_in(other, HQ_ID_FIELD)))
+        return "the two members are linked to different records at HQ. Ask HQ to merge those.";
+    return application_in(other, ANSWERS_FIELD).size != 0 &&
+                   application_in(preferred, ANSWERS_FIELD).size == 0
+               ? "chapters have members who are linked to the record that would be removed. "
+                 "Keep that record instead."
+               : NULL;
+}
+
+/* Collect the chapters of both records, with those of the preferred one first. */
+static struct applies_to chapters_of(struct slice preferred, struct slice other)
+{
+    struct applies_to all = { .count = 0 };
+    struct applies_to more;
+
+    if (applies_to_parse(application_in(preferred, APPLIES_TO_FIELD), &all) == OK &&
+        applies_to_parse(application_in(other, APPLIES_TO_FIELD), &more) == OK)
+        for (size_t i = 0; i < more.count; i++)
+            (void)applies_to_add(&all, more.codes[i]);
+    return all;
+}
+
 /* --- the fields --------------------------------------------------------------------------- */
 
 struct choice {
     bool is_row;
-    bool others_join, others_end, others_mail;
-    enum member_status status; /* NONE: treat it like any other field */
+    bool others_join, others_end, others_mail, others_link;
+    struct applies_to chapters; /* empty: treat "applies_to" like any other field */
+    enum member_status status;  /* NONE: treat it like any other field */
 };
 
 static void write_field(struct mp_writer *writer, const struct choice *choice,
                         struct slice name, struct slice preferred, struct slice other)
 {
     const bool is_blank = preferred.size == 0 || slice_is_text(preferred, "\xa0");
-    const bool other_wins = slice_is_text(name, "expires")
-                                ? choice->others_end
-                                : (is_blank && other.size != 0) ||
-                                      (choice->others_join && slice_is_text(name, "joined")) ||
-                                      (choice->others_mail && slice_is_text(name, "mail"));
+    const bool other_wins =
+        slice_is_text(name, "expires")
+            ? choice->others_end
+            : (is_blank && other.size != 0) ||
+                  (choice->others_join && slice_is_text(name, "joined")) ||
+                  (choice->others_mail && slice_is_text(name, "mail")) ||
+                  (choice->others_link &&
+                   (slice_is_text(name, HQ_ID_FIELD) || slice_is_text(name, HQ_LINK_FIELD)));
+    char chapters[APPLIES_TO_TEXT_SIZE];
     const struct slice raw = other_wins ? other : preferred;
 
     if (choice->is_row && preferred.size == 0)
@@ -121,6 +167,8 @@ static void write_field(struct mp_writer *writer, const struct choice *choice,
     mp_write_str(writer, name);
     if (choice->status != MEMBER_NONE && slice_is_text(name, "status"))
         mp_write_text(writer, member_status_name(choice->status));
+    else if (choice->chapters.count != 0 && slice_is_text(name, APPLIES_TO_FIELD))
+        mp_write_text(writer, applies_to_format(&choice->chapters, chapters));
     else if (raw.size == 0)
         mp_write_nil(writer);
     else
@@ -140,6 +188,8 @@ unsigned merge_fields(struct slice preferred, struct slice other, bool is_row,
                                    .others_join = second.joined < first.joined,
                                    .others_end = latest == &second,
                                    .others_mail = second.unsubscribed,
+                                   .others_link = is_linked(other) && !is_linked(preferred),
+                                   .chapters = chapters_of(preferred, other),
                                    .status = is_row && latest == &first
                                                  ? MEMBER_NONE
                                                  : status_of(&first, &second, latest, dates) };

@@ -15,5 +15,7 @@
  * warnings, as in struct write_result. */
 unsigned merge_fields(struct slice preferred, struct slice other, bool is_row,
                       const struct membership_dates *dates, struct mp_writer *writer);
+/* Return why two records cannot be merged without breaking a link to HQ, or NULL. */
+const char *merge_fields_objection(struct slice preferred, struct slice other);
 
 #endif

@@ -58,6 +58,8 @@ const texts = new Map(Object.entries({
     "email-taken": _("A member of your chapter already has this e-mail address."),
     "part-of-dissolution": _("This transfer is part of merging or dissolving a chapter, and cannot be withdrawn."),
     "transfer-arrived": _("The member has already arrived. Ask the other chapter to transfer them back."),
+    "merge-keep-other": _("Chapters already have this person through the record that would be removed. Keep that record instead."),
+    "merge-linked": _("These members belong to two different records at headquarters. Ask headquarters to merge those."),
     "transfer-linked": _("This person joined through headquarters and cannot be transferred. Headquarters can change their chapters instead."),
     "transfer-pending": _("A transfer of this member is already under way."),
     "transfer-released": _("The other chapter may already have added this member. Check with them first."),
