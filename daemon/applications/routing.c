@@ -6,6 +6,7 @@
 #include "daemon/applications/link_write.h"
 #include "daemon/own/history.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/gone.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -67,6 +68,22 @@ enum status routing_confirm(struct node *node)
 
 /* --- answering ---------------------------------------------------------------------------- */
 
+static enum status accept_same(void *context, const struct gone_note *note)
+{
+    (void)context;
+    return note->match == FINGERPRINT_SAME ? OK : NOT_FOUND;
+}
+
+/* The retention rule keeps only such a note, but the chapters follow it with a full erasure. */
+static bool was_here_before(struct node *node, const struct slice values[TIERS_ALL])
+{
+    if (!node->erased->any || !gone_any(node))
+        return false;
+    const struct fingerprint person = fingerprint_of(node, values);
+
+    return gone_find(node, &person, accept_same, NULL) == OK;
+}
+
 static enum status add_with_fields(struct node *node, struct reply *reply,
                                    const struct change *row, struct applicant entry)
 {
@@ -85,7 +102,7 @@ static enum status add_with_fields(struct node *node, struct reply *reply,
     if (email.size != 0 && node->erased->any &&
         (status = erased_find(node, ERASED_EMAIL, email, &erased)) != OK)
         return status;
-    entry.rejoined = erased != ERASED_NOT;
+    entry.rejoined = erased != ERASED_NOT || was_here_before(node, values);
     (void)slice_copy_text(history_text(values, "external_id"), number, sizeof number);
     values[TIER_CHAPTER] = SLICE_NONE;
     mp_writer_init_heap(&all, APPLICANT_SIZE_MAX);

@@ -269,12 +269,12 @@ static enum status find_erased(struct node *node, const struct write_op *op,
     return status;
 }
 
-/* Someone who is entered by hand or comes from another chapter has really returned. */
+/* Someone who is entered by hand, comes from another chapter or applies has really returned. */
 static bool is_deliberate(const struct search *search)
 {
     const struct write_op *op = search->op;
 
-    return !(op->listed || op->exact) || op->transfers ||
+    return !(op->listed || op->exact) || op->transfers || op->links ||
            search->result->adopted_from[0] != '\0';
 }
 
