@@ -78,7 +78,7 @@ static bool check_edit(struct node *node, const struct write_op *op, enum hq_lin
                                    "here. They arrive as an applicant when HQ names this "
                                    "chapter in applies_to");
     node->linked->ask_again |= !op->trial;
-    if (is_linked)
+    if (is_linked || was != HQ_LINK_NONE)
         fields_drop(scratch, HQ_VERSION_FIELD);
     if (is_linked && person.text.size == 0)
         fields_drop(scratch, HQ_LINK_FIELD);
