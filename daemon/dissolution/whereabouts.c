@@ -202,7 +202,7 @@ static bool leads_to(const struct node *node, const char *code, const char *chap
     return false;
 }
 
-/* The chapter's own member must not be lost if HQ's record sends no applicant in their place. */
+/* The chapter's own member must not be lost if HQ sends no applicant in their place. */
 bool whereabouts_stays_at_hq(struct node *node, const char *chapter,
                              const struct change *member)
 {

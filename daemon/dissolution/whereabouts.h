@@ -43,7 +43,7 @@ enum status whereabouts_note_move(struct node *node, const struct trail_stop *he
 /* Check whether HQ has recorded the move.  Any node may call this function. */
 enum status whereabouts_has_moved(struct node *node, const struct trail_stop *here,
                                   bool *out_moved) MUST_CHECK;
-/* Check whether a member is linked to HQ's record, which then carries the person on (R25.14). */
+/* Check whether a member is linked, so that HQ's record carries the person on (R25.14). */
 bool whereabouts_stays_at_hq(struct node *node, const char *chapter,
                              const struct change *member);
 /* Check whether HQ has erased the member. */
