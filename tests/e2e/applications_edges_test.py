@@ -1,0 +1,288 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Linked members in transfers, dissolutions, erasures, undos and merges."""
+
+import os
+
+from applying import approve, becomes, linked, members, record, sign_up
+from erase_test import files_hold
+from federation import CLEARED, MENDED, Federation, check, main, wait_until
+
+LINK_FIELDS = {"hq_link", "hq_id", "hq_version", "applies_to", "answers", "home"}
+
+
+def refused(node, text, *words):
+    code, output, error = node.ctl(*words, check=False)
+    check(code != 0 and text in output + error, (words, code, output, error))
+
+
+def own(chapter, name):
+    return chapter.add(name=name, email=name.lower() + "@example.org")["id"]
+
+
+def say_same(chapter):
+    row, = wait_until(lambda: chapter.json("import", "review"), MENDED, "a row waits")
+    chapter.ctl("import", "review", row["id"], "same")
+
+
+def match(hq, chapter, name):
+    """Link a member of the chapter's own, and return the ids at HQ and at the chapter."""
+    member = own(chapter, name)
+    at_hq = sign_up(hq, name, chapter.code)
+    say_same(chapter)
+    becomes(hq, at_hq, answers=chapter.code + ":active")
+    return at_hq, member
+
+
+def offers(node, count):
+    def waiting():
+        found = [t for t in node.ask("transfers.list")["transfers"] if t["waits"]]
+        return found if len(found) == count else None
+    return wait_until(waiting, MENDED, f"{count} offers arrive")
+
+
+def arrived(node, name):
+    def found():
+        return [m for m in members(node) if m["name"] == name and "hq_link" not in m]
+    return wait_until(found, MENDED, name + " arrives")[0]
+
+
+def report(node, member, condition=lambda r: r["done"]):
+    def reached():
+        result = node.ask("members.erase", id=member)
+        return result if condition(result) else None
+    return wait_until(reached, CLEARED, "the erasure gets that far", 0.1)
+
+
+def in_nodes(result):
+    return sorted((r["kind"], r["chapter"]) for r in result["remains"] if r["in_nodes"])
+
+
+def write_list(f, name, text):
+    path = os.path.join(f.dir, name)
+    with open(path, "w", encoding="utf-8") as file:
+        file.write(text)
+    return path
+
+
+def test_transfers():
+    with Federation() as f:
+        hq, de, fr = f.hq, f.join("de"), f.join("fr")
+        anna = sign_up(hq, "Anna", "de")
+        member = approve(de, anna)
+        refused(de, "change applies_to at HQ", "members", "transfer", member, "--to", "fr")
+        refused(hq, "change applies_to at HQ", "members", "transfer", anna, "--to", "fr")
+        bert = own(de, "Bert")
+        for command in ("transfers.preview", "transfers.offer"):
+            result = de.ask(command, to="fr", all=True)
+            skipped = [s["id"] for s in result["skipped"]]
+            check((result["offered"], skipped) == (1, [member]), result)
+
+        # A link that begins after the offer stops the transfer.
+        offers(fr, 1)
+        at_hq = sign_up(hq, "Bert", "de")
+        say_same(de)
+        fr.ctl("members", "transfers", "accept", "all")
+        wait_until(lambda: de.ask("transfers.list")["transfers"][0]["state"] == "refused", MENDED,
+                   "the transfer stops")
+        check(record(de, bert)["hq_id"] == at_hq and members(fr) == [], "Bert stays")
+
+        # Once the link has ended, both records can move, and leave their link behind.
+        hq.ctl("members", "edit", at_hq, "applies_to=none")
+        becomes(de, bert, hq_link="ended")
+        becomes(hq, at_hq, answers=None)
+        hq.ctl("members", "edit", at_hq, "name=Berta", "email=berta@example.org")
+        de.ctl("members", "edit", bert, "home=Bonn")
+        preview = de.ask("transfers.preview", to="fr", id=bert)
+        check(LINK_FIELDS & {field["field"] for field in preview["fields"]} == {"home"}, preview)
+        de.ctl("members", "transfer", bert, "--to", "fr")
+        hq.ctl("members", "transfer", at_hq, "--to", "fr")
+        offers(fr, 2)
+        fr.ctl("members", "transfers", "accept", "all")
+        check(LINK_FIELDS & set(arrived(fr, "Bert")) == {"home"}, "only the custom field moves")
+        check(not LINK_FIELDS & set(arrived(fr, "Berta")), "HQ's fields stay behind")
+
+
+def test_dissolution():
+    with Federation() as f:
+        hq, be, lu = f.hq, f.join("be"), f.join("lu")
+        made, erased, ended = (sign_up(hq, name, "be") for name in ("Made", "Quennevat", "Ended"))
+        for at_hq in (made, erased, ended):
+            approve(be, at_hq)
+        matched, _ = match(hq, be, "Matched")
+        lapsed, _ = match(hq, be, "Lapsed")
+        hq.ctl("members", "edit", lapsed, "status=lapsed")
+        hq.ctl("members", "edit", ended, "applies_to=none")
+        linked(be, ended, hq_link="ended")
+        f.hq_has_all()
+        header, *rows = be.ctl("export", "--chapter", "be")[1].splitlines(keepends=True)
+        export = write_list(f, "be.csv", header + next(row for row in rows if "Made" in row))
+
+        # The chapter never hears of the erasure, so HQ removes its member.
+        be.kill()
+        hq.ask("members.erase", id=erased)
+        hq.ctl("chapters", "revoke", "be")
+        result = report(hq, erased)
+        check(in_nodes(result) == [("excluded", "be")], result)
+        check(not files_hold(hq, b"Quennevat"), "HQ's files still have the person")
+        refused(lu, "They arrive as an applicant", "import", "--apply", export)
+
+        words = ("chapters", "dissolve", "be", "--into", "lu")
+        preview = hq.json(*words, "--dry-run")
+        check((preview["members"], preview["linked"]) == (4, 2), preview)
+        hq.ctl(*words)
+        check(sorted(t["name"] for t in offers(lu, 2)) == ["Ended", "Lapsed"], "the offers")
+        lu.ctl("members", "transfers", "accept", "all")
+        result = hq.json(*words, "--wait", "60", timeout=90)
+        check(result["done"] and result["linked"] == 2, result)
+        for at_hq in (made, matched):
+            linked(lu, at_hq, status="pending")
+        for name in ("Ended", "Lapsed"):
+            check(not LINK_FIELDS & set(arrived(lu, name)), name + " has no link")
+        check(len(members(lu)) == 4 and hq.status()["alarms"] == [], hq.status())
+        result = report(hq, ended)
+        check(("linked", "lu") in in_nodes(result), result)
+
+
+def test_erasure_report():
+    with Federation() as f:
+        hq, de = f.hq, f.join("de")
+        many = [sign_up(hq, f"Zwaenepoel{i}", "de") for i in range(6)]
+        made = [approve(de, at_hq) for at_hq in many]
+        member = own(de, "Matched")
+        matched, removed = sign_up(hq, "Merged", "de"), sign_up(hq, "Removed", "de")
+        de.ctl("members", "merge", member, linked(de, matched)["id"])
+        de.ctl("members", "remove", linked(de, removed)["id"])
+        becomes(hq, removed, answers="de:removed")
+        becomes(hq, many[0], home="de")
+        for node, asked, other in ((hq, many[0], made[0]), (de, made[0], many[0])):
+            check(other in node.ctl("members", "history", asked)[1], "the other record is named")
+
+        # Every node has purged HQ's record, but the chapter holds so many erasures back.
+        de.stop()
+        for at_hq in many + [matched, removed]:
+            hq.ask("members.erase", id=at_hq)
+        de.start()
+        result = report(hq, many[0], lambda r: not r["missing"])
+        check(not result["done"] and in_nodes(result) == [("former_chapter", "de")], result)
+        wait_until(lambda: de.ask("members.lapse", confirm=True) and len(members(de)) == 1, MENDED,
+                   "the chapter erases them")
+        for at_hq in many + [removed]:
+            check(report(hq, at_hq)["clean"], "the erasure is clean")
+        check(not files_hold(hq, b"Zwaenepoel") and not files_hold(de, b"Zwaenepoel"), "the files")
+
+        becomes(de, member, hq_id=None)
+        kept, = [r for r in report(hq, matched)["remains"] if r["in_nodes"]]
+        check((kept["kind"], kept["chapter"], kept["id"]) == ("linked", "de", member), kept)
+        anna = sign_up(hq, "Anna", "de")
+        applicant = linked(de, anna)["id"]
+        for erased in (member, applicant):
+            de.ask("members.erase", id=erased)
+        check(report(de, member)["clean"] and report(hq, matched)["clean"], "nothing is left")
+        kept, = [r for r in report(de, applicant)["remains"] if r["in_nodes"]]
+        check((kept["kind"], kept["chapter"], kept["id"]) == ("linked", "hq", anna), kept)
+
+
+def test_retention():
+    """Someone whom a retention rule has erased can apply again."""
+    with Federation() as f:
+        hq, de = f.hq, f.join("de")
+        gone = {"status": "lapsed", "expires": "2001-01-01"}
+        sign_up(hq, "Anna", "de", **gone)
+        de.add(name="Bert", email="bert@example.org", **gone)
+        # The chapter follows HQ's rule with such a full erasure.
+        de.ask("members.erase", id=own(de, "Anna"))
+        for node in (hq, de):
+            node.ctl("retention", "set", "1")
+            wait_until(lambda: members(node) == [], MENDED, "the rule erases the member")
+        for name in ("Anna", "Bert"):
+            linked(de, sign_up(hq, name, "de"), status="pending")
+
+
+def undo_import(node):
+    node.ctl("import", "undo", str(node.json("import", "list")[0]["import"]))
+
+
+def test_undo():
+    with Federation() as f:
+        hq, de = f.hq, f.join("de")
+        old = hq.add(name="Olga", email="olga@example.org", expires="2098-12-31")["id"]
+        rows = "name,email,applies_to\nAnna,anna@example.org,de\nOlga,olga@example.org,de\n"
+        hq.ctl("import", "--apply", write_list(f, "hq.csv", rows))
+        anna, = [m["id"] for m in members(hq) if m["name"] == "Anna"]
+        made = [approve(de, at_hq) for at_hq in (anna, old)]
+        for at_hq in (anna, old):
+            becomes(hq, at_hq, home="de")
+        edits = hq.ask("import.edits", since=0)["edits"]
+        check(edits == [], edits)
+        undo_import(hq)
+        check([(m["id"], m["applies_to"]) for m in members(hq)] == [(old, "none")], members(hq))
+        for member in made:
+            becomes(de, member, hq_link="ended", status="left")
+
+        # A bulk change is undone although the record has had other changes and answers since.
+        hq.ctl("members", "edit", old, "applies_to=de")
+        linked(de, old, status="pending")
+        renewal = hq.ask("bulk.begin", kind="renew")["bulk"]
+        renewed, = hq.ask("members.renew", ids=[old], bulk=renewal, date="2099-12-31")["results"]
+        check(renewed["ok"], renewed)
+        hq.ctl("members", "edit", old, "name=Olga Berg")
+        linked(de, old, name="Olga Berg", expires="2099-12-31")
+        de.ctl("members", "applications", "approve", "all")
+        linked(de, old, hq_link="home")
+        de.ctl("members", "applications", "--undo")
+        result = hq.ask("bulk.undo", bulk=renewal)
+        check((result["done"], result["left"]) == (1, []), result)
+        linked(de, old, status="pending", hq_link="extra", expires="2098-12-31")
+        becomes(hq, old, answers="de:pending", home=None)
+
+        bert, member = match(hq, de, "Bert")
+        becomes(de, member, hq_link="home")
+        undo_import(de)
+        check(not LINK_FIELDS & set(record(de, member)), record(de, member))
+        becomes(hq, bert, answers="de:removed", home=None)
+
+
+def test_restore_and_merge():
+    with Federation() as f:
+        hq, de, fr = f.hq, f.join("de"), f.join("fr")
+        anna = sign_up(hq, "Anna", "de fr")
+        at_de, at_fr = approve(de, anna), approve(fr, anna)
+        becomes(de, at_de, hq_link="home")
+        de.ctl("members", "remove", at_de)
+        becomes(fr, at_fr, hq_link="home")
+        fr.stop()
+        de.ctl("members", "restore", at_de)
+        becomes(hq, anna, answers="de:active fr:active")
+        check(record(de, at_de)["hq_link"] == "extra", "fr is still the home")
+        fr.start()
+        becomes(de, at_de, hq_link="home")
+        check(record(fr, at_fr)["hq_link"] == "extra", "one home")
+
+        # The member's link to somebody else has ended, so the applicant's link replaces it.
+        former, member = match(hq, de, "Bert")
+        hq.ctl("members", "edit", former, "applies_to=none")
+        becomes(de, member, hq_link="ended")
+        bert = sign_up(hq, "Bert Berg", "de")
+        applicant = linked(de, bert)["id"]
+        refused(de, "different records at HQ", "members", "merge", at_de, applicant)
+        de.ctl("members", "merge", member, applicant)
+        becomes(de, member, hq_id=bert, hq_link="home", status="active")
+        de.ctl("members", "merge", member, applicant, "--undo")
+        becomes(hq, bert, answers="de:pending", home=None)
+        becomes(de, member, hq_id=former, hq_link="ended")
+        check(linked(de, bert)["id"] == applicant, "the applicant is back")
+
+        plain = own(hq, "Berti")
+        refused(hq, "Keep that record instead", "members", "merge", plain, bert)
+        second = sign_up(hq, "B Berg", "fr de")
+        linked(fr, second)
+        becomes(hq, second, answers="fr:pending de:pending")
+        hq.ctl("members", "merge", bert, second)
+        check(record(hq, bert)["applies_to"] == "de fr", record(hq, bert))
+        linked(fr, second, hq_link="ended")
+        linked(fr, bert, status="pending")
+
+
+if __name__ == "__main__":
+    main(test_transfers, test_dissolution, test_erasure_report, test_retention, test_undo,
+         test_restore_and_merge)
