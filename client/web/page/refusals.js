@@ -49,11 +49,19 @@ const texts = new Map(Object.entries({
     "too-many-fields": _("This member has too many fields. Empty one before you add another."),
     "too-old": _("This was too long ago and can no longer be undone."),
 
+    /* An application to a chapter */
+    "linked-member": _("This person joined at headquarters. Ask headquarters to change the chapters that they apply to."),
+    "too-many-chapters applies_to": _("Choose fewer chapters."),
+    "unknown-chapter": _("One of these chapters does not exist or is closed."),
+
     /* A transfer */
     "cannot-receive": _("This chapter cannot receive these members. Choose another one."),
     "email-taken": _("A member of your chapter already has this e-mail address."),
     "part-of-dissolution": _("This transfer is part of merging or dissolving a chapter, and cannot be withdrawn."),
     "transfer-arrived": _("The member has already arrived. Ask the other chapter to transfer them back."),
+    "merge-keep-other": _("Chapters already have this person through the record that would be removed. Keep that record instead."),
+    "merge-linked": _("These members belong to two different records at headquarters. Ask headquarters to merge those."),
+    "transfer-linked": _("This person joined through headquarters and cannot be transferred. Headquarters can change their chapters instead."),
     "transfer-pending": _("A transfer of this member is already under way."),
     "transfer-released": _("The other chapter may already have added this member. Check with them first."),
     "transfer-settled": _("This transfer has already been answered or withdrawn."),
@@ -116,8 +124,8 @@ export function addRefusals(more) {
 }
 
 /* Return null if the cause is unknown. */
-export function describeRefusal({ cause, values = {} }) {
-    return texts.has(cause)
-        ? fillText(texts.get(cause), { chapter: values.chapter, date: date(values.date), limit: number(values.limit) })
-        : null;
+export function describeRefusal({ cause, field, values = {} }) {
+    const text = texts.get(`${cause} ${field}`) ?? texts.get(cause);
+
+    return text ? fillText(text, { chapter: values.chapter, date: date(values.date), limit: number(values.limit) }) : null;
 }

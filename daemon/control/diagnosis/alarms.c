@@ -2,6 +2,7 @@
 /* alarms.c - List the problems that need the operator's attention, each with a remedy. */
 #include "daemon/control/diagnosis/alarms.h"
 #include "daemon/control/diagnosis/alarm_code.h"
+#include "daemon/control/diagnosis/applications.h"
 #include "daemon/control/diagnosis/at_hq.h"
 #include "daemon/control/diagnosis/audit_report.h"
 #include "daemon/control/diagnosis/backups.h"
@@ -677,6 +678,7 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
         alarm_add(&alarms, ALARM("join-form-closed"), "chapterctl members applications",
                   "the join form refuses new applicants, because %d or more are waiting",
                   JOIN_FORM_WAITING_MAX);
+    alarms.count += applications_write_alarms(node, &alarms.list);
     about_compaction(node, &alarms);
     about_databases(request->node, &alarms);
     about_delivery(node, &alarms);
