@@ -277,28 +277,30 @@ static enum status end_pass(struct node *node)
     if ((status = store_get_meta_uint(&node->turn->txn, META_ENDED_SINCE, &since_s)) != OK ||
         (status = store_get_meta_uint(&node->turn->txn, META_ENDED, &ended)) != OK)
         return status;
-    const bool waits = since_s == 0 && ended != 0;
+    const bool was_held = endings->held;
+    const bool stands_still = since_s == 0;
 
-    endings->held = waits && due != 0;
-    if (waits || due == 0)
-        return waits && due == 0 && intake_is_current(node) ? put_day(node, 0, 0) : OK;
-    endings->due = true;
-    if (!is_steady)
+    if (!stands_still && since_s < expiry_before_s(node, DAY_S))
+        since_s = ended = 0;
+    endings->held = due != 0 && is_too_many(node, due, ended);
+    /* The day does not end while members wait, or they would go unconfirmed on the next. */
+    if (endings->held) {
+        if (!was_held)
+            log_event(LOG_WARNING,
+                      "event=endings_wait members=%llu remedy=\"ask HQ whether this is right, "
+                      "then run chapterctl members lapse --confirm\"",
+                      (unsigned long long)due);
+        return stands_still ? OK : put_day(node, 0, ended);
+    }
+    if (due != 0 && !is_steady) {
+        endings->due = true;
         return OK;
-    if (since_s < expiry_before_s(node, DAY_S) || since_s == 0) {
-        since_s = expiry_stamp_s(node) | 1;
-        ended = 0;
     }
-    if (!is_too_many(node, due, ended)) {
+    if (due != 0)
         allow(node);
-        return put_day(node, since_s, ended + due);
-    }
-    endings->held = true;
-    log_event(LOG_WARNING,
-              "event=endings_wait members=%llu remedy=\"ask HQ whether this is right, then run "
-              "chapterctl members lapse --confirm\"",
-              (unsigned long long)due);
-    return put_day(node, 0, due);
+    else if (!stands_still || ended == 0)
+        return OK;
+    return put_day(node, since_s != 0 ? since_s : expiry_stamp_s(node), ended + due);
 }
 
 /* --- the pass ----------------------------------------------------------------------------- */

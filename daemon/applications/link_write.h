@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* link_write.h - Make the changes to members that follow from applications, through the gate. */
+/* link_write.h - Pass the changes that follow from applications to the gate. */
 #ifndef CHAPTERD_APPLICATIONS_LINK_WRITE_H
 #define CHAPTERD_APPLICATIONS_LINK_WRITE_H
 
