@@ -27,6 +27,7 @@ static const struct table_column columns[] = { { "ID", "id", NULL, 0, 0 },
 struct waiting {
     struct list rows;
     const char *own;
+    json_t *chapters;     /* the reply to "chapters.list" */
     json_t *not_received; /* the set of the chapters that lack an applicant */
 };
 
@@ -41,23 +42,48 @@ static void add_row(struct waiting *waiting, const json_t *member, const char *c
     list_add(&waiting->rows, row);
 }
 
+/* Return the chapter that has the applicants of `code`, which differs after a dissolution.
+ * Return NULL if there is none. */
+static const char *receiver_of(const json_t *chapters, const char *code)
+{
+    const size_t count = json_array_size(chapters);
+
+    for (size_t i = 0, hops = 0; i < count && hops < count && strcmp(code, "hq") != 0;) {
+        const json_t *chapter = json_array_get(chapters, i++);
+
+        if (strcmp(json_text(chapter, "chapter"), code) != 0)
+            continue;
+        if (strcmp(json_text(chapter, "state"), "revoked") != 0)
+            return code;
+        code = json_text(chapter, "into");
+        i = 0;
+        hops++;
+    }
+    return NULL;
+}
+
 /* Add a row for each chapter that has not answered an active member of HQ. */
 static void add_unanswered(struct waiting *waiting, const json_t *member)
 {
     const struct slice answers = slice_of_text(json_text(member, ANSWERS_FIELD));
-    struct applies_to named;
+    struct applies_to named = { .count = 0 };
+    struct applies_to stored;
 
     if (json_object_get(member, HQ_VERSION_FIELD) == NULL ||
-        applies_to_parse(slice_of_text(json_text(member, APPLIES_TO_FIELD)), &named) != OK)
+        applies_to_parse(slice_of_text(json_text(member, APPLIES_TO_FIELD)), &stored) != OK)
         return;
-    for (size_t i = 0; i < named.count; i++) {
-        const struct slice answer = application_answer(answers, named.codes[i]);
+    for (size_t i = 0; i < stored.count; i++) {
+        const char *code =
+            receiver_of(json_object_get(waiting->chapters, "chapters"), stored.codes[i]);
+
+        if (code == NULL || applies_to_has(&named, code) || !applies_to_add(&named, code))
+            continue;
+        const struct slice answer = application_answer(answers, code);
 
         if (answer.size == 0)
-            (void)json_object_set_new(waiting->not_received, named.codes[i], json_null());
+            (void)json_object_set_new(waiting->not_received, code, json_null());
         if (answer.size == 0 || slice_is_text(answer, "pending"))
-            add_row(waiting, member, named.codes[i],
-                    answer.size == 0 ? "not-received" : "pending");
+            add_row(waiting, member, code, answer.size == 0 ? "not-received" : "pending");
     }
 }
 
@@ -109,9 +135,11 @@ static enum exit_code list_waiting(struct waiting *waiting)
 {
     struct session *session = waiting->rows.session;
     const struct options *options = session_options(session);
+    json_auto_t *none = json_object();
     enum exit_code code = find_waiting(waiting, "pending");
 
-    if (code == EXIT_OK && strcmp(waiting->own, "hq") == 0)
+    if (code == EXIT_OK && strcmp(waiting->own, "hq") == 0 &&
+        (code = session_request(session, "chapters.list", none, &waiting->chapters)) == EXIT_OK)
         code = find_waiting(waiting, "active");
     if (code == EXIT_OK)
         code = list_print(&waiting->rows, options, columns, sizeof columns / sizeof columns[0]);
@@ -272,6 +300,7 @@ COMMAND(members_applications, "members", "applications", "[approve|decline ID...
 static void waiting_done(struct waiting *waiting)
 {
     list_done(&waiting->rows);
+    json_decref(waiting->chapters);
     json_decref(waiting->not_received);
 }
 

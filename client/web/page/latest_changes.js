@@ -17,8 +17,13 @@ function sayChange({ op, step, fields }) {
     if (step?.op === "add") {
         return _("Added");
     }
+    if (step?.who === "chapters") {
+        return _("A chapter has received or answered the application");
+    }
     if (step?.fields.length > 0) {
-        return fill(_("Changed: {fields}"), { fields: step.fields.map(({ field }) => fieldName(field)).join(", ") });
+        const names = step.fields.filter(({ field }) => field !== "hq_version").map(({ field }) => fieldName(field));
+
+        return fill(_("Changed: {fields}"), { fields: names.join(", ") });
     }
     return fill(fields.expires ? _("{status}, paid until {day}") : "{status}",
                 { status: fieldValue("status", fields.status), day: date(fields.expires) });

@@ -2,10 +2,11 @@
 /* member_applications.js - Show a member's applications at headquarters, and their effect at a chapter. */
 import { undoButton } from "./bulk.js";
 import { el } from "./dom.js";
+import { endingNames, endingOf } from "./endings.js";
 import { fieldValue } from "./fields.js";
 import { _ } from "./language.js";
 import { action, say } from "./message.js";
-import { change } from "./server.js";
+import { ask, change } from "./server.js";
 
 const answerNames = new Map([
     ["pending", _("Waiting for an answer")], ["active", _("Approved")], ["left", _("Declined or resigned")],
@@ -17,15 +18,20 @@ const wordsOf = (text = "") => text.split(" ").filter((word) => word !== "" && w
 /* The codes in a record of headquarters.  Without a version, the field is an ordinary one. */
 export const appliedTo = (member) => member.hq_version ? wordsOf(member.applies_to) : [];
 
-export function drawApplications(member, nameOf) {
+export async function drawApplications(member, nameOf) {
+    if (member.chapter !== "hq" || !member.hq_version) {
+        return null;
+    }
+    const { chapters } = await ask("chapters.list");
+    const sayEnding = (code) => endingNames[endingOf(chapters.find(({ chapter }) => chapter === code) ?? {})];
     const answers = new Map(wordsOf(member.answers).map((word) => word.split(":")));
     const codes = new Set([...appliedTo(member), ...answers.keys()]);
     const drawRow = (code) => el("tr", {},
         el("th", { scope: "row" }, el("bdi", {}, nameOf(code))),
-        el("td", {}, answerNames.get(answers.get(code)) ?? fieldValue("status", answers.get(code))),
+        el("td", {}, sayEnding(code) ?? answerNames.get(answers.get(code)) ?? fieldValue("status", answers.get(code))),
         el("td", { class: "audience" }, code === member.home && _("Home chapter, billed for this member")));
 
-    return member.chapter === "hq" && member.hq_version && codes.size > 0 && el("section", { class: "card applications" },
+    return codes.size > 0 && el("section", { class: "card applications" },
         el("h2", {}, _("Chapters applied to")), el("table", { class: "member-details" }, el("tbody", {}, [...codes].map(drawRow))));
 }
 

@@ -20,6 +20,9 @@ function titleOf({ op, who, bulk }) {
 
 /* Without a personal link, the daemon knows only the account on its own computer, as "uid 1000". */
 function authorOf({ who, automatic }) {
+    if (who === "headquarters") {
+        return _("by headquarters");
+    }
     if (automatic) {
         return _("automatically");
     }
@@ -58,18 +61,20 @@ export const describeRetention = ({ history_days: days }) =>
     fill(_("Changes and former values are kept for {days} days."), { days: number(days) });
 
 export function drawHistory(report) {
+    /* The member's page shows the chapters' answers in words. */
+    const changes = report.changes.filter(({ who }) => who !== "chapters");
     const list = el("ol", { class: "history" });
     const showMore = () => {
-        const items = report.changes.slice(list.children.length, list.children.length + PAGE_SIZE)
+        const items = changes.slice(list.children.length, list.children.length + PAGE_SIZE)
             .map((change) => drawChange(change, { brief: true }));
 
         list.append(...items);
-        more.hidden = list.children.length === report.changes.length;
+        more.hidden = list.children.length === changes.length;
         return items[0];
     };
     const more = button(_("Show older changes"), () => Object.assign(showMore(), { tabIndex: -1 }).focus());
 
     showMore();
-    return [report.changes.length === 0 ? el("p", {}, _("No changes are on record.")) : list, more,
+    return [changes.length === 0 ? el("p", {}, _("No changes are on record.")) : list, more,
             el("p", { class: "hint" }, describeRetention(report))];
 }

@@ -68,7 +68,7 @@ function drawPendingTransfer(report, nameOf) {
         el("a", { href: "#/transfers" }, _("View transfers")));
 }
 
-function drawMember(main, page, { member, revoked }, seen, nameOf) {
+function drawMember(main, page, { member, revoked, applications }, seen, nameOf) {
     const { id, name = _("(no name)") } = member;
     const own = member.chapter === page.chapter;
     const editable = own && !page.readOnly;
@@ -92,7 +92,7 @@ function drawMember(main, page, { member, revoked }, seen, nameOf) {
                               : act(_("Renew"), renewMembers, "main"))),
         notes,
         el("div", { class: "member-page" },
-           el("div", {}, drawApplications(member, nameOf), drawDetails(member, seen)),
+           el("div", {}, applications, drawDetails(member, seen)),
            el("div", {},
               el("section", { class: "card screen-only" }, el("h2", {}, _("More actions")),
                  el("div", { class: "more-actions" }, drawDataLink(id),
@@ -163,7 +163,9 @@ export async function showMember(main, page, id) {
         lookUp(id), Promise.allSettled([ask("members.who_sees", { id })]), chapterNames()]);
 
     if (found.member !== undefined) {
-        drawMember(main, page, found, seen.value ?? await ask("members.who_sees", { id }), nameOf);
+        const applications = await drawApplications(found.member, nameOf);
+
+        drawMember(main, page, { ...found, applications }, seen.value ?? await ask("members.who_sees", { id }), nameOf);
         await watchMember(main, page, found);
         return;
     }

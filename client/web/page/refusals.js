@@ -49,9 +49,9 @@ const texts = new Map(Object.entries({
     "too-old": _("This was too long ago and can no longer be undone."),
 
     /* An application to a chapter */
-    "linked-member": _("This person joined at headquarters. Ask headquarters to change the chapters that they apply to."),
-    "too-many-chapters applies_to": _("Choose fewer chapters."),
-    "unknown-chapter": _("One of these chapters does not exist or is closed."),
+    "linked-member": _("This is not possible for a member who joined at headquarters. Ask headquarters to change their record."),
+    "too-many-chapters applies_to": _("Choose at most {limit} chapters."),
+    "unknown-chapter": _("There is no chapter with the code {chapter}."),
 
     /* A transfer */
     "cannot-receive": _("This chapter cannot receive these members. Choose another one."),

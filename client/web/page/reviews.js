@@ -16,7 +16,7 @@ function drawPair({ fields: row, member }) {
 
     return el("table", { class: "pair" },
         el("thead", {}, el("tr", {}, el("td", {}), sides.map(([title]) => el("th", { scope: "col" }, title)))),
-        el("tbody", {}, fieldsOf({ ...member, ...row }).map(drawRow)));
+        el("tbody", {}, fieldsOf({ ...member, ...row }).filter((field) => !row.hq_id || field !== "status").map(drawRow)));
 }
 
 function drawReview(review, answered) {

@@ -67,13 +67,14 @@ static uint64_t count_in_review(struct node *node)
     struct store_txn *txn = turn_read(node);
     const uint8_t *after = NULL;
     uint8_t last[ID_SIZE];
+    uint8_t hq_id[ID_SIZE];
     struct review review;
     uint64_t count = 0;
 
     if (txn == NULL || node->self->is_hq || !is_in_use(node))
         return 0;
     while (reviews_next(txn, after, &review) == OK) {
-        count += mp_map_get(review.fields, HQ_ID_FIELD).size != 0;
+        count += reviews_is_applicant(node, &review, hq_id);
         after = memcpy(last, review.id, ID_SIZE);
     }
     return count;
