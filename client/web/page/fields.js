@@ -33,11 +33,7 @@ const linkNames = new Map([
     ["hq_version", _("Version at headquarters")], ["hq_erased", _("Erased at headquarters")],
 ]);
 
-const links = new Map([
-    ["home", _("Joined at headquarters. This chapter is billed for the member.")],
-    ["extra", _("Joined at headquarters. This chapter is not billed for the member.")],
-    ["ended", _("Joined at headquarters, but is no longer linked to the record there.")],
-]);
+const links = new Map([["home", _("Billed here")], ["extra", _("Not billed here")], ["ended", _("Link ended")]]);
 
 export const kinds = {
     individual: _("Person"),
@@ -116,11 +112,11 @@ export function fieldValue(field, value) {
 export const drawStatus = (status) =>
     el("span", { class: `badge ${status}` }, fieldValue("status", status));
 
-/* Leave out the fields that the daemon keeps for an application.  Unless the list has a version from
- * headquarters, "answers" and "home" are custom fields. */
+/* Leave out the fields that the daemon keeps for an application.  Without a link or a version among the
+ * fields, the other names are custom fields. */
 export function withoutLinkFields(fields) {
-    const kept = ["hq_version", "hq_link", "hq_erased", "hq_id",
-                  ...fields.includes("hq_version") && fields.includes("applies_to") ? ["applies_to", "answers", "home"] : []];
+    const kept = ["hq_version", ...fields.includes("hq_link") ? ["hq_link", "hq_id", "hq_erased"] : [],
+                  ...fields.includes("hq_version") && fields.includes("applies_to") ? ["answers", "home"] : []];
 
     return fields.filter((field) => !kept.includes(field));
 }

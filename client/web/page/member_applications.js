@@ -13,6 +13,13 @@ const answerNames = new Map([
     ["removed", _("Removed by the chapter")], [undefined, _("Not received by the chapter yet")],
 ]);
 
+const linkTexts = new Map([
+    ["pending", _("Joined at headquarters, and applies to this chapter.")],
+    ["home", _("Joined at headquarters. This chapter is billed for the member.")],
+    ["extra", _("Joined at headquarters. This chapter is not billed for the member.")],
+    ["ended", _("Joined at headquarters, but is no longer linked to the record there.")],
+]);
+
 const wordsOf = (text = "") => text.split(" ").filter((word) => word !== "" && word !== "none");
 
 /* The codes in a record of headquarters.  Without a version, the field is an ordinary one. */
@@ -37,6 +44,7 @@ export async function drawApplications(member, nameOf) {
 
 /* Draw a chapter's notes about a member who joined at headquarters. */
 export function drawLinkNotes(member, editable, changed) {
+    const text = linkTexts.get(member.hq_link === "extra" && member.status === "pending" ? "pending" : member.hq_link);
     const keep = async () => {
         const { undo } = await change({ op: "put", id: member.id, fields: { hq_erased: null }, expect: { hq_erased: member.hq_erased } });
 
@@ -44,7 +52,7 @@ export function drawLinkNotes(member, editable, changed) {
         changed();
     };
 
-    return [member.hq_link && el("p", { class: "detail" }, fieldValue("hq_link", member.hq_link)),
+    return [Boolean(text) && el("p", { class: "detail" }, text),
             member.hq_erased && el("p", { class: "caution" },
                 _("Headquarters has erased this person. If their request covers this chapter too, use \"Erase permanently\"."), " ",
                 editable && action(_("Keep the member"), keep))];

@@ -16,6 +16,9 @@ export const editableFields = (classes) => usual.filter((field) => field !== "me
 
 export const isOwnField = (field) => !usual.includes(field) && !payment.includes(field) && !isTagsField(field);
 
+/* At headquarters, the chapters applied to have a card and a dialog of their own. */
+export const isPlainField = (field, page) => !page.isHq || field !== "applies_to";
+
 /* Sort field names into groups, each {key, title, fields}.  A group may be empty. */
 export function groupsOf(fields) {
     const among = (group) => group.filter((field) => fields.includes(field));

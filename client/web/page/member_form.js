@@ -9,7 +9,7 @@ import { field, FieldError, markField, unmarkFields } from "./forms.js";
 import { _, n_, number } from "./language.js";
 import { Control } from "./member_controls.js";
 import { Draft, MemberGone } from "./member_draft.js";
-import { editableFields, groupsOf, isOwnField } from "./member_fields.js";
+import { editableFields, groupsOf, isOwnField, isPlainField } from "./member_fields.js";
 import { describeAbsence, fetchReport, isRestorable, lookUp } from "./member_record.js";
 import { action, say, technicalDetails, trouble } from "./message.js";
 import { go, guardLeaving } from "./navigation.js";
@@ -69,7 +69,7 @@ function drawTagChoices(control, tags) {
         offered.map(({ tag }) => button(el("bdi", {}, tag), () => add(tag))));
 }
 
-function drawGroups(draft, values, facets, classes) {
+function drawGroups(draft, values, facets, classes, page) {
     const used = withoutLinkFields(facets.fields.map(({ field: name }) => name));
     const tags = [...fieldsOf(values), ...used].find(isTagsField) ?? "tags";
     const fields = new Set([...editableFields(classes), tags, ...fieldsOf(values), ...used.filter(isOwnField)]);
@@ -80,7 +80,9 @@ function drawGroups(draft, values, facets, classes) {
         return name === tags ? el("div", {}, control.element, drawTagChoices(control, facets.tags)) : control.element;
     };
 
-    return groupsOf([...fields]).map(({ key, title, fields: names }) => el("section", { class: `card ${key}` },
+    const groups = groupsOf([...fields].filter((name) => isPlainField(name, page)));
+
+    return groups.map(({ key, title, fields: names }) => el("section", { class: `card ${key}` },
         el("h2", {}, title), el("div", { class: "controls" }, names.map(drawField), key === "own" && adder)));
 }
 
@@ -141,7 +143,7 @@ export async function showForm(main, page, id) {
     const back = adding ? lastTableAddress() : `#/member/${id}`;
     const problems = el("div", { class: "problems" });
     const done = el("button", { class: "main" }, adding ? _("Add member") : _("Save"));
-    const groups = drawGroups(draft, values, facets, await fetchClasses());
+    const groups = drawGroups(draft, values, facets, await fetchClasses(), page);
     let saved = false;
 
     const hasInput = () => !saved && [...draft.controls.values()].some(

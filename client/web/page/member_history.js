@@ -33,7 +33,8 @@ function authorOf({ who, automatic }) {
 }
 
 function drawDifferences({ op, fields: all }) {
-    const fields = all.filter(({ field }) => field !== "hq_version" && field !== "hq_id");
+    const links = all.some(({ field }) => field === "hq_link");
+    const fields = all.filter(({ field }) => field !== "hq_version" && !(links && field === "hq_id"));
     const order = groupsOf(fields.map(({ field }) => field)).flatMap((group) => group.fields);
     const drawDifference = ({ field, before, after }) => el("div", {},
         el("dt", {}, el("bdi", {}, fieldName(field))),

@@ -7,7 +7,7 @@ import { drawStatus, fieldName, fieldsOf, isTagsField, splitTags, tiers } from "
 import { _, date, time } from "./language.js";
 import { follow } from "./live.js";
 import { drawApplications, drawLinkNotes } from "./member_applications.js";
-import { drawValue, groupsOf } from "./member_fields.js";
+import { drawValue, groupsOf, isPlainField } from "./member_fields.js";
 import { drawHistory } from "./member_history.js";
 import { describeAbsence, destinationOf, fetchReport, isErased, isRestorable, lookUp, nameIn,
          watchErasure } from "./member_record.js";
@@ -38,14 +38,15 @@ function drawDetail(field, value) {
         : drawValue(field, value);
 }
 
-function drawDetails(member, seen) {
+function drawDetails(member, seen, page) {
+    const shown = fieldsOf(member).filter((field) => !member.hq_version || isPlainField(field, page));
     const tierOf = new Map(seen.fields.map(({ field, tier }) => [field, tier]));
     const drawRow = (field) => el("tr", {},
         el("th", { scope: "row" }, el("bdi", {}, fieldName(field))),
         el("td", {}, drawDetail(field, member[field])),
         el("td", { class: "audience" }, el("span", { class: "audience-label" }, _("Who sees it"), " "), tiers[tierOf.get(field)]));
 
-    return groupsOf(fieldsOf(member)).filter(({ fields }) => fields.length > 0).map(({ title, fields }) =>
+    return groupsOf(shown).filter(({ fields }) => fields.length > 0).map(({ title, fields }) =>
         el("section", { class: "card" },
            el("div", { class: "apart" }, el("h2", {}, title),
               el("span", { class: "audience-title", "aria-hidden": "true" }, _("Who sees it"))),
@@ -92,7 +93,7 @@ function drawMember(main, page, { member, revoked, applications }, seen, nameOf)
                               : act(_("Renew"), renewMembers, "main"))),
         notes,
         el("div", { class: "member-page" },
-           el("div", {}, applications, drawDetails(member, seen)),
+           el("div", {}, applications, drawDetails(member, seen, page)),
            el("div", {},
               el("section", { class: "card screen-only" }, el("h2", {}, _("More actions")),
                  el("div", { class: "more-actions" }, drawDataLink(id),

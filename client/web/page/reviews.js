@@ -8,7 +8,7 @@ import { ask, pages } from "./server.js";
 import { drawConsequences } from "./written.js";
 
 function drawPair({ fields: row, member }) {
-    const sides = [[row.hq_id ? _("At headquarters") : _("In the file"), row], member && [_("Existing member"), member]].filter(Boolean);
+    const sides = [[row.hq_link ? _("Applicant") : _("In the file"), row], member && [_("Existing member"), member]].filter(Boolean);
     const differs = (field) => new Set(sides.map(([, who]) => textOf(who, field)).filter(Boolean)).size > 1;
     const drawRow = (field) => el("tr", { class: differs(field) ? "differs" : null },
         el("th", { scope: "row" }, el("bdi", {}, fieldName(field))),
@@ -16,11 +16,11 @@ function drawPair({ fields: row, member }) {
 
     return el("table", { class: "pair" },
         el("thead", {}, el("tr", {}, el("td", {}), sides.map(([title]) => el("th", { scope: "col" }, title)))),
-        el("tbody", {}, fieldsOf({ ...member, ...row }).filter((field) => !row.hq_id || field !== "status").map(drawRow)));
+        el("tbody", {}, fieldsOf({ ...member, ...row }).filter((field) => !row.hq_link || field !== "status").map(drawRow)));
 }
 
 function drawReview(review, answered) {
-    const applies = review.fields.hq_id !== undefined;
+    const applies = review.fields.hq_link !== undefined;
     const problems = el("div", {});
     const name = review.fields.name ?? "";
     const answer = (text, word) => button(text, (event) => busy(event.target, async () => {
