@@ -156,7 +156,7 @@ static enum status put(struct node *node, const struct write_op *op, const char 
                 .listed = op->listed,
                 .whole_row = op->whole_row,
                 .renews = op->renews,
-                .entered = op->entered,
+                .leaves_start_open = op->entered && mp_map_get(op->fields, "joined").size == 0,
                 .leaves_end_open = op->entered && mp_map_get(op->fields, "expires").size == 0 },
             result);
     if (!(node->self->is_hq ? applying_check : linked_check)(node, op, result) ||

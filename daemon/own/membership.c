@@ -108,11 +108,10 @@ static void fill_in_start(struct node *node, struct write_scratch *scratch)
     char text[DATE_TEXT_SIZE];
     struct mp_writer writer;
     const struct field_edit status = fields_edit(scratch, "status");
-    const struct field_edit joined = fields_edit(scratch, "joined");
 
     if (member_status_of(status.old) != MEMBER_PENDING ||
-        member_status_of(status.text) != MEMBER_ACTIVE || joined.given ||
-        joined.text.size != 0 || today_stamp_s(node) < TODAY_FIRST_S)
+        member_status_of(status.text) != MEMBER_ACTIVE ||
+        fields_edit(scratch, "joined").text.size != 0 || today_stamp_s(node) < TODAY_FIRST_S)
         return;
     mp_writer_init(&writer, scratch->joined, sizeof scratch->joined);
     mp_write_text(&writer, date_format(today_stamp_date(node), text));
@@ -122,7 +121,7 @@ static void fill_in_start(struct node *node, struct write_scratch *scratch)
 void membership_apply(struct node *node, struct write_scratch *scratch,
                       struct membership_source source, struct write_result *result)
 {
-    if (source.entered)
+    if (source.leaves_start_open)
         fill_in_start(node, scratch);
     if (source.leaves_end_open)
         fill_in_end(node, scratch);

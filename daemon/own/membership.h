@@ -37,8 +37,9 @@ struct membership_change {
 
 /* Where a write comes from.  struct write_op explains the flags. */
 struct membership_source {
-    bool listed, whole_row, renews, entered;
-    bool leaves_end_open; /* the write is `entered`, and does not name the expiry date */
+    bool listed, whole_row, renews;
+    bool leaves_start_open; /* the write is `entered`, and does not name the join date */
+    bool leaves_end_open;   /* the write is `entered`, and does not name the expiry date */
 };
 
 /* Things that the writer should know, although the write succeeded. */
