@@ -10,6 +10,7 @@ import sys
 import time
 import traceback
 
+import applications
 import closures
 import day
 import first_act
@@ -126,6 +127,7 @@ def play(screen, options, chapters):
             day.play(screen, society)
             seats.play(screen, society)
             closures.play(screen, society)
+            applications.play(screen, society)
             society.running()  # fails if a daemon has died
             summary(screen, figures, begun)
             if options.stay:

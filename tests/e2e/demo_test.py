@@ -42,6 +42,7 @@ CLAIMS = (
     "Québec has taken over all 100 members of Montréal. None is lost or counted twice",
     "All 4 remaining nodes have confirmed the purge",
     "The subtotals of the 2 regions are the same as before",
+    "HQ has both answers. France is Ana's home",
     "Stopped 4 daemons cleanly. None logged an error",
 )
 
