@@ -64,6 +64,8 @@ fr: who-sees {member}
 fr: members add name=Ana expires=2031-12-31 > new
 fr: members edit {new} city=Lyon
 fr: members renew {new}
+fr: members applications
+hq: members applications
 fr: members remove {new}
 fr: members restore {new}
 fr: members merge {member} {new} --dry-run
