@@ -168,8 +168,9 @@ export class Selection {
         const here = this.#markRows();
         const count = this.#members.size;
         const own = [...this.#members.values()].every(({ chapter }) => chapter === this.#page.chapter);
-        const anyPending = [...this.#members.values()].some(({ status }) => status === "pending");
-        const offered = [...anyPending ? ANSWERS : [], ...ACTIONS].filter(([, , changes, needed = count]) =>
+        const pending = [...this.#members.values()].filter(({ status }) => status === "pending").length;
+        const actions = pending === count ? [...ANSWERS, ...ACTIONS] : [...ACTIONS, ...pending > 0 ? ANSWERS : []];
+        const offered = actions.filter(([, , changes, needed = count]) =>
             needed === count && (!changes || (own && !this.#page.readOnly)));
 
         this.bar.hidden = count === 0;
@@ -185,7 +186,7 @@ export class Selection {
                !own && !this.#page.readOnly && el("span", { class: "detail" },
                    _("Only a member's own chapter can make changes.")),
                offered.map(([label, name, changes]) => action(label, () => this.#actOnce(name, changes),
-                   { [anyPending ? "approveMembers" : "renewMembers"]: "main", removeMembers: "danger" }[name]))),
+                   { [actions[0][1]]: "main", removeMembers: "danger" }[name]))),
         ]);
     }
 }
