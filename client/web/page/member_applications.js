@@ -2,14 +2,22 @@
 /* member_applications.js - Show a member's applications at headquarters, and their effect at a chapter. */
 import { undoButton } from "./bulk.js";
 import { el } from "./dom.js";
+import { endingNames, endingOf } from "./endings.js";
 import { fieldValue } from "./fields.js";
 import { _ } from "./language.js";
 import { action, say } from "./message.js";
-import { change } from "./server.js";
+import { ask, change } from "./server.js";
 
 const answerNames = new Map([
     ["pending", _("Waiting for an answer")], ["active", _("Approved")], ["left", _("Declined or resigned")],
     ["removed", _("Removed by the chapter")], [undefined, _("Not received by the chapter yet")],
+]);
+
+const linkTexts = new Map([
+    ["pending", _("Joined at headquarters, and applies to this chapter.")],
+    ["home", _("Joined at headquarters. This chapter is billed for the member.")],
+    ["extra", _("Joined at headquarters. This chapter is not billed for the member.")],
+    ["ended", _("Joined at headquarters, but is no longer linked to the record there.")],
 ]);
 
 const wordsOf = (text = "") => text.split(" ").filter((word) => word !== "" && word !== "none");
@@ -17,20 +25,26 @@ const wordsOf = (text = "") => text.split(" ").filter((word) => word !== "" && w
 /* The codes in a record of headquarters.  Without a version, the field is an ordinary one. */
 export const appliedTo = (member) => member.hq_version ? wordsOf(member.applies_to) : [];
 
-export function drawApplications(member, nameOf) {
+export async function drawApplications(member, nameOf) {
+    if (member.chapter !== "hq" || !member.hq_version) {
+        return null;
+    }
+    const { chapters } = await ask("chapters.list");
+    const sayEnding = (code) => endingNames[endingOf(chapters.find(({ chapter }) => chapter === code) ?? {})];
     const answers = new Map(wordsOf(member.answers).map((word) => word.split(":")));
     const codes = new Set([...appliedTo(member), ...answers.keys()]);
     const drawRow = (code) => el("tr", {},
         el("th", { scope: "row" }, el("bdi", {}, nameOf(code))),
-        el("td", {}, answerNames.get(answers.get(code)) ?? fieldValue("status", answers.get(code))),
+        el("td", {}, sayEnding(code) ?? answerNames.get(answers.get(code)) ?? fieldValue("status", answers.get(code))),
         el("td", { class: "audience" }, code === member.home && _("Home chapter, billed for this member")));
 
-    return member.chapter === "hq" && member.hq_version && codes.size > 0 && el("section", { class: "card applications" },
+    return codes.size > 0 && el("section", { class: "card applications" },
         el("h2", {}, _("Chapters applied to")), el("table", { class: "member-details" }, el("tbody", {}, [...codes].map(drawRow))));
 }
 
 /* Draw a chapter's notes about a member who joined at headquarters. */
 export function drawLinkNotes(member, editable, changed) {
+    const text = linkTexts.get(member.hq_link === "extra" && member.status === "pending" ? "pending" : member.hq_link);
     const keep = async () => {
         const { undo } = await change({ op: "put", id: member.id, fields: { hq_erased: null }, expect: { hq_erased: member.hq_erased } });
 
@@ -38,7 +52,7 @@ export function drawLinkNotes(member, editable, changed) {
         changed();
     };
 
-    return [member.hq_link && el("p", { class: "detail" }, fieldValue("hq_link", member.hq_link)),
+    return [Boolean(text) && el("p", { class: "detail" }, text),
             member.hq_erased && el("p", { class: "caution" },
                 _("Headquarters has erased this person. If their request covers this chapter too, use \"Erase permanently\"."), " ",
                 editable && action(_("Keep the member"), keep))];

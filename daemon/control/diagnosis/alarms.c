@@ -674,11 +674,11 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
     about_store(node, &alarms);
     alarms.count += backups_write_alarms(request->node, &alarms.list);
     alarms.count += sources_write_alarms(request->node, &alarms.list);
+    alarms.count += applications_write_alarms(node, &alarms.list);
     if (join_form_is_closed(request->node))
         alarm_add(&alarms, ALARM("join-form-closed"), "chapterctl members applications",
                   "the join form refuses new applicants, because %d or more are waiting",
                   JOIN_FORM_WAITING_MAX);
-    alarms.count += applications_write_alarms(node, &alarms.list);
     about_compaction(node, &alarms);
     about_databases(request->node, &alarms);
     about_delivery(node, &alarms);
