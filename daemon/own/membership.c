@@ -4,6 +4,7 @@
 #include "daemon/own/fields.h"
 #include "daemon/own/year.h"
 #include "daemon/records/today.h"
+#include "proto/application.h"
 #include "proto/date.h"
 
 #define LAST_MONTHS 2 /* a membership that begins in these also covers the next year */
@@ -102,14 +103,15 @@ static void fill_in_end(struct node *node, struct write_scratch *scratch)
     fields_set(scratch, "expires", mp_writer_bytes(&writer));
 }
 
-/* Let the membership of an applicant who is accepted begin today. */
+/* Let the membership of an applicant from HQ who is accepted begin today. */
 static void fill_in_start(struct node *node, struct write_scratch *scratch)
 {
     char text[DATE_TEXT_SIZE];
     struct mp_writer writer;
     const struct field_edit status = fields_edit(scratch, "status");
 
-    if (member_status_of(status.old) != MEMBER_PENDING ||
+    if (!hq_link_is_linked(hq_link_of(fields_edit(scratch, HQ_LINK_FIELD).old)) ||
+        member_status_of(status.old) != MEMBER_PENDING ||
         member_status_of(status.text) != MEMBER_ACTIVE ||
         fields_edit(scratch, "joined").text.size != 0 || today_stamp_s(node) < TODAY_FIRST_S)
         return;

@@ -382,7 +382,7 @@ def test_excel_in_the_words_of_the_pages():
                 check(read_cells(io.BytesIO(whole), numbers=True)[0] == header, "the whole list")
                 edit(f.hq, ids[0], **dict.fromkeys({*standard, *custom} - {"tags", "Tags"}))
                 for member in ids[1:]:
-                    edit(f.hq, member, kind="individual", status="active", joined=None)
+                    edit(f.hq, member, kind="individual", status="active")
                 f.hq.ctl("import", path, "--apply")
                 check(members() == before, [x for x in zip(before, members()) if x[0] != x[1]])
 
