@@ -47,6 +47,7 @@ static int usage(void)
         "       --trials                               a trial of the traffic in every seed\n"
         "       --dissolutions                         HQ dissolves a chapter or erases from "
         "it\n"
+        "       --applications                         people apply to chapters at HQ\n"
         "       --days                                 a midnight in every "
         "seed\n" USAGE_OF_BUGS,
         stderr);
@@ -65,7 +66,8 @@ struct options {
 
 /* --- many seeds --------------------------------------------------------------------------- */
 
-static int print_hits(const struct sim_totals *totals, uint64_t allowed)
+/* Return how many of the expected kinds of fault never happened. */
+static int print_hits(const struct sim_totals *totals, uint64_t allowed, uint64_t expected)
 {
     int never = 0;
 
@@ -74,7 +76,7 @@ static int print_hits(const struct sim_totals *totals, uint64_t allowed)
             continue;
         printf("%s%s %llu", i == 0 ? "" : ", ", sim_fault_names[i],
                (unsigned long long)totals->hits[i]);
-        never += totals->hits[i] == 0;
+        never += totals->hits[i] == 0 && (expected >> i & 1);
     }
     printf("\n");
 #define PRINT_COUNTER(name, text)                                                              \
@@ -92,19 +94,20 @@ static int print_hits(const struct sim_totals *totals, uint64_t allowed)
 
 static int run_seeds(const struct options *options)
 {
+    const uint64_t allowed = options->batch.allowed;
+    const uint64_t requested =
+        allowed & FAULTS_ON_REQUEST; /* these runs leave out many faults */
+    const uint64_t enough = allowed & FAULTS_OF_APPLICATIONS ? 300 : requested != 0 ? 50 : 5000;
     struct sim_totals totals;
     char failure[512];
     uint64_t seed = 0;
     int never;
 
     sim_run_batch(&options->batch, &totals, &seed, failure);
-    never = print_hits(&totals, options->batch.allowed);
+    never = print_hits(&totals, allowed, requested != 0 ? requested : allowed);
     printf("%llu runs from seed %llu, %llu failed\n", (unsigned long long)totals.runs,
            (unsigned long long)options->batch.first, (unsigned long long)totals.failures);
-    if (options->batch.allowed & FAULTS_OF_DISSOLUTIONS) /* these runs leave out many faults */
-        never = (totals.hits[FAULT_DISSOLVE] == 0) + (totals.hits[FAULT_CUSTODY] == 0);
-    if (never != 0 &&
-        totals.runs >= (options->batch.allowed & FAULTS_OF_DISSOLUTIONS ? 50 : 5000)) {
+    if (never != 0 && totals.runs >= enough) {
         printf("%d kinds of fault never happened\n", never);
         return 1;
     }
@@ -373,6 +376,8 @@ static bool read_options(int argc, char **argv, struct options *options)
             sim_trials_always = true;
         } else if (strcmp(argv[i], "--dissolutions") == 0) {
             options->batch.allowed |= FAULTS_OF_DISSOLUTIONS;
+        } else if (strcmp(argv[i], "--applications") == 0) {
+            options->batch.allowed |= FAULTS_OF_APPLICATIONS;
         } else if (strcmp(argv[i], "--bugs") == 0) {
             options->mode = 'b';
         } else if (strcmp(argv[i], "--case") == 0) {
@@ -404,7 +409,7 @@ int main(int argc, char **argv)
     struct options options = { .batch = { .first = 1,
                                           .seeds = 0,
                                           .jobs = (int)sysconf(_SC_NPROCESSORS_ONLN),
-                                          .allowed = ~FAULTS_OF_DISSOLUTIONS } };
+                                          .allowed = ~FAULTS_ON_REQUEST } };
     char name[32];
     int result = 0;
 

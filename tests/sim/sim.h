@@ -22,6 +22,10 @@
  *   sim_dissolutions.c  Dissolve chapters, erase their members at HQ, and answer the offers.
  *   sim_dissolutions_plan.c  Add dissolutions to a plan, with outages and restores.
  *   sim_residents.c  Check that no dissolution loses, doubles or keeps a member.
+ *   sim_applications.c  Sign people up at HQ, and answer their applications.
+ *   sim_applications_plan.c  Add applications to a plan, with midnights and restores.
+ *   sim_applicants.c  Check that no applicant is billed, listed or added twice.
+ *   sim_applicants_final.c  Check that HQ and the chapters agree about them at the end.
  *   sim_days.c       Check the member counts that are signed at midnight.
  *   sim_days_plan.c  Add midnights to a plan.
  *   sim_clocks.c     Set wrong clocks, and check the nodes against the true time.

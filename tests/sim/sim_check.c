@@ -14,6 +14,7 @@
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_applicants.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
 #include "tests/sim/sim_residents.h"
@@ -391,6 +392,7 @@ void sim_check_node(int index)
     if (!sim_failed())
         check_stored(sim);
     sim_transfers_check(index);
+    sim_applicants_check(index);
     sim_days_check(index);
     sim_clocks_check(index);
     for (const struct job *job = node->jobs->first; job != NULL; job = job->next)
@@ -613,6 +615,7 @@ void sim_check_sent(int from, int to, struct slice message)
     struct wire_summary summary;
     struct head head;
 
+    sim_applicants_check_sent(from, to, message);
     switch (wire_type_of(message)) {
     case WIRE_EVENT:
         if (wire_read_event(message, &event) != OK || head_read(event.head, &head) != OK) {

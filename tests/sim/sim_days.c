@@ -26,10 +26,9 @@
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_dissolutions.h"
 
-#define DAYS 2              /* a run begins on 2026-09-21 */
 #define CLOSED_NODES_MAX 12 /* the answer of more does not fit a request's */
 
-static const int32_t dates[DAYS] = { 20727, 20758 }; /* 1 October, 1 November */
+const int32_t sim_dates[SIM_DAYS] = { 20727, 20758 }; /* 1 October, 1 November */
 
 struct origins_day {
     struct sim_truth truth; /* of its last turn before midnight, with the lapses */
@@ -43,13 +42,13 @@ struct origins_day {
 
 static struct {
     int evenings;
-    int64_t midnight_ms[DAYS];
+    int64_t midnight_ms[SIM_DAYS];
     bool cheats[SIM_NODES_MAX];
     uint64_t commits[SIM_NODES_MAX]; /* when it was last looked at */
     int64_t beat_at_ms;              /* of HQ's newest heartbeat */
     bool beat_in_doubt;
 } days;
-static struct origins_day origins[SIM_NODES_MAX][DAYS];
+static struct origins_day origins[SIM_NODES_MAX][SIM_DAYS];
 
 void sim_days_forget(void)
 {
@@ -86,7 +85,7 @@ static void begin_request(struct mp_writer *writer, const char *command, int day
     char text[DATE_TEXT_SIZE];
 
     sim_begin_request(writer, command, 1 + more);
-    mp_write_key_text(writer, "date", date_format(dates[day], text));
+    mp_write_key_text(writer, "date", date_format(sim_dates[day], text));
 }
 
 static void ask_hq(const struct mp_writer *writer)
@@ -113,7 +112,7 @@ static bool write_closing(int day, struct mp_writer *writer)
 
     if (hq == NULL || world.plan.nodes > CLOSED_NODES_MAX)
         return false;
-    open = ledger_get_day(hq, dates[day], &held) == OK && held.opened && !held.day.closed;
+    open = ledger_get_day(hq, sim_dates[day], &held) == OK && held.opened && !held.day.closed;
     for (size_t i = 0; open && i < held.day.result.count; i++)
         if (ledger_get_counting(hq, &held.day, i, &entry, &slot) != OK || slot != LEDGER_FIRST)
             missing[count++] = held.day.tallies[i].code;
@@ -142,13 +141,13 @@ static void pass_to_evening(int64_t left_ms)
                                  : world.plan.faults >> FAULT_DELAY & 1 ? 2000
                                                                         : 0;
 
-    if (days.evenings == DAYS)
+    if (days.evenings == SIM_DAYS)
         return;
     if (days.evenings > 0 && !is_past(days.evenings - 1, world.now_ms - under_way_ms))
         sim_run_until(days.midnight_ms[days.evenings - 1] + under_way_ms);
     days.midnight_ms[days.evenings] = world.now_ms + left_ms;
-    world.slept_ms =
-        date_midnight(dates[days.evenings++]) * 1000 - left_ms - SIM_BEGINS_MS - world.now_ms;
+    world.slept_ms = date_midnight(sim_dates[days.evenings++]) * 1000 - left_ms -
+                     SIM_BEGINS_MS - world.now_ms;
     for (int i = 0; i < world.node_count; i++)
         world.nodes[i].wake_at_ms = world.now_ms;
     world.hits[FAULT_MIDNIGHT]++;
@@ -199,7 +198,7 @@ static void check_own(int index, int day)
     struct store_row row;
 
     own->in_feed =
-        calendar_get_row(node, RECORD_TALLY, sim->code, sim->code, dates[day], &row) == OK;
+        calendar_get_row(node, RECORD_TALLY, sim->code, sim->code, sim_dates[day], &row) == OK;
     if (had || !own->in_feed)
         return;
     sim_must(tally_record_read(row.value[0], &record), "the own tally");
@@ -233,8 +232,8 @@ static void check_held(int index, int origin, int day)
     /* A restored HQ judges a dissolved chapter's tally again, under the key of its custody. */
     if ((*first != 0 && is_sound(origin) &&
          !(sim_has_dissolutions() && world.restored[index])) ||
-        ledger_get(world.nodes[index].node, dates[day], world.nodes[origin].code, LEDGER_FIRST,
-                   &entry) != OK)
+        ledger_get(world.nodes[index].node, sim_dates[day], world.nodes[origin].code,
+                   LEDGER_FIRST, &entry) != OK)
         return;
     memcpy(&salt, entry.record.salt, sizeof salt);
     if (*first != 0 && *first != salt && !world.restored[index])
@@ -261,7 +260,7 @@ static void check_beat(const struct sim_node *hq, int day)
     }
     if (!days.beat_in_doubt && !hq->clock_moved && is_sound(0) &&
         own->beat.seq == own->feed.tier[0].seq && is_past(day, own->beat_at_ms) &&
-        newest == (day == 0 ? 0 : dates[day - 1]) && !is_past(day + 1, own->beat_at_ms))
+        newest == (day == 0 ? 0 : sim_dates[day - 1]) && !is_past(day + 1, own->beat_at_ms))
         sim_fail("HQ sends a beat while a day is due");
 }
 
@@ -275,7 +274,7 @@ void sim_days_check(int index)
         return;
     world.active = index;
     node->self->config.setting = sim_days_setting;
-    for (int day = 0; day < DAYS; day++) {
+    for (int day = 0; day < SIM_DAYS; day++) {
         struct origins_day *own = &origins[index][day];
 
         if (index == 0)
@@ -285,19 +284,19 @@ void sim_days_check(int index)
         else if (node->erased->any && standing_of(node) != STANDING_ENROLLED)
             own->cut_off = true;
         if (node->turn->counters.commits_failed == 0 && !own->in_feed &&
-            day_start_is_denied(node, dates[day])) {
+            day_start_is_denied(node, sim_dates[day])) {
             own->denied_seq = feeds_own_mark(node)->seq;
             own->misled = sim->hq_misquoted;
         }
         if (commits == days.commits[index])
             continue;
         if (!is_past(day, sim->ran_ms)) {
-            sim_days_count(node, dates[day], &own->truth);
+            sim_days_count(node, sim_dates[day], &own->truth);
             own->knew_days = node->day_start->known;
         }
         check_own(index, day);
-        for (int origin = 0; origin < world.plan.nodes && node->calendar->newest >= dates[day];
-             origin++)
+        for (int origin = 0;
+             origin < world.plan.nodes && node->calendar->newest >= sim_dates[day]; origin++)
             check_held(index, origin, day);
     }
     days.commits[index] = commits;
@@ -334,7 +333,7 @@ void sim_days_help(void)
 
     if (!world.healing || day < 0 || hq->node == NULL || !is_sound(0))
         return;
-    if (!hq->clock_moved && hq->node->calendar->newest < dates[day]) {
+    if (!hq->clock_moved && hq->node->calendar->newest < sim_dates[day]) {
         begin_request(&writer, "days.open", day, 0);
         ask_hq(&writer);
     } else if (all_have_signed()) {
@@ -364,7 +363,7 @@ static bool make_certificate(int index, int day, uint8_t out[HASH_SIZE])
     const char *problem = NULL;
     const char *lacking = "hq";
     struct ledger_day held;
-    const bool closed = ledger_get_day(node, dates[day], &held) == OK && held.day.closed;
+    const bool closed = ledger_get_day(node, sim_dates[day], &held) == OK && held.day.closed;
     const bool made =
         closed && result_write_certificate(node, &held.day, writer, &lacking) == OK;
 

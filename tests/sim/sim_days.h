@@ -11,6 +11,9 @@
 
 struct node;
 
+#define SIM_DAYS 2 /* a run begins on 2026-09-21 */
+extern const int32_t sim_dates[SIM_DAYS];
+
 struct sim_truth {
     struct figures figures;
     uint64_t expired; /* active members who expired before the date */

@@ -187,6 +187,11 @@ static void draw_mishap(struct drawing *drawing, int node)
     }
 }
 
+void sim_dissolutions_draw_mishap(struct sim_plan *plan, uint64_t seed, int64_t at_ms, int node)
+{
+    draw_mishap(&(struct drawing){ .plan = plan, .dice = seed, .at_ms = at_ms }, node);
+}
+
 /* --- the plan ----------------------------------------------------------------------------- */
 
 uint64_t sim_dissolutions_restrict(uint64_t seed, uint64_t allowed, int *nodes)

@@ -16,6 +16,7 @@
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_applicants.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
 #include "tests/sim/sim_residents.h"
@@ -190,6 +191,8 @@ static const char *unsettled(void)
         return "a member who moves";
     if (sim_dissolutions_unsettled() != NULL)
         return sim_dissolutions_unsettled();
+    if (sim_applicants_unsettled() != NULL)
+        return sim_applicants_unsettled();
     if (!sim_days_settled())
         return "a day";
     if (sim_clocks_unsettled() != NULL)
@@ -242,7 +245,7 @@ static void explain_difference(void)
 
 /* --- persons ------------------------------------------------------------------------------ */
 
-#define ADDRESSES 37
+#define ADDRESSES (SIM_EMAILS + SIM_APPLICANTS_MAX)
 /* An epoch begins with what is known of tier hq, of some members nothing; and a chapter may
  * keep addresses to itself. */
 static bool may_lack_email(const struct node_feed *feed)
@@ -419,6 +422,8 @@ void sim_check_final(bool at_rest)
         sim_check_rules_final();
     if (!sim_failed() && at_rest)
         sim_residents_check_final();
+    if (!sim_failed() && at_rest)
+        sim_applicants_check_final();
     if (!sim_failed() && at_rest)
         sim_days_check_final();
     if (!sim_failed() && at_rest)

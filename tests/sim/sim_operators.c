@@ -13,6 +13,7 @@
 #include "daemon/turn/self.h"
 #include "proto/closure.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_applications.h"
 #include "tests/sim/sim_days.h"
 
 #define SIM_TIERS 3 /* that a field may be in */
@@ -548,4 +549,5 @@ void sim_operators_help(void)
         if (world.nodes[0].node != NULL && !world.nodes[0].node->signing->recovering)
             look_after_chapter(i);
     sim_days_help();
+    sim_applications_help();
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sim_plan.c - drawing plans. */
 #include "tests/sim/sim_plan.h"
+#include "tests/sim/sim_applications.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
 #include "tests/sim/sim_dissolutions.h"
@@ -107,8 +108,7 @@ static uint64_t draw_faults(struct drawing *drawing, uint64_t allowed)
     uint64_t faults = 0;
 
     for (int fault = 0; fault < FAULT_COUNT; fault++)
-        if (!((FAULTS_OF_OPERATORS | FAULTS_OF_PLACES | FAULTS_OF_LINES |
-               FAULTS_OF_DISSOLUTIONS) >>
+        if (!((FAULTS_OF_OPERATORS | FAULTS_OF_PLACES | FAULTS_OF_LINES | FAULTS_ON_REQUEST) >>
                   fault &
               1) &&
             chance(drawing, share))
@@ -496,8 +496,11 @@ static void draw_actions(struct drawing *drawing)
 void sim_plan_draw(uint64_t seed, int nodes, uint64_t allowed, struct sim_plan *out_plan)
 {
     struct drawing drawing = { out_plan, sim_mix(seed, 1) };
-    const bool dissolves = allowed & FAULTS_OF_DISSOLUTIONS;
+    const bool applies = allowed & FAULTS_OF_APPLICATIONS;
+    const bool dissolves = !applies && (allowed & FAULTS_OF_DISSOLUTIONS);
 
+    if (applies)
+        allowed = sim_applications_restrict(seed, allowed, &nodes);
     if (dissolves)
         allowed = sim_dissolutions_restrict(seed, allowed, &nodes);
     memset(out_plan, 0, sizeof *out_plan);
@@ -533,6 +536,8 @@ void sim_plan_draw(uint64_t seed, int nodes, uint64_t allowed, struct sim_plan *
     sim_lines_draw(out_plan, allowed);
     if (dissolves)
         sim_dissolutions_draw(out_plan);
+    if (applies)
+        sim_applications_draw(out_plan);
     qsort(out_plan->actions, out_plan->action_count, sizeof *out_plan->actions,
           compare_actions);
 }

@@ -74,7 +74,12 @@
     X(TRICKLE, "trickling")                                                                    \
     X(RELAY, "delaying-relay")                                                                 \
     X(DISSOLVE, "dissolution")                                                                 \
-    X(CUSTODY, "erasure-by-hq")
+    X(CUSTODY, "erasure-by-hq")                                                                \
+    X(APPLY, "applications")                                                                   \
+    X(REHOME, "change-of-home")                                                                \
+    X(MATCH, "matched-members")                                                                \
+    X(HELD, "held-endings")                                                                    \
+    X(EXPUNGE, "erased-applicants")
 
 #define SIM_FAULT_ENUM(name, text) FAULT_##name,
 enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
@@ -112,6 +117,12 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
 
 /* Drawn by sim_dissolutions_plan.c, and only on request. */
 #define FAULTS_OF_DISSOLUTIONS (1ull << FAULT_DISSOLVE | 1ull << FAULT_CUSTODY)
+
+/* Drawn by sim_applications_plan.c, and only on request. */
+#define FAULTS_OF_APPLICATIONS                                                                 \
+    (1ull << FAULT_APPLY | 1ull << FAULT_REHOME | 1ull << FAULT_MATCH | 1ull << FAULT_HELD |   \
+     1ull << FAULT_EXPUNGE)
+#define FAULTS_ON_REQUEST (FAULTS_OF_DISSOLUTIONS | FAULTS_OF_APPLICATIONS)
 
 /* X(name, text, what a, b and value are) */
 #define SIM_ACTION_TABLE(X)                                                                    \
@@ -171,7 +182,17 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
     X(RELOCATE, "relocate", "a offers a resident to b")                                        \
     X(DECLINE, "decline", "the operator of a refuses the next value offers")                   \
     X(HESITATE, "hesitate", "the operator of a answers no offer for value ms")                 \
-    X(GONE, "gone", "the machine of a is switched off, for good if HQ revokes a")
+    X(GONE, "gone", "the machine of a is switched off, for good if HQ revokes a")              \
+    X(GROUP, "group", "HQ makes chapter a an interest group")                                  \
+    X(ENTER, "enter", "chapter a adds a person as its own member (sim_applications.h)")        \
+    X(APPLY, "apply", "HQ's record of a person names the chapters, one digit for each")        \
+    X(EDIT, "edit", "a person gets another name at HQ, and perhaps another address")           \
+    X(STATUS, "status", "node a gives a person that enum member_status")                       \
+    X(REMOVE, "remove", "node a removes a person")                                             \
+    X(RETURN, "return", "node a restores a person whom it has removed")                        \
+    X(EXPUNGE, "expunge", "node a erases a person")                                            \
+    X(REVIEW, "review", "chapter a says that the applicants in review are its members")        \
+    X(CONFIRM, "confirm", "chapter a confirms the endings that wait")
 
 #define SIM_ACTION_ENUM(name, text, meaning) ACTION_##name,
 enum sim_action_kind { SIM_ACTION_TABLE(SIM_ACTION_ENUM) ACTION_COUNT };

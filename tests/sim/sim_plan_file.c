@@ -105,6 +105,6 @@ bool sim_plan_read(FILE *file, struct sim_plan *out_plan, int *out_line)
             return false;
     return out_plan->nodes >= 2 && out_plan->nodes < SIM_NODES_MAX && out_plan->liar >= 0 &&
            out_plan->liar < out_plan->nodes && out_plan->load_ms > 0 &&
-           (!(out_plan->faults & FAULTS_OF_DISSOLUTIONS) ||
+           (!(out_plan->faults & FAULTS_ON_REQUEST) ||
             out_plan->nodes <= SIM_DISSOLUTION_NODES_MAX);
 }

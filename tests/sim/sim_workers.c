@@ -103,6 +103,8 @@ static void report(const struct sim_batch *batch, uint64_t seed, int nodes, cons
         printf(" --nodes %d", nodes);
     if (batch->allowed & FAULTS_OF_DISSOLUTIONS)
         printf(" --dissolutions");
+    if (batch->allowed & FAULTS_OF_APPLICATIONS)
+        printf(" --applications");
     printf("\n");
     fflush(stdout);
 }

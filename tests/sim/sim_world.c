@@ -9,6 +9,7 @@
 #include "daemon/io/clock.h"
 #include "proto/text_key.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_applications.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
 #include "tests/sim/sim_lines.h"
@@ -338,6 +339,18 @@ static void act(const struct sim_action *action)
     case ACTION_GONE:
         sim_dissolutions_act(action);
         break;
+    case ACTION_GROUP:
+    case ACTION_ENTER:
+    case ACTION_APPLY:
+    case ACTION_EDIT:
+    case ACTION_STATUS:
+    case ACTION_REMOVE:
+    case ACTION_RETURN:
+    case ACTION_EXPUNGE:
+    case ACTION_REVIEW:
+    case ACTION_CONFIRM:
+        sim_applications_act(action);
+        break;
     case ACTION_ADDRESS:
         sim_move(action->a, value);
         break;
@@ -571,6 +584,7 @@ void sim_begin(const struct sim_plan *plan, bool trace)
     sim_transfers_forget();
     sim_dissolutions_forget();
     world.plan = *plan;
+    sim_applications_forget();
     sim_days_forget();
     sim_clocks_forget();
     world.node_count = plan->nodes;

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* sim_applicants.h - Follow people who apply at HQ, and check that none is billed twice, has two
+ * votes, is added twice or returns after an erasure.
+ *
+ * sim_applications.c records here what the operators asked for.  Everything else is read from
+ * each node's own feed after its turns.  A set of nodes or of people has one bit for each. */
+#ifndef CHAPTERD_SIM_SIM_APPLICANTS_H
+#define CHAPTERD_SIM_SIM_APPLICANTS_H
+
+#include "proto/application.h"
+#include "tests/sim/sim.h"
+#include "tests/sim/sim_applications.h"
+
+#define SIM_APPLICANT_TEXT_SIZE 96
+/* The person's name and each of their e-mail addresses begin with these. */
+#define SIM_APPLICANT_NAME "applicant %zu name"
+#define SIM_APPLICANT_EMAIL "P%zu@applicant"
+
+/* A person's record at HQ, or their member in a chapter's own feed. */
+struct sim_member {
+    bool present;
+    bool made; /* the id is the one that an application gives */
+    uint8_t id[ID_SIZE];
+    enum member_status status;
+    enum hq_link link;
+    uint64_t version;
+    char name[SIM_APPLICANT_TEXT_SIZE], email[SIM_APPLICANT_TEXT_SIZE];
+    char applies_to[SIM_APPLICANT_TEXT_SIZE], answers[SIM_APPLICANT_TEXT_SIZE];
+    char home[CODE_SIZE];
+};
+
+struct sim_applicant {
+    uint8_t id[ID_SIZE]; /* at HQ */
+    bool signed_up;
+    bool erasure_asked; /* at HQ */
+    unsigned edits;
+    uint32_t list;    /* the last that HQ's operator entered, one digit for each chapter */
+    unsigned named;   /* the chapters that were ever in it */
+    unsigned entered; /* those that added the person as their own member */
+    unsigned removed; /* those whose secretary removed or erased the member */
+    unsigned erased;  /* those whose feed has had the record of the member's erasure */
+    unsigned had;     /* those that have ever had the member */
+    struct sim_member at[SIM_APPLICATION_NODES_MAX]; /* the id outlasts the member */
+};
+extern struct sim_applicant applicants[SIM_APPLICANTS_MAX];
+
+void sim_applicants_forget(void);     /* a new run */
+void sim_applicants_check(int index); /* after each turn, and each start */
+void sim_applicants_check_sent(int from, int to, struct slice message); /* to -1: published */
+/* Check whether the node's copy of the origin's feed has the erasure of that id. */
+bool sim_knows_erasure(int index, int origin, const uint8_t id[ID_SIZE]);
+/* Return the set of chapters that may know the person's name. */
+unsigned sim_applicant_told(size_t k);
+bool sim_files_have_applicant(int index, size_t k);
+/* Check the bills and the rolls of each count date. */
+void sim_applicants_check_days(void);
+
+/* sim_applicants_final.c */
+/* Describe what is unfinished, or return NULL. */
+const char *sim_applicants_unsettled(void);
+void sim_applicants_check_final(void);
+
+#endif
