@@ -353,6 +353,24 @@ void sim_applicants_check(int index)
 
 /* --- count dates -------------------------------------------------------------------------- */
 
+static void check_breakdown(const struct tally_record *record, const struct state *state)
+{
+    static struct breakdown breakdown;
+
+    (void)tally_breakdown(record, &breakdown);
+    for (enum hq_link link = HQ_LINK_HOME; link <= HQ_LINK_EXTRA; link++) {
+        uint64_t count = 0;
+
+        for (size_t i = 0; i < breakdown.count; i++)
+            count += breakdown_line_count(&breakdown.lines[i], link);
+        if (count != state->active[link])
+            sim_fail(
+                "the breakdown of %s has %llu members with the link %s, and its feed had %u",
+                record->tally.code, (unsigned long long)count, hq_link_name(link),
+                state->active[link]);
+    }
+}
+
 /* Go by the tallies that count at HQ, which may be HQ's own counts of absent chapters. */
 static void check_bills(int32_t date)
 {
@@ -374,6 +392,7 @@ static void check_bills(int32_t date)
         if (billed & state->billed)
             sim_fail("applicant %d is billed twice", __builtin_ctz(billed & state->billed));
         billed |= state->billed;
+        check_breakdown(&entry.record, state);
     }
 }
 
