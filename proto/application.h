@@ -55,6 +55,12 @@ static inline bool hq_link_is_linked(enum hq_link link)
     return link == HQ_LINK_HOME || link == HQ_LINK_EXTRA;
 }
 
+/* Check whether the chapter has kept the member on its own account after the link ended. */
+static inline bool application_is_kept(enum hq_link link, enum member_status status)
+{
+    return link == HQ_LINK_ENDED && status != MEMBER_PENDING && status != MEMBER_LEFT;
+}
+
 /* Compute the id that a chapter gives an applicant.  A linked member with another id was the
  * chapter's own before, and is called *matched*. */
 void application_member_id(const uint8_t hq_id[ID_SIZE], const char *code,

@@ -51,12 +51,16 @@ static enum status judge_absent(struct node *node, struct id_entry *entry,
 {
     enum erased_how erased = ERASED_NOT;
     uint8_t made[ID_SIZE];
+    struct linked_member member;
     struct change row;
     bool found = false;
     enum status status;
 
     application_member_id(entry->id, node->self->code, made);
-    if (memcmp(made, entry->key, ID_SIZE) != 0 || !(person->erased || is_gone(node, person, 0)))
+    /* A restore can bring back a row in review that has been answered since. */
+    if (memcmp(made, entry->key, ID_SIZE) != 0 ||
+        !(person->erased || is_gone(node, person, 0) ||
+          hq_links_find(node, node->feeds->own, entry->id, &member)))
         return OK;
     if ((status = reviews_forget(node, made, &found)) != OK || !person->erased ||
         (found && (status = erase_purge_again(node)) != OK) ||
@@ -78,7 +82,7 @@ static bool is_approved(const struct linked_member *member)
 /* Check whether the chapter has the member on its own account (R29.10). */
 static bool is_own(const struct linked_member *member)
 {
-    return member->matched || (member->link == HQ_LINK_ENDED && is_approved(member));
+    return member->matched || application_is_kept(member->link, member->status);
 }
 
 static enum ending ending_of(struct node *node, const struct linked_member *member,

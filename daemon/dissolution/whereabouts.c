@@ -207,16 +207,20 @@ bool whereabouts_stays_at_hq(struct node *node, const char *chapter,
                              const struct change *member)
 {
     struct slice values[TIERS_ALL] = { member->value[TIER_FEDERATION], member->value[TIER_HQ] };
-    const struct slice link = history_text(values, HQ_LINK_FIELD);
-    const struct slice hq_id = history_text(values, HQ_ID_FIELD);
+    struct member_facts facts;
     struct applies_to chapters;
     uint8_t person[ID_SIZE];
+    uint8_t made[ID_SIZE];
 
-    if (!hq_link_is_linked(hq_link_of(link)))
+    member_facts_of(member->value[TIER_FEDERATION], &facts);
+    if (facts.hq_link == HQ_LINK_NONE || application_is_kept(facts.hq_link, facts.status))
         return false;
-    if (!uuid_parse(hq_id, person) || application_made_member(chapter, member->id, link, hq_id))
+    if (!uuid_parse(history_text(values, HQ_ID_FIELD), person))
+        return hq_link_is_linked(facts.hq_link);
+    application_member_id(person, chapter, made);
+    if (memcmp(made, member->id, ID_SIZE) == 0)
         return true;
-    if (!typed_records_get_member(node, person, values) ||
+    if (facts.hq_link == HQ_LINK_ENDED || !typed_records_get_member(node, person, values) ||
         member_status_of(history_text(values, "status")) != MEMBER_ACTIVE ||
         applies_to_parse(history_text(values, APPLIES_TO_FIELD), &chapters) != OK)
         return false;

@@ -402,8 +402,7 @@ static void add_applicant(const struct remains_search *search, uint32_t feed,
     remain.awaited = is_enrolled(node, made->chapter);
     if (remains_is_revoked(node, made->chapter))
         add_revoked(search, made, facts.status != MEMBER_NONE, REACH_RECORDED);
-    else if (facts.hq_link == HQ_LINK_ENDED && facts.status != MEMBER_PENDING &&
-             facts.status != MEMBER_LEFT)
+    else if (application_is_kept(facts.hq_link, facts.status))
         add_kept(search, made);
     else
         remains_add(
