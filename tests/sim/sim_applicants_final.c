@@ -37,6 +37,12 @@ static bool is_linked(const struct sim_member *member)
     return member->present && hq_link_is_linked(member->link);
 }
 
+/* The older values of a restored HQ replace nothing. */
+static bool is_ahead(const struct sim_member *member, const struct sim_member *record)
+{
+    return world.restored[0] && member->present && member->version > record->version;
+}
+
 static const char *unsettled_named(const struct sim_applicant *applicant, int index)
 {
     const struct sim_member *record = &applicant->at[0];
@@ -44,20 +50,18 @@ static const char *unsettled_named(const struct sim_applicant *applicant, int in
     const struct slice answer =
         application_answer(slice_of_text(record->answers), world.nodes[index].code);
 
-    if (!is_linked(member)) {
-        if (answer.size != 0 && !slice_is_text(answer, ANSWER_REMOVED))
-            return "the answer about a member who is gone";
-        return record->status == MEMBER_ACTIVE && !(applicant->removed >> index & 1)
-                   ? "the arrival of an applicant"
-                   : NULL;
-    }
-    if (!slice_is_text(answer, member_status_name(member->status)))
+    if (member->present && member->link != HQ_LINK_NONE
+            ? !slice_is_text(answer, member_status_name(member->status))
+            : answer.size != 0 && !slice_is_text(answer, ANSWER_REMOVED))
         return "a chapter's answer";
-    /* A restored HQ's older values replace nothing. */
-    if (record->status != MEMBER_PENDING &&
-        !(world.restored[0] && member->version >= record->version) &&
-        ((member->made && strcmp(member->name, record->name) != 0) ||
-         strcmp(member->email, record->email) != 0))
+    if (is_ahead(member, record))
+        return NULL;
+    if (!is_linked(member) && record->status == MEMBER_ACTIVE &&
+        ((member->present && member->link == HQ_LINK_ENDED) ||
+         !(applicant->removed >> index & 1)))
+        return "the arrival of an applicant";
+    if (is_linked(member) && ((member->made && strcmp(member->name, record->name) != 0) ||
+                              strcmp(member->email, record->email) != 0))
         return "HQ's values at a chapter";
     return NULL;
 }
@@ -74,8 +78,7 @@ static const char *unsettled_chapter(const struct sim_applicant *applicant, int 
         return "the erasure of an applicant";
     if (is_linked(member) && (!record->present || record->status == MEMBER_LEFT))
         return "the end of a link whose record is gone";
-    if (is_linked(member) && dropped &&
-        !(world.restored[0] && member->version >= record->version))
+    if (is_linked(member) && dropped && !is_ahead(member, record))
         return "the end of a link to a chapter that was dropped";
     if (member->made && member->status == MEMBER_ACTIVE &&
         (!is_linked(member) || record->status == MEMBER_LAPSED ||

@@ -306,7 +306,8 @@ static void check_persons(void)
     if (store_begin_read(hq->turn->store, &txn) != OK)
         return;
     for (size_t i = 0; i < hq->feeds->replica.feed_count; i++)
-        if (hq->feeds->list[i]->stored.tier[0].generation != 0)
+        if (hq->feeds->list[i]->stored.tier[0].generation != 0 &&
+            !roster_find(hq, hq->feeds->list[i]->stored.origin)->entry.is_group)
             count_persons(&txn, hq->feeds->list[i], seen, &expected);
     for (int i = 0; i < ADDRESSES; i++)
         expected += seen[i];
