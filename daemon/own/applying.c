@@ -80,9 +80,9 @@ static bool begins(struct write_scratch *scratch, const struct write_op *op)
     const struct field_edit named = fields_edit(scratch, APPLIES_TO_FIELD);
     struct applies_to list;
 
-    if (!named.given || named.text.size == 0 || op->transfers)
+    if (!named.given || named.text.size == 0)
         return false;
-    if (op->exact || op->shares_number)
+    if (op->exact || op->shares_number || op->transfers)
         return fields_edit(scratch, HQ_VERSION_FIELD).text.size != 0;
     return !slice_equal(named.text, named.old) || applies_to_parse(named.text, &list) == OK;
 }
@@ -110,9 +110,12 @@ bool applying_check(struct node *node, const struct write_op *op, struct write_r
         place(scratch);
         return true;
     }
+    /* Fields that come back from the history after a restore (R24.15) keep their version. */
+    const bool refills = op->transfers && fields_edit(scratch, HQ_VERSION_FIELD).given;
+
     if (takes_part && (!linked_keep_field(scratch, op, ANSWERS_FIELD, result) ||
                        !linked_keep_field(scratch, op, HOME_FIELD, result) ||
-                       !linked_keep_field(scratch, op, HQ_VERSION_FIELD, result)))
+                       !(refills || linked_keep_field(scratch, op, HQ_VERSION_FIELD, result))))
         return false;
     if (!takes_part) {
         fields_drop(scratch, ANSWERS_FIELD);
@@ -127,8 +130,8 @@ bool applying_check(struct node *node, const struct write_op *op, struct write_r
     place(scratch);
     const struct field_edit number = fields_edit(scratch, "external_id");
 
-    if (!takes_part || fields_change_published(scratch) ||
-        !slice_equal(number.text, number.old)) {
+    if (!refills && (!takes_part || fields_change_published(scratch) ||
+                     !slice_equal(number.text, number.old))) {
         (void)snprintf(text, sizeof text, "%llu", (unsigned long long)node->batch->seq + 1);
         set_text(scratch, &room, HQ_VERSION_FIELD, text);
         place(scratch);

@@ -70,6 +70,12 @@ static bool check_edit(struct node *node, const struct write_op *op, enum hq_lin
     const bool is_linked =
         hq_link_is_linked(hq_link_of(fields_edit(scratch, HQ_LINK_FIELD).text));
 
+    /* A restore has lost tier hq, which comes back from the history (R24.15). */
+    if (op->transfers && was != HQ_LINK_NONE && person.old.size == 0 && person.given) {
+        node->linked->ask_again = true;
+        fields_drop(scratch, HQ_VERSION_FIELD);
+        return linked_keep_field(scratch, op, HQ_LINK_FIELD, result);
+    }
     if (!puts_back(op) || (was != HQ_LINK_NONE && slice_equal(person.text, person.old)))
         return fields_is_present(scratch) || !is_linked || op->transfers
                    ? keep_link(scratch, op, result)
@@ -137,7 +143,8 @@ bool linked_check(struct node *node, const struct write_op *op, struct write_res
                                   : !fields_is_present(scratch)))
         return fields_refuse(result, REFUSAL("erased"), REFUSED, SLICE_NONE,
                              "headquarters has erased this person");
-    if (op->links && is_linked && hq_link_is_linked(was) && !slice_equal(id.text, id.old))
+    if (op->links && is_linked && hq_link_is_linked(was) && id.old.size != 0 &&
+        !slice_equal(id.text, id.old))
         return fields_refuse(result, REFUSAL("linked-member"), REFUSED, SLICE_NONE,
                              "that member is already linked to another person at headquarters");
     const struct field_edit status = fields_edit(scratch, "status");
