@@ -37,6 +37,12 @@ static bool is_linked(const struct sim_member *member)
     return member->present && hq_link_is_linked(member->link);
 }
 
+static bool qualifies(const struct sim_applicant *applicant, int index)
+{
+    return is_linked(&applicant->at[index]) && applicant->at[index].status == MEMBER_ACTIVE &&
+           !entry_of(index)->is_group && !sim_is_shut_out(index);
+}
+
 /* The older values of a restored HQ replace nothing. */
 static bool is_ahead(const struct sim_member *member, const struct sim_member *record)
 {
@@ -100,25 +106,26 @@ static const char *unsettled_person(const struct sim_applicant *applicant)
     if (applicant->erasure_asked && record->present)
         return "an erasure at HQ";
     for (size_t i = 0; i < count && problem == NULL; i++) {
-        const struct sim_member *member = &applicant->at[list[i]];
-
         named |= 1u << list[i];
         problem = unsettled_named(applicant, list[i]);
-        if (home == 0 && is_linked(member) && member->status == MEMBER_ACTIVE &&
-            !entry_of(list[i])->is_group)
+        if (home == 0 && qualifies(applicant, list[i]))
             home = list[i];
     }
+    /* A restored HQ may have forgotten that the person named a chapter. */
+    for (int i = 1; i < world.plan.nodes; i++)
+        if (qualifies(applicant, i) &&
+            (home == 0 || (!(named >> home & 1) && sim_node_of(record->home) == i)))
+            home = i;
     for (int i = 1; i < world.plan.nodes && problem == NULL; i++) {
         const struct sim_member *member = &applicant->at[i];
 
         if (sim_is_shut_out(i))
             continue;
         problem = unsettled_chapter(applicant, i, applies && !(named >> i & 1));
-        if (problem == NULL && home != 0 &&
-            (i == home) != (member->present && member->link == HQ_LINK_HOME))
+        if (problem == NULL && (i == home) != (member->present && member->link == HQ_LINK_HOME))
             problem = "the home at a chapter";
     }
-    if (problem == NULL && applies &&
+    if (problem == NULL && record->present &&
         strcmp(record->home, home != 0 ? world.nodes[home].code : "") != 0)
         problem = "the home at HQ";
     return problem;

@@ -242,8 +242,6 @@ void sim_applications_draw(struct sim_plan *plan)
     plan->faults |= 1ull << FAULT_APPLY;
     drawing.at_ms = 4000 + below(&drawing, 3000);
     drawing.people = crowded ? CROWD : 1 + below(&drawing, 3);
-    if (chance(&drawing, 15))
-        add(&drawing, 0, ACTION_GROUP, any_chapter(&drawing), 0, 0);
     for (uint32_t person = 0; person < drawing.people; person++)
         draw_sign_up(&drawing, person, person == 0 || crowded ? list : draw_list(&drawing, 3));
     if (crowded)
@@ -257,6 +255,8 @@ void sim_applications_draw(struct sim_plan *plan)
     }
     if (chance(&drawing, 15))
         draw_dissolution(&drawing, parties[2]);
+    else if (chance(&drawing, 15)) /* a group cannot be dissolved into a chapter */
+        add(&drawing, 0, ACTION_GROUP, any_chapter(&drawing), 0, 0);
     if (chance(&drawing, 60))
         draw_midnight(&drawing);
     for (uint32_t i = below(&drawing, 4); i > 0; i--)
