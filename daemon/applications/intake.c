@@ -5,6 +5,7 @@
 #include "daemon/applications/link_write.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/history.h"
 #include "daemon/own/linked.h"
 #include "daemon/own/member_index.h"
 #include "daemon/records/erased.h"
@@ -81,7 +82,8 @@ static enum status write_fields(struct node *node, const struct arrival *arrival
                                              { 0 } });
 }
 
-/* Find a member with the applicant's address who is not linked to somebody else. */
+/* Find a member with the applicant's address who is not linked to somebody else.  A restore can
+ * leave a link without its "hq_id". */
 static enum status find_address(struct node *node, struct slice fields, uint8_t out[ID_SIZE])
 {
     struct member_search search;
@@ -90,7 +92,8 @@ static enum status find_address(struct node *node, struct slice fields, uint8_t 
     member_index_search(node, BY_ADDRESS, fields, &search);
     while (member_index_next(&search)) {
         member_facts_of(search.values[TIER_FEDERATION], &facts);
-        if (!hq_link_is_linked(facts.hq_link)) {
+        if (!hq_link_is_linked(facts.hq_link) ||
+            history_text(search.values, HQ_ID_FIELD).size == 0) {
             memcpy(out, search.member.id, ID_SIZE);
             return OK;
         }
