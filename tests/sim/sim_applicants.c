@@ -37,6 +37,7 @@ static struct {
         unsigned settled;          /* the people whom it had when it last could sign */
     } nodes[SIM_APPLICATION_NODES_MAX];
     unsigned ever_revoked;
+    unsigned rolled_back; /* the nodes that have yet to learn that they are old copies */
     int last_home[SIM_APPLICANTS_MAX];
 } seen;
 
@@ -278,8 +279,9 @@ static void check_one_home(size_t k)
     for (int i = 1; i < world.plan.nodes; i++) {
         const struct node *node = world.nodes[i].node;
 
-        if (node != NULL && !node->signing->recovering && !(seen.ever_revoked >> i & 1) &&
-            applicants[k].at[i].present && applicants[k].at[i].link == HQ_LINK_HOME)
+        if (node != NULL && !node->signing->recovering &&
+            !((seen.ever_revoked | seen.rolled_back) >> i & 1) && applicants[k].at[i].present &&
+            applicants[k].at[i].link == HQ_LINK_HOME)
             homes |= 1u << i;
     }
     if (has_several(homes))
@@ -335,20 +337,23 @@ void sim_applicants_check(int index)
     chapter = &seen.nodes[index];
     for (int i = 1; i < world.plan.nodes && index == 0; i++)
         seen.ever_revoked |= (unsigned)sim_is_shut_out(i) << i;
-    if (memcmp(chapter->mark[0].hash, marks[0].hash, HASH_SIZE) == 0 &&
-        memcmp(chapter->mark[1].hash, marks[1].hash, HASH_SIZE) == 0)
-        return;
-    memcpy(chapter->mark, marks, sizeof chapter->mark);
-    read_feed(index);
     if (node->signing->recovering)
-        return;
-    for (size_t k = 0; k < SIM_APPLICANTS_MAX; k++) {
-        check_erasures(index, k);
-        check_one_home(k);
+        seen.rolled_back &= ~(1u << index);
+    else if (world.tainted[index] && marks[0].seq < chapter->mark[0].seq)
+        seen.rolled_back |= 1u << index;
+    if (memcmp(chapter->mark[0].hash, marks[0].hash, HASH_SIZE) != 0 ||
+        memcmp(chapter->mark[1].hash, marks[1].hash, HASH_SIZE) != 0) {
+        memcpy(chapter->mark, marks, sizeof chapter->mark);
+        read_feed(index);
+        for (size_t k = 0; k < SIM_APPLICANTS_MAX && !node->signing->recovering; k++)
+            check_erasures(index, k);
+        for (int day = 0; day < SIM_DAYS; day++)
+            read_roll(index, day);
+        store_abort(&node->turn->txn);
     }
-    for (int day = 0; day < SIM_DAYS; day++)
-        read_roll(index, day);
-    store_abort(&node->turn->txn);
+    for (size_t k = 0; k < SIM_APPLICANTS_MAX; k++)
+        if (applicants[k].signed_up)
+            check_one_home(k);
 }
 
 /* --- count dates -------------------------------------------------------------------------- */
