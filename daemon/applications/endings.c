@@ -143,6 +143,24 @@ static void count_erased_at_hq(struct node *node, const uint8_t id[ID_SIZE])
     }
 }
 
+/* R29.12: a restore has lost "hq_id", and HQ has not sent the person again. */
+static enum status end_lost_link(struct node *node, const uint8_t id[ID_SIZE])
+{
+    struct slice values[TIERS_ALL];
+    struct member_facts facts;
+
+    if (!intake_is_current(node) || !typed_records_get_member(node, id, values))
+        return OK;
+    member_facts_of(values[TIER_FEDERATION], &facts);
+    if (!hq_link_is_linked(facts.hq_link) || history_text(values, HQ_ID_FIELD).size != 0)
+        return OK;
+    return link_write(
+        node, id, (struct write_op){ .exact = true },
+        (struct link_field[]){ { HQ_LINK_FIELD, "ended" },
+                               { "status", history_is_nameless(values) ? "left" : NULL },
+                               { 0 } });
+}
+
 static enum status judge(struct node *node, struct id_entry *entry)
 {
     struct endings *endings = node->endings;
@@ -152,7 +170,7 @@ static enum status judge(struct node *node, struct id_entry *entry)
     if (sodium_is_zero(entry->id, ID_SIZE)) {
         if (id_table_next(people, entry->key, NULL) == entry)
             count_erased_at_hq(node, entry->key);
-        return OK;
+        return end_lost_link(node, entry->key);
     }
     const struct linked_person person = linked_person_of(node, entry->id);
 
