@@ -26,7 +26,7 @@ void applications_forget(struct node *node)
     intake_done(node->intake);
     *node->endings = (struct endings){ .due = true };
     node->applications->hq_seq = 0;
-    node->applications->at_ms = 1;
+    node->applications->at_ms = turn_now(node) + LINK_RETRY_MS;
 }
 
 static uint64_t roster_hash(const struct node *node)
