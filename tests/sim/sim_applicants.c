@@ -8,6 +8,7 @@
 #include "daemon/days/ledger.h"
 #include "daemon/days/rolls.h"
 #include "daemon/own/history.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/sync/compress.h"
 #include "daemon/trust/roster.h"
@@ -264,12 +265,49 @@ static void check_erasures(int index, size_t k)
         return;
     if (sim_knows_erasure(index, index, member->id)) {
         applicant->erased |= 1u << index;
-        if (member->present)
+        if (member->present && !world.restored[index])
             sim_fail("%s has applicant %zu, whom it has erased", world.nodes[index].code, k);
     } else if (is_new && (applicant->erased >> index & 1) && !world.restored[index] &&
                hq_link_is_linked(member->link)) {
         sim_fail("%s adds applicant %zu, whom it has erased", world.nodes[index].code, k);
     }
+}
+
+static void note_decision(int index, struct sim_applicant *applicant)
+{
+    const struct sim_member *record = &applicant->at[0];
+    const enum member_status status = record->present ? record->status : MEMBER_NONE;
+    const struct feed_mark *held = &world.nodes[index].seen[0].mark[TIER_FEDERATION];
+    struct sim_decision *decision = &applicant->decision;
+
+    if (index == 0 && !world.restored[0] && status != decision->status)
+        *decision = (struct sim_decision){ .status = status, .seq = held->seq };
+    if (index != 0 && decision->seq != 0 && held->epoch == 1 && held->seq >= decision->seq)
+        decision->witnesses |= 1u << index;
+}
+
+/* R29.8: a restored HQ cannot wait for a chapter whose approval it has lost altogether. */
+static void note_forgotten(struct sim_applicant *applicant)
+{
+    struct node *hq = world.nodes[0].node;
+    const int home = sim_node_of(applicant->at[0].home);
+
+    for (int i = 1; i < world.plan.nodes && home > 0; i++) {
+        const struct sim_member *member = &applicant->at[i];
+        const uint32_t feed = feeds_find(hq, world.nodes[i].code);
+        struct member_facts facts = { .status = MEMBER_NONE };
+        struct change row;
+
+        if (i == home || !member->present || !hq_link_is_linked(member->link))
+            continue;
+        if (feed != NO_PEER && typed_records_get(hq, feed, RECORD_MEMBER, member->id, &row) &&
+            (member->made || mp_map_get(row.value[TIER_HQ], HQ_ID_FIELD).size != 0))
+            member_facts_of(row.value[TIER_FEDERATION], &facts);
+        if (member->link == HQ_LINK_HOME && facts.hq_link != HQ_LINK_HOME &&
+            !(facts.hq_link == HQ_LINK_EXTRA && facts.status == MEMBER_ACTIVE))
+            applicant->forgotten |= 1u << i;
+    }
+    store_abort(&hq->turn->txn);
 }
 
 static void check_one_home(size_t k)
@@ -280,8 +318,8 @@ static void check_one_home(size_t k)
         const struct node *node = world.nodes[i].node;
 
         if (node != NULL && !node->signing->recovering &&
-            !((seen.ever_revoked | seen.rolled_back) >> i & 1) && applicants[k].at[i].present &&
-            applicants[k].at[i].link == HQ_LINK_HOME)
+            !((seen.ever_revoked | seen.rolled_back | applicants[k].forgotten) >> i & 1) &&
+            applicants[k].at[i].present && applicants[k].at[i].link == HQ_LINK_HOME)
             homes |= 1u << i;
     }
     if (has_several(homes))
@@ -351,9 +389,14 @@ void sim_applicants_check(int index)
             read_roll(index, day);
         store_abort(&node->turn->txn);
     }
-    for (size_t k = 0; k < SIM_APPLICANTS_MAX; k++)
-        if (applicants[k].signed_up)
-            check_one_home(k);
+    for (size_t k = 0; k < SIM_APPLICANTS_MAX; k++) {
+        if (!applicants[k].signed_up)
+            continue;
+        note_decision(index, &applicants[k]);
+        if (index == 0 && world.restored[0] && !node->signing->recovering)
+            note_forgotten(&applicants[k]);
+        check_one_home(k);
+    }
 }
 
 /* --- count dates -------------------------------------------------------------------------- */
@@ -394,9 +437,13 @@ static void check_bills(int32_t date)
         if (index <= 0 || ledger_get_counting(hq, &held.day, i, &entry, &slot) != OK ||
             (state = state_at(index, &entry.record.tally)) == NULL)
             continue;
-        if (billed & state->billed)
-            sim_fail("applicant %d is billed twice", __builtin_ctz(billed & state->billed));
-        billed |= state->billed;
+        for (size_t k = 0; k < SIM_APPLICANTS_MAX; k++) {
+            if (!(state->billed >> k & 1) || (applicants[k].forgotten >> index & 1))
+                continue;
+            if (billed >> k & 1)
+                sim_fail("applicant %zu is billed twice", k);
+            billed |= 1u << k;
+        }
         check_breakdown(&entry.record, state);
     }
 }

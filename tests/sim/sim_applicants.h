@@ -34,12 +34,19 @@ struct sim_applicant {
     bool signed_up;
     bool erasure_asked; /* at HQ */
     unsigned edits;
-    uint32_t list;    /* the last that HQ's operator entered, one digit for each chapter */
-    unsigned named;   /* the chapters that were ever in it */
-    unsigned entered; /* those that added the person as their own member */
-    unsigned removed; /* those whose secretary removed or erased the member */
-    unsigned erased;  /* those whose feed has had the record of the member's erasure */
-    unsigned had;     /* those that have ever had the member */
+    uint32_t list;      /* the last that HQ's operator entered, one digit for each chapter */
+    unsigned named;     /* the chapters that were ever in it */
+    unsigned entered;   /* those that added the person as their own member */
+    unsigned removed;   /* those whose secretary removed or erased the member */
+    unsigned erased;    /* those whose feed has had the record of the member's erasure */
+    unsigned forgotten; /* those whose approval a restored HQ lacked when it named a home */
+    /* The record's status before HQ's first restore, and the chapters that held it. */
+    struct sim_decision {
+        enum member_status status; /* NONE: the record was removed */
+        uint64_t seq;
+        unsigned witnesses;
+    } decision;
+    unsigned had;                                    /* those that have ever had the member */
     struct sim_member at[SIM_APPLICATION_NODES_MAX]; /* the id outlasts the member */
 };
 extern struct sim_applicant applicants[SIM_APPLICANTS_MAX];

@@ -80,7 +80,8 @@ static const char *unsettled_chapter(const struct sim_applicant *applicant, int 
 
     if (!member->present)
         return NULL;
-    if (member->made && sim_knows_erasure(0, 0, applicant->id))
+    if ((member->made && sim_knows_erasure(0, 0, applicant->id)) ||
+        sim_knows_erasure(index, index, member->id))
         return "the erasure of an applicant";
     if (is_linked(member) && (!record->present || record->status == MEMBER_LEFT))
         return "the end of a link whose record is gone";
@@ -175,6 +176,23 @@ static void check_files(size_t k)
     }
 }
 
+/* What a chapter holds of HQ's lost changes comes back as surplus, unless a horizon leaves that
+ * to the operator.  The answers that HQ has written meanwhile must not stand in its way. */
+static void check_decision(size_t k)
+{
+    const struct sim_decision *decision = &applicants[k].decision;
+    const struct sim_member *record = &applicants[k].at[0];
+
+    if (world.tainted[0] || feeds_own_mark(world.nodes[0].node)->horizon != 0 ||
+        applicants[k].erasure_asked ||
+        decision->status == (record->present ? record->status : MEMBER_NONE))
+        return;
+    for (int i = 1; i < world.plan.nodes; i++)
+        if ((decision->witnesses >> i & 1) && !world.restored[i] && !sim_is_shut_out(i))
+            sim_fail("HQ has lost a change to applicant %zu that %s held", k,
+                     world.nodes[i].code);
+}
+
 /* Only an erasure or a removal may cost a compaction. */
 static void check_horizons(void)
 {
@@ -197,8 +215,10 @@ void sim_applicants_check_final(void)
     if (!sim_has_applications())
         return;
     for (size_t k = 0; k < SIM_APPLICANTS_MAX; k++)
-        if (applicants[k].signed_up)
+        if (applicants[k].signed_up) {
             check_files(k);
+            check_decision(k);
+        }
     check_horizons();
     sim_applicants_check_days();
 }

@@ -232,6 +232,8 @@ void sim_applications_act(const struct sim_action *action)
     if (!sim_has_applications() ||
         world.nodes[action->kind == ACTION_GROUP ? 0 : action->a].node == NULL)
         return;
+    if (action->a == 0 && world.restored[0])
+        applicant->decision = (struct sim_decision){ .seq = 0 };
     if (action->kind == ACTION_GROUP) {
         make_group(action->a);
     } else if (action->kind == ACTION_APPLY && action->a == 0) {
@@ -271,6 +273,7 @@ void sim_applications_help(void)
             confirm_endings(i);
         }
     for (size_t k = 0; k < SIM_APPLICANTS_MAX && is_signing(0); k++)
-        if (applicants[k].erasure_asked && applicants[k].at[0].present)
+        if (applicants[k].erasure_asked && applicants[k].at[0].present &&
+            !sim_knows_erasure(0, 0, applicants[k].id))
             ask_about(0, "members.erase", applicants[k].id);
 }
