@@ -169,7 +169,7 @@ static enum status choose_home(struct node *node, const struct survey *survey, b
                             : changes || before.size != 0       ? UINT64_MAX
                                                                 : survey->record->seq;
 
-    for (size_t i = 0; i < survey->count; i++) {
+    for (size_t i = 0; i < survey->count && !BUG(HOME_NOT_AWAITED); i++) {
         const struct chapter_answer *other = &survey->chapters[i];
         struct id_table *waiting = &node->answers->waiting[other->feed];
 

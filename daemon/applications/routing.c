@@ -14,6 +14,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 
 /* An answer that is being written. */
 struct reply {
@@ -132,7 +133,7 @@ static enum status consider(struct node *node, struct reply *reply, const struct
     struct applies_to list;
 
     const bool has_list = hq_links_named(node, value, &list);
-    const bool named = applies_to_has(&list, code);
+    const bool named = applies_to_has(&list, code) || (has_list && BUG(APPLICANT_TOLD_TO_ALL));
 
     (void)mp_map_get_text(value, ANSWERS_FIELD, &text);
     const struct slice answer = application_answer(text, code);

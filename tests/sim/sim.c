@@ -229,6 +229,7 @@ static const char *const likely_cases[BUG_COUNT] = {
     [BUG_CUSTODY_STATES_RETAINED] = SIM_CASES "/custody-of-a-feed-with-surplus.plan",
     [BUG_REVOKED_RECEIVER_NOT_FILLED] =
         SIM_CASES "/receiver-revoked-before-hq-had-the-names.plan",
+    [BUG_ANSWER_HIDES_SURPLUS] = SIM_CASES "/resignation-behind-an-answer.plan",
     [BUG_NEVER_LOSES_HQ] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_BEAT_NOT_FLOODED] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_HELLO_BEGINS_ROUND] = SIM_CASES "/idle-beside-a-restarting-chapter.plan",
@@ -279,10 +280,11 @@ static int try_bugs(const struct options *options)
 
         if (shows_in_case((enum bug)bug))
             continue;
-        batch.allowed = options->batch.allowed |
-                        (bug >= BUG_DECISION_BEHIND_HORIZON && bug <= BUG_DISSOLUTION_OUTRANKED
-                             ? FAULTS_OF_DISSOLUTIONS
-                             : 0);
+        batch.allowed = options->batch.allowed;
+        if (bug >= BUG_DECISION_BEHIND_HORIZON && bug <= BUG_DISSOLUTION_OUTRANKED)
+            batch.allowed |= FAULTS_OF_DISSOLUTIONS;
+        if (bug >= BUG_HOME_NOT_AWAITED && bug <= BUG_ANSWER_HIDES_SURPLUS)
+            batch.allowed |= FAULTS_OF_APPLICATIONS;
         hunt(&batch, (enum bug)bug, &totals, &seed, failure);
         missed += totals.failures == 0;
         if (totals.failures != 0)
