@@ -34,6 +34,7 @@ void answers_done(struct answers *answers)
 {
     id_table_done(&answers->queue);
     answers->next = 0;
+    memset(answers->confirmed, 0, sizeof answers->confirmed);
     for (size_t i = 0; i < ORIGINS_MAX; i++)
         id_table_done(&answers->waiting[i]);
 }

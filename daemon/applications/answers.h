@@ -19,7 +19,7 @@ struct answers {
     struct id_table waiting[ORIGINS_MAX]; /* by feed: the people who wait for that */
 };
 
-/* Empty the queues.  The confirmations stay. */
+/* Forget everything.  routing_confirm() brings the confirmations back. */
 void answers_done(struct answers *answers);
 enum status answers_queue(struct node *node, const uint8_t hq_id[ID_SIZE]) MUST_CHECK;
 enum status answers_confirm(struct node *node, uint32_t feed, uint64_t seq) MUST_CHECK;

@@ -19,14 +19,16 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
+#define UNREAD UINT64_MAX /* not 0, to which a dropped turn can take the copy back */
+
 void applications_forget(struct node *node)
 {
     hq_links_done(node->hq_links);
     answers_done(node->answers);
     intake_done(node->intake);
     *node->endings = (struct endings){ .due = true };
-    node->applications->hq_seq = 0;
-    node->applications->at_ms = turn_now(node) + LINK_RETRY_MS;
+    node->applications->hq_seq = UNREAD;
+    node->applications->at_ms = 1;
 }
 
 static uint64_t roster_hash(const struct node *node)
@@ -67,7 +69,7 @@ static enum status follow_hq(struct node *node)
         state->roster = roster_hash(node);
     }
     /* A chapter reloads its roster only after the commit. */
-    state->hq_seq = node->pending_work->roster_changed ? 0 : hq_seq;
+    state->hq_seq = node->pending_work->roster_changed ? UNREAD : hq_seq;
     return OK;
 }
 
@@ -88,7 +90,6 @@ static enum status run(struct node *node)
         return OK;
     if (node->applications->epoch != feeds_own_mark(node)->epoch) {
         applications_forget(node);
-        memset(node->answers->confirmed, 0, sizeof node->answers->confirmed);
         node->applications->epoch = feeds_own_mark(node)->epoch;
     }
     /* The index follows signed rows. */
@@ -115,7 +116,7 @@ void applications_turn(struct node *node)
     if (status == REFUSED || node->signing->recovering)
         state->at_ms = turn_now(node) + LINK_RETRY_MS;
     else if (status == AGAIN || turn_check(node, status) != OK || batch_is_open(node) ||
-             state->hq_seq == 0)
+             state->hq_seq == UNREAD)
         state->at_ms = turn_now(node);
     else
         state->at_ms = 0;

@@ -40,12 +40,13 @@ void routing_on_request(struct node *node, struct link *link, struct slice messa
             (struct routing_request){ true, link->handle, request.range };
 }
 
+/* Check whether HQ holds all that the chapter had at its latest request. */
 static bool is_ready(const struct node *node, uint32_t feed)
 {
     const struct routing_request *request = &node->routing->requests[feed];
     const struct feed_mark *mine = feeds_own_mark(node);
 
-    if (!request->open || request->range.epoch != mine->epoch ||
+    if (request->range.request == 0 || request->range.epoch != mine->epoch ||
         request->range.until > mine->seq || node->feeds->list[feed]->replica.ended)
         return false;
     FOR_TIERS (tier, TIERS_BOTH) {
@@ -211,7 +212,7 @@ enum status routing_serve(struct node *node)
     enum status status = OK;
 
     for (uint32_t i = 0; i < count && status == OK; i++) {
-        if (is_ready(node, routing->next)) {
+        if (routing->requests[routing->next].open && is_ready(node, routing->next)) {
             if (rows_left == 0)
                 return AGAIN;
             if (signing_ready(node, &error, &remedy) != OK)

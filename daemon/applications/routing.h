@@ -22,7 +22,7 @@ struct routing {
 };
 
 void routing_on_request(struct node *node, struct link *link, struct slice message);
-/* Pass the requests that can be answered to answers_confirm(). */
+/* Pass the latest requests that can be answered, or have been, to answers_confirm(). */
 enum status routing_confirm(struct node *node) MUST_CHECK;
 /* Answer some of them.  The queue in answers.h must be empty.  Return AGAIN if more remain. */
 enum status routing_serve(struct node *node) MUST_CHECK;
