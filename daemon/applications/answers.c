@@ -34,6 +34,7 @@ void answers_done(struct answers *answers)
 {
     id_table_done(&answers->queue);
     answers->next = 0;
+    memset(answers->confirmed, 0, sizeof answers->confirmed);
     for (size_t i = 0; i < ORIGINS_MAX; i++)
         id_table_done(&answers->waiting[i]);
 }
@@ -169,7 +170,7 @@ static enum status choose_home(struct node *node, const struct survey *survey, b
                             : changes || before.size != 0       ? UINT64_MAX
                                                                 : survey->record->seq;
 
-    for (size_t i = 0; i < survey->count; i++) {
+    for (size_t i = 0; i < survey->count && !BUG(HOME_NOT_AWAITED); i++) {
         const struct chapter_answer *other = &survey->chapters[i];
         struct id_table *waiting = &node->answers->waiting[other->feed];
 

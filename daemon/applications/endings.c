@@ -51,12 +51,16 @@ static enum status judge_absent(struct node *node, struct id_entry *entry,
 {
     enum erased_how erased = ERASED_NOT;
     uint8_t made[ID_SIZE];
+    struct linked_member member;
     struct change row;
     bool found = false;
     enum status status;
 
     application_member_id(entry->id, node->self->code, made);
-    if (memcmp(made, entry->key, ID_SIZE) != 0 || !(person->erased || is_gone(node, person, 0)))
+    /* A restore can bring back a row in review that has been answered since. */
+    if (memcmp(made, entry->key, ID_SIZE) != 0 ||
+        !(person->erased || is_gone(node, person, 0) ||
+          hq_links_find(node, node->feeds->own, entry->id, &member)))
         return OK;
     if ((status = reviews_forget(node, made, &found)) != OK || !person->erased ||
         (found && (status = erase_purge_again(node)) != OK) ||
@@ -78,7 +82,7 @@ static bool is_approved(const struct linked_member *member)
 /* Check whether the chapter has the member on its own account (R29.10). */
 static bool is_own(const struct linked_member *member)
 {
-    return member->matched || (member->link == HQ_LINK_ENDED && is_approved(member));
+    return member->matched || application_is_kept(member->link, member->status);
 }
 
 static enum ending ending_of(struct node *node, const struct linked_member *member,
@@ -139,6 +143,24 @@ static void count_erased_at_hq(struct node *node, const uint8_t id[ID_SIZE])
     }
 }
 
+/* R29.12: a restore has lost "hq_id", and HQ has not sent the person again. */
+static enum status end_lost_link(struct node *node, const uint8_t id[ID_SIZE])
+{
+    struct slice values[TIERS_ALL];
+    struct member_facts facts;
+
+    if (!intake_is_current(node) || !typed_records_get_member(node, id, values))
+        return OK;
+    member_facts_of(values[TIER_FEDERATION], &facts);
+    if (!hq_link_is_linked(facts.hq_link) || history_text(values, HQ_ID_FIELD).size != 0)
+        return OK;
+    return link_write(
+        node, id, (struct write_op){ .exact = true },
+        (struct link_field[]){ { HQ_LINK_FIELD, "ended" },
+                               { "status", history_is_nameless(values) ? "left" : NULL },
+                               { 0 } });
+}
+
 static enum status judge(struct node *node, struct id_entry *entry)
 {
     struct endings *endings = node->endings;
@@ -148,7 +170,7 @@ static enum status judge(struct node *node, struct id_entry *entry)
     if (sodium_is_zero(entry->id, ID_SIZE)) {
         if (id_table_next(people, entry->key, NULL) == entry)
             count_erased_at_hq(node, entry->key);
-        return OK;
+        return end_lost_link(node, entry->key);
     }
     const struct linked_person person = linked_person_of(node, entry->id);
 

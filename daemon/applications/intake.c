@@ -89,7 +89,8 @@ static enum status write_fields(struct node *node, const struct arrival *arrival
                                              { 0 } });
 }
 
-/* Find a member with the applicant's address who is not linked to somebody else. */
+/* Find a member with the applicant's address who is not linked to somebody else.  A restore can
+ * leave a link without its "hq_id". */
 static enum status find_address(struct node *node, struct slice fields, uint8_t out[ID_SIZE])
 {
     struct member_search search;
@@ -98,7 +99,8 @@ static enum status find_address(struct node *node, struct slice fields, uint8_t 
     member_index_search(node, BY_ADDRESS, fields, &search);
     while (member_index_next(&search)) {
         member_facts_of(search.values[TIER_FEDERATION], &facts);
-        if (!hq_link_is_linked(facts.hq_link)) {
+        if (!hq_link_is_linked(facts.hq_link) ||
+            history_text(search.values, HQ_ID_FIELD).size == 0) {
             memcpy(out, search.member.id, ID_SIZE);
             return OK;
         }

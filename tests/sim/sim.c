@@ -47,6 +47,7 @@ static int usage(void)
         "       --trials                               a trial of the traffic in every seed\n"
         "       --dissolutions                         HQ dissolves a chapter or erases from "
         "it\n"
+        "       --applications                         people apply to chapters at HQ\n"
         "       --days                                 a midnight in every "
         "seed\n" USAGE_OF_BUGS,
         stderr);
@@ -65,7 +66,8 @@ struct options {
 
 /* --- many seeds --------------------------------------------------------------------------- */
 
-static int print_hits(const struct sim_totals *totals, uint64_t allowed)
+/* Return how many of the expected kinds of fault never happened. */
+static int print_hits(const struct sim_totals *totals, uint64_t allowed, uint64_t expected)
 {
     int never = 0;
 
@@ -74,7 +76,7 @@ static int print_hits(const struct sim_totals *totals, uint64_t allowed)
             continue;
         printf("%s%s %llu", i == 0 ? "" : ", ", sim_fault_names[i],
                (unsigned long long)totals->hits[i]);
-        never += totals->hits[i] == 0;
+        never += totals->hits[i] == 0 && (expected >> i & 1);
     }
     printf("\n");
 #define PRINT_COUNTER(name, text)                                                              \
@@ -92,19 +94,20 @@ static int print_hits(const struct sim_totals *totals, uint64_t allowed)
 
 static int run_seeds(const struct options *options)
 {
+    const uint64_t allowed = options->batch.allowed;
+    const uint64_t requested =
+        allowed & FAULTS_ON_REQUEST; /* these runs leave out many faults */
+    const uint64_t enough = allowed & FAULTS_OF_APPLICATIONS ? 300 : requested != 0 ? 50 : 5000;
     struct sim_totals totals;
     char failure[512];
     uint64_t seed = 0;
     int never;
 
     sim_run_batch(&options->batch, &totals, &seed, failure);
-    never = print_hits(&totals, options->batch.allowed);
+    never = print_hits(&totals, allowed, requested != 0 ? requested : allowed);
     printf("%llu runs from seed %llu, %llu failed\n", (unsigned long long)totals.runs,
            (unsigned long long)options->batch.first, (unsigned long long)totals.failures);
-    if (options->batch.allowed & FAULTS_OF_DISSOLUTIONS) /* these runs leave out many faults */
-        never = (totals.hits[FAULT_DISSOLVE] == 0) + (totals.hits[FAULT_CUSTODY] == 0);
-    if (never != 0 &&
-        totals.runs >= (options->batch.allowed & FAULTS_OF_DISSOLUTIONS ? 50 : 5000)) {
+    if (never != 0 && totals.runs >= enough) {
         printf("%d kinds of fault never happened\n", never);
         return 1;
     }
@@ -226,6 +229,7 @@ static const char *const likely_cases[BUG_COUNT] = {
     [BUG_CUSTODY_STATES_RETAINED] = SIM_CASES "/custody-of-a-feed-with-surplus.plan",
     [BUG_REVOKED_RECEIVER_NOT_FILLED] =
         SIM_CASES "/receiver-revoked-before-hq-had-the-names.plan",
+    [BUG_ANSWER_HIDES_SURPLUS] = SIM_CASES "/resignation-behind-an-answer.plan",
     [BUG_NEVER_LOSES_HQ] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_BEAT_NOT_FLOODED] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_HELLO_BEGINS_ROUND] = SIM_CASES "/idle-beside-a-restarting-chapter.plan",
@@ -276,10 +280,11 @@ static int try_bugs(const struct options *options)
 
         if (shows_in_case((enum bug)bug))
             continue;
-        batch.allowed = options->batch.allowed |
-                        (bug >= BUG_DECISION_BEHIND_HORIZON && bug <= BUG_DISSOLUTION_OUTRANKED
-                             ? FAULTS_OF_DISSOLUTIONS
-                             : 0);
+        batch.allowed = options->batch.allowed;
+        if (bug >= BUG_DECISION_BEHIND_HORIZON && bug <= BUG_DISSOLUTION_OUTRANKED)
+            batch.allowed |= FAULTS_OF_DISSOLUTIONS;
+        if (bug >= BUG_HOME_NOT_AWAITED && bug <= BUG_ANSWER_HIDES_SURPLUS)
+            batch.allowed |= FAULTS_OF_APPLICATIONS;
         hunt(&batch, (enum bug)bug, &totals, &seed, failure);
         missed += totals.failures == 0;
         if (totals.failures != 0)
@@ -373,6 +378,8 @@ static bool read_options(int argc, char **argv, struct options *options)
             sim_trials_always = true;
         } else if (strcmp(argv[i], "--dissolutions") == 0) {
             options->batch.allowed |= FAULTS_OF_DISSOLUTIONS;
+        } else if (strcmp(argv[i], "--applications") == 0) {
+            options->batch.allowed |= FAULTS_OF_APPLICATIONS;
         } else if (strcmp(argv[i], "--bugs") == 0) {
             options->mode = 'b';
         } else if (strcmp(argv[i], "--case") == 0) {
@@ -404,7 +411,7 @@ int main(int argc, char **argv)
     struct options options = { .batch = { .first = 1,
                                           .seeds = 0,
                                           .jobs = (int)sysconf(_SC_NPROCESSORS_ONLN),
-                                          .allowed = ~FAULTS_OF_DISSOLUTIONS } };
+                                          .allowed = ~FAULTS_ON_REQUEST } };
     char name[32];
     int result = 0;
 
