@@ -21,7 +21,7 @@
 #define LINES_MAX 8
 
 /* What is read from a file, as "header/row/row", or the question that it raises. */
-struct reading {
+struct outcome {
     char text[4096];
     char row[2048];     /* the last one, as it would stand in a file */
     char notices[4096]; /* codes, each followed by a space */
@@ -41,7 +41,7 @@ static void append(char *text, size_t text_size, const struct csv_row *row, bool
         (void)snprintf(text + size, text_size - size, "/");
 }
 
-static void list_notices(struct notices *notices, struct reading *out)
+static void list_notices(struct notices *notices, struct outcome *out)
 {
     struct notice notice;
     uint64_t offset = 0;
@@ -54,7 +54,7 @@ static void list_notices(struct notices *notices, struct reading *out)
 }
 
 static void read_list(const char *const lines[LINES_MAX], const char *map_text,
-                      enum date_order dates, struct reading *out)
+                      enum date_order dates, struct outcome *out)
 {
     struct column_map *map = calloc(1, sizeof *map);
     struct csv_row *rows = calloc(LINES_MAX, sizeof *rows);
@@ -113,7 +113,7 @@ struct list_case {
 
 static void check_lists(const struct list_case *cases, size_t count)
 {
-    struct reading reading;
+    struct outcome reading;
 
     for (size_t i = 0; i < count; i++) {
         read_list(cases[i].lines, cases[i].map, cases[i].dates, &reading);
@@ -519,13 +519,13 @@ static void test_any_text(void **state)
 {
     static const char header[] = "external_id|kind|name|email|country|city|language|phone|"
                                  "joined|expires|status|notes|own";
-    struct reading first;
+    struct outcome first;
     uint64_t random = 7;
 
     (void)state;
     for (int round = 0; round < 300; round++) {
         char text[1024] = "";
-        struct reading second;
+        struct outcome second;
 
         for (int column = 0; column < 13; column++) {
             const size_t size = strlen(text);
@@ -551,7 +551,7 @@ static void test_any_text(void **state)
 static void test_exports_stay(void **state)
 {
     static const char header[] = "id|external_id|name|city|phone|notes|own";
-    struct reading reading;
+    struct outcome reading;
     uint64_t random = 11;
 
     (void)state;
