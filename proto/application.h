@@ -21,6 +21,7 @@
 /* In both: the sequence number of the last change to the person at HQ, in decimal. */
 #define HQ_VERSION_FIELD "hq_version"
 
+#define KNOWN_ADDRESS_TAG "known-address" /* a join form has sent a member's address */
 #define APPLIES_TO_NONE "none"
 #define ANSWER_REMOVED "removed"
 #define APPLIES_TO_MAX 8

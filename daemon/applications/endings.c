@@ -179,8 +179,12 @@ static enum status judge(struct node *node, struct id_entry *entry)
     const enum ending ending = ending_of(node, &member, &person);
     const bool is_limited = is_approved(&member) && !is_own(&member);
 
-    if (ending == ENDING_NONE)
+    if (ending == ENDING_NONE) {
+        endings->counting.uncounted += hq_link_is_linked(member.link) &&
+                                       member.status == MEMBER_ACTIVE &&
+                                       person.status != MEMBER_ACTIVE;
         return OK;
+    }
     if (is_limited && endings->allowed == 0) {
         endings->counting.due++;
         endings->counting.erasures += ending == ENDING_ERASE;

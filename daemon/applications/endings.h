@@ -15,6 +15,7 @@ struct node;
 struct endings_found {
     uint64_t due;             /* approved members who must lapse, leave or be erased */
     uint64_t erasures;        /* those of them who must be erased */
+    uint64_t uncounted;       /* active matched members whose record at HQ is not active */
     uint64_t erased_at_hq;    /* the chapter's own members with the field "hq_erased" */
     uint8_t example[ID_SIZE]; /* one of those */
 };

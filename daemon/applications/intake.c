@@ -69,7 +69,7 @@ static enum status write_fields(struct node *node, const struct arrival *arrival
 {
     CLEANUP(mp_writer_done) struct mp_writer shared = { 0 };
     struct slice values[TIERS_ALL];
-    /* The chapter's tool has the dates and the class, and would only change them back. */
+    /* The chapter's tool has the dates, the class and the status, and would change them back. */
     const bool mirrored = typed_records_get_member(node, member->id, values) &&
                           history_text(values, MIRRORED_FIELD).size != 0;
 
@@ -78,6 +78,8 @@ static enum status write_fields(struct node *node, const struct arrival *arrival
                           applicant_shares(member->matched || mirrored));
     if (shared.status != OK)
         return shared.status;
+    if (mirrored && status == MEMBER_ACTIVE && member->status == MEMBER_LAPSED)
+        status = MEMBER_NONE;
     return link_write(node, member->id,
                       (struct write_op){ .listed = true,
                                          .again = arrival->entry.rejoined,
@@ -89,10 +91,11 @@ static enum status write_fields(struct node *node, const struct arrival *arrival
                                              { 0 } });
 }
 
-/* Find a member with the applicant's address who is not linked to somebody else.  A restore can
- * leave a link without its "hq_id". */
+/* Find a member with the applicant's address, unless it is somebody else in the household who
+ * has applied too.  A restore can leave a link without its "hq_id". */
 static enum status find_address(struct node *node, struct slice fields, uint8_t out[ID_SIZE])
 {
+    const struct slice name = history_text((struct slice[TIERS_ALL]){ fields }, "name");
     struct member_search search;
     struct member_facts facts;
 
@@ -100,7 +103,8 @@ static enum status find_address(struct node *node, struct slice fields, uint8_t 
     while (member_index_next(&search)) {
         member_facts_of(search.values[TIER_FEDERATION], &facts);
         if (!hq_link_is_linked(facts.hq_link) ||
-            history_text(search.values, HQ_ID_FIELD).size == 0) {
+            history_text(search.values, HQ_ID_FIELD).size == 0 ||
+            slice_equal(history_text(search.values, "name"), name)) {
             memcpy(out, search.member.id, ID_SIZE);
             return OK;
         }
@@ -146,8 +150,6 @@ static enum member_status status_with(const struct linked_member *member, bool a
 {
     if (member->matched)
         return MEMBER_NONE;
-    if (member->link == HQ_LINK_ENDED && member->status == MEMBER_LEFT)
-        return MEMBER_PENDING;
     return member->status == MEMBER_ACTIVE || (member->status == MEMBER_LAPSED && active_at_hq)
                ? MEMBER_ACTIVE
                : MEMBER_NONE;

@@ -2,6 +2,7 @@
 /* linked.c - Keep a member's link, and keep the fields from HQ as private as HQ does. */
 #include "daemon/own/linked.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/membership.h"
 #include "daemon/own/tiers.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
@@ -117,6 +118,60 @@ static void place_fields(struct write_scratch *scratch, struct slice published, 
     fields_place(scratch, HQ_VERSION_FIELD, TIER_HQ);
 }
 
+/* A member may be linked anew if their former record has left HQ's list, as after an undo. */
+static bool is_taken(struct node *node, struct slice hq_id)
+{
+    uint8_t id[ID_SIZE];
+
+    if (!uuid_parse(hq_id, id))
+        return false;
+    const struct linked_person person = linked_person_of(node, id);
+
+    return person.erased || (person.status != MEMBER_NONE && person.status != MEMBER_LEFT);
+}
+
+static void set_status(struct write_scratch *scratch, enum member_status status,
+                       struct write_result *result)
+{
+    fields_set_status(scratch, status);
+    result->status_after = status;
+}
+
+/* A former member who applies needs an answer like anybody else. */
+static void reopen(struct write_scratch *scratch, struct write_result *result)
+{
+    const enum member_status before = member_status_of(fields_edit(scratch, "status").old);
+
+    if (before == MEMBER_LEFT || before == MEMBER_LAPSED)
+        set_status(scratch, MEMBER_PENDING, result);
+}
+
+/* Keep the status of a member who is not matched from contradicting HQ's record.  It must not
+ * matter whether HQ's change or the chapter's came first. */
+static bool follow_status(struct node *node, const struct write_op *op, bool is_linked,
+                          enum member_status at_hq, struct write_result *result)
+{
+    struct write_scratch *scratch = &node->batch->scratch;
+    const struct field_edit status = fields_edit(scratch, "status");
+    const enum member_status before = member_status_of(status.old);
+    const enum member_status after = member_status_of(status.text);
+    int32_t expires = INT32_MAX;
+
+    if (after == before)
+        return true;
+    if (!is_linked && op->listed && before == MEMBER_LEFT) /* the list does not know yet */
+        set_status(scratch, MEMBER_LEFT, result);
+    if (is_linked && after == MEMBER_ACTIVE && at_hq != MEMBER_ACTIVE && at_hq != MEMBER_NONE)
+        set_status(scratch, MEMBER_LAPSED, result);
+    if (!is_linked || !op->entered || after != MEMBER_LAPSED || at_hq != MEMBER_ACTIVE)
+        return true;
+    (void)date_parse(fields_edit(scratch, "expires").text, &expires);
+    return expires < membership_dates(node).ended_before ||
+           fields_refuse(result, REFUSAL("lapses-at-hq"), REFUSED, slice_of_text("status"),
+                         "cannot be lapsed while the record at headquarters is active. Use "
+                         "suspended or left");
+}
+
 bool linked_check(struct node *node, const struct write_op *op, struct write_result *result)
 {
     struct write_scratch *scratch = &node->batch->scratch;
@@ -149,19 +204,15 @@ bool linked_check(struct node *node, const struct write_op *op, struct write_res
                                   : !fields_is_present(scratch)))
         return fields_refuse(result, REFUSAL("erased"), REFUSED, SLICE_NONE,
                              "headquarters has erased this person");
-    if (op->links && is_linked && hq_link_is_linked(was) && id.old.size != 0 &&
-        !slice_equal(id.text, id.old))
+    if (op->links && is_linked && hq_link_is_linked(was) && !slice_equal(id.text, id.old) &&
+        is_taken(node, id.old))
         return fields_refuse(result, REFUSAL("linked-member"), REFUSED, SLICE_NONE,
-                             "that member is already linked to another person at headquarters");
-    const struct field_edit status = fields_edit(scratch, "status");
-
-    /* It must not matter whether the approval or the lapse at HQ came first. */
-    if (is_linked && !matched && person.status != MEMBER_NONE &&
-        person.status != MEMBER_ACTIVE && member_status_of(status.text) == MEMBER_ACTIVE &&
-        !slice_equal(status.text, status.old)) {
-        fields_set_status(scratch, MEMBER_LAPSED);
-        result->status_after = MEMBER_LAPSED;
-    }
+                             "that member is already linked to another record at headquarters. "
+                             "If both are the same person, ask headquarters to merge them");
+    if (op->links && is_linked && !hq_link_is_linked(was))
+        reopen(scratch, result);
+    if (!matched && !follow_status(node, op, is_linked, person.status, result))
+        return false;
     place_fields(scratch, person.published, matched);
     node->linked->changed |= !op->trial;
     return true;

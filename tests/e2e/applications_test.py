@@ -79,6 +79,7 @@ def test_from_sign_up_to_resignation():
             edit(hq, ada, "status=active")
             becomes(de, member, status="active", hq_link="home")
         equal(record(fr, second)["status"], "left")
+        check("suspended or left" in refusal(de, "members", "edit", member, "status=lapsed"), "own")
 
         edit(hq, ada, "applies_to=de")
         becomes(fr, second, hq_link="ended")
@@ -87,6 +88,11 @@ def test_from_sign_up_to_resignation():
         edit(hq, ada, "status=left")
         becomes(de, member, hq_link="ended", status="left")
         becomes(hq, ada, answers="de:left fr:left", home=None)
+        stale = os.path.join(f.dir, "stale.csv")
+        with open(stale, "w") as file:
+            file.write("name,email,status\nAda Lovelace,ada.lovelace@example.org,active\n")
+        de.ctl("import", stale, "--apply")
+        equal(record(de, member)["status"], "left")
 
         f.agree()
         for text in "Lovelace", "ada.lovelace@", "Street":
@@ -170,6 +176,7 @@ def test_a_known_address_is_reviewed():
         becomes(de, known, email="new@example.org")
         catch_up(f, de)
         equal(statuses(de), ["active"])
+        check("inactive-at-hq" in [notice["code"] for notice in de.status()["notices"]], "notice")
         edit(hq, ada, "status=left")
         becomes(de, known, hq_link="ended", status="active")
 
@@ -178,6 +185,26 @@ def test_a_known_address_is_reviewed():
         linked(de, sister, status="pending")
         hq.ctl("members", "erase", ada, check=False)
         becomes(de, known, hq_id=None, hq_erased="yes", status="active")
+
+
+def test_a_second_record_adds_nobody_twice():
+    with Federation() as f:
+        hq, de = f.hq, f.join("de")
+        first = sign_up(hq, "Ada Lovelace", "de")
+        member = approve(de, first)
+        second = sign_up(hq, "Ada Lovelace", "de")
+        row = wait_until(lambda: de.ask("review.list")["reviews"], MENDED, "a review")[0]["id"]
+        check("merge" in refusal(de, "import", "review", row, "same"), "both records are in use")
+        hq.ctl("members", "remove", first)
+        becomes(de, member, hq_link="ended", status="left")
+        answer_review(de, "same")
+        equal(approve(de, second), member)
+        becomes(de, member, hq_link="home")
+
+        tagged = sign_up(hq, "Ada Lovelace", "de", status="pending", tags="known-address")
+        other = sign_up(hq, "Somebody Else", "de", status="pending")
+        check(tagged in hq.ctl("members", "applications", "approve", "all")[2], "a warning")
+        equal([record(hq, person)["status"] for person in (tagged, other)], ["pending", "active"])
 
 
 def test_an_erasure_follows():
@@ -288,5 +315,6 @@ def test_restores_change_nothing():
 
 if __name__ == "__main__":
     main(test_from_sign_up_to_resignation, test_the_home_moves_only_after_the_former_one_has_let_go,
-         test_the_fields_are_checked, test_a_known_address_is_reviewed, test_an_erasure_follows,
+         test_the_fields_are_checked, test_a_known_address_is_reviewed,
+         test_a_second_record_adds_nobody_twice, test_an_erasure_follows,
          test_many_endings_wait, test_restores_change_nothing)

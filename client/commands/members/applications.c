@@ -27,6 +27,7 @@ static const struct table_column columns[] = { { "ID", "id", NULL, 0, 0 },
 struct waiting {
     struct list rows;
     const char *own;
+    bool approves;        /* the rows are about to be approved */
     json_t *chapters;     /* the reply to "chapters.list" */
     json_t *not_received; /* the set of the chapters that lack an applicant */
 };
@@ -87,11 +88,25 @@ static void add_unanswered(struct waiting *waiting, const json_t *member)
     }
 }
 
+/* Approving a second record of a member would count and bill the person twice. */
+static void add_pending(struct waiting *waiting, const json_t *member)
+{
+    const bool is_known = strstr(json_text(member, "tags"), KNOWN_ADDRESS_TAG) != NULL;
+
+    if (is_known)
+        report_warning(session_options(waiting->rows.session),
+                       "%s has the e-mail address of another member. Merge the two, or approve "
+                       "this applicant by id",
+                       json_text(member, "id"));
+    if (!is_known || !waiting->approves)
+        add_row(waiting, member, waiting->own, "pending");
+}
+
 /* Add the rows for this node's members who have the status. */
 static enum exit_code find_waiting(struct waiting *waiting, const char *status)
 {
-    json_auto_t *args =
-        json_pack("{s:s, s:s, s:s}", "by", "id", "chapter", waiting->own, "status", status);
+    json_auto_t *args = json_pack("{s:s, s:s, s:b, s:s}", "by", "id", "chapter", waiting->own,
+                                  "private", true, "status", status);
     CLEANUP(pages_done)
     struct pages pages = pages_of(waiting->rows.session, "members.list", args);
     const json_t *member;
@@ -101,7 +116,7 @@ static enum exit_code find_waiting(struct waiting *waiting, const char *status)
         json_array_foreach(json_object_get(pages.reply, "members"), at, member)
         {
             if (strcmp(status, "pending") == 0)
-                add_row(waiting, member, waiting->own, status);
+                add_pending(waiting, member);
             else
                 add_unanswered(waiting, member);
         }
@@ -336,6 +351,7 @@ static enum exit_code run_members_applications(struct session *session,
         return code;
     if (arguments.word_count == 0)
         return list_waiting(&waiting);
+    waiting.approves = strcmp(arguments.words[0], "approve") == 0;
     code = all ? find_waiting(&waiting, "pending") : waiting.rows.code;
     return code == EXIT_OK ? answer(&waiting.rows, arguments.words[0]) : code;
 }

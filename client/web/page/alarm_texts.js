@@ -93,6 +93,8 @@ const reminders = {
                                       "{count} chapters are waiting for your approval to join.", count),
     "applicants-in-review": (count) => n_("{count} applicant may already be your member. Check whether this is the same person.",
                                           "{count} applicants may already be your members. Check whether these are the same people.", count),
+    "inactive-at-hq": (count) => n_("{count} of your members cannot vote, because their membership at headquarters is not active. Ask headquarters.",
+                                    "{count} of your members cannot vote, because their memberships at headquarters are not active. Ask headquarters.", count),
     "applicants-need-upgrade": (count) => n_("{count} chapter must update its software to get its applicants: {name}.",
                                              "{count} chapters must update their software to get their applicants: {name}.", count),
     "transfers-waiting": (count) => n_("{count} transfer is waiting for your answer.",

@@ -50,6 +50,7 @@ const texts = new Map(Object.entries({
     "too-old": _("This was too long ago and can no longer be undone."),
 
     /* An application to a chapter */
+    "lapses-at-hq": _("This member lapses when the membership at headquarters does. Choose Suspended or Resigned instead."),
     "linked-member": _("This is not possible for a member who joined at headquarters. Ask headquarters to change their record."),
     "too-many-chapters applies_to": _("Choose at most {limit} chapters."),
     "unknown-chapter": _("There is no chapter with the code {chapter}."),

@@ -80,12 +80,29 @@ static uint64_t count_in_review(struct node *node)
     return count;
 }
 
+static void note_uncounted(uint64_t count, struct listing *notices)
+{
+    struct finding finding = { .cause = CAUSE_NONE };
+
+    finding_adds(&finding,
+                 "%" PRIu64 " active %s no vote and %s not in the federation's total, because "
+                 "their record at HQ is not active",
+                 count, words_plural(count, "member has", "members have"),
+                 words_plural(count, "is", "are"));
+    alarm_code_write(listing_add(notices), ALARM("inactive-at-hq", .count = count), NULL,
+                     finding.text,
+                     "ask HQ to renew them, or to take this chapter out of their "
+                     "applies_to");
+}
+
 void applications_add_notices(struct node *node, struct listing *notices)
 {
     struct finding finding = { .cause = CAUSE_NONE };
     struct finding names = { .cause = CAUSE_NONE };
     uint64_t count = find_older(node, &finding, &names);
 
+    if (node->endings->found.uncounted != 0)
+        note_uncounted(node->endings->found.uncounted, notices);
     if (count != 0) {
         alarm_code_write(listing_add(notices),
                          ALARM("applicants-need-upgrade", .count = count, .name = names.text),

@@ -21,7 +21,6 @@
 
 #include <ctype.h>
 
-#define KNOWN_TAG "known-address"
 /* A form may set these standard fields, and any custom field that the daemon does not write. */
 #define OPEN_FIELDS "city country email kind language mail member_class name phone"
 #define RESERVED_FIELDS                                                                        \
@@ -88,7 +87,8 @@ static enum status check_fields(struct request *request, struct slice fields)
 /* Write the form's filled fields and those of the daemon, in the order of their names. */
 static void write_fields(struct slice form, bool tagged, struct mp_writer *writer)
 {
-    static const char *const own[][2] = { { "status", "pending" }, { "tags", KNOWN_TAG } };
+    static const char *const own[][2] = { { "status", "pending" },
+                                          { "tags", KNOWN_ADDRESS_TAG } };
     const size_t own_count = tagged ? 2 : 1;
     const size_t map = mp_map_begin(writer);
     struct slice last = SLICE_NONE;
