@@ -135,7 +135,7 @@ def check_revoked(f):
     equal(sorted(re.findall(r'^chapterd_feed_(\w+)_members\{chapter="(\w+)"\} (\d+)',
                             hq.ctl("metrics")[1], re.M)),
           [("active", "fr", "3"), ("active", "hq", "4"), ("group", "chess", "2"),
-           ("revoked", "be", "2")])
+           ("linked", "fr", "0"), ("linked", "hq", "0"), ("revoked", "be", "2")])
     for args in (["--trend"], ["--at", ESTIMATED]):
         says(hq, ["counts", *args], "Estimates leave out 1 revoked or dissolved chapter")
 
