@@ -2,6 +2,7 @@
 /* alarms.c - List the problems that need the operator's attention, each with a remedy. */
 #include "daemon/control/diagnosis/alarms.h"
 #include "daemon/control/diagnosis/alarm_code.h"
+#include "daemon/control/diagnosis/applications.h"
 #include "daemon/control/diagnosis/at_hq.h"
 #include "daemon/control/diagnosis/audit_report.h"
 #include "daemon/control/diagnosis/backups.h"
