@@ -19,6 +19,7 @@
 /* What the chapters have of one person, with the named chapters first. */
 struct survey {
     const struct change *record;
+    enum status status;
     size_t count;
     struct chapter_answer {
         uint32_t feed;
@@ -100,6 +101,9 @@ static void add_chapter(struct node *node, struct survey *survey, const char *co
     answer.code = place->entry.code;
     if (hq_links_find(node, answer.feed, survey->record->id, &member) &&
         (named || hq_link_is_linked(member.link))) {
+        /* If HQ has lost tier hq of this member, the index could not follow their changes. */
+        if (survey->status == OK)
+            survey->status = hq_links_add(node, answer.feed, member.id, survey->record->id);
         answer.word = member_status_name(member.status);
         answer.is_home = member.link == HQ_LINK_HOME;
         answer.qualifies = hq_link_is_linked(member.link) && member.status == MEMBER_ACTIVE &&
@@ -201,6 +205,8 @@ static enum status derive(struct node *node, const uint8_t hq_id[ID_SIZE])
     if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, hq_id, &record))
         return OK;
     collect(node, &survey);
+    if (survey.status != OK)
+        return survey.status;
     for (size_t i = 0; i < survey.count; i++)
         size += (size_t)snprintf(answers + size, sizeof answers - size, "%s%s:%s",
                                  i == 0 ? "" : " ", survey.chapters[i].code,
