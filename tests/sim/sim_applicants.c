@@ -35,6 +35,7 @@ static struct {
         struct state states[STATES_MAX];
         size_t state_count;
         unsigned voters[SIM_DAYS]; /* the people who have been on its roll */
+        unsigned homes;            /* the people whose home it was when it last could sign */
         unsigned settled;          /* the people whom it had when it last could sign */
     } nodes[SIM_APPLICATION_NODES_MAX];
     unsigned ever_revoked;
@@ -310,6 +311,19 @@ static void note_forgotten(struct sim_applicant *applicant)
     store_abort(&hq->turn->txn);
 }
 
+/* A chapter recovers to the state that HQ holds.  If HQ was restored too, that can be from before
+ * the chapter gave up being the home. */
+static void note_home(int index, size_t k)
+{
+    const struct sim_member *member = &applicants[k].at[index];
+    const bool is_home = member->present && member->link == HQ_LINK_HOME;
+    unsigned *homes = &seen.nodes[index].homes;
+
+    if (is_home && !(*homes >> k & 1) && world.nodes[index].was_recovering && world.restored[0])
+        applicants[k].forgotten |= 1u << index;
+    *homes = (*homes & ~(1u << k)) | (unsigned)is_home << k;
+}
+
 static void check_one_home(size_t k)
 {
     unsigned homes = 0;
@@ -395,6 +409,8 @@ void sim_applicants_check(int index)
         note_decision(index, &applicants[k]);
         if (index == 0 && world.restored[0] && !node->signing->recovering)
             note_forgotten(&applicants[k]);
+        if (!node->signing->recovering && !(seen.rolled_back >> index & 1))
+            note_home(index, k);
         check_one_home(k);
     }
 }

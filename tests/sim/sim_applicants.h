@@ -39,7 +39,7 @@ struct sim_applicant {
     unsigned entered;   /* those that added the person as their own member */
     unsigned removed;   /* those whose secretary removed or erased the member */
     unsigned erased;    /* those whose feed has had the record of the member's erasure */
-    unsigned forgotten; /* those whose approval a restored HQ lacked when it named a home */
+    unsigned forgotten; /* those that may be a second home, because HQ was restored */
     /* The record's status before HQ's first restore, and the chapters that held it. */
     struct sim_decision {
         enum member_status status; /* NONE: the record was removed */

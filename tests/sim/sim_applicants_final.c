@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "daemon/erasure/erase.h"
+#include "daemon/own/linked.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "tests/sim/sim_applicants.h"
@@ -78,7 +79,9 @@ static const char *unsettled_chapter(const struct sim_applicant *applicant, int 
     const struct sim_member *record = &applicant->at[0];
     const struct sim_member *member = &applicant->at[index];
 
-    if (!member->present)
+    /* R29.12: nothing says any longer whose row this was. */
+    if (!member->present || (world.restored[0] && world.restored[index] &&
+                             member->link == HQ_LINK_ENDED && member->name[0] == '\0'))
         return NULL;
     if ((member->made && sim_knows_erasure(0, 0, applicant->id)) ||
         sim_knows_erasure(index, index, member->id))
@@ -94,6 +97,23 @@ static const char *unsettled_chapter(const struct sim_applicant *applicant, int 
     return NULL;
 }
 
+/* R29.9: a chapter cannot tell a removal that has left no trace from a record that a restored HQ
+ * will get back. */
+static bool is_lost(const struct sim_applicant *applicant)
+{
+    struct node *hq = world.nodes[0].node;
+    const struct linked_person person = linked_person_of(hq, applicant->id);
+
+    store_abort(&hq->turn->txn);
+    if (!world.restored[0] || person.status != MEMBER_NONE || person.removed || person.erased)
+        return false;
+    for (int i = 1; i < world.plan.nodes; i++)
+        if (is_linked(&applicant->at[i]) &&
+            applicant->at[i].version >= feeds_own_mark(hq)->horizon)
+            return true;
+    return false;
+}
+
 static const char *unsettled_person(const struct sim_applicant *applicant)
 {
     const struct sim_member *record = &applicant->at[0];
@@ -106,6 +126,8 @@ static const char *unsettled_person(const struct sim_applicant *applicant)
 
     if (applicant->erasure_asked && record->present)
         return "an erasure at HQ";
+    if (is_lost(applicant))
+        return NULL;
     for (size_t i = 0; i < count && problem == NULL; i++) {
         named |= 1u << list[i];
         problem = unsettled_named(applicant, list[i]);
