@@ -52,7 +52,7 @@ static enum status judge_absent(struct node *node, struct id_entry *entry,
     enum erased_how erased = ERASED_NOT;
     uint8_t made[ID_SIZE];
     struct linked_member member;
-    struct change row;
+    struct slice values[TIERS_ALL];
     bool found = false;
     enum status status;
 
@@ -66,8 +66,9 @@ static enum status judge_absent(struct node *node, struct id_entry *entry,
         (found && (status = erase_purge_again(node)) != OK) ||
         (status = erased_find(node, ERASED_ID, slice_of(made, ID_SIZE), &erased)) != OK)
         return status;
+    /* The history may name a member who has lost the name and the link (R29.12). */
     if (erased == ERASED_NOT &&
-        !typed_records_get(node, node->feeds->own, RECORD_MEMBER, made, &row))
+        (!typed_records_get_member(node, made, values) || history_is_nameless(values)))
         status = erase(node, made);
     if (status == OK) /* erase_member() may have to search the history, so do it only once */
         memset(entry->id, 0, ID_SIZE);
