@@ -105,7 +105,9 @@ static enum status read_tier(struct node *node, uint32_t feed, enum tier tier,
         return status;
     status =
         store_cursor_open(&node->turn->txn, stored->generation, TIERS_BOTH, read->seq, &cursor);
-    while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK) {
+    /* Rows beyond the end belong to a merge that is under way, and may have gaps. */
+    while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK &&
+           row.seq <= end) {
         if (*rows_left == 0)
             return AGAIN;
         --*rows_left;
@@ -114,7 +116,7 @@ static enum status read_tier(struct node *node, uint32_t feed, enum tier tier,
             status = read_row(node, feed, tier, &row, visit);
     }
     /* A damaged row must not fail the turn, because the event loop has to repair it. */
-    if (status != NOT_FOUND && status != STORE_DAMAGED)
+    if (status != OK && status != NOT_FOUND && status != STORE_DAMAGED)
         return status;
     read->seq = end;
     return OK;
