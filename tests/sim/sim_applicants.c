@@ -281,7 +281,7 @@ static void note_decision(int index, struct sim_applicant *applicant)
     const struct feed_mark *held = &world.nodes[index].seen[0].mark[TIER_FEDERATION];
     struct sim_decision *decision = &applicant->decision;
 
-    if (index == 0 && !world.restored[0] && status != decision->status)
+    if (index == 0 && !world.restored[0] && (status != decision->status || decision->seq == 0))
         *decision = (struct sim_decision){ .status = status, .seq = held->seq };
     if (index != 0 && decision->seq != 0 && held->epoch == 1 && held->seq >= decision->seq)
         decision->witnesses |= 1u << index;

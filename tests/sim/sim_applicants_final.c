@@ -3,6 +3,7 @@
  * faults have stopped. */
 #include <string.h>
 
+#include "daemon/applications/applications.h"
 #include "daemon/erasure/erase.h"
 #include "daemon/own/linked.h"
 #include "daemon/trust/roster.h"
@@ -111,7 +112,7 @@ static bool is_lost(const struct sim_applicant *applicant)
         if (is_linked(&applicant->at[i]) &&
             applicant->at[i].version >= feeds_own_mark(hq)->horizon)
             return true;
-    return false;
+    return !hq->applications->in_use;
 }
 
 static const char *unsettled_person(const struct sim_applicant *applicant)

@@ -232,7 +232,7 @@ void sim_applications_act(const struct sim_action *action)
     if (!sim_has_applications() ||
         world.nodes[action->kind == ACTION_GROUP ? 0 : action->a].node == NULL)
         return;
-    if (action->a == 0 && world.restored[0])
+    if (action->a == 0) /* HQ may crash before the simulator sees the result */
         applicant->decision = (struct sim_decision){ .seq = 0 };
     if (action->kind == ACTION_GROUP) {
         make_group(action->a);
