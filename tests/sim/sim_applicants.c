@@ -453,6 +453,9 @@ static void check_bills(int32_t date)
         if (index <= 0 || ledger_get_counting(hq, &held.day, i, &entry, &slot) != OK ||
             (state = state_at(index, &entry.record.tally)) == NULL)
             continue;
+        sim_trace("%s counted the applicants %x at %llu:%llu", world.nodes[index].code,
+                  state->billed, (unsigned long long)state->epoch,
+                  (unsigned long long)state->seq);
         for (size_t k = 0; k < SIM_APPLICANTS_MAX; k++) {
             if (!(state->billed >> k & 1) || (applicants[k].forgotten >> index & 1))
                 continue;
