@@ -19,7 +19,9 @@ bool link_may_write(struct node *node)
     const char *error;
     const char *remedy;
 
-    return signing_ready(node, &error, &remedy) == OK && !day_start_holds(node);
+    /* HQ counts absent chapters when it opens a date, so no home may move until then. */
+    return signing_ready(node, &error, &remedy) == OK && !day_start_holds(node) &&
+           !day_start_is_due(node);
 }
 
 enum status link_fields(const struct link_field *fields, struct slice others,
