@@ -138,6 +138,7 @@ static void read_member(const struct change *row, const struct slice values[TIER
 
     out->present = true;
     memcpy(out->id, row->id, ID_SIZE);
+    out->has_hq_id = history_text(values, HQ_ID_FIELD).size != 0;
     out->status = member_status_of(history_text(values, "status"));
     out->link = hq_link_of(history_text(values, HQ_LINK_FIELD));
     copy_field(values, HQ_VERSION_FIELD, version, sizeof version);
@@ -156,6 +157,13 @@ static void take_row(int index, size_t k, const struct sim_member *member, bool 
     struct sim_applicant *applicant = &applicants[k];
     struct sim_member *other = &applicant->at[index];
 
+    /* R29.12: a restore has left nothing by which the chapter could know one of the two. */
+    if (other->present && world.restored[index] &&
+        (sim_member_is_blank(member) || sim_member_is_blank(other))) {
+        if (sim_member_is_blank(other))
+            *other = *member;
+        return;
+    }
     if (other->present && hq_link_is_linked(other->link) && hq_link_is_linked(member->link))
         sim_fail("%s has two linked members for applicant %zu", world.nodes[index].code, k);
     if (other->present && !was_made && (other->made || member->made) &&
@@ -453,6 +461,10 @@ static void check_bills(int32_t date)
         if (index <= 0 || ledger_get_counting(hq, &held.day, i, &entry, &slot) != OK ||
             (state = state_at(index, &entry.record.tally)) == NULL)
             continue;
+        check_breakdown(&entry.record, state);
+        /* A restore has lost HQ's first count of an absent chapter, so it has counted again. */
+        if (ledger_is_hqs(slot) && world.restored[0] && entry.record.tally.at > held.opened_s)
+            continue;
         sim_trace("%s counted the applicants %x at %llu:%llu", world.nodes[index].code,
                   state->billed, (unsigned long long)state->epoch,
                   (unsigned long long)state->seq);
@@ -463,7 +475,6 @@ static void check_bills(int32_t date)
                 sim_fail("applicant %zu is billed twice", k);
             billed |= 1u << k;
         }
-        check_breakdown(&entry.record, state);
     }
 }
 

@@ -20,6 +20,7 @@
 struct sim_member {
     bool present;
     bool made; /* the id is the one that an application gives */
+    bool has_hq_id;
     uint8_t id[ID_SIZE];
     enum member_status status;
     enum hq_link link;
@@ -28,6 +29,11 @@ struct sim_member {
     char applies_to[SIM_APPLICANT_TEXT_SIZE], answers[SIM_APPLICANT_TEXT_SIZE];
     char home[CODE_SIZE];
 };
+
+static inline bool sim_member_is_blank(const struct sim_member *member)
+{
+    return !member->has_hq_id && member->name[0] == '\0';
+}
 
 struct sim_applicant {
     uint8_t id[ID_SIZE]; /* at HQ */

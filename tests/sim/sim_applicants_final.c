@@ -58,7 +58,7 @@ static const char *unsettled_named(const struct sim_applicant *applicant, int in
     const struct slice answer =
         application_answer(slice_of_text(record->answers), world.nodes[index].code);
 
-    if (member->present && member->link != HQ_LINK_NONE
+    if (is_linked(member) || (member->present && member->has_hq_id)
             ? !slice_is_text(answer, member_status_name(member->status))
             : answer.size != 0 && !slice_is_text(answer, ANSWER_REMOVED))
         return "a chapter's answer";
@@ -81,8 +81,8 @@ static const char *unsettled_chapter(const struct sim_applicant *applicant, int 
     const struct sim_member *member = &applicant->at[index];
 
     /* R29.12: nothing says any longer whose row this was. */
-    if (!member->present || (world.restored[0] && world.restored[index] &&
-                             member->link == HQ_LINK_ENDED && member->name[0] == '\0'))
+    if (!member->present ||
+        (world.restored[index] && member->link == HQ_LINK_ENDED && sim_member_is_blank(member)))
         return NULL;
     if ((member->made && sim_knows_erasure(0, 0, applicant->id)) ||
         sim_knows_erasure(index, index, member->id))
@@ -106,13 +106,15 @@ static bool is_lost(const struct sim_applicant *applicant)
     const struct linked_person person = linked_person_of(hq, applicant->id);
 
     store_abort(&hq->turn->txn);
+    if (world.restored[0] && !hq->applications->in_use)
+        return true;
     if (!world.restored[0] || person.status != MEMBER_NONE || person.removed || person.erased)
         return false;
     for (int i = 1; i < world.plan.nodes; i++)
         if (is_linked(&applicant->at[i]) &&
             applicant->at[i].version >= feeds_own_mark(hq)->horizon)
             return true;
-    return !hq->applications->in_use;
+    return false;
 }
 
 static const char *unsettled_person(const struct sim_applicant *applicant)

@@ -4,6 +4,7 @@
 #include "proto/record.h"
 #include "tests/sim/sim_applications.h"
 #include "tests/sim/sim_dissolutions.h"
+#include "tests/sim/sim_restores.h"
 
 #define CROWD 7       /* so many endings in one chapter wait for its secretary */
 #define WRITES_KEPT 3 /* of ordinary members, which only cost time here */
@@ -261,6 +262,6 @@ void sim_applications_draw(struct sim_plan *plan)
         draw_midnight(&drawing);
     for (uint32_t i = below(&drawing, 4); i > 0; i--)
         sim_dissolutions_draw_mishap(plan, sim_mix(plan->seed, 6400 + i), drawing.at_ms,
-                                     parties[below(&drawing, 4)]);
+                                     parties[below(&drawing, 4)], sim_restores_always);
     plan->load_ms += 2000;
 }

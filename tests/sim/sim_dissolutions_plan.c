@@ -162,9 +162,9 @@ static void draw_isolation(struct drawing *drawing, int node)
     add(drawing, at_ms + below(drawing, 10000), ACTION_MEND, 0, 0);
 }
 
-static void draw_mishap(struct drawing *drawing, int node)
+static void draw_mishap(struct drawing *drawing, int node, bool severe)
 {
-    const uint32_t what = below(drawing, 16);
+    const uint32_t what = below(drawing, severe ? 16 : 13);
 
     if (what < 4) {
         add_for(drawing, around(drawing, -100, 3000), ACTION_STOP, node, 12000);
@@ -187,9 +187,10 @@ static void draw_mishap(struct drawing *drawing, int node)
     }
 }
 
-void sim_dissolutions_draw_mishap(struct sim_plan *plan, uint64_t seed, int64_t at_ms, int node)
+void sim_dissolutions_draw_mishap(struct sim_plan *plan, uint64_t seed, int64_t at_ms, int node,
+                                  bool severe)
 {
-    draw_mishap(&(struct drawing){ .plan = plan, .dice = seed, .at_ms = at_ms }, node);
+    draw_mishap(&(struct drawing){ .plan = plan, .dice = seed, .at_ms = at_ms }, node, severe);
 }
 
 /* --- the plan ----------------------------------------------------------------------------- */
@@ -222,7 +223,7 @@ void sim_dissolutions_draw(struct sim_plan *plan)
         const int parties[] = { 0, drawing.receiver, (int)below(&drawing, plan->nodes) };
         const int node = parties[below(&drawing, 3)];
 
-        draw_mishap(&drawing, node != NOBODY ? node : 0);
+        draw_mishap(&drawing, node != NOBODY ? node : 0, true);
     }
     plan->load_ms += 3000;
 }
