@@ -319,8 +319,8 @@ static void note_forgotten(struct sim_applicant *applicant)
     store_abort(&hq->turn->txn);
 }
 
-/* A chapter recovers to the state that HQ holds.  If HQ was restored too, that can be from before
- * the chapter gave up being the home. */
+/* A chapter recovers to the state that HQ holds.  If HQ was restored too, that can be from
+ * before the chapter gave up being the home. */
 static void note_home(int index, size_t k)
 {
     const struct sim_member *member = &applicants[k].at[index];

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sim_applicants.h - Follow people who apply at HQ, and check that none is billed twice, has two
- * votes, is added twice or returns after an erasure.
+/* sim_applicants.h - Follow people who apply at HQ, and check that none is billed twice, has
+ * two votes, is added twice or returns after an erasure.
  *
  * sim_applications.c records here what the operators asked for.  Everything else is read from
  * each node's own feed after its turns.  A set of nodes or of people has one bit for each. */

@@ -98,8 +98,8 @@ static const char *unsettled_chapter(const struct sim_applicant *applicant, int 
     return NULL;
 }
 
-/* R29.9: a chapter cannot tell a removal that has left no trace from a record that a restored HQ
- * will get back. */
+/* R29.9: a chapter cannot tell a removal that has left no trace from a record that a
+ * restored HQ will get back. */
 static bool is_lost(const struct sim_applicant *applicant)
 {
     struct node *hq = world.nodes[0].node;

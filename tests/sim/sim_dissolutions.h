@@ -14,8 +14,8 @@
 uint64_t sim_dissolutions_restrict(uint64_t seed, uint64_t allowed, int *nodes);
 /* Add dissolutions to a plan, with outages and restores around them. */
 void sim_dissolutions_draw(struct sim_plan *plan);
-/* Add an outage, a crash or a restore of one node, around that time.  If `severe`, it may also be
- * a rollback, a lost disk or a change of keys. */
+/* Add an outage, a crash or a restore of one node, around that time.  If `severe`, it may
+ * also be a rollback, a lost disk or a change of keys. */
 void sim_dissolutions_draw_mishap(struct sim_plan *plan, uint64_t seed, int64_t at_ms, int node,
                                   bool severe);
 
