@@ -9,6 +9,8 @@
 #include "daemon/own/linked.h"
 #include "daemon/own/member_index.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/records/calendar.h"
+#include "daemon/records/day_start.h"
 #include "daemon/records/erased.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -171,10 +173,12 @@ static enum status take(struct node *node, const struct arrival *arrival, bool *
                    ? write_fields(node, arrival, &member, HQ_LINK_EXTRA,
                                   status_with(&member, true))
                    : OK;
+    /* A restore loses a count that is not signed yet, and the chapter then counts again. */
+    const bool owes_tally = node->day_start->last < calendar_of(node)->newest;
     const bool is_home =
-        entry->home &&
-        (member.link == HQ_LINK_HOME ||
-         (member.status == MEMBER_ACTIVE && member.seq <= node->intake->asked.own_seq));
+        entry->home && (member.link == HQ_LINK_HOME ||
+                        (member.status == MEMBER_ACTIVE &&
+                         member.seq <= node->intake->asked.own_seq && !owes_tally));
     const enum hq_link link = is_home ? HQ_LINK_HOME : HQ_LINK_EXTRA;
 
     *out_declined |= entry->home && !is_home;
