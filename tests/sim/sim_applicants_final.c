@@ -65,8 +65,7 @@ static const char *unsettled_named(const struct sim_applicant *applicant, int in
     if (is_ahead(member, record))
         return NULL;
     if (!is_linked(member) && record->status == MEMBER_ACTIVE &&
-        ((member->present && member->link == HQ_LINK_ENDED) ||
-         !(applicant->removed >> index & 1)))
+        ((member->present && member->has_hq_id) || !(applicant->removed >> index & 1)))
         return "the arrival of an applicant";
     if (is_linked(member) && ((member->made && strcmp(member->name, record->name) != 0) ||
                               strcmp(member->email, record->email) != 0))
