@@ -695,6 +695,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
 
         /* 6. Sign this turn's changes, then serve readers.  Whatever is served must end with a
          * signed head that covers everything written so far, so signing comes first. */
+        (void)turn_check(node, applications_announce(node));
         if (turn_check(node, batch_seal(node)) == OK) {
             node->turn->more |= server_turn_signed(node);
             push_turn(node);

@@ -46,23 +46,35 @@ static uint64_t roster_hash(const struct node *node)
 }
 
 /* R29.2 */
+enum status applications_announce(struct node *node)
+{
+    struct classes classes;
+    const char *error;
+    const char *remedy;
+    enum status status;
+
+    if (!node->self->is_hq || !node->linked->changed || node->applications->in_use ||
+        node->turn->failed || signing_ready(node, &error, &remedy) != OK)
+        return OK;
+    if ((status = classes_get(node, &classes)) == OK && !classes.applications) {
+        classes.applications = true;
+        status = member_class_publish(node, &classes);
+        node->turn->more |= status == OK;
+    }
+    return status == STORE_DAMAGED || status == TOO_LARGE ? OK : status;
+}
+
 static enum status follow_hq(struct node *node)
 {
     struct applications *state = node->applications;
     const uint64_t hq_seq = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION)->seq;
-    const bool begins = node->self->is_hq && node->linked->changed && !state->in_use;
     struct classes classes;
     enum status status;
 
-    if (state->hq_seq == hq_seq && !begins)
+    if (state->hq_seq == hq_seq)
         return OK;
     if ((status = classes_get(node, &classes)) != OK)
         return status == STORE_DAMAGED ? OK : status;
-    if (begins && !classes.applications && link_may_write(node)) {
-        classes.applications = true;
-        if ((status = member_class_publish(node, &classes)) != OK)
-            return status == TOO_LARGE ? OK : status;
-    }
     state->in_use = classes.applications;
     if (state->in_use && state->roster != roster_hash(node)) {
         applications_forget(node);

@@ -10,8 +10,7 @@
 #ifndef CHAPTERD_APPLICATIONS_APPLICATIONS_H
 #define CHAPTERD_APPLICATIONS_APPLICATIONS_H
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "proto/record.h"
 
 struct node;
 
@@ -23,6 +22,9 @@ struct applications {
     int64_t at_ms;   /* when unfinished work goes on; 0: there is none */
 };
 
+/* At HQ, tell the chapters to ask once a record names one.  Call this before each turn's
+ * changes are signed, so that no crash can come between the two. */
+enum status applications_announce(struct node *node) MUST_CHECK;
 void applications_turn(struct node *node);
 int64_t applications_next_ms(const struct node *node);
 /* Free what was derived from the store, because a turn was dropped or the node closes. */
