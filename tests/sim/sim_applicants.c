@@ -366,16 +366,19 @@ static const struct state *state_at(int index, const struct tally *tally)
     return found;
 }
 
-/* An erasure or a restore takes names off a roll, so it is read whenever the feed changes. */
+/* An erasure or a restore takes names off a roll, so it is read whenever the feed changes.
+ * After a restore, a node may have a roll that its tally does not name. */
 static void read_roll(int index, int day)
 {
     static struct roll_block block;
+    static struct roll_line line;
     struct node *node = world.nodes[index].node;
     struct ledger_entry entry;
     const struct state *state;
 
     if (ledger_get(node, sim_dates[day], world.nodes[index].code, LEDGER_FIRST, &entry) != OK ||
         (state = state_at(index, &entry.record.tally)) == NULL ||
+        rolls_prove(node, &entry.record.tally, NULL, &line) != OK ||
         rolls_get_block(node, sim_dates[day], 0, &block) != OK)
         return;
     for (size_t i = 0; i < block.count; i++)
