@@ -35,6 +35,7 @@ static struct {
         struct state states[STATES_MAX];
         size_t state_count;
         unsigned voters[SIM_DAYS]; /* the people who have been on its roll */
+        unsigned homes;            /* the people whose home it was when it last could sign */
         unsigned settled;          /* the people whom it had when it last could sign */
     } nodes[SIM_APPLICATION_NODES_MAX];
     unsigned ever_revoked;
@@ -137,6 +138,7 @@ static void read_member(const struct change *row, const struct slice values[TIER
 
     out->present = true;
     memcpy(out->id, row->id, ID_SIZE);
+    out->has_hq_id = history_text(values, HQ_ID_FIELD).size != 0;
     out->status = member_status_of(history_text(values, "status"));
     out->link = hq_link_of(history_text(values, HQ_LINK_FIELD));
     copy_field(values, HQ_VERSION_FIELD, version, sizeof version);
@@ -155,6 +157,13 @@ static void take_row(int index, size_t k, const struct sim_member *member, bool 
     struct sim_applicant *applicant = &applicants[k];
     struct sim_member *other = &applicant->at[index];
 
+    /* R29.12: a restore has left nothing by which the chapter could know one of the two. */
+    if (other->present && world.restored[index] &&
+        (sim_member_is_blank(member) || sim_member_is_blank(other))) {
+        if (sim_member_is_blank(other))
+            *other = *member;
+        return;
+    }
     if (other->present && hq_link_is_linked(other->link) && hq_link_is_linked(member->link))
         sim_fail("%s has two linked members for applicant %zu", world.nodes[index].code, k);
     if (other->present && !was_made && (other->made || member->made) &&
@@ -280,7 +289,7 @@ static void note_decision(int index, struct sim_applicant *applicant)
     const struct feed_mark *held = &world.nodes[index].seen[0].mark[TIER_FEDERATION];
     struct sim_decision *decision = &applicant->decision;
 
-    if (index == 0 && !world.restored[0] && status != decision->status)
+    if (index == 0 && !world.restored[0] && (status != decision->status || decision->seq == 0))
         *decision = (struct sim_decision){ .status = status, .seq = held->seq };
     if (index != 0 && decision->seq != 0 && held->epoch == 1 && held->seq >= decision->seq)
         decision->witnesses |= 1u << index;
@@ -308,6 +317,19 @@ static void note_forgotten(struct sim_applicant *applicant)
             applicant->forgotten |= 1u << i;
     }
     store_abort(&hq->turn->txn);
+}
+
+/* A chapter recovers to the state that HQ holds.  If HQ was restored too, that can be from
+ * before the chapter gave up being the home. */
+static void note_home(int index, size_t k)
+{
+    const struct sim_member *member = &applicants[k].at[index];
+    const bool is_home = member->present && member->link == HQ_LINK_HOME;
+    unsigned *homes = &seen.nodes[index].homes;
+
+    if (is_home && !(*homes >> k & 1) && world.nodes[index].was_recovering && world.restored[0])
+        applicants[k].forgotten |= 1u << index;
+    *homes = (*homes & ~(1u << k)) | (unsigned)is_home << k;
 }
 
 static void check_one_home(size_t k)
@@ -344,16 +366,19 @@ static const struct state *state_at(int index, const struct tally *tally)
     return found;
 }
 
-/* An erasure or a restore takes names off a roll, so it is read whenever the feed changes. */
+/* An erasure or a restore takes names off a roll, so it is read whenever the feed changes.
+ * After a restore, a node may have a roll that its tally does not name. */
 static void read_roll(int index, int day)
 {
     static struct roll_block block;
+    static struct roll_line line;
     struct node *node = world.nodes[index].node;
     struct ledger_entry entry;
     const struct state *state;
 
     if (ledger_get(node, sim_dates[day], world.nodes[index].code, LEDGER_FIRST, &entry) != OK ||
         (state = state_at(index, &entry.record.tally)) == NULL ||
+        rolls_prove(node, &entry.record.tally, NULL, &line) != OK ||
         rolls_get_block(node, sim_dates[day], 0, &block) != OK)
         return;
     for (size_t i = 0; i < block.count; i++)
@@ -395,6 +420,8 @@ void sim_applicants_check(int index)
         note_decision(index, &applicants[k]);
         if (index == 0 && world.restored[0] && !node->signing->recovering)
             note_forgotten(&applicants[k]);
+        if (!node->signing->recovering && !(seen.rolled_back >> index & 1))
+            note_home(index, k);
         check_one_home(k);
     }
 }
@@ -437,6 +464,13 @@ static void check_bills(int32_t date)
         if (index <= 0 || ledger_get_counting(hq, &held.day, i, &entry, &slot) != OK ||
             (state = state_at(index, &entry.record.tally)) == NULL)
             continue;
+        check_breakdown(&entry.record, state);
+        /* A restore has lost HQ's first count of an absent chapter, so it has counted again. */
+        if (ledger_is_hqs(slot) && world.restored[0] && entry.record.tally.at > held.opened_s)
+            continue;
+        sim_trace("%s counted the applicants %x at %llu:%llu", world.nodes[index].code,
+                  state->billed, (unsigned long long)state->epoch,
+                  (unsigned long long)state->seq);
         for (size_t k = 0; k < SIM_APPLICANTS_MAX; k++) {
             if (!(state->billed >> k & 1) || (applicants[k].forgotten >> index & 1))
                 continue;
@@ -444,7 +478,6 @@ static void check_bills(int32_t date)
                 sim_fail("applicant %zu is billed twice", k);
             billed |= 1u << k;
         }
-        check_breakdown(&entry.record, state);
     }
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sim_applicants.h - Follow people who apply at HQ, and check that none is billed twice, has two
- * votes, is added twice or returns after an erasure.
+/* sim_applicants.h - Follow people who apply at HQ, and check that none is billed twice, has
+ * two votes, is added twice or returns after an erasure.
  *
  * sim_applications.c records here what the operators asked for.  Everything else is read from
  * each node's own feed after its turns.  A set of nodes or of people has one bit for each. */
@@ -20,6 +20,7 @@
 struct sim_member {
     bool present;
     bool made; /* the id is the one that an application gives */
+    bool has_hq_id;
     uint8_t id[ID_SIZE];
     enum member_status status;
     enum hq_link link;
@@ -28,6 +29,11 @@ struct sim_member {
     char applies_to[SIM_APPLICANT_TEXT_SIZE], answers[SIM_APPLICANT_TEXT_SIZE];
     char home[CODE_SIZE];
 };
+
+static inline bool sim_member_is_blank(const struct sim_member *member)
+{
+    return !member->has_hq_id && member->name[0] == '\0';
+}
 
 struct sim_applicant {
     uint8_t id[ID_SIZE]; /* at HQ */
@@ -39,7 +45,7 @@ struct sim_applicant {
     unsigned entered;   /* those that added the person as their own member */
     unsigned removed;   /* those whose secretary removed or erased the member */
     unsigned erased;    /* those whose feed has had the record of the member's erasure */
-    unsigned forgotten; /* those whose approval a restored HQ lacked when it named a home */
+    unsigned forgotten; /* those that may be a second home, because HQ was restored */
     /* The record's status before HQ's first restore, and the chapters that held it. */
     struct sim_decision {
         enum member_status status; /* NONE: the record was removed */
