@@ -293,6 +293,8 @@ static void note_decision(int index, struct sim_applicant *applicant)
         *decision = (struct sim_decision){ .status = status, .seq = held->seq };
     if (index != 0 && decision->seq != 0 && held->epoch == 1 && held->seq >= decision->seq)
         decision->witnesses |= 1u << index;
+    if (decision->status == MEMBER_NONE && held->epoch == 1 && held->horizon >= decision->seq)
+        decision->witnesses &= ~(1u << index); /* it has dropped the tombstone */
 }
 
 /* R29.8: a restored HQ cannot wait for a chapter whose approval it has lost altogether. */
