@@ -156,14 +156,27 @@ static const char *unsettled_person(const struct sim_applicant *applicant)
     return problem;
 }
 
-static bool is_purged(const struct sim_applicant *applicant)
+static bool is_purged_for(struct node *node, const uint8_t id[ID_SIZE])
 {
     static struct erase_report report;
-    struct node *hq = world.nodes[0].node;
-    const enum status status = erase_report(hq, applicant->id, &report);
+    const enum status status = erase_report(node, id, &report);
 
-    store_abort(&hq->turn->txn);
+    store_abort(&node->turn->txn);
     return status == NOT_FOUND || (status == OK && report.waiting_count == 0);
+}
+
+/* Like HQ's report, wait for the purge of each chapter's member too. */
+static bool is_purged(const struct sim_applicant *applicant)
+{
+    for (int i = 1; i < world.plan.nodes; i++) {
+        uint8_t made[ID_SIZE];
+
+        application_member_id(applicant->id, world.nodes[i].code, made);
+        if (world.nodes[i].node != NULL && !sim_is_shut_out(i) &&
+            !is_purged_for(world.nodes[i].node, made))
+            return false;
+    }
+    return is_purged_for(world.nodes[0].node, applicant->id);
 }
 
 const char *sim_applicants_unsettled(void)
