@@ -139,14 +139,19 @@ void application_member_id(const uint8_t hq_id[ID_SIZE], const char *code,
     uuid_mark_v8(out_id);
 }
 
-bool application_made_member(const char *code, const uint8_t id[ID_SIZE], struct slice link,
-                             struct slice hq_id)
+bool application_has_derived_id(const char *code, const uint8_t id[ID_SIZE], struct slice hq_id)
 {
     uint8_t person[ID_SIZE];
     uint8_t made[ID_SIZE];
 
-    if (!hq_link_is_linked(hq_link_of(link)) || !uuid_parse(hq_id, person))
+    if (!uuid_parse(hq_id, person))
         return false;
     application_member_id(person, code, made);
     return memcmp(made, id, ID_SIZE) == 0;
+}
+
+bool application_made_member(const char *code, const uint8_t id[ID_SIZE], struct slice link,
+                             struct slice hq_id)
+{
+    return hq_link_is_linked(hq_link_of(link)) && application_has_derived_id(code, id, hq_id);
 }

@@ -210,15 +210,13 @@ bool whereabouts_stays_at_hq(struct node *node, const char *chapter,
     struct member_facts facts;
     struct applies_to chapters;
     uint8_t person[ID_SIZE];
-    uint8_t made[ID_SIZE];
 
     member_facts_of(member->value[TIER_FEDERATION], &facts);
     if (facts.hq_link == HQ_LINK_NONE || application_is_kept(facts.hq_link, facts.status))
         return false;
     if (!uuid_parse(history_text(values, HQ_ID_FIELD), person))
         return hq_link_is_linked(facts.hq_link);
-    application_member_id(person, chapter, made);
-    if (memcmp(made, member->id, ID_SIZE) == 0)
+    if (application_has_derived_id(chapter, member->id, history_text(values, HQ_ID_FIELD)))
         return true;
     if (facts.hq_link == HQ_LINK_ENDED || !typed_records_get_member(node, person, values) ||
         member_status_of(history_text(values, "status")) != MEMBER_ACTIVE ||

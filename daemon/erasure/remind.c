@@ -128,16 +128,13 @@ static enum status publish(struct node *node)
 static bool is_erased_applicant(struct node *node, uint32_t feed, const struct trail_stop *stop)
 {
     uint8_t person[ID_SIZE];
-    uint8_t made[ID_SIZE];
     struct change member;
     struct slice text;
 
-    if (!typed_records_get(node, feed, RECORD_MEMBER, stop->member, &member) ||
-        !mp_map_get_text(member.value[TIER_HQ], HQ_ID_FIELD, &text) ||
-        !uuid_parse(text, person))
-        return false;
-    application_member_id(person, stop->chapter, made);
-    return memcmp(made, stop->member, ID_SIZE) == 0 &&
+    return typed_records_get(node, feed, RECORD_MEMBER, stop->member, &member) &&
+           mp_map_get_text(member.value[TIER_HQ], HQ_ID_FIELD, &text) &&
+           application_has_derived_id(stop->chapter, stop->member, text) &&
+           uuid_parse(text, person) &&
            erased_record(node, node->feeds->own, person, &text) == OK;
 }
 

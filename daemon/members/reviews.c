@@ -152,13 +152,10 @@ enum status reviews_add(struct node *node, const struct review *review)
 bool reviews_is_applicant(const struct node *node, const struct review *review,
                           uint8_t out_hq_id[ID_SIZE])
 {
-    uint8_t made[ID_SIZE];
     struct slice text;
 
-    if (!mp_map_get_text(review->fields, HQ_ID_FIELD, &text) || !uuid_parse(text, out_hq_id))
-        return false;
-    application_member_id(out_hq_id, node->self->code, made);
-    return memcmp(made, review->id, ID_SIZE) == 0;
+    return mp_map_get_text(review->fields, HQ_ID_FIELD, &text) && uuid_parse(text, out_hq_id) &&
+           application_has_derived_id(node->self->code, review->id, text);
 }
 
 enum status reviews_forget(struct node *node, const uint8_t id[ID_SIZE], bool *out_found)

@@ -179,7 +179,6 @@ bool linked_check(struct node *node, const struct write_op *op, struct write_res
     const enum hq_link was = link.was_private ? HQ_LINK_NONE : hq_link_of(link.old);
     struct linked_person person = { .published = SLICE_NONE };
     uint8_t hq_id[ID_SIZE];
-    uint8_t made[ID_SIZE] = { 0 };
 
     if (was == HQ_LINK_NONE && (!link.given || hq_link_of(link.text) == HQ_LINK_NONE)) {
         fields_place(scratch, HQ_LINK_FIELD, TIER_CHAPTER);
@@ -193,13 +192,10 @@ bool linked_check(struct node *node, const struct write_op *op, struct write_res
         return true;
     const struct field_edit id = fields_edit(scratch, HQ_ID_FIELD);
     const bool is_linked = hq_link_is_linked(hq_link_of(link.text));
+    const bool matched = !application_has_derived_id(node->self->code, result->id, id.text);
 
-    if (uuid_parse(id.text, hq_id)) {
+    if (uuid_parse(id.text, hq_id))
         person = linked_person_of(node, hq_id);
-        application_member_id(hq_id, node->self->code, made);
-    }
-    const bool matched = memcmp(made, result->id, ID_SIZE) != 0;
-
     if (person.erased && (matched ? is_linked && !hq_link_is_linked(was) && op->links
                                   : !fields_is_present(scratch)))
         return fields_refuse(result, REFUSAL("erased"), REFUSED, SLICE_NONE,
