@@ -112,7 +112,7 @@ def test_dissolution():
         lapsed, _ = match(hq, be, "Lapsed")
         hq.ctl("members", "edit", lapsed, "status=lapsed")
         hq.ctl("members", "edit", ended, "applies_to=none")
-        linked(be, ended, hq_link="ended")
+        be.ctl("members", "edit", linked(be, ended, hq_link="ended")["id"], "status=active")
         f.hq_has_all()
         header, *rows = be.ctl("export", "--chapter", "be")[1].splitlines(keepends=True)
         export = write_list(f, "be.csv", header + next(row for row in rows if "Made" in row))

@@ -59,7 +59,7 @@ def test_the_list_at_hq():
         give(hq, listed("applies_to", "dc de", "de", "de"))
         until(lambda: own(de, "status"), ["pending"] * 3, "de has its applicants")
         exports = {node: node.ctl("export")[1] for node in (hq, de)}
-        de.ctl("members", "edit", named(de, NAMES[0])["id"], "status=active")
+        de.ctl("members", "edit", named(de, NAMES[0])["id"], "status=active", "joined=")
         until(lambda: own(de, "hq_link"), ["home", "extra", "extra"], "de is the home")
         until(lambda: own(hq, "home"), ["de", None, None], "HQ names the home")
         check_unchanged(hq, exports[hq])  # The daemon's fields are out of date in both.
