@@ -80,8 +80,6 @@ static enum status write_fields(struct node *node, const struct arrival *arrival
                           applicant_shares(member->matched || mirrored));
     if (shared.status != OK)
         return shared.status;
-    if (mirrored && status == MEMBER_ACTIVE && member->status == MEMBER_LAPSED)
-        status = MEMBER_NONE;
     return link_write(node, member->id,
                       (struct write_op){ .listed = true,
                                          .again = arrival->entry.rejoined,
