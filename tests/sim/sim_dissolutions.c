@@ -547,7 +547,7 @@ static void accept_all(int index)
     ask(&operators.secretaries[index].call, index, &writer);
 }
 
-static bool must_decide_on_surplus(const struct node *node)
+bool sim_must_decide_on_surplus(const struct node *node)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
     struct store_retained retained = { .origin = "" };
@@ -567,7 +567,7 @@ static void adopt_surplus(int index)
     struct mp_writer writer;
 
     if (!world.healing || !may_ask(&secretary->call, index) || is_revoked(index) ||
-        !must_decide_on_surplus(world.nodes[index].node))
+        !sim_must_decide_on_surplus(world.nodes[index].node))
         return;
     sim_begin_request(&writer, secretary->was_refused ? "surplus.discard" : "surplus.adopt", 0);
     sim_trace("%s decides on its surplus", world.nodes[index].code);

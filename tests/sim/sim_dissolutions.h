@@ -19,12 +19,15 @@ void sim_dissolutions_draw(struct sim_plan *plan);
 void sim_dissolutions_draw_mishap(struct sim_plan *plan, uint64_t seed, int64_t at_ms, int node,
                                   bool severe);
 
+struct node;
+
 bool sim_has_dissolutions(void);
 void sim_dissolutions_forget(void); /* a new run */
 void sim_dissolutions_act(const struct sim_action *action);
 /* Let the operators read their replies and ask again.  Call this after each instant. */
 void sim_dissolutions_operate(void);
 int64_t sim_dissolutions_next_ms(void);
+bool sim_must_decide_on_surplus(const struct node *node);
 bool sim_is_gone(int index); /* its machine does not start again */
 /* Describe what is unfinished, or return NULL. */
 const char *sim_dissolutions_unsettled(void);
