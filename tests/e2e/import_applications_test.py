@@ -66,6 +66,7 @@ def test_the_list_at_hq():
         check_unchanged(de, exports[de].replace("pending", "active", 1))
         for node in hq, de:
             check_unchanged(node, node.ctl("export")[1])
+        for node in hq, de:
             node.ctl("members", "edit", named(node, NAMES[0])["id"], "external_id=1")
         until(lambda: own(de, "hq_number")[0], "1", "de has HQ's number")
         with api_of(de) as at_de:
