@@ -71,7 +71,7 @@ static enum status write_fields(struct node *node, const struct arrival *arrival
 {
     CLEANUP(mp_writer_done) struct mp_writer shared = { 0 };
     struct slice values[TIERS_ALL];
-    /* The chapter's tool has the dates, class and status, and would change them back. */
+    /* The chapter's tool has the dates and the class, and would only change them back. */
     const bool mirrored = typed_records_get_member(node, member->id, values) &&
                           history_text(values, MIRRORED_FIELD).size != 0;
 
