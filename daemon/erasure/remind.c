@@ -124,7 +124,7 @@ static enum status publish(struct node *node)
     return reminders_put(node, &reminder);
 }
 
-/* R25.15: the chapter can no longer follow HQ's erasure of the applicant. */
+/* R25.15: a revoked chapter cannot follow HQ's erasure of the applicant. */
 static bool is_erased_applicant(struct node *node, uint32_t feed, const struct trail_stop *stop)
 {
     uint8_t person[ID_SIZE];

@@ -118,7 +118,7 @@ static void place_fields(struct write_scratch *scratch, struct slice published, 
     fields_place(scratch, HQ_VERSION_FIELD, TIER_HQ);
 }
 
-/* A member may be linked anew if their former record has left HQ's list, as after an undo. */
+/* A member may get a new link if their former record has left HQ's list, as after an undo. */
 static bool is_taken(struct node *node, struct slice hq_id)
 {
     uint8_t id[ID_SIZE];
