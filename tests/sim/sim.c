@@ -48,6 +48,7 @@ static int usage(void)
         "       --dissolutions                         HQ dissolves a chapter or erases from "
         "it\n"
         "       --applications                         people apply to chapters at HQ\n"
+        "       --replacements                         HQ replaces its stolen keys\n"
         "       --days                                 a midnight in every "
         "seed\n" USAGE_OF_BUGS,
         stderr);
@@ -380,6 +381,8 @@ static bool read_options(int argc, char **argv, struct options *options)
             options->batch.allowed |= FAULTS_OF_DISSOLUTIONS;
         } else if (strcmp(argv[i], "--applications") == 0) {
             options->batch.allowed |= FAULTS_OF_APPLICATIONS;
+        } else if (strcmp(argv[i], "--replacements") == 0) {
+            options->batch.allowed |= FAULTS_OF_REPLACEMENTS;
         } else if (strcmp(argv[i], "--bugs") == 0) {
             options->mode = 'b';
         } else if (strcmp(argv[i], "--case") == 0) {

@@ -26,6 +26,9 @@
  *   sim_applications_plan.c  Add applications to a plan, with midnights and restores.
  *   sim_applicants.c  Check that no applicant is billed, listed or added twice.
  *   sim_applicants_final.c  Check that HQ and the chapters agree about them at the end.
+ *   sim_replacements.c  Replace HQ's keys, and check that the chapters follow.
+ *   sim_replacements_plan.c  Add a theft of HQ's directory and new keys to a plan.
+ *   sim_impostor.c   Run the stolen directory, and check that it gains nothing.
  *   sim_days.c       Check the member counts that are signed at midnight.
  *   sim_days_plan.c  Add midnights to a plan.
  *   sim_clocks.c     Set wrong clocks, and check the nodes against the true time.
@@ -128,6 +131,7 @@ struct sim_connection {
     int dialler;
     int listener;
     char host_port[ADDRESS_SIZE + 8];
+    uint8_t key[KEY_SIZE]; /* the dialler expects it of the listener */
     transport_link dial_link;
     transport_link serve_link;
     int64_t retry_at_ms;
@@ -178,6 +182,7 @@ struct sim_node {
     struct node *node; /* NULL: down */
     struct transport *transport;
     bool clone;
+    bool impostor;    /* a clone of HQ that keeps no rules */
     bool log_spoiled; /* since its last start */
     uint64_t entropy;
     uint64_t store_size;
@@ -326,6 +331,7 @@ uint64_t sim_held_by_others(int index);
 void sim_restore(int index, bool first, uint32_t pause_ms);
 void sim_roll_back(int index, uint32_t pause_ms);
 void sim_start_clone(int index);
+bool sim_start_impostor(void);               /* with a copy of HQ's directory as it is now */
 void sim_move(int index, int64_t former_ms); /* to another address */
 void sim_move_hq(void);
 void sim_move_back(void); /* or any other second daemon ends */
@@ -333,11 +339,19 @@ void sim_damage(int index, int origin);
 /* sim_found.c */
 void sim_found(void);
 void sim_make_directory(int index); /* its store, as chapterd join makes it; keys are there */
+struct token;
+/* Ask HQ for a token with that command.  Time goes on meanwhile. */
+bool sim_get_token(const char *code, const char *command, struct token *out_token);
+/* Return the message with which a chapter joins.  It is valid until the next call. */
+struct slice sim_enrolment(const struct token *token, const struct identity *identity,
+                           const char *address);
 /* Asks HQ for a token by that command, and enrols with it; false if HQ cannot now.  Time goes
  * on meanwhile. */
 bool sim_take_in(int index, const struct identity *identity, const char *command, int tries);
 /* sim_operators.c */
 void sim_operate(const struct sim_action *action);
+/* Let a peer send node b one more change of a's feed, signed with this key. */
+void sim_send_theft(int a, int b, const struct sign_key *key);
 void sim_take_operators_reply(struct sim_request *request);
 extern const char *const sim_fields[SIM_FIELDS];
 /* What operators do when the faults are over: HQ's recovery key, new keys, ends of suspensions.
@@ -417,6 +431,8 @@ void sim_check_turn(int index); /* the same, unless world.sampled spares this tu
 void sim_check_start(int index);
 /* Somebody who has its key signed a head for origin. */
 void sim_note_signed(int origin, const struct feed_mark *mark);
+/* Note the impostor's head.  Return false if it is known already. */
+bool sim_note_forged(const struct feed_mark *mark);
 void sim_check_sent(int from, int to, struct slice message); /* to -1: published */
 void sim_check_rows(int index);                              /* everything recounted */
 /* sim_final.c */

@@ -17,6 +17,7 @@
 #include "tests/sim/sim_applicants.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_replacements.h"
 #include "tests/sim/sim_residents.h"
 #include "tests/sim/sim_transfers.h"
 
@@ -80,6 +81,15 @@ void sim_note_signed(int origin, const struct feed_mark *mark)
     }
     history->list[history->count++] =
         (struct sim_signed){ *mark, world.now_ms, origin != 0 && world.active == 0 };
+}
+
+bool sim_note_forged(const struct feed_mark *mark)
+{
+    if (mark->seq == 0 || signed_head_of(0, mark) != NULL)
+        return false;
+    world.tainted[0] = true;
+    sim_note_signed(0, mark);
+    return true;
 }
 
 /* Return the newest epoch that the origin itself has signed. */
@@ -381,6 +391,12 @@ void sim_check_node(int index)
     const struct node *node = sim->node;
     size_t jobs = 0;
 
+    sim_impostor_check(index);
+    if (sim->impostor)
+        return;
+    sim_replacements_check(index);
+    if (sim_failed())
+        return;
     /* An HQ that cannot know that it repeats its own epoch also repeats those of chapters. */
     if (index < world.plan.nodes && world.restored[index] && world.restored[0])
         world.tainted[index] |= world.tainted[0];
@@ -615,6 +631,8 @@ void sim_check_sent(int from, int to, struct slice message)
     struct wire_summary summary;
     struct head head;
 
+    if (sim->impostor)
+        return;
     sim_applicants_check_sent(from, to, message);
     switch (wire_type_of(message)) {
     case WIRE_EVENT:

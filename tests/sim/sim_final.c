@@ -19,6 +19,7 @@
 #include "tests/sim/sim_applicants.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_replacements.h"
 #include "tests/sim/sim_residents.h"
 #include "tests/sim/sim_transfers.h"
 
@@ -177,6 +178,8 @@ static const char *unsettled(void)
     for (size_t i = 0; i < SIM_REQUESTS_MAX; i++)
         if (world.requests[i].open)
             return "somebody waits for an answer";
+    if (sim_replacements_unsettled() != NULL)
+        return sim_replacements_unsettled();
     for (int i = 0; i < world.plan.nodes; i++) {
         if (!feed_settled(i))
             return world.nodes[i].code;

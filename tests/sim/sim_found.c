@@ -44,7 +44,7 @@ void sim_make_directory(int index)
 
 /* --- enrolling ---------------------------------------------------------------------------- */
 
-static bool get_token(int index, const char *command, struct token *out_token)
+bool sim_get_token(const char *code, const char *command, struct token *out_token)
 {
     struct sim_request *request = sim_open_request(0);
     struct slice result = SLICE_NONE;
@@ -57,7 +57,7 @@ static bool get_token(int index, const char *command, struct token *out_token)
     if (request == NULL)
         return false;
     sim_begin_request(&writer, command, 1);
-    mp_write_key_text(&writer, "chapter", world.nodes[index].code);
+    mp_write_key_text(&writer, "chapter", code);
     sim_deliver_control(0, request->link, mp_writer_bytes(&writer));
     good = sim_answered(request, 20000) && sim_read_reply(request, &result) &&
            mp_map_get_text(result, "token", &text_slice) &&
@@ -68,7 +68,7 @@ static bool get_token(int index, const char *command, struct token *out_token)
 }
 
 /* A roster that is older than the chapter's own entry is not HQ's newest. */
-static void put_floor(int index, const struct wire_enrolled *answer)
+static void put_floor(int index, const struct token *token, const struct wire_enrolled *answer)
 {
     const struct sim_node *sim = &world.nodes[index];
     struct store_txn txn = { 0 };
@@ -80,6 +80,8 @@ static void put_floor(int index, const struct wire_enrolled *answer)
     if (store == NULL)
         return;
     sim_must(store_begin_write(store, &txn), "begin");
+    sim_must(store_put_meta(&txn, META_HQ_CURVE, slice_of(token->hq_curve_key, KEY_SIZE)),
+             "hq curve");
     sim_must(store_put_meta_uint(&txn, META_FLOOR_EPOCH, answer->roster_epoch), "floor");
     sim_must(store_put_meta_uint(&txn, META_FLOOR_SEQ, answer->roster_seq), "floor");
     sim_must(store_commit_turn(&txn), "commit");
@@ -89,35 +91,43 @@ static void put_floor(int index, const struct wire_enrolled *answer)
         sim_copy_directory(sim->dir, first);
 }
 
-bool sim_take_in(int index, const struct identity *identity, const char *command, int tries)
+struct slice sim_enrolment(const struct token *token, const struct identity *identity,
+                           const char *address)
 {
     static uint8_t bytes[4096];
-    static struct token token;
-    struct mp_writer writer;
     struct wire_enrol message = { .version = PROTOCOL_VERSION };
-    struct wire_enrolled answer;
+    struct mp_writer writer;
 
-    if (!get_token(index, command, &token))
-        return false;
-    memcpy(message.secret, token.secret, sizeof message.secret);
-    memcpy(message.code, world.nodes[index].code, CODE_SIZE);
+    memcpy(message.secret, token->secret, sizeof message.secret);
+    memcpy(message.code, token->code, CODE_SIZE);
     memcpy(message.sign_key, identity->sign.public_key, KEY_SIZE);
     memcpy(message.curve_key, identity->curve_public, KEY_SIZE);
-    memcpy(message.address, world.nodes[index].address, ADDRESS_SIZE);
+    memcpy(message.address, address, strlen(address) + 1);
     mp_writer_init(&writer, bytes, sizeof bytes);
     wire_write_enrol(&writer, &message, &identity->sign);
+    return mp_writer_bytes(&writer);
+}
+
+bool sim_take_in(int index, const struct identity *identity, const char *command, int tries)
+{
+    static struct token token;
+    struct wire_enrolled answer;
+
+    if (!sim_get_token(world.nodes[index].code, command, &token))
+        return false;
     for (; tries > 0 && !sim_failed(); tries--) {
         struct sim_request *request = sim_open_request(0);
         bool good;
 
         if (request == NULL)
             return false;
-        sim_deliver_enrol(0, request->link, identity->curve_public, mp_writer_bytes(&writer));
+        sim_deliver_enrol(0, request->link, identity->curve_public,
+                          sim_enrolment(&token, identity, world.nodes[index].address));
         good = sim_answered(request, 20000) &&
                wire_read_enrolled(slice_of(request->reply, request->reply_size), &answer) == OK;
         request->open = false;
         if (good && answer.result == ENROL_OK) {
-            put_floor(index, &answer);
+            put_floor(index, &token, &answer);
             return !sim_failed();
         }
         sim_run_until(world.now_ms + 1000); /* HQ cannot sign right after its start */

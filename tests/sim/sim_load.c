@@ -377,10 +377,11 @@ void sim_doubt_promises(int origin, uint64_t seq)
 void sim_check_promises(int origin)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
+    const struct sim_node *second = &world.nodes[world.plan.nodes];
     struct node *node = world.nodes[origin].node;
 
     /* What a second daemon has taken over, and not passed on, goes when that one is stopped. */
-    if (node == NULL || strcmp(world.nodes[world.plan.nodes].code, node->self->code) == 0 ||
+    if (node == NULL || (strcmp(second->code, node->self->code) == 0 && !second->impostor) ||
         (world.restored[origin] && sim_is_shut_out(origin)) || /* it fetches nothing back */
         store_begin_read(node->turn->store, &txn) != OK)
         return;

@@ -8,6 +8,7 @@
 #include "proto/wire.h"
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_lines.h"
+#include "tests/sim/sim_replacements.h"
 
 #define RETRY_CONNECT_MS 200
 #define RETRY_DENIED_MS 1000
@@ -189,6 +190,11 @@ static bool send_on(int index, int stream, int from, struct sim_packet *packet)
     return true;
 }
 
+static bool is_hq(int index)
+{
+    return strcmp(world.nodes[index].code, "hq") == 0;
+}
+
 static struct sim_packet *packet_on(int index, int stream, int from, struct slice bytes)
 {
     const struct sim_connection *connection = &world.connections[index];
@@ -199,7 +205,9 @@ static struct sim_packet *packet_on(int index, int stream, int from, struct slic
                         to_listener ? connection->serve_link : connection->dial_link, bytes);
 
     packet->message.dialled = !to_listener;
-    memcpy(packet->message.key, world.nodes[from].transport->key, KEY_SIZE);
+    memcpy(packet->message.key,
+           !to_listener && is_hq(from) ? connection->key : world.nodes[from].transport->key,
+           KEY_SIZE);
     return packet;
 }
 
@@ -213,6 +221,7 @@ static bool send_copy(int index, int stream, int from, struct slice bytes)
     struct sim_packet *packet = packet_on(index, stream, from, bytes);
     const int to = packet->to;
 
+    sim_impostor_check_sent(from, to, bytes);
     if (sim_lies(from) && !world.healing && !sim_liar_sends(from, to, index, stream, packet)) {
         sim_packet_free(packet);
         return true;
@@ -374,7 +383,6 @@ enum status transport_dial(struct transport *transport, const uint8_t key[KEY_SI
     struct sim_connection *connection = NULL;
     int index = 0;
 
-    (void)key;
     while (index < world.connection_count && world.connections[index].used)
         index++;
     if (index == SIM_CONNECTIONS_MAX)
@@ -389,6 +397,7 @@ enum status transport_dial(struct transport *transport, const uint8_t key[KEY_SI
                                            .silence_ms = TRANSPORT_SILENCE_MS,
                                            .dial_link = new_link(connection) };
     world.connections_due_ms = world.now_ms;
+    memcpy(connection->key, key, KEY_SIZE);
     (void)snprintf(connection->host_port, sizeof connection->host_port, "%s:%u", host,
                    (unsigned)port);
     connection->retry_at_ms = world.now_ms + 1 + (int64_t)(world.next_link % 20);
@@ -601,9 +610,10 @@ void sim_network_lose_listener(int index)
             break_connection(&world.connections[i]);
 }
 
-static int listener_at(const char *host_port)
+static int listener_at(int dialler, const char *host_port)
 {
-    if (world.hq_moved && strcmp(world.nodes[0].address, host_port) == 0)
+    if ((world.hq_moved || sim_is_diverted(dialler)) &&
+        strcmp(world.nodes[0].address, host_port) == 0)
         return world.plan.nodes;
     for (int i = 0; i < world.node_count; i++)
         if (world.nodes[i].address[0] != '\0' &&
@@ -619,15 +629,27 @@ static bool cut_between(int a, int b)
     return sim_pair(a, b)->cut || sim_pair(b, a)->cut;
 }
 
+/* Only HQ changes its key while its address stays. */
+static bool proves_key(int listener, const uint8_t key[KEY_SIZE])
+{
+    if (world.nodes[listener].impostor)
+        return sim_thief_has(key);
+    return !is_hq(listener) || memcmp(world.nodes[listener].transport->key, key, KEY_SIZE) == 0;
+}
+
 static void try_connect(struct sim_connection *connection)
 {
-    const int listener = listener_at(connection->host_port);
+    const int listener = listener_at(connection->dialler, connection->host_port);
     const struct transport *dialler = world.nodes[connection->dialler].transport;
     const struct transport *server;
 
     if (listener < 0 || dialler == NULL || world.nodes[listener].node == NULL ||
         cut_between(connection->dialler, listener)) {
         plan_retry(connection, BACKOFF_AWAY);
+        return;
+    }
+    if (!proves_key(listener, connection->key)) {
+        plan_retry(connection, BACKOFF_HANDSHAKE);
         return;
     }
     server = world.nodes[listener].transport;

@@ -226,7 +226,8 @@ static void copy_file(const char *from, const char *to)
 void sim_copy_directory(const char *from, const char *to)
 {
     static const char *const files[] = { "keys/sign", "keys/curve", "db/data.mdb" };
-    static const char *const perhaps[] = { "keys/sign.next", "db/" STORE_REDO_NAME };
+    static const char *const perhaps[] = { "keys/sign.next", "keys/curve.next",
+                                           "keys/curve.former", "db/" STORE_REDO_NAME };
     char source[512];
     char target[512];
 
@@ -397,24 +398,31 @@ void sim_roll_back(int index, uint32_t pause_ms)
     sim->restart_at_ms = world.now_ms + pause_ms;
 }
 
-void sim_start_clone(int index)
+/* Prepare a second daemon of a node, with its directory or with its backup (".copy"). */
+static struct sim_node *make_clone(int index, const char *suffix, uint64_t salt)
 {
     struct sim_node *clone = &world.nodes[world.plan.nodes];
     char from[300];
 
-    if (clone->clone || !world.has_backup[index] || world.rekeyed[index])
-        return;
     clone->clone = true;
     memcpy(clone->code, world.nodes[index].code, CODE_SIZE);
     (void)snprintf(clone->dir, sizeof clone->dir, "%s/clone", world.root);
-    (void)snprintf(from, sizeof from, "%s.copy", world.nodes[index].dir);
+    (void)snprintf(from, sizeof from, "%s%s", world.nodes[index].dir, suffix);
     sim_copy_directory(from, clone->dir);
     clone->store_size = SIM_STORE_SIZE;
-    clone->entropy = sim_mix(world.plan.seed, 999);
+    clone->entropy = sim_mix(world.plan.seed, salt);
     clone->inbox_end = &clone->inbox;
+    world.node_count = world.plan.nodes + 1;
+    return clone;
+}
+
+void sim_start_clone(int index)
+{
+    if (world.nodes[world.plan.nodes].clone || !world.has_backup[index] || world.rekeyed[index])
+        return;
+    (void)make_clone(index, ".copy", 999);
     world.restored[index] = true;
     world.hits[FAULT_CLONE]++;
-    world.node_count = world.plan.nodes + 1;
     sim_start(world.plan.nodes);
 }
 
@@ -434,30 +442,31 @@ void sim_move(int index, int64_t former_ms)
     sim->restart_at_ms = world.now_ms + 1;
 }
 
+bool sim_start_impostor(void)
+{
+    struct sim_node *copy;
+
+    if (world.nodes[world.plan.nodes].clone)
+        return false;
+    copy = make_clone(0, "", 996);
+    copy->impostor = true;
+    memcpy(copy->address, world.nodes[0].address, ADDRESS_SIZE);
+    sim_start(world.plan.nodes);
+    return copy->node != NULL;
+}
+
 /* HQ's address leads to a copy of it from now on, until the faults are over. */
 void sim_move_hq(void)
 {
-    struct sim_node *clone = &world.nodes[world.plan.nodes];
-    char from[300];
-
-    if (clone->clone || !world.has_backup[0])
+    if (world.nodes[world.plan.nodes].clone || !world.has_backup[0])
         return;
-    clone->clone = true;
-    memcpy(clone->code, world.nodes[0].code, CODE_SIZE);
-    memcpy(clone->address, world.nodes[0].address, ADDRESS_SIZE);
-    (void)snprintf(clone->dir, sizeof clone->dir, "%s/clone", world.root);
-    (void)snprintf(from, sizeof from, "%s.copy", world.nodes[0].dir);
-    sim_copy_directory(from, clone->dir);
-    clone->store_size = SIM_STORE_SIZE;
-    clone->entropy = sim_mix(world.plan.seed, 998);
-    clone->inbox_end = &clone->inbox;
+    memcpy(make_clone(0, ".copy", 998)->address, world.nodes[0].address, ADDRESS_SIZE);
     doubt_all_restored();
     world.restored[0] = true;
     world.hq_moved = true;
     for (int i = 0; i < world.plan.nodes; i++)
         world.nodes[i].held_of_me[0] = (struct feed_mark){ 0 }; /* the copy may not have it */
     world.hits[FAULT_HQ_TWICE]++;
-    world.node_count = world.plan.nodes + 1;
     sim_network_lose_listener(0);
     sim_start(world.plan.nodes);
 }

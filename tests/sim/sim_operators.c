@@ -29,7 +29,7 @@ static const enum tier usual_tiers[SIM_FIELDS] = { TIER_FEDERATION, TIER_HQ, TIE
 
 void sim_begin_request(struct mp_writer *writer, const char *command, size_t arguments)
 {
-    static uint8_t bytes[1024];
+    static uint8_t bytes[16384];
 
     mp_writer_init(writer, bytes, sizeof bytes);
     mp_write_array(writer, 4);
@@ -227,8 +227,9 @@ static bool key_is_void(int a, int b, const struct feed_mark *mark)
 }
 
 /* {"kind": "affiliate", "status": "active"}, for the head that b holds. */
-static bool write_theft(struct mp_writer *writer, int a, const struct node_feed *held,
-                        struct store_txn *txn, struct feed_mark *out_mark)
+static bool write_theft(struct mp_writer *writer, const struct sign_key *key,
+                        const struct node_feed *held, struct store_txn *txn,
+                        struct feed_mark *out_mark)
 {
     static const uint8_t value[] = "\x82\xa4kind\xa9"
                                    "affiliate\xa6status\xa6"
@@ -251,7 +252,7 @@ static bool write_theft(struct mp_writer *writer, int a, const struct node_feed 
     digest_add(&sum, head.origin, TIER_FEDERATION, &change);
     digest_of(&sum, TIER_FEDERATION, head.digest[TIER_FEDERATION]);
     head.count[TIER_FEDERATION] = sum.count;
-    head_sign(&head, &world.former_key[a], &envelope);
+    head_sign(&head, key, &envelope);
     mp_writer_init(writer, bytes, sizeof bytes);
     wire_write_event_begin(writer, TIERS_FEDERATION, head.prev_seq,
                            signed_head_bytes(&envelope), 1);
@@ -262,26 +263,18 @@ static bool write_theft(struct mp_writer *writer, int a, const struct node_feed 
     return writer->status == OK;
 }
 
-static void steal(int a, int b, bool early)
+/* Return false if nothing was sent. */
+static bool send_theft(int a, int b, const struct sign_key *key, struct feed_mark *out_mark)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
     const struct node *node = world.nodes[b].node;
-    const struct node_feed *held;
-    struct feed_mark mark;
+    const struct node_feed *held = node->feeds->list[feeds_find(node, world.nodes[a].code)];
     struct mp_writer writer;
-    uint32_t feed;
-    bool is_void;
 
-    if (!world.has_former_key[a] || a == b || node == NULL || world.tainted[a] ||
-        (feed = feeds_find(node, world.nodes[a].code)) == NO_PEER)
-        return;
-    held = node->feeds->list[feed];
-    is_void = key_is_void(a, b, &held->replica.feed.tier[0]);
     if (held->replica.feed.tier[0].seq == 0 || held->replica.feed.freeze != FREEZE_NONE ||
-        !(is_void || (early && a != 0 && !sim_lies(b))) ||
         store_begin_read(node->turn->store, &txn) != OK ||
-        !write_theft(&writer, a, held, &txn, &mark))
-        return;
+        !write_theft(&writer, key, held, &txn, out_mark))
+        return false;
     for (int i = 0; i < world.connection_count; i++) {
         const struct sim_connection *connection = &world.connections[i];
         const bool dialled = connection->dialler == b;
@@ -291,13 +284,36 @@ static void steal(int a, int b, bool early)
             world.nodes[from].transport == NULL || sim_pair(from, b)->cut)
             continue;
         sim_send_raw(i, dialled ? 1 : 0, from, mp_writer_bytes(&writer));
-        if (!is_void) {
-            world.tainted[a] = true;
-            sim_note_signed(a, &mark);
-        }
         world.hits[FAULT_OLD_KEY]++;
-        return;
+        return true;
     }
+    return false;
+}
+
+void sim_send_theft(int a, int b, const struct sign_key *key)
+{
+    struct feed_mark mark;
+
+    if (world.nodes[b].node != NULL)
+        (void)send_theft(a, b, key, &mark);
+}
+
+static void steal(int a, int b, bool early)
+{
+    const struct node *node = world.nodes[b].node;
+    struct feed_mark mark;
+    uint32_t feed;
+    bool is_void;
+
+    if (!world.has_former_key[a] || a == b || node == NULL || world.tainted[a] ||
+        (feed = feeds_find(node, world.nodes[a].code)) == NO_PEER)
+        return;
+    is_void = key_is_void(a, b, feeds_mark(node, feed, TIER_FEDERATION));
+    if (!(is_void || (early && a != 0 && !sim_lies(b))) ||
+        !send_theft(a, b, &world.former_key[a], &mark) || is_void)
+        return;
+    world.tainted[a] = true;
+    sim_note_signed(a, &mark);
 }
 
 /* --- a lost disk, and keys that nobody has any more --------------------------------------- */

@@ -6,6 +6,7 @@
 #include "tests/sim/sim_days.h"
 #include "tests/sim/sim_dissolutions.h"
 #include "tests/sim/sim_lines.h"
+#include "tests/sim/sim_replacements.h"
 #include "tests/sim/sim_restores.h"
 #include "tests/sim/sim_transfers.h"
 
@@ -498,7 +499,10 @@ void sim_plan_draw(uint64_t seed, int nodes, uint64_t allowed, struct sim_plan *
     struct drawing drawing = { out_plan, sim_mix(seed, 1) };
     const bool applies = allowed & FAULTS_OF_APPLICATIONS;
     const bool dissolves = !applies && (allowed & FAULTS_OF_DISSOLUTIONS);
+    const bool replaces = !applies && !dissolves && (allowed & FAULTS_OF_REPLACEMENTS);
 
+    if (replaces)
+        allowed = sim_replacements_restrict(seed, allowed, &nodes);
     if (applies)
         allowed = sim_applications_restrict(seed, allowed, &nodes);
     if (dissolves)
@@ -538,6 +542,8 @@ void sim_plan_draw(uint64_t seed, int nodes, uint64_t allowed, struct sim_plan *
         sim_dissolutions_draw(out_plan);
     if (applies)
         sim_applications_draw(out_plan);
+    if (replaces)
+        sim_replacements_draw(out_plan);
     qsort(out_plan->actions, out_plan->action_count, sizeof *out_plan->actions,
           compare_actions);
 }

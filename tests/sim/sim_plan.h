@@ -79,11 +79,14 @@
     X(REHOME, "change-of-home")                                                                \
     X(MATCH, "matched-members")                                                                \
     X(HELD, "held-endings")                                                                    \
-    X(EXPUNGE, "erased-applicants")
+    X(EXPUNGE, "erased-applicants")                                                            \
+    X(REPLACE, "replaced-keys")                                                                \
+    X(IMPOSTOR, "impostor")
 
 #define SIM_FAULT_ENUM(name, text) FAULT_##name,
 enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
 #undef SIM_FAULT_ENUM
+_Static_assert(FAULT_COUNT <= 64, "a set of faults has 64 bits");
 /* Lies of one chapter that has its keys and speaks the protocol. */
 #define FAULTS_OF_LIAR                                                                         \
     (1ull << FAULT_FORGE | 1ull << FAULT_FORGE_BEAT | 1ull << FAULT_REPLAY |                   \
@@ -122,7 +125,11 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
 #define FAULTS_OF_APPLICATIONS                                                                 \
     (1ull << FAULT_APPLY | 1ull << FAULT_REHOME | 1ull << FAULT_MATCH | 1ull << FAULT_HELD |   \
      1ull << FAULT_EXPUNGE)
-#define FAULTS_ON_REQUEST (FAULTS_OF_DISSOLUTIONS | FAULTS_OF_APPLICATIONS)
+
+/* Drawn by sim_replacements_plan.c, and only on request. */
+#define FAULTS_OF_REPLACEMENTS (1ull << FAULT_REPLACE | 1ull << FAULT_IMPOSTOR)
+#define FAULTS_ON_REQUEST                                                                      \
+    (FAULTS_OF_DISSOLUTIONS | FAULTS_OF_APPLICATIONS | FAULTS_OF_REPLACEMENTS)
 
 /* X(name, text, what a, b and value are) */
 #define SIM_ACTION_TABLE(X)                                                                    \
@@ -192,7 +199,13 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
     X(RETURN, "return", "node a restores a person whom it has removed")                        \
     X(EXPUNGE, "expunge", "node a erases a person")                                            \
     X(REVIEW, "review", "chapter a says that the applicants in review are its members")        \
-    X(CONFIRM, "confirm", "chapter a confirms the endings that wait")
+    X(CONFIRM, "confirm", "chapter a confirms the endings that wait")                          \
+    X(INVITE, "invite", "HQ invites a new chapter (a > 0: it lets a join with new keys)")      \
+    X(COPY, "copy", "a thief copies HQ's directory and runs the copy")                         \
+    X(DIVERT, "divert", "HQ's address leads a to the thief (value 0: to HQ again)")            \
+    X(FORGE, "forge", "the thief signs that enum sim_forgery about a, and b is sent it")       \
+    X(REPLACE, "replace", "HQ replaces its keys, and tries until it succeeds")                 \
+    X(TELL, "tell", "chapter a is given HQ's line")
 
 #define SIM_ACTION_ENUM(name, text, meaning) ACTION_##name,
 enum sim_action_kind { SIM_ACTION_TABLE(SIM_ACTION_ENUM) ACTION_COUNT };

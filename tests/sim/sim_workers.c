@@ -105,6 +105,8 @@ static void report(const struct sim_batch *batch, uint64_t seed, int nodes, cons
         printf(" --dissolutions");
     if (batch->allowed & FAULTS_OF_APPLICATIONS)
         printf(" --applications");
+    if (batch->allowed & FAULTS_OF_REPLACEMENTS)
+        printf(" --replacements");
     printf("\n");
     fflush(stdout);
 }

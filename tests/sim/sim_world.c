@@ -13,6 +13,7 @@
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
 #include "tests/sim/sim_lines.h"
+#include "tests/sim/sim_replacements.h"
 #include "tests/sim/sim_residents.h"
 #include "tests/sim/sim_transfers.h"
 
@@ -121,6 +122,7 @@ struct sim_pair *sim_pair(int from, int to)
 void sim_forget_seen(int index)
 {
     memset(world.nodes[index].seen, 0, (size_t)world.plan.nodes * sizeof(struct sim_seen));
+    sim_replacements_forget_node(index);
 }
 
 int sim_node_of(const char *code)
@@ -193,6 +195,8 @@ static int64_t next_instant(int64_t until_ms)
     }
     if (sim_dissolutions_next_ms() < next)
         next = sim_dissolutions_next_ms();
+    if (sim_replacements_next_ms() < next)
+        next = sim_replacements_next_ms();
     return sim_network_next_ms() < next ? sim_network_next_ms() : next;
 }
 
@@ -215,6 +219,7 @@ bool sim_step(int64_t until_ms)
     sim_take_replies();
     sim_transfers_operate();
     sim_dissolutions_operate();
+    sim_replacements_operate();
     return !sim_failed();
 }
 
@@ -249,8 +254,8 @@ static void act(const struct sim_action *action)
     case ACTION_WRITE:
         sim_write(action->a, value);
         /* A second daemon with the same keys is used, too. */
-        if (world.nodes[world.plan.nodes].clone && value % 3 == 0 &&
-            strcmp(sim->code, world.nodes[world.plan.nodes].code) == 0)
+        if (world.nodes[world.plan.nodes].clone && !world.nodes[world.plan.nodes].impostor &&
+            value % 3 == 0 && strcmp(sim->code, world.nodes[world.plan.nodes].code) == 0)
             sim_write(world.plan.nodes, value + 1);
         break;
     case ACTION_CUT:
@@ -350,6 +355,16 @@ static void act(const struct sim_action *action)
     case ACTION_REVIEW:
     case ACTION_CONFIRM:
         sim_applications_act(action);
+        break;
+    case ACTION_INVITE:
+    case ACTION_REPLACE:
+    case ACTION_TELL:
+        sim_replacements_act(action);
+        break;
+    case ACTION_COPY:
+    case ACTION_DIVERT:
+    case ACTION_FORGE:
+        sim_impostor_act(action);
         break;
     case ACTION_ADDRESS:
         sim_move(action->a, value);
@@ -456,7 +471,8 @@ static void run_load(void)
 static bool is_harmless(const struct sim_plan *plan)
 {
     for (size_t i = 0; i < plan->action_count; i++)
-        if (!(HARMLESS_ACTIONS & (1ull << plan->actions[i].kind)))
+        if (plan->actions[i].kind >= 64 ||
+            !(HARMLESS_ACTIONS & (1ull << plan->actions[i].kind)))
             return false;
     return plan->liar == 0 && (plan->faults & ~HARMLESS_FAULTS) == 0;
 }
@@ -585,6 +601,7 @@ void sim_begin(const struct sim_plan *plan, bool trace)
     sim_dissolutions_forget();
     world.plan = *plan;
     sim_applications_forget();
+    sim_replacements_forget();
     sim_days_forget();
     sim_clocks_forget();
     world.node_count = plan->nodes;

@@ -1,0 +1,327 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* sim_replacements.c - Replace HQ's keys as its operator would, and check that the chapters
+ * follow, that HQ lists those that have not, and that the old invitations have ended. */
+#include "tests/sim/sim_replacements.h"
+
+#include <string.h>
+
+#include "daemon/trust/roster.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/self.h"
+#include "proto/token.h"
+
+#define KEYS_MAX 16
+#define INVITATIONS_MAX 4
+#define LOOK_EVERY_MS 1000
+#define FOLLOW_MS 25000 /* over a working link */
+#define NEW_CODE "zz"
+
+static struct {
+    uint8_t keys[KEYS_MAX][KEY_SIZE];
+    int key_count;
+    int owed; /* replacements that the operator has yet to make */
+    int64_t look_at_ms;
+    struct chapter {
+        int followed;
+        int source;     /* a node that has followed further, and has a working link with it */
+        int64_t due_ms; /* by then it must follow; 0: there is no source */
+    } chapters[SIM_NODES_MAX];
+    struct invitation {
+        struct token token;
+        struct identity identity; /* of who has it */
+        int key;
+    } invitations[INVITATIONS_MAX];
+    size_t invitation_count;
+    struct sim_request *showing; /* keys.show */
+    transport_link showing_link;
+    int shown_key; /* HQ's, when that was asked */
+    bool list_is_empty;
+    char line[8192];
+} state;
+
+void sim_replacements_forget(void)
+{
+    memset(&state, 0, sizeof state);
+    sim_impostor_forget();
+}
+
+void sim_replacements_forget_node(int index)
+{
+    state.chapters[index] = (struct chapter){ 0 };
+}
+
+int sim_followed(int index)
+{
+    return state.chapters[index].followed;
+}
+
+static bool is_enrolled(int index)
+{
+    const struct node *hq = world.nodes[0].node;
+    const struct roster_node *place =
+        hq != NULL ? roster_find(hq, world.nodes[index].code) : NULL;
+
+    return hq == NULL || (place != NULL && place->entry.state == CHAPTER_ENROLLED);
+}
+
+/* --- the operators ------------------------------------------------------------------------ */
+
+static struct sim_request *ask(int index, const struct mp_writer *writer)
+{
+    struct sim_request *request =
+        world.nodes[index].node != NULL ? sim_open_request(index) : NULL;
+
+    if (request == NULL)
+        return NULL;
+    request->asked = ASKED_OTHER;
+    sim_deliver_control(index, request->link, mp_writer_bytes(writer));
+    return request;
+}
+
+static void replace(void)
+{
+    struct mp_writer writer;
+    char text[128];
+
+    identity_format_recovery(&world.recovery, text);
+    sim_begin_request(&writer, "keys.rotate", 1);
+    mp_write_key_text(&writer, "recovery", text);
+    (void)ask(0, &writer);
+}
+
+static void tell(int index)
+{
+    struct mp_writer writer;
+
+    if (state.line[0] == '\0')
+        return;
+    sim_trace("the line for %s", world.nodes[index].code);
+    sim_begin_request(&writer, "hq", 1);
+    mp_write_key_text(&writer, "address", state.line);
+    (void)ask(index, &writer);
+}
+
+static void invite(int chapter)
+{
+    struct invitation *invitation = &state.invitations[state.invitation_count];
+    const char *code = chapter != 0 ? world.nodes[chapter].code : NEW_CODE;
+
+    if (state.invitation_count == INVITATIONS_MAX || world.nodes[0].node == NULL ||
+        !sim_get_token(code, chapter != 0 ? "chapters.rekey" : "invite", &invitation->token))
+        return;
+    world.active = SIM_NODES_MAX;
+    identity_make_sign_key(&invitation->identity.sign);
+    memcpy(invitation->identity.curve_public, invitation->identity.sign.public_key, KEY_SIZE);
+    invitation->key = state.key_count - 1;
+    state.invitation_count++;
+}
+
+void sim_replacements_act(const struct sim_action *action)
+{
+    if (action->kind == ACTION_INVITE) {
+        invite(action->a);
+    } else if (action->kind == ACTION_TELL) {
+        tell(action->a);
+    } else {
+        state.owed++;
+        state.look_at_ms = world.now_ms + LOOK_EVERY_MS;
+        replace();
+    }
+}
+
+/* The thief has the old invitations, and knows HQ's new key from any chapter. */
+static void present_invitations(void)
+{
+    for (size_t i = 0; i < state.invitation_count; i++) {
+        const struct invitation *invitation = &state.invitations[i];
+
+        if (invitation->key < sim_followed(0))
+            sim_deliver_enrol(0, ++world.next_link * SIM_CONNECTIONS_MAX,
+                              invitation->identity.curve_public,
+                              sim_enrolment(&invitation->token, &invitation->identity, ""));
+    }
+}
+
+static void look(void)
+{
+    struct mp_writer writer;
+
+    state.look_at_ms = world.now_ms + LOOK_EVERY_MS;
+    if (state.owed > 0)
+        replace();
+    if (state.key_count < 2 || world.nodes[0].node == NULL)
+        return;
+    present_invitations();
+    sim_begin_request(&writer, "keys.show", 0);
+    if ((state.showing = ask(0, &writer)) != NULL)
+        state.showing_link = state.showing->link;
+    state.shown_key = sim_followed(0);
+}
+
+static bool names(struct slice list, const char *code)
+{
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, list);
+    for (size_t count = mp_read_array(&reader, ORIGINS_MAX); count > 0; count--) {
+        char name[CODE_SIZE];
+
+        mp_read_text(&reader, name, sizeof name);
+        if (strcmp(name, code) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* A chapter that is restored forgets what it knew, so its own operator asks for the line. */
+static void take_list(struct slice result)
+{
+    const struct slice list = mp_map_get(result, "not_followed");
+    struct slice line;
+
+    if (!mp_map_get_text(result, "line", &line) ||
+        !slice_copy_text(line, state.line, sizeof state.line))
+        state.line[0] = '\0';
+    state.list_is_empty = true;
+    for (int i = 1; i < world.plan.nodes; i++) {
+        const bool listed = names(list, world.nodes[i].code);
+        const bool behind = sim_followed(i) < state.shown_key;
+
+        if (!is_enrolled(i))
+            continue;
+        if (behind && !listed && !world.restored[i])
+            sim_fail("%s has not followed, and HQ does not list it", world.nodes[i].code);
+        state.list_is_empty &= !listed;
+        if (world.healing && (listed || behind) && state.chapters[i].due_ms == 0)
+            tell(i);
+    }
+}
+
+/* --- following without any action --------------------------------------------------------- */
+
+static bool is_hindered(int index)
+{
+    const struct sim_node *sim = &world.nodes[index];
+
+    return sim->paused_until_ms > world.now_ms || sim->full_until_ms > world.now_ms ||
+           sim->store_size != SIM_STORE_SIZE || sim_lies(index) || !is_enrolled(index);
+}
+
+static bool is_apart(int index, int source)
+{
+    return world.nodes[index].node == NULL || is_hindered(index) || is_hindered(source) ||
+           sim_pair(index, source)->cut || sim_pair(source, index)->cut ||
+           (source == 0 && (sim_is_diverted(index) || world.hq_moved));
+}
+
+static bool is_linked(int a, int b)
+{
+    for (int i = 0; i < world.connection_count; i++) {
+        const struct sim_connection *link = &world.connections[i];
+
+        if (link->up && ((link->dialler == a && link->listener == b) ||
+                         (link->dialler == b && link->listener == a)))
+            return true;
+    }
+    return false;
+}
+
+/* A link with HQ counts even if it ends, because HQ must keep its former key for long enough,
+ * also after a crash. */
+static void await(int index)
+{
+    struct chapter *chapter = &state.chapters[index];
+
+    if (chapter->due_ms != 0 && (is_apart(index, chapter->source) ||
+                                 (chapter->source != 0 && !is_linked(index, chapter->source))))
+        chapter->due_ms = 0;
+    if (chapter->due_ms != 0 && world.nodes[chapter->source].node == NULL)
+        chapter->due_ms = world.now_ms + FOLLOW_MS;
+    for (int i = 0; i < world.plan.nodes && chapter->due_ms == 0; i++)
+        if (sim_followed(i) > chapter->followed && !is_apart(index, i) && is_linked(index, i)) {
+            chapter->source = i;
+            chapter->due_ms = world.now_ms + FOLLOW_MS;
+        }
+    if (chapter->due_ms != 0 && world.now_ms > chapter->due_ms)
+        sim_fail("%s does not follow, although it had a working link with %s",
+                 world.nodes[index].code, world.nodes[chapter->source].code);
+}
+
+void sim_replacements_operate(void)
+{
+    struct slice result;
+
+    if (state.showing != NULL && state.showing->link == state.showing_link &&
+        state.showing->answered) {
+        const struct sim_request answer = *state.showing;
+
+        state.showing = NULL;
+        if (sim_read_reply(&answer, &result))
+            take_list(result);
+    }
+    if (world.now_ms >= sim_replacements_next_ms())
+        look();
+    for (int i = 1; i < world.plan.nodes && state.key_count > 1; i++)
+        await(i);
+}
+
+int64_t sim_replacements_next_ms(void)
+{
+    return state.owed > 0 || state.key_count > 1 ? state.look_at_ms : INT64_MAX;
+}
+
+/* --- after each turn ---------------------------------------------------------------------- */
+
+/* Return the number of one of HQ's keys, or -1. */
+static int number_of(const uint8_t key[KEY_SIZE])
+{
+    int number = state.key_count - 1;
+
+    while (number >= 0 && memcmp(state.keys[number], key, KEY_SIZE) != 0)
+        number--;
+    return number;
+}
+
+static void note_key(const uint8_t key[KEY_SIZE])
+{
+    if (number_of(key) >= 0 || sim_thief_has(key))
+        return;
+    ASSERT(state.key_count < KEYS_MAX);
+    memcpy(state.keys[state.key_count++], key, KEY_SIZE);
+    if (state.key_count == 1)
+        return;
+    sim_trace("HQ's key %d", state.key_count - 1);
+    world.hits[FAULT_REPLACE]++;
+    state.owed -= state.owed > 0;
+    state.list_is_empty = false;
+    state.look_at_ms = world.now_ms;
+}
+
+void sim_replacements_check(int index)
+{
+    const struct sim_node *sim = &world.nodes[index];
+    const uint8_t *key = roster_find(sim->node, "hq")->entry.curve_key;
+    struct chapter *chapter = &state.chapters[index];
+
+    for (size_t i = 0; i < state.invitation_count && index == 0; i++)
+        if (roster_find_key(sim->node, state.invitations[i].identity.curve_public) != NULL)
+            sim_fail("an invitation from before the replacement has enrolled a chapter");
+    if (index == 0)
+        note_key(key);
+    if (number_of(key) < chapter->followed && chapter->followed > 0)
+        sim_fail("%s has followed, and goes back to an older key of HQ", sim->code);
+    if (number_of(key) <= chapter->followed)
+        return;
+    chapter->followed = number_of(key);
+    chapter->due_ms = 0;
+    sim_trace("%s follows to key %d", sim->code, chapter->followed);
+}
+
+const char *sim_replacements_unsettled(void)
+{
+    if (state.owed > 0)
+        return "the replacement of HQ's keys";
+    if (state.key_count > 1 && !state.list_is_empty)
+        return "a chapter that HQ lists as not having followed";
+    return sim_impostor_unsettled();
+}
