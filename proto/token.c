@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* token.c - Encode and parse the genesis, invitation tokens and network addresses. */
 #include "proto/token.h"
+#include "proto/text_line.h"
 #include "proto/words.h"
 
 #include <sodium.h>
@@ -8,7 +9,6 @@
 #include <string.h>
 
 #define TOKEN_PREFIX "chapterd1."
-#define CHECKSUM_SIZE 4
 
 /* --- genesis ------------------------------------------------------------------------------ */
 
@@ -69,22 +69,13 @@ void token_secret_hash(const uint8_t secret[TOKEN_SECRET_SIZE], uint8_t out_hash
     crypto_generichash_final(&state, out_hash, HASH_SIZE);
 }
 
-static void checksum(const uint8_t *bytes, size_t size, uint8_t out[CHECKSUM_SIZE])
-{
-    uint8_t hash[HASH_SIZE];
-
-    crypto_generichash(hash, sizeof hash, bytes, size, NULL, 0);
-    memcpy(out, hash, CHECKSUM_SIZE);
-}
-
 enum status token_format(const struct token *token, char *out_text, size_t out_size)
 {
     uint8_t bytes[TOKEN_SIZE_MAX];
-    const size_t prefix = strlen(TOKEN_PREFIX);
     struct mp_writer writer;
 
     ASSERT(token->address_count > 0 && token->address_count <= TOKEN_ADDRESSES_MAX);
-    mp_writer_init(&writer, bytes, sizeof bytes - CHECKSUM_SIZE);
+    mp_writer_init(&writer, bytes, sizeof bytes);
     mp_write_array(&writer, 10);
     mp_write_uint(&writer, 1);
     mp_write_text(&writer, token->code);
@@ -98,27 +89,7 @@ enum status token_format(const struct token *token, char *out_text, size_t out_s
     mp_write_uint(&writer, token->roster_epoch);
     mp_write_uint(&writer, token->roster_seq);
     mp_write_uint(&writer, token->expires);
-    if (writer.status != OK)
-        return writer.status;
-    checksum(bytes, writer.size, bytes + writer.size);
-    if (prefix + sodium_base64_ENCODED_LEN(writer.size + CHECKSUM_SIZE,
-                                           sodium_base64_VARIANT_URLSAFE_NO_PADDING) >
-        out_size)
-        return TOO_LARGE;
-    memcpy(out_text, TOKEN_PREFIX, prefix);
-    sodium_bin2base64(out_text + prefix, out_size - prefix, bytes, writer.size + CHECKSUM_SIZE,
-                      sodium_base64_VARIANT_URLSAFE_NO_PADDING);
-    return OK;
-}
-
-/* Check the alphabet here, because libsodium 1.0.18 accepts some bytes above 0x7f as base64. */
-static bool is_base64url(const char *text, size_t size)
-{
-    for (size_t i = 0; i < size; i++)
-        if (!((text[i] >= 'A' && text[i] <= 'Z') || (text[i] >= 'a' && text[i] <= 'z') ||
-              (text[i] >= '0' && text[i] <= '9') || text[i] == '-' || text[i] == '_'))
-            return false;
-    return true;
+    return text_line_format(TOKEN_PREFIX, &writer, out_text, out_size);
 }
 
 static enum status objection(const char **out_reason, const char *reason)
@@ -169,44 +140,27 @@ static bool token_read(struct slice bytes, struct token *token)
 
 enum status token_parse(struct slice text, struct token *out_token, const char **out_reason)
 {
-    char packed[TOKEN_SIZE_MAX];
-    uint8_t bytes[TOKEN_SIZE_MAX];
-    uint8_t sum[CHECKSUM_SIZE];
+    char unwrapped[TOKEN_SIZE_MAX];
+    uint8_t buffer[TOKEN_SIZE_MAX];
     const size_t prefix = strlen(TOKEN_PREFIX);
     struct token *token;
     struct genesis genesis;
-    size_t size = 0;
+    struct slice bytes;
+    const char *reason;
     enum status status = OK;
 
-    for (size_t i = 0; i < text.size; i++) {
-        const char c = (char)text.data[i];
-
-        if (c == ' ' || c == '\t' || c == '\n' || c == '\r')
-            continue;
-        if (size + 1 >= sizeof packed)
-            return objection(out_reason, "it is too long");
-        packed[size++] = c;
-    }
-    packed[size] = '\0';
-    if (size < 8 || memcmp(packed, "chapterd", 8) != 0)
+    if (!text_line_unwrap(text, unwrapped, sizeof unwrapped))
+        return objection(out_reason, "it is too long");
+    if (strncmp(unwrapped, "chapterd", 8) != 0)
         return objection(out_reason, "it does not begin with chapterd1.");
-    if (size < prefix || memcmp(packed, TOKEN_PREFIX, prefix) != 0)
+    if (strncmp(unwrapped, TOKEN_PREFIX, prefix) != 0)
         return objection(out_reason,
                          "it was made by a newer version, so install a newer chapterd");
-    if (!is_base64url(packed + prefix, size - prefix) ||
-        sodium_base642bin(bytes, sizeof bytes, packed + prefix, size - prefix, NULL, &size,
-                          NULL, sodium_base64_VARIANT_URLSAFE_NO_PADDING) != 0)
-        return objection(
-            out_reason,
-            "it contains a character that cannot occur in a token, or it was cut short");
-    if (size <= CHECKSUM_SIZE)
-        return objection(out_reason, "it was cut short");
-    checksum(bytes, size - CHECKSUM_SIZE, sum);
-    if (memcmp(sum, bytes + size - CHECKSUM_SIZE, CHECKSUM_SIZE) != 0)
-        return objection(out_reason, "its checksum is wrong, so a part is missing or mistyped");
+    if ((reason = text_line_decode(unwrapped + prefix, buffer, sizeof buffer, &bytes)) != NULL)
+        return objection(out_reason, reason);
     if ((token = malloc(sizeof *token)) == NULL)
         return NO_MEMORY;
-    if (!token_read(slice_of(bytes, size - CHECKSUM_SIZE), token) ||
+    if (!token_read(bytes, token) ||
         genesis_read(slice_of(token->genesis, token->genesis_size), &genesis) != OK)
         status = objection(out_reason, "it does not contain an invitation");
     else
