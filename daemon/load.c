@@ -19,6 +19,7 @@
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/retained_offers.h"
 #include "daemon/trust/closure.h"
+#include "daemon/trust/hq_connection.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -135,6 +136,7 @@ enum status load_node(struct node *node)
     if (node->self->is_hq && (status = persons_load(node, &txn)) != OK)
         return status;
     if ((status = keys_load(node, &txn)) != OK || (status = closure_load(node, &txn)) != OK ||
+        (status = hq_connection_load(node, &txn)) != OK ||
         (status = epoch_load(node, &txn)) != OK || (status = retained_load(node, &txn)) != OK ||
         (status = erase_load(node, &txn)) != OK || (status = tiers_load(node, &txn)) != OK ||
         (status = calendar_load(node, &txn)) != OK || (status = today_load(node, &txn)) != OK ||

@@ -7,6 +7,7 @@
 #include "daemon/hq/chapters.h"
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/epochs.h"
+#include "daemon/hq/key_change.h"
 #include "daemon/own/keys.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/retained_offers.h"
@@ -23,6 +24,7 @@
 #include "daemon/sync/summary.h"
 #include "daemon/sync/watch.h"
 #include "daemon/trust/closure.h"
+#include "daemon/trust/hq_connection.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -41,6 +43,8 @@ static void on_hello(struct node *node, struct link *link, struct slice message)
     if (!hello_take(node, link, message, &first))
         return;
     surplus_offer(node, link);
+    if (!link->dialled)
+        key_change_note_chapter(node, node->feeds->peers[link->peer]->code);
     if (first)
         purge_greet(node, link);
 }
@@ -107,6 +111,7 @@ static const struct {
     { WIRE_REFUSAL, on_refusal, LINK_ONLY },
     { WIRE_EVIDENCE, evidence_on_message, PUBLISHED | RARE },
     { WIRE_KEY, keys_on_message, PUBLISHED | RARE },
+    { WIRE_KEY_NOTICE, hq_connection_on_message, PUBLISHED | RARE },
     { WIRE_CLOSURE, closure_on_message, PUBLISHED | RARE },
     { WIRE_CLEARED, purge_on_message, RARE },
     { WIRE_AWAITED, purge_on_awaited, LINK_ONLY },

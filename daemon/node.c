@@ -22,6 +22,7 @@
 #include "daemon/hq/chapters.h"
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/epochs.h"
+#include "daemon/hq/key_change.h"
 #include "daemon/io/directory.h"
 #include "daemon/io/store/compact.h"
 #include "daemon/load.h"
@@ -78,6 +79,7 @@
 #include "daemon/transfers/schedule.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/closure.h"
+#include "daemon/trust/hq_connection.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -204,6 +206,8 @@ static enum status open_transport(struct node *node)
     char host[ADDRESS_SIZE];
     char control_path[sizeof node->self->dir + sizeof CONTROL_PATH_SUFFIX];
     struct transport_config config = { .admit = roster_admit, .context = node };
+    const struct former_connection *former = &node->rotation->former;
+    const struct identity *keys = former->in_use ? &former->keys : &node->self->identity;
     enum status status;
 
     if (node->self->listen[0] != '\0') {
@@ -222,8 +226,8 @@ static enum status open_transport(struct node *node)
     } else if (config.control_path[0] == '\0') {
         config.control_path = NULL;
     }
-    memcpy(config.curve_public, node->self->identity.curve_public, KEY_SIZE);
-    memcpy(config.curve_secret, node->self->identity.curve_secret, KEY_SIZE);
+    memcpy(config.curve_public, keys->curve_public, KEY_SIZE);
+    memcpy(config.curve_secret, keys->curve_secret, KEY_SIZE);
     return transport_open(&config, &node->turn->transport);
 }
 
@@ -302,7 +306,8 @@ static void set_limits(struct node_config *config)
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) X(audit)      \
     X(dissolution) X(list_source) X(list_reports) X(lapse_survey) X(history_index) X(year)     \
     X(member_index) X(import_lock) X(remind) X(tag_example) X(transfers) X(list_exchange)   \
-    X(linked) X(hq_links) X(answers) X(routing) X(intake) X(endings) X(applications)
+    X(linked) X(hq_links) X(answers) X(routing) X(intake) X(endings) X(applications)   \
+    X(hq_connection)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;
@@ -586,6 +591,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, audit_next_ms(node));
     due = earliest(due, horizon_next_ms(node));
     due = earliest(due, keys_next_ms(node));
+    due = earliest(due, key_change_next_ms(node));
     due = earliest(due, address_next_ms(node));
     due = earliest(due, transfers_next_ms(node));
     due = earliest(due, dissolution_next_ms(node));
@@ -644,6 +650,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
          * the turn, so that changes accepted in phase 3 are never published.  Fetches are
          * planned last, when all news about the peers is in. */
         epoch_turn(node);
+        key_change_turn(node);
         chapters_turn(node);
         retained_offers_turn(node);
         batch_begin_feed(node);

@@ -72,7 +72,12 @@ static void take_apart(enum trouble trouble, const struct trouble_place *place,
     out->at = place->at[0] != '\0' && !trouble_is_of_proxy(trouble) ? place->at : out->host;
     out->port = colon != NULL ? (unsigned)strtoul(colon + 1, NULL, 10) + place->second : 0;
     if (place->joining)
-        out->moved = "If HQ has a new address, ask for a new token";
+        out->moved = trouble == TROUBLE_OTHER_KEY
+                         ? "If HQ has a new address or new keys, ask for a new token"
+                         : "If HQ has a new address, ask for a new token";
+    else if (strcmp(place->peer, "hq") == 0 && trouble == TROUBLE_OTHER_KEY)
+        out->moved = "If HQ has a new address, run chapterctl hq HOST:PORT here. If it has new "
+                     "keys, ask for its key line and run chapterctl hq LINE";
     else if (strcmp(place->peer, "hq") == 0)
         out->moved = "If HQ has a new address, run chapterctl hq HOST:PORT here";
     else

@@ -40,7 +40,8 @@ enum wire_type {
     WIRE_SUMMARY = 23,
     WIRE_APPLICANTS_REQUEST = 24, /* applicants.h */
     WIRE_APPLICANTS = 25,
-    WIRE_TYPE_LAST = WIRE_APPLICANTS
+    WIRE_KEY_NOTICE = 26, /* key_notice.h */
+    WIRE_TYPE_LAST = WIRE_KEY_NOTICE
 };
 
 /* A list that is still encoded.  Its elements are read one by one from reader. */
@@ -313,6 +314,7 @@ enum status wire_read_settled(struct slice message, struct wire_settled *out) MU
 
 /* [18, succession envelope]: a change of signing key. */
 enum status wire_read_key(struct slice message, struct slice *out_succession) MUST_CHECK;
+enum status wire_read_key_notice(struct slice message, struct slice *out_notice) MUST_CHECK;
 enum status wire_read_cleared(struct slice message, struct wire_cleared *out) MUST_CHECK;
 /* [19, address or ""]: the sender's new address. */
 enum status wire_read_address(struct slice message, char out_address[ADDRESS_SIZE]) MUST_CHECK;
@@ -357,6 +359,7 @@ void wire_write_offer(struct mp_writer *writer, unsigned tiers, struct slice hea
 void wire_write_closure(struct mp_writer *writer, struct slice closure);
 void wire_write_settled(struct mp_writer *writer, const uint8_t hash[HASH_SIZE]);
 void wire_write_key(struct mp_writer *writer, struct slice succession);
+void wire_write_key_notice(struct mp_writer *writer, struct slice notice);
 void wire_write_address(struct mp_writer *writer, const char *address);
 void wire_write_trial(struct mp_writer *writer);
 void wire_write_tried(struct mp_writer *writer, const struct wire_tried *tried);

@@ -5,7 +5,7 @@
 #include <sodium.h>
 #include <string.h>
 
-#include "proto/succession.h"
+#include "proto/key_notice.h"
 #include "proto/wire.h"
 
 static const char enrol_tag[16] = { 'c', 'h', 'a', 'p', 't', 'e', 'r', 'd',
@@ -487,19 +487,27 @@ bool wire_next_cleared(struct wire_list *list, struct wire_cleared_entry *out)
     return true;
 }
 
-enum status wire_read_key(struct slice message, struct slice *out_succession)
+static enum status read_statement(struct slice message, enum wire_type type, size_t size_max,
+                                  struct slice *out_statement)
 {
     struct mp_reader reader;
-    struct slice succession;
+    struct slice statement;
 
-    begin(&reader, message, WIRE_KEY, 2);
-    succession = mp_read_bin(&reader, SUCCESSION_SIZE_MAX);
-    if (mp_reader_finish(&reader) != OK)
-        return mp_reader_finish(&reader);
-    if (succession.size == 0)
-        return INVALID;
-    *out_succession = succession;
-    return OK;
+    begin(&reader, message, type, 2);
+    statement = read_envelope(&reader, size_max);
+    if (mp_reader_finish(&reader) == OK)
+        *out_statement = statement;
+    return mp_reader_finish(&reader);
+}
+
+enum status wire_read_key(struct slice message, struct slice *out_succession)
+{
+    return read_statement(message, WIRE_KEY, SUCCESSION_SIZE_MAX, out_succession);
+}
+
+enum status wire_read_key_notice(struct slice message, struct slice *out_notice)
+{
+    return read_statement(message, WIRE_KEY_NOTICE, SIGNED_KEY_NOTICE_SIZE_MAX, out_notice);
 }
 
 enum status wire_read_trial(struct slice message)

@@ -234,6 +234,12 @@ void wire_write_key(struct mp_writer *writer, struct slice succession)
     mp_write_bin(writer, succession.data, succession.size);
 }
 
+void wire_write_key_notice(struct mp_writer *writer, struct slice notice)
+{
+    begin(writer, WIRE_KEY_NOTICE, 2);
+    mp_write_bin(writer, notice.data, notice.size);
+}
+
 void wire_write_trial(struct mp_writer *writer)
 {
     begin(writer, WIRE_TRIAL, 1);

@@ -197,7 +197,7 @@
     X("feeds.export", control_feeds_export, TAKES(chapter) | TAKES(cursor) | TAKES(private),   \
       TAKES(chapter), READS)                                                                   \
     X("feeds.import", control_feeds_import, TAKES(message), TAKES(message), WRITES)            \
-    X("hq", control_hq, TAKES(address), TAKES(address), ACTS)                                  \
+    X("hq", control_hq, TAKES(address) | TAKES(key_line), 0, ACTS)                             \
     X("keys.rotate", control_keys_rotate, TAKES(recovery), 0, WRITES)                          \
     X("keys.show", control_keys_show, 0, 0, READS)                                             \
     X("map.get", control_map_get, TAKES(header), TAKES(header), READS)                         \

@@ -7,6 +7,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/members/authors.h"
+#include "proto/key_notice.h"
 #include "proto/record.h"
 
 #include <string.h>
@@ -25,6 +26,7 @@ static const struct {
 
 static const char *const form_names[] = {
     [FORM_TEXT] = "text of at most 1024 bytes",
+    [FORM_KEY_LINE] = "text of at most 16384 bytes",
     [FORM_CODE] = "a chapter code (a letter followed by up to 14 letters, digits or hyphens)",
     [FORM_UINT] = "a number",
     [FORM_BOOL] = "true or false",
@@ -74,6 +76,9 @@ static bool read_argument(enum argument_form form, struct slice raw, struct argu
     switch (form) {
     case FORM_TEXT:
         return read_text(raw, &out->text);
+    case FORM_KEY_LINE:
+        out->text = mp_read_str(&reader, KEY_LINE_SIZE_MAX);
+        return mp_reader_finish(&reader) == OK;
     case FORM_CODE:
         return read_text(raw, &text) && code_valid(text) &&
                slice_copy_text(text, out->code, sizeof out->code);

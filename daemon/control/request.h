@@ -28,7 +28,8 @@ struct write_usage;
 
 enum argument_form {
     FORM_TEXT,
-    FORM_CODE, /* a chapter code */
+    FORM_KEY_LINE, /* longer text */
+    FORM_CODE,     /* a chapter code */
     FORM_UINT,
     FORM_BOOL,
     FORM_ID,   /* UUID */
@@ -83,6 +84,7 @@ enum argument_form {
     X(ids, FORM_LIST)                                                                          \
     X(import, FORM_UINT)                                                                       \
     X(invitation, FORM_TEXT)                                                                   \
+    X(key_line, FORM_KEY_LINE)                                                                 \
     X(kind, FORM_TEXT)                                                                         \
     X(lag, FORM_UINT)                                                                          \
     X(like, FORM_MAP)                                                                          \

@@ -126,7 +126,7 @@ static enum status check_invitation(const struct node *node, const char *code, c
     if (strcmp(code, "hq") == 0)
         return objection(INVALID,
                          rekey
-                             ? "HQ cannot be rekeyed this way; change its signing key with "
+                             ? "HQ cannot be rekeyed this way; change its keys with "
                                "chapterctl keys rotate or chapterd recover"
                              : "the code hq is reserved for headquarters; choose another code",
                          out_error);

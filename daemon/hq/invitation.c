@@ -224,7 +224,8 @@ enum status invitation_redate(struct node *node, uint64_t now_s)
     return status == NOT_FOUND ? OK : status;
 }
 
-enum status invitation_sweep(struct node *node)
+/* Delete the invitations that expired long ago, and all unused ones if asked. */
+static enum status delete_some(struct node *node, bool unused)
 {
     const uint64_t now_s = today_begun_s(node);
     uint8_t hash[HASH_SIZE];
@@ -237,10 +238,21 @@ enum status invitation_sweep(struct node *node)
     status = store_next_invite(&node->turn->txn, NULL, hash, &value);
     while (status == OK) {
         if ((status = invitation_read(value, &invitation)) == OK &&
-            now_s > invitation.expires && now_s - invitation.expires > KEPT_S)
+            ((unused && !invitation.used) ||
+             (now_s > invitation.expires && now_s - invitation.expires > KEPT_S)))
             status = store_delete_invite(&node->turn->txn, hash);
         if (status == OK)
             status = store_next_invite(&node->turn->txn, hash, hash, &value);
     }
     return turn_check(node, status == NOT_FOUND ? OK : status);
+}
+
+enum status invitation_sweep(struct node *node)
+{
+    return delete_some(node, false);
+}
+
+enum status invitation_end_unused(struct node *node)
+{
+    return delete_some(node, true);
 }

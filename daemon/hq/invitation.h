@@ -56,6 +56,8 @@ enum status invitation_find(struct store_txn *txn, const char *id, uint8_t out_h
 enum status invitation_redate(struct node *node, uint64_t now_s) MUST_CHECK;
 /* Delete the invitations that expired more than 30 days ago. */
 enum status invitation_sweep(struct node *node) MUST_CHECK;
+/* Do the same, and also delete every invitation that no chapter has used. */
+enum status invitation_end_unused(struct node *node) MUST_CHECK;
 /* Find an open invitation for the chapter `code`.  Returns NOT_FOUND if there is none. */
 enum status invitation_of(struct node *node, const char *code,
                           struct invitation *out_invitation) MUST_CHECK;

@@ -21,6 +21,7 @@
 #define SIGN_WORD "chapterd-sign-1"
 #define NEXT_FILE "keys/sign.next"
 #define CURVE_FILE "keys/curve"
+#define NEXT_CURVE_FILE "keys/curve.next"
 #define CURVE_WORD "chapterd-curve-1"
 #define SEED_SIZE 32 /* for both Ed25519 and Curve25519 */
 #define LINE_SIZE 128
@@ -274,18 +275,51 @@ enum status identity_load_next(const char *dir, struct sign_key *out_key)
     return status;
 }
 
-enum status identity_promote_next(const char *dir)
+static enum status promote(const char *dir, const char *next_name, const char *name)
 {
     char next[PATH_MAX];
     char present[PATH_MAX];
     enum status status;
 
-    if ((status = file_path(next, dir, NEXT_FILE)) != OK ||
-        (status = file_path(present, dir, SIGN_FILE)) != OK)
+    if ((status = file_path(next, dir, next_name)) != OK ||
+        (status = file_path(present, dir, name)) != OK)
         return status;
     if (rename(next, present) != 0)
         return status_of_errno(errno);
     return file_sync_parent(present);
+}
+
+enum status identity_promote_next(const char *dir)
+{
+    return promote(dir, NEXT_FILE, SIGN_FILE);
+}
+
+enum status identity_make_next_curve(const char *dir, uint8_t out_public[KEY_SIZE])
+{
+    uint8_t secret[SEED_SIZE];
+    enum status status;
+
+    randombytes_buf(secret, sizeof secret);
+    if ((status = write_key(dir, NEXT_CURVE_FILE, CURVE_WORD, secret)) == OK)
+        crypto_scalarmult_base(out_public, secret);
+    sodium_memzero(secret, sizeof secret);
+    return status;
+}
+
+enum status identity_load_next_curve(const char *dir, struct identity *identity)
+{
+    uint8_t secret[SEED_SIZE];
+    const enum status status = read_key(dir, NEXT_CURVE_FILE, CURVE_WORD, secret);
+
+    if (status == OK)
+        set_curve_key(identity, secret);
+    sodium_memzero(secret, sizeof secret);
+    return status;
+}
+
+enum status identity_promote_next_curve(const char *dir)
+{
+    return promote(dir, NEXT_CURVE_FILE, CURVE_FILE);
 }
 
 /* --- key generation and the recovery key ---------------------------------------------- */

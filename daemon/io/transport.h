@@ -125,6 +125,9 @@ void transport_hang_up(struct transport *transport, transport_link link);
 bool transport_is_gone(struct transport *transport, transport_link link);
 /* Close all connections with that key, and refuse new ones for pause_ms. */
 void transport_cut(struct transport *transport, const uint8_t key[KEY_SIZE], int64_t pause_ms);
+/* Use another key from now on. The ports keep the former one until transport_cut_all(). */
+void transport_set_key(struct transport *transport, const uint8_t curve_public[KEY_SIZE],
+                       const uint8_t curve_secret[KEY_SIZE]);
 /* Close all incoming connections and bind the ports again. Only peers whose keys are still
  * admitted can reconnect. */
 enum status transport_cut_all(struct transport *transport) MUST_CHECK;

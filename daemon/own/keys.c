@@ -7,6 +7,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/write.h"
 #include "daemon/sync/peer_limits.h"
+#include "daemon/trust/hq_connection.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -167,13 +168,37 @@ static bool is_open(const struct roster_entry *entry)
     return entry->former_epoch != 0 && entry->former_seq == 0;
 }
 
+/* The files stay as they are until hq/key_change.c stops listening with the former key, so a
+ * restart repeats this. */
+static enum status follow_connection_key(struct node *node)
+{
+    CLEANUP(identity_wipe) struct identity next = node->self->identity;
+    struct former_connection *former = &node->rotation->former;
+    const struct key_notice *notice = &node->hq_connection->stated;
+    enum status status;
+
+    if (!node->self->is_hq || notice->serial == 0 ||
+        memcmp(notice->curve_key, next.curve_public, KEY_SIZE) == 0)
+        return OK;
+    status = identity_load_next_curve(node->self->dir, &next);
+    if (status != OK || memcmp(notice->curve_key, next.curve_public, KEY_SIZE) != 0)
+        return status == NOT_FOUND ? OK : status;
+    *former = (struct former_connection){ .in_use = true, .since_ms = turn_now(node) };
+    memcpy(former->keys.curve_public, node->self->identity.curve_public, KEY_SIZE);
+    memcpy(former->keys.curve_secret, node->self->identity.curve_secret, KEY_SIZE);
+    node->self->identity = next;
+    return OK;
+}
+
 enum status keys_follow(struct node *node)
 {
     struct signing *signing = node->signing;
     struct rotation *rotation = node->rotation;
     enum status status;
 
-    /* Wait while a backup is being written, because the backup reads the current key. */
+    /* Wait while a backup is being written, because the backup reads the current keys. */
+    if (!backup_runs(node) && (status = follow_connection_key(node)) != OK)
+        return status;
     if (signing->has_next && !backup_runs(node) &&
         memcmp(signing->next.public_key, signing_key_in_force(node), KEY_SIZE) == 0) {
         if ((status = identity_promote_next(node->self->dir)) != OK)
@@ -244,18 +269,15 @@ enum status keys_rotate(struct node *node, const struct sign_key *recovery,
     struct rotation *rotation = node->rotation;
     enum status status;
 
-    if (recovery != NULL && !node->self->is_hq)
-        return objection(REFUSED, "only HQ has a recovery key", out_error);
-    if (recovery != NULL &&
-        memcmp(recovery->public_key, node->self->genesis.recovery_key, KEY_SIZE) != 0)
-        return objection(REFUSED, "that is not this federation's recovery key", out_error);
-    if (signing->changing || rotation->must_show)
+    /* A recovering HQ cannot sign the head that completes an earlier change. */
+    if (signing->changing || (rotation->must_show && !signing->recovering))
         return objection(AGAIN, "a key change is already in progress", out_error);
-    if (!signing->has_next) {
+    /* A thief may have the key that an interrupted change left behind. */
+    if (!signing->has_next || recovery != NULL) {
         identity_make_sign_key(&signing->next);
+        signing->has_next = false;
         if ((status = identity_store_next(node->self->dir, &signing->next)) != OK)
-            return objection(
-                status, "cannot write the new key to keys/ in the node's directory", out_error);
+            return objection(status, KEYS_UNWRITABLE, out_error);
         signing->has_next = true;
     }
     rotation->ask_at_ms = 0;
@@ -369,13 +391,22 @@ int64_t keys_next_ms(const struct node *node)
 
 /* --- messages from peers ------------------------------------------------------------------ */
 
+/* R4.21: a restored HQ needs the keys that it has forgotten, to fetch its feed back.  What its
+ * own key signed may come from a thief. */
+static bool may_extend(const struct node *node, struct slice bytes)
+{
+    return !node->self->is_hq ||
+           (node->signing->recovering &&
+            succession_verify(bytes, node->self->identity.sign.public_key) != OK);
+}
+
 /* R4.12, R4.15 */
 static void on_succession_of_hq(struct node *node, struct slice bytes,
                                 const struct succession *succession)
 {
     if (hq_keys_know(node->hq_keys, bytes))
         return;
-    if (node->self->is_hq || !hq_keys_extend(node, bytes, succession)) {
+    if (!may_extend(node, bytes) || !hq_keys_extend(node, bytes, succession)) {
         node->turn->counters.events_refused++;
         return;
     }
@@ -386,6 +417,20 @@ static void on_succession_of_hq(struct node *node, struct slice bytes,
     pass_on(node, bytes);
     roster_recheck_beat(node, feeds_find(node, "hq"));
     node->pending_work->tick_due = true;
+}
+
+static bool read_succession(const struct node *node, struct slice bytes, struct succession *out)
+{
+    return succession_read(bytes, out) == OK &&
+           memcmp(out->federation, node->self->federation, HASH_SIZE) == 0;
+}
+
+void keys_take_of_hq(struct node *node, struct slice bytes)
+{
+    struct succession succession;
+
+    if (read_succession(node, bytes, &succession) && strcmp(succession.code, "hq") == 0)
+        on_succession_of_hq(node, bytes, &succession);
 }
 
 static bool key_is_free(const struct node *node, const uint8_t key[KEY_SIZE])
@@ -432,8 +477,7 @@ void keys_on_message(struct node *node, struct link *link, struct slice message)
     struct succession succession;
     struct slice bytes;
 
-    if (wire_read_key(message, &bytes) != OK || succession_read(bytes, &succession) != OK ||
-        memcmp(succession.federation, node->self->federation, HASH_SIZE) != 0) {
+    if (wire_read_key(message, &bytes) != OK || !read_succession(node, bytes, &succession)) {
         node->turn->counters.messages_malformed++;
         return;
     }

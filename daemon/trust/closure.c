@@ -58,13 +58,11 @@ static bool opened_twice(const struct node *node, const struct closure *closure)
 }
 
 /* R21.31 */
-void closure_on_message(struct node *node, struct link *link, struct slice message)
+void closure_take(struct node *node, struct slice bytes)
 {
-    struct wire_closure wire;
     struct closure closure;
 
-    (void)link; /* the recovery key's signature is enough, regardless of the sender */
-    if (wire_read_closure(message, &wire) != OK || closure_read(wire.closure, &closure) != OK) {
+    if (closure_read(bytes, &closure) != OK) {
         node->turn->counters.messages_malformed++;
         return;
     }
@@ -72,7 +70,7 @@ void closure_on_message(struct node *node, struct link *link, struct slice messa
         !(closure.epoch > node->hq_closure->stated.epoch || opened_twice(node, &closure)))
         return;
     node->turn->counters.signatures_checked++;
-    if (closure_verify(wire.closure, node->self->genesis.recovery_key) != OK) {
+    if (closure_verify(bytes, node->self->genesis.recovery_key) != OK) {
         node->turn->counters.peers_refused++;
         return;
     }
@@ -82,15 +80,27 @@ void closure_on_message(struct node *node, struct link *link, struct slice messa
         return;
     }
     if (turn_write(node) == NULL ||
-        turn_check(node, store_put_meta(&node->turn->txn, META_CLOSURE, wire.closure)) != OK)
+        turn_check(node, store_put_meta(&node->turn->txn, META_CLOSURE, bytes)) != OK)
         return;
     node->hq_closure->stated = closure;
-    memcpy(node->hq_closure->bytes.bytes, wire.closure.data, wire.closure.size);
-    node->hq_closure->bytes.size = (uint16_t)wire.closure.size;
+    memcpy(node->hq_closure->bytes.bytes, bytes.data, bytes.size);
+    node->hq_closure->bytes.size = (uint16_t)bytes.size;
     node->pending_work->tick_due = true;
-    log_event(LOG_WARNING,
-              "event=hq_epoch epoch=%llu closed_seq=%llu remedy=\"HQ was restored and has "
-              "resumed with its recovery key. If you did not expect this, contact HQ.\"",
+    log_event(node->self->is_hq ? LOG_NOTICE : LOG_WARNING,
+              "event=hq_epoch epoch=%llu closed_seq=%llu remedy=\"HQ was restored or has "
+              "replaced its keys, and has used its recovery key. If you did not expect this, "
+              "contact HQ.\"",
               (unsigned long long)closure.epoch, (unsigned long long)closure.closed_seq);
     links_flood(node, "hq", message_of(node), LINKS_ALL);
+}
+
+void closure_on_message(struct node *node, struct link *link, struct slice message)
+{
+    struct wire_closure wire;
+
+    (void)link; /* the recovery key's signature is enough, regardless of the sender */
+    if (wire_read_closure(message, &wire) == OK)
+        closure_take(node, wire.closure);
+    else
+        node->turn->counters.messages_malformed++;
 }

@@ -25,6 +25,8 @@ struct hq_closure {
 
 enum status closure_load(struct node *node, struct store_txn *txn) MUST_CHECK;
 void closure_send(struct node *node, const struct link *link);
+/* Store a closure and pass it on, if it is valid and newer than the one that this node has. */
+void closure_take(struct node *node, struct slice bytes);
 void closure_on_message(struct node *node, struct link *link, struct slice message);
 
 #endif

@@ -2,6 +2,7 @@
 /* hq_keys.c - Verify and store the chain of HQ's signing keys. */
 #include "daemon/trust/hq_keys.h"
 #include "daemon/core/feed.h"
+#include "daemon/trust/hq_connection.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
@@ -61,12 +62,30 @@ static bool place_of(const struct node *node, struct slice bytes,
         place--;
     *out_place = place;
     *out_recovered = recovered;
-    if (place == SUCCESSIONS_MAX ||
-        (place > 0 &&
-         feed_compare(hq_keys->read[place - 1].until_epoch, hq_keys->read[place - 1].until_seq,
-                      succession->until_epoch, succession->until_seq) >= 0))
+    if (place > 0 &&
+        feed_compare(hq_keys->read[place - 1].until_epoch, hq_keys->read[place - 1].until_seq,
+                     succession->until_epoch, succession->until_seq) >= 0)
         return false;
     return recovered || succession_verify(bytes, hq_keys_newest(node)) == OK;
+}
+
+/* R4.13: HQ never overfills its chain, so a thief has added to a chapter's chain that is full.
+ * Drop what a succession by the recovery key has superseded. Return the new length. */
+static size_t make_room(struct hq_keys *hq_keys, bool recovered)
+{
+    size_t superseded = SUCCESSIONS_MAX;
+    size_t count = 0;
+
+    while (!recovered && superseded > 0 && !hq_keys->recovered[superseded - 1])
+        superseded--;
+    for (size_t i = 0; i < SUCCESSIONS_MAX; i++) {
+        if (i < superseded && !hq_keys->recovered[i])
+            continue;
+        hq_keys->chain[count] = hq_keys->chain[i];
+        hq_keys->read[count] = hq_keys->read[i];
+        hq_keys->recovered[count++] = hq_keys->recovered[i];
+    }
+    return count;
 }
 
 static void put_in_chain(struct hq_keys *hq_keys, size_t place, struct slice bytes,
@@ -110,6 +129,10 @@ bool hq_keys_extend(struct node *node, struct slice bytes, const struct successi
 
     if (!place_of(node, bytes, succession, &place, &recovered))
         return false;
+    if (place == SUCCESSIONS_MAX && !node->self->is_hq)
+        place = make_room(node->hq_keys, recovered);
+    if (place == SUCCESSIONS_MAX)
+        return false;
     put_in_chain(node->hq_keys, place, bytes, succession, recovered);
     return true;
 }
@@ -126,4 +149,5 @@ void hq_keys_greet(struct node *node, const struct link *link)
 {
     for (size_t i = 0; i < node->hq_keys->count; i++)
         hq_keys_send(node, link, hq_keys_bytes(&node->hq_keys->chain[i]));
+    hq_connection_send(node, link);
 }

@@ -25,7 +25,7 @@ struct hq_keys {
 
 /* Return the key that HQ must have used for a head at (epoch, seq). */
 const uint8_t *hq_keys_at(const struct node *node, uint64_t epoch, uint64_t seq);
-/* Send the whole chain. Call this before a hello. */
+/* Send the whole chain and the key notice. Call this before a hello. */
 void hq_keys_greet(struct node *node, const struct link *link);
 struct slice hq_keys_bytes(const struct signed_succession *succession);
 const uint8_t *hq_keys_newest(const struct node *node);

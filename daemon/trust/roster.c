@@ -3,6 +3,7 @@
 #include "daemon/trust/roster.h"
 #include "daemon/io/clock.h"
 #include "daemon/trust/closure.h"
+#include "daemon/trust/hq_connection.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
@@ -52,6 +53,9 @@ static enum status roster_push(struct node *node, const struct roster_entry *ent
         return NO_MEMORY;
     added->entry = *entry;
     added->present = present;
+    /* R4.17: A thief of HQ's signing key could put any key into the entry. */
+    if (node->hq_connection->stated.serial != 0 && strcmp(entry->code, "hq") == 0)
+        memcpy(added->entry.curve_key, node->hq_connection->stated.curve_key, KEY_SIZE);
     while (at < node->roster->count && strcmp(grown[at]->entry.code, entry->code) == 0)
         at++; /* of two entries for one code, the first counts */
     memmove(grown + at + 1, grown + at, (node->roster->count++ - at) * sizeof *grown);
@@ -206,6 +210,7 @@ static void put_all_in_force(struct node *node)
 
     for (size_t i = 0; i < node->roster->count; i++)
         put_in_force(node, &node->roster->list[i]->entry);
+    node->roster->key_notice = node->hq_connection->stated;
     node->roster->generation = hq->stored.tier[TIER_FEDERATION].generation;
     node->roster->epoch = hq->replica.feed.tier[TIER_FEDERATION].epoch;
     node->roster->seq = hq->replica.feed.tier[TIER_FEDERATION].seq;
@@ -248,6 +253,7 @@ static bool is_unchanged(const struct node *node)
     enum status status;
 
     if (roster->generation != hq->stored.tier[TIER_FEDERATION].generation ||
+        key_notice_compare(&roster->key_notice, &node->hq_connection->stated) != 0 ||
         roster->epoch != mark->epoch || roster->seq >= mark->seq ||
         roster->seq < mark->horizon || !roster_find(node, "hq")->present ||
         !roster_find(node, node->self->code)->present ||

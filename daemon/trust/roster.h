@@ -10,6 +10,7 @@
 #define CHAPTERD_TRUST_ROSTER_H
 
 #include "daemon/io/transport.h"
+#include "proto/key_notice.h"
 #include "proto/record.h"
 
 struct feed_term;
@@ -26,10 +27,11 @@ struct roster {
     size_t count;
     /* When the last unused invitation expires, in seconds since 1970. 0 if there is none. */
     uint64_t invites_open_until;
-    /* The state of HQ's feed that the list reflects. */
+    /* The state of HQ's feed, and the key notice, that the list reflects. */
     uint32_t generation;
     uint64_t epoch;
     uint64_t seq;
+    struct key_notice key_notice;
 };
 
 /* head_verify or beat_verify */

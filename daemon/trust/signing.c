@@ -55,6 +55,13 @@ enum status signing_ready_for(struct node *node, enum signing_purpose purpose,
         signing_explain_former(node, out_error, out_remedy);
         return REFUSED;
     }
+    if (node->self->is_hq && node->signing->own_epoch.wanted == 0 &&
+        signing_term(node).epoch > feeds_own_mark(node)->epoch &&
+        feeds_own_mark(node)->seq != 0) {
+        *out_error = "HQ's keys are being replaced";
+        *out_remedy = "try again in a second";
+        return AGAIN;
+    }
     if (!signing_sound(node) && !BUG(RECOVERING_SIGNS)) {
         signing_explain(node, out_error, out_remedy);
         return REFUSED;

@@ -2,7 +2,7 @@
 /* self.h - Hold this node's identity, keys, addresses and configuration.
  *
  * node_open() fills in the struct, and every layer reads it through node->self. A few fields
- * change while the daemon runs. own/keys.c replaces the signing key, sync/dial.c updates
+ * change while the daemon runs. own/keys.c replaces the keys, sync/dial.c updates
  * hq_address, and turn/boot.c and sync/beats.c update the count of starts. */
 #ifndef CHAPTERD_TURN_SELF_H
 #define CHAPTERD_TURN_SELF_H
@@ -25,7 +25,7 @@ struct self {
     char listen[ADDRESS_SIZE];
     char advertise[ADDRESS_SIZE];
     char hq_address[ADDRESS_SIZE]; /* the address at which HQ last answered */
-    uint8_t hq_curve[KEY_SIZE];
+    uint8_t hq_curve[KEY_SIZE];    /* from the token; the roster has the present one */
     /* The position of HQ's roster when this chapter joined. An older roster is out of date
      * (R16.6). */
     uint64_t floor_epoch;

@@ -30,6 +30,7 @@ struct fetch_progress;
 struct hints;
 struct horizon;
 struct hq_closure;
+struct hq_connection;
 struct hq_keys;
 struct jobs;
 struct retained;
@@ -85,6 +86,7 @@ struct node {
     struct jobs *jobs;
     struct roster *roster;
     struct hq_closure *hq_closure;
+    struct hq_connection *hq_connection;
     struct hq_keys *hq_keys;
     struct signing *signing;
     struct census *census;

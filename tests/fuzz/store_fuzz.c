@@ -180,6 +180,14 @@ void transport_cut(struct transport *transport, const uint8_t key[KEY_SIZE], int
     (void)pause_ms;
 }
 
+void transport_set_key(struct transport *transport, const uint8_t curve_public[KEY_SIZE],
+                       const uint8_t curve_secret[KEY_SIZE])
+{
+    (void)transport;
+    (void)curve_public;
+    (void)curve_secret;
+}
+
 enum status transport_cut_all(struct transport *transport)
 {
     (void)transport;

@@ -460,6 +460,13 @@ static void break_connection(struct sim_connection *connection)
     tell_dialler(connection, TRANSPORT_DOWN);
 }
 
+void transport_set_key(struct transport *transport, const uint8_t curve_public[KEY_SIZE],
+                       const uint8_t curve_secret[KEY_SIZE])
+{
+    (void)curve_secret;
+    memcpy(transport->key, curve_public, KEY_SIZE);
+}
+
 enum status transport_cut_all(struct transport *transport)
 {
     CLEANUP(enter_node) __attribute__((unused)) const bool inside = leave_node();

@@ -1,32 +1,76 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* keys.c - Implement `keys show` and `keys rotate`, which show and replace this node's signing
- * key. */
+/* keys.c - Implement `keys show` and `keys rotate`, which show and replace this node's keys. */
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
 
 #include "client/commands/command.h"
+#include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
 
 #define POLL_MS 200
-#define POLLS_MAX 50 /* 10 s */
+#define POLLS_MAX 50        /* 10 s */
+#define POLLS_TO_CONNECT 35 /* a chapter dials again within 7 s */
+#define POLLS_AT_HQ_MAX 150 /* HQ tells the chapters for up to 20 s */
 
 static const char *const key_order[] = { "sign_key", "next_key", "curve_key", "changes_of_hq",
                                          NULL };
 
+static void print_codes(const char *title, const json_t *codes)
+{
+    const json_t *code;
+    size_t i;
+
+    if (json_array_size(codes) == 0)
+        return;
+    fputs(title, stdout);
+    json_array_foreach(codes, i, code) printf(" %s", json_string_value(code));
+    putchar('\n');
+}
+
+static void print_followers(const json_t *keys)
+{
+    const json_t *codes = json_object_get(keys, "not_followed");
+
+    if (json_array_size(codes) == 0) {
+        print_line("Every chapter has followed HQ's new keys.");
+        return;
+    }
+    print_codes("These chapters have not followed HQ's new keys:", codes);
+    print_codes("These need chapterd 0.6.0 or later to read the line below:",
+                json_object_get(keys, "too_old"));
+    print_line("Send their operators this command, which is one line and holds no secret:");
+    printf("\n  chapterctl hq %s\n", json_text(keys, "line"));
+}
+
 static enum exit_code print_keys(const struct options *options, const json_t *keys)
 {
+    static const char *const of_change[] = { "former_curve_key", "line", "not_followed",
+                                             "too_old" };
+    enum exit_code code;
+
     if (options->form == OUTPUT_JSON) {
         print_json(stdout, keys);
         return EXIT_OK;
     }
-    return table_print_object(options, key_order, keys);
+    json_auto_t *rest = json_deep_copy(keys);
+
+    for (size_t i = 0; i < sizeof of_change / sizeof of_change[0]; i++)
+        (void)json_object_del(rest, of_change[i]);
+    code = table_print_object(options, key_order, rest);
+    if (options->form == OUTPUT_TEXT && json_is_string(json_object_get(keys, "line"))) {
+        putchar('\n');
+        print_followers(keys);
+    }
+    return code;
 }
 
 COMMAND(keys_show, "keys", "show", "", "show this node's public keys", COMMAND_READS,
-        WORDS(0, 0), "");
+        WORDS(0, 0),
+        "After `keys rotate --recovery`, HQ also lists the chapters that have not\n"
+        "followed, and prints the line to send to them.\n");
 
 static enum exit_code run_keys_show(struct session *session, struct arguments arguments)
 {
@@ -57,16 +101,26 @@ static bool read_recovery(const struct options *options, json_t *args)
     return true;
 }
 
-/* Wait until the new key is in effect, for at most POLLS_MAX polls. */
-static enum exit_code follow(struct session *session, json_t **keys)
+static bool is_changing(const json_t *keys)
+{
+    return !json_is_null(json_object_get(keys, "next_key")) ||
+           json_is_string(json_object_get(keys, "former_curve_key"));
+}
+
+static bool lacks_followers(const json_t *keys)
+{
+    return json_array_size(json_object_get(keys, "not_followed")) != 0;
+}
+
+/* Ask for the keys again while the condition holds, at most `polls` times. */
+static enum exit_code follow(struct session *session, bool (*condition)(const json_t *),
+                             int polls, json_t **keys)
 {
     const struct timespec pause = { 0, POLL_MS * 1000000l };
     json_t *args = json_object();
     enum exit_code code = EXIT_OK;
 
-    for (int i = 0;
-         i < POLLS_MAX && code == EXIT_OK && !json_is_null(json_object_get(*keys, "next_key"));
-         i++) {
+    for (int i = 0; i < polls && code == EXIT_OK && condition(*keys); i++) {
         (void)nanosleep(&pause, NULL);
         json_decref(*keys);
         *keys = NULL;
@@ -82,8 +136,10 @@ COMMAND(keys_rotate, "keys", "rotate", "[--recovery]",
         "happened yet, the exit code is 4. Make a new backup afterward, because older\n"
         "backups contain the old key.\n"
         "\n"
-        "  --recovery  replace HQ's key after it was stolen. Run this at HQ, and supply\n"
-        "              the recovery key on standard input.\n",
+        "  --recovery  replace HQ's signing key and its connection key after a theft.\n"
+        "              Run this at HQ, and supply the recovery key on standard input.\n"
+        "              Open invitations end. Chapters that are online follow by\n"
+        "              themselves, and `keys show` lists the others.\n",
         RULES({ "--recovery", "recovery", ARGUMENT_FLAG }));
 
 static enum exit_code run_keys_rotate(struct session *session, struct arguments arguments)
@@ -99,7 +155,9 @@ static enum exit_code run_keys_rotate(struct session *session, struct arguments 
         return EXIT_USAGE;
     code = session_request(session, "keys.rotate", arguments.args, &keys);
     if (code == EXIT_OK)
-        code = follow(session, &keys);
+        code = follow(session, is_changing, recovery ? POLLS_AT_HQ_MAX : POLLS_MAX, &keys);
+    if (code == EXIT_OK && recovery)
+        code = follow(session, lacks_followers, POLLS_TO_CONNECT, &keys);
     if (code == EXIT_OK && !json_is_null(json_object_get(keys, "next_key"))) {
         report_notice(
             options,

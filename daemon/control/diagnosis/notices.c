@@ -5,6 +5,7 @@
 #include "daemon/control/diagnosis/applications.h"
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/fetch_report.h"
+#include "daemon/control/diagnosis/followers.h"
 #include "daemon/control/diagnosis/losses.h"
 #include "daemon/control/diagnosis/sources.h"
 #include "daemon/control/federation/dissolve_report.h"
@@ -223,6 +224,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
     dissolve_report_add_notices(node, &notices);
     losses_add_notices(node, &notices);
     backups_add_notices(node, &notices);
+    followers_add_notices(node, &notices);
     sources_add_notices(node, &notices);
     applications_add_notices(node, &notices);
     about_retention(node, &notices);

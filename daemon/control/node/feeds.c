@@ -6,6 +6,7 @@
 #include "daemon/control/request.h"
 #include "daemon/sync/file.h"
 #include "daemon/sync/serve.h"
+#include "daemon/trust/roster.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -54,8 +55,8 @@ static enum status write_sealed(const struct node *node, struct mp_writer *write
     uint8_t *sealed = malloc(size);
     enum status status = sealed != NULL ? OK : NO_MEMORY;
 
-    if (status == OK &&
-        crypto_box_seal(sealed, message.data, message.size, node->self->hq_curve) != 0)
+    if (status == OK && crypto_box_seal(sealed, message.data, message.size,
+                                        roster_find(node, "hq")->entry.curve_key) != 0)
         status = INVALID;
     if (status == OK) {
         mp_write_array(writer, 1);

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* keys.c - Handle "keys.rotate" and "keys.show" for the key that signs this node's heads. */
+/* keys.c - Handle "keys.rotate" and "keys.show" for this node's signing key and connection key. */
 #include "daemon/own/keys.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
+#include "daemon/hq/key_change.h"
 #include "daemon/trust/hq_keys.h"
+#include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
@@ -14,17 +16,41 @@
 
 #include <sodium.h>
 
-static enum status answer_keys(const struct node *node, struct mp_writer *writer)
+/* Write the codes of the chapters that have at least that standing. */
+static void write_chapters(struct node *node, const char *key, enum key_change_standing least,
+                           struct mp_writer *writer)
+{
+    const char *codes[ORIGINS_MAX];
+    size_t count = 0;
+
+    for (size_t i = 0; i < node->roster->count; i++)
+        if (key_change_standing_of(node, &node->roster->list[i]->entry) >= least)
+            codes[count++] = node->roster->list[i]->entry.code;
+    mp_write_text(writer, key);
+    mp_write_array(writer, count);
+    for (size_t i = 0; i < count; i++)
+        mp_write_text(writer, codes[i]);
+}
+
+static enum status answer_keys(struct node *node, struct mp_writer *writer)
 {
     const struct hq_keys *hq_keys = node->hq_keys;
     const struct signing *signing = node->signing;
+    const struct former_connection *former = &node->rotation->former;
+    char line[KEY_LINE_SIZE_MAX];
 
+    key_change_line(node, line);
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "changes_of_hq", hq_keys->count);
     value_write_key_hex(writer, "curve_key", node->self->identity.curve_public, KEY_SIZE);
+    value_write_key_hex(writer, "former_curve_key",
+                        former->in_use ? former->keys.curve_public : NULL, KEY_SIZE);
+    value_write_key_text(writer, "line", slice_of_text(line));
     value_write_key_hex(writer, "next_key", signing->has_next ? signing->next.public_key : NULL,
                         KEY_SIZE);
+    write_chapters(node, "not_followed", KEY_CHANGE_NOT_FOLLOWED, writer);
     value_write_key_hex(writer, "sign_key", node->self->identity.sign.public_key, KEY_SIZE);
+    write_chapters(node, "too_old", KEY_CHANGE_TOO_OLD, writer);
     mp_map_end(writer, map);
     return OK;
 }
@@ -43,7 +69,9 @@ enum status control_keys_rotate(struct request *request, struct mp_writer *write
     const char *error = NULL;
     enum status status;
 
-    if ((status = server_may_write(request)) != OK)
+    /* A thief can force HQ to recover, so the recovery key must work then too. */
+    if (!(recovery->given && node->signing->recovering) &&
+        (status = server_may_write(request)) != OK)
         return status;
     if (recovery->given && !slice_copy_text(recovery->text, text, sizeof text))
         return request_error(
@@ -53,7 +81,8 @@ enum status control_keys_rotate(struct request *request, struct mp_writer *write
         return request_error(
             request, INVALID, "compare what you typed with your written copy, group by group",
             "the recovery key is not valid because a character is wrong or missing");
-    status = keys_rotate(node, recovery->given ? &key : NULL, &error);
+    status = recovery->given ? key_change_begin(node, &key, &error)
+                             : keys_rotate(node, NULL, &error);
     sodium_memzero(&key, sizeof key);
     sodium_memzero(text, sizeof text);
     if (status == AGAIN) {

@@ -22,14 +22,20 @@
 
 #define SOCKETS_MAX 16384 /* each dialled link needs six libzmq sockets */
 
+void transport_set_key(struct transport *transport, const uint8_t curve_public[KEY_SIZE],
+                       const uint8_t curve_secret[KEY_SIZE])
+{
+    memcpy(transport->curve_public, curve_public, KEY_SIZE);
+    memcpy(transport->curve_secret, curve_secret, KEY_SIZE);
+}
+
 static enum status set_up(struct transport *transport, const struct transport_config *config)
 {
     enum status status;
 
     transport->admit = config->admit;
     transport->admit_context = config->context;
-    memcpy(transport->curve_public, config->curve_public, KEY_SIZE);
-    memcpy(transport->curve_secret, config->curve_secret, KEY_SIZE);
+    transport_set_key(transport, config->curve_public, config->curve_secret);
     transport->poll_set_old = true;
     if (zmq_has("curve") == 0)
         return UNSUPPORTED;

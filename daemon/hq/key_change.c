@@ -1,0 +1,224 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* key_change.c - Replace HQ's keys with the recovery key (R4.18 to R4.20). */
+#include "daemon/hq/key_change.h"
+#include "daemon/hq/enrol.h"
+#include "daemon/hq/invitation.h"
+#include "daemon/own/keys.h"
+#include "daemon/records/today.h"
+#include "daemon/sync/dial.h"
+#include "daemon/sync/hello.h"
+#include "daemon/trust/closure.h"
+#include "daemon/trust/hq_connection.h"
+#include "daemon/trust/hq_keys.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/backup.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/full.h"
+#include "daemon/turn/links.h"
+#include "daemon/turn/log.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+
+#define TELL_MS 20000 /* how long the former key serves chapters that are slow to answer */
+#define POLL_MS 100
+#define FIRST_VERSION_WITH_LINE 0x000600 /* 0.6.0 */
+
+/* --- beginning ---------------------------------------------------------------------------- */
+
+/* R21.36: Chapters that took a thief's changes drop them when the next epoch begins. */
+static enum status close_epoch(struct node *node, const struct sign_key *recovery)
+{
+    const struct feed_term term = signing_term(node);
+    const struct feed_mark *mine = feeds_own_mark(node);
+    struct closure closure = { .epoch = term.epoch + 1,
+                               .instance = term.instance,
+                               .closed_seq = mine->seq };
+    struct epoch_own own = node->signing->own_epoch;
+    struct signed_closure envelope;
+
+    memcpy(closure.federation, node->self->federation, HASH_SIZE);
+    memcpy(closure.closed_hash, mine->hash, HASH_SIZE);
+    closure_sign(&closure, recovery, &envelope);
+    closure_take(node, slice_of(envelope.bytes, envelope.size));
+    own.from_seq = mine->seq; /* this directory has lost nothing up to here */
+    return signing_put(node, &own);
+}
+
+/* The serial is a time, so that a restored HQ outranks the notices that it has forgotten. */
+static enum status announce(struct node *node, const struct sign_key *recovery,
+                            const uint8_t curve_key[KEY_SIZE])
+{
+    struct key_notice notice = { .serial = node->hq_connection->stated.serial + 1 };
+    struct signed_key_notice envelope;
+
+    if (today_stamp_s(node) > notice.serial)
+        notice.serial = today_stamp_s(node);
+    memcpy(notice.federation, node->self->federation, HASH_SIZE);
+    memcpy(notice.curve_key, curve_key, KEY_SIZE);
+    key_notice_sign(&notice, recovery, &envelope);
+    return hq_connection_take(node, slice_of(envelope.bytes, envelope.size));
+}
+
+static enum status objection(enum status status, const char *error, const char **out_error)
+{
+    *out_error = error;
+    return status;
+}
+
+enum status key_change_begin(struct node *node, const struct sign_key *recovery,
+                             const char **out_error)
+{
+    uint8_t curve_key[KEY_SIZE];
+    enum status status;
+
+    if (!node->self->is_hq)
+        return objection(REFUSED, "only HQ has a recovery key", out_error);
+    if (memcmp(recovery->public_key, node->self->genesis.recovery_key, KEY_SIZE) != 0)
+        return objection(REFUSED, "that is not this federation's recovery key", out_error);
+    if (node->rotation->former.in_use)
+        return objection(REFUSED, "HQ's keys were replaced only a moment ago", out_error);
+    if (signing_waits(node) || backup_runs(node))
+        return objection(AGAIN, "a key change or a backup is in progress", out_error);
+    if ((status = identity_make_next_curve(node->self->dir, curve_key)) != OK)
+        return objection(status, KEYS_UNWRITABLE, out_error);
+    if ((status = keys_rotate(node, recovery, out_error)) != OK)
+        return status;
+    /* The notice comes last, because a chapter hangs up when it has it. */
+    if ((!node->signing->recovering && (status = close_epoch(node, recovery)) != OK) ||
+        (status = invitation_end_unused(node)) != OK ||
+        (status = announce(node, recovery, curve_key)) != OK)
+        return objection(turn_check(node, status), "cannot write to the database", out_error);
+    enrol_note_open(node, &(struct invitations_open){ 0 });
+    return OK;
+}
+
+/* --- switching ---------------------------------------------------------------------------- */
+
+static bool has_hung_up(struct node *node, const char *code)
+{
+    const uint32_t peer = feeds_find_peer(node, code);
+
+    if (peer == NO_PEER || node->links->contacts[peer].seen_ms == 0)
+        return false; /* HQ may have just started, and the chapter may be about to connect */
+    for (size_t i = 0; i < node->links->count; i++) {
+        const struct link *link = &node->links->list[i];
+
+        if (link->peer == peer && !link->dialled &&
+            !transport_is_gone(node->turn->transport, link->handle))
+            return false;
+    }
+    return true;
+}
+
+static bool all_have_hung_up(struct node *node)
+{
+    for (size_t i = 0; i < node->roster->count; i++) {
+        const struct roster_entry *entry = &node->roster->list[i]->entry;
+
+        if (entry->state == CHAPTER_ENROLLED && strcmp(entry->code, "hq") != 0 &&
+            !has_hung_up(node, entry->code))
+            return false;
+    }
+    return true;
+}
+
+/* R4.19 */
+void key_change_turn(struct node *node)
+{
+    struct former_connection *former = &node->rotation->former;
+    const struct identity *identity = &node->self->identity;
+
+    if (!former->in_use ||
+        (turn_now(node) < former->since_ms + TELL_MS && !all_have_hung_up(node)) ||
+        turn_check(node, identity_promote_next_curve(node->self->dir)) != OK)
+        return;
+    sodium_memzero(former, sizeof *former);
+    transport_set_key(node->turn->transport, identity->curve_public, identity->curve_secret);
+    dial_cut(node);
+    log_event(LOG_NOTICE, "event=connection_key_in_force");
+}
+
+int64_t key_change_next_ms(const struct node *node)
+{
+    return node->rotation->former.in_use ? turn_now(node) + POLL_MS : INT64_MAX;
+}
+
+/* --- who has followed --------------------------------------------------------------------- */
+
+static bool has_connected(struct node *node, const char *code, char out_name[META_NAME_SIZE])
+{
+    struct store_txn *txn = turn_read(node);
+    uint64_t serial = 0;
+
+    (void)snprintf(out_name, META_NAME_SIZE, META_FOLLOWED "%s", code);
+    return txn != NULL && store_get_meta_uint(txn, out_name, &serial) == OK &&
+           serial == node->hq_connection->stated.serial;
+}
+
+static bool is_replaced(const struct node *node)
+{
+    return node->self->is_hq && node->hq_connection->stated.serial != 0;
+}
+
+void key_change_note_chapter(struct node *node, const char *code)
+{
+    char name[META_NAME_SIZE];
+
+    if (is_replaced(node) && !node->rotation->former.in_use && !signing_waits(node) &&
+        !has_connected(node, code, name) && full_effect(node) == NULL &&
+        turn_write(node) != NULL)
+        (void)turn_check(node, store_put_meta_uint(&node->turn->txn, name,
+                                                   node->hq_connection->stated.serial));
+}
+
+/* A chapter that exchanges only files never connects. Its head shows which roster it had. */
+static bool has_new_roster(const struct node *node, const char *code)
+{
+    const struct hq_keys *chain = node->hq_keys;
+    size_t count = chain->count;
+    struct head head;
+
+    while (count > 0 && !chain->recovered[count - 1])
+        count--;
+    return count > 0 && !node->signing->recovering &&
+           feeds_head(node->feeds->list[feeds_find(node, code)], &head) &&
+           head.roster_epoch > chain->read[count - 1].until_epoch;
+}
+
+enum key_change_standing key_change_standing_of(struct node *node,
+                                                const struct roster_entry *entry)
+{
+    char name[META_NAME_SIZE];
+
+    if (!is_replaced(node) || entry->state == CHAPTER_REVOKED ||
+        strcmp(entry->code, "hq") == 0 || has_connected(node, entry->code, name) ||
+        has_new_roster(node, entry->code))
+        return KEY_CHANGE_FOLLOWED;
+    const uint32_t version = hello_version_of(node, entry->code);
+
+    return version != 0 && version < FIRST_VERSION_WITH_LINE ? KEY_CHANGE_TOO_OLD
+                                                             : KEY_CHANGE_NOT_FOLLOWED;
+}
+
+void key_change_line(const struct node *node, char out_text[KEY_LINE_SIZE_MAX])
+{
+    const struct signed_key_notice *notice = &node->hq_connection->bytes;
+    const struct signed_closure *closure = &node->hq_closure->bytes;
+    struct key_line line = { .chain_count = node->hq_keys->count,
+                             .closure = slice_of(closure->bytes, closure->size),
+                             .notice = slice_of(notice->bytes, notice->size) };
+
+    out_text[0] = '\0';
+    if (!is_replaced(node))
+        return;
+    memcpy(line.address, node->self->advertise, ADDRESS_SIZE);
+    for (size_t i = 0; i < line.chain_count; i++)
+        line.chain[i] = hq_keys_bytes(&node->hq_keys->chain[i]);
+    key_line_format(&line, out_text);
+}
