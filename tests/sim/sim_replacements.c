@@ -97,7 +97,7 @@ static void tell(int index)
         return;
     sim_trace("the line for %s", world.nodes[index].code);
     sim_begin_request(&writer, "hq", 1);
-    mp_write_key_text(&writer, "address", state.line);
+    mp_write_key_text(&writer, "key_line", state.line);
     (void)ask(index, &writer);
 }
 
