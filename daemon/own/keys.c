@@ -223,7 +223,7 @@ static void pass_on(struct node *node, struct slice bytes)
     struct mp_writer *writer = turn_writer(node);
 
     wire_write_key(writer, bytes);
-    links_flood(node, "", mp_writer_bytes(writer), LINKS_DIALLED);
+    links_flood(node, "", mp_writer_bytes(writer));
 }
 
 /* --- rotating ----------------------------------------------------------------------------- */

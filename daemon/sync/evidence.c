@@ -49,7 +49,7 @@ static void flood_evidence(struct node *node, const char *origin, struct slice a
     if (BUG(FORK_NOT_TOLD))
         return;
     wire_write_evidence(writer, a, b);
-    links_flood(node, origin, mp_writer_bytes(writer), LINKS_ALL);
+    links_flood(node, origin, mp_writer_bytes(writer));
 }
 
 /* R14.2: Freeze the feed, because two valid heads of one origin and epoch conflict. A head of a

@@ -91,7 +91,7 @@ void closure_take(struct node *node, struct slice bytes)
               "replaced its keys, and has used its recovery key. If you did not expect this, "
               "contact HQ.\"",
               (unsigned long long)closure.epoch, (unsigned long long)closure.closed_seq);
-    links_flood(node, "hq", message_of(node), LINKS_ALL);
+    links_flood(node, "hq", message_of(node));
 }
 
 void closure_on_message(struct node *node, struct link *link, struct slice message)

@@ -80,7 +80,11 @@ enum status hq_connection_take(struct node *node, struct slice bytes)
     node->pending_work->roster_changed = true;
     log_event(LOG_NOTICE, "event=hq_connection_key_changed serial=%llu",
               (unsigned long long)node->hq_connection->stated.serial);
-    links_flood(node, "", message_of(node), LINKS_ALL);
+    /* A chapter hangs up when it has the notice, so the succession must arrive first. Only a
+     * direct link keeps that order. */
+    for (size_t i = 0; i < node->links->count; i++)
+        if (node->links->list[i].up || node->links->list[i].greeted)
+            hq_connection_send(node, &node->links->list[i]);
     return OK;
 }
 

@@ -244,7 +244,7 @@ bool links_have_subscriber(const struct node *node, const char *topic)
     return transport_has_subscriber(node->turn->transport, topic);
 }
 
-void links_flood(struct node *node, const char *topic, struct slice message, enum links_set to)
+void links_flood(struct node *node, const char *topic, struct slice message)
 {
     links_publish(node, topic, message);
     for (size_t i = 0; i < node->links->count; i++) {
@@ -252,7 +252,7 @@ void links_flood(struct node *node, const char *topic, struct slice message, enu
 
         if (link->one_port)
             continue; /* links_publish() has already sent it */
-        if (to == LINKS_ALL ? link->up || link->greeted : link->dialled && link->up)
+        if (link->up || link->greeted)
             turn_send(node, link->handle, message);
     }
 }

@@ -137,11 +137,8 @@ void links_publish(struct node *node, const char *topic, struct slice message);
 void links_publish_to_older(struct node *node, const char *topic, struct slice message);
 /* Check whether links_publish() would reach any peer. */
 bool links_have_subscriber(const struct node *node, const char *topic);
-enum links_set { LINKS_DIALLED, LINKS_ALL };
-/* Publish a message and also send it directly, in case this node has no subscribers.
- * LINKS_DIALLED sends over the dialled links, and LINKS_ALL over every link that is up or has
- * had a hello. */
-void links_flood(struct node *node, const char *topic, struct slice message, enum links_set to);
+/* Publish a message, and also send it over every link that is up or has had a hello. */
+void links_flood(struct node *node, const char *topic, struct slice message);
 bool links_is_to_hq(const struct node *node, const struct link *link);
 /* Return the link on which HQ has greeted this node, or NULL. */
 struct link *links_to_hq(const struct node *node);
