@@ -33,6 +33,22 @@ static size_t position_of(const struct roster *roster, const char *code)
     return low;
 }
 
+/* R4.17: A thief may have signed HQ's entry. Nothing in it may keep this node from reaching HQ
+ * and fetching the feed that replaces it. */
+static void correct_hq(const struct node *node, struct roster_entry *entry)
+{
+    memcpy(entry->curve_key, node->hq_connection->stated.curve_key, KEY_SIZE);
+    entry->state = CHAPTER_ENROLLED;
+    if (node->self->is_hq)
+        return;
+    if (entry->address[0] == '\0')
+        memcpy(entry->address, node->self->hq_address, sizeof entry->address);
+    if (entry->records_max != 0 && entry->records_max < FEED_RECORDS_MAX_DEFAULT)
+        entry->records_max = FEED_RECORDS_MAX_DEFAULT;
+    if (entry->bytes_max != 0 && entry->bytes_max < FEED_BYTES_MAX_DEFAULT)
+        entry->bytes_max = FEED_BYTES_MAX_DEFAULT;
+}
+
 /* Every roster entry gets a feed, so feeds_find() succeeds for any code in the roster. */
 static enum status roster_push(struct node *node, const struct roster_entry *entry,
                                bool present)
@@ -53,9 +69,8 @@ static enum status roster_push(struct node *node, const struct roster_entry *ent
         return NO_MEMORY;
     added->entry = *entry;
     added->present = present;
-    /* R4.17: A thief of HQ's signing key could put any key into the entry. */
     if (node->hq_connection->stated.serial != 0 && strcmp(entry->code, "hq") == 0)
-        memcpy(added->entry.curve_key, node->hq_connection->stated.curve_key, KEY_SIZE);
+        correct_hq(node, &added->entry);
     while (at < node->roster->count && strcmp(grown[at]->entry.code, entry->code) == 0)
         at++; /* of two entries for one code, the first counts */
     memmove(grown + at + 1, grown + at, (node->roster->count++ - at) * sizeof *grown);
@@ -308,10 +323,19 @@ const struct roster_node *roster_find_key(const struct node *node,
 void roster_term_of(const struct node *node, const char *code, struct feed_term *out_term)
 {
     const struct roster_node *found = roster_find(node, code);
+    const struct closure *closure = &node->hq_closure->stated;
 
     memset(out_term, 0, sizeof *out_term);
     if (found == NULL)
         return;
+    /* R21.32: Only the recovery key sets HQ's epoch. A thief can sign any roster entry. */
+    if (strcmp(code, "hq") == 0) {
+        out_term->epoch = closure->epoch != 0 ? closure->epoch : 1;
+        out_term->instance = closure->epoch != 0 ? closure->instance : 1;
+        out_term->closed_seq = closure->closed_seq;
+        memcpy(out_term->closed_hash, closure->closed_hash, HASH_SIZE);
+        return;
+    }
     out_term->epoch = found->entry.epoch;
     out_term->instance = found->entry.instance;
     out_term->closed_seq = found->entry.closed_seq;
@@ -320,13 +344,6 @@ void roster_term_of(const struct node *node, const char *code, struct feed_term 
     out_term->revoked = found->entry.state == CHAPTER_REVOKED;
     out_term->until_epoch = found->entry.until_epoch;
     out_term->until_seq = found->entry.until_seq;
-    /* R21.32: HQ's own epoch is set by the closure that its recovery key signed. */
-    if (strcmp(code, "hq") != 0 || node->hq_closure->stated.epoch < out_term->epoch)
-        return;
-    out_term->epoch = node->hq_closure->stated.epoch;
-    out_term->instance = node->hq_closure->stated.instance;
-    out_term->closed_seq = node->hq_closure->stated.closed_seq;
-    memcpy(out_term->closed_hash, node->hq_closure->stated.closed_hash, HASH_SIZE);
 }
 
 /* R4.9 */
