@@ -377,6 +377,22 @@ bool roster_signed(const struct node *node, const char *code, uint64_t epoch, ui
             verify(envelope, found->entry.former_key) == OK);
 }
 
+/* R4.22: A thief can also sign heads for the positions at which the stolen key was valid. */
+static bool precedes_replacement(const struct node *node, const struct head *head)
+{
+    const struct hq_keys *chain = node->hq_keys;
+
+    if (strcmp(head->origin, "hq") != 0 || node->hq_connection->stated.serial == 0 ||
+        head->epoch >= node->hq_closure->stated.epoch)
+        return false;
+    for (size_t i = 0; i < chain->count; i++)
+        if (chain->recovered[i] &&
+            feed_compare(head->epoch, head->seq, chain->read[i].until_epoch,
+                         chain->read[i].until_seq) <= 0)
+            return true;
+    return false;
+}
+
 bool roster_head_proven(struct node *node, struct slice envelope, const struct head *head)
 {
     const struct roster_node *place = roster_find(node, head->origin);
@@ -385,6 +401,8 @@ bool roster_head_proven(struct node *node, struct slice envelope, const struct h
     roster_term_of(node, head->origin, &term);
     if (feed_is_closed_head(&term, head->epoch, head->seq, head->hash))
         return true;
+    if (precedes_replacement(node, head))
+        return false;
     if (head->epoch < term.epoch && place != NULL && !BUG(HELD_TIER_HQ_UNPROVEN) &&
         memcmp(head->hash, place->entry.closed_hq_hash, HASH_SIZE) == 0)
         return true;
