@@ -421,6 +421,8 @@ void epoch_turn(struct node *node)
     node->hq_closure->opened_twice = false; /* every hello repeats it */
     if (reason != EPOCH_SOUND && recover(node, reason) != OK)
         return;
+    if (node->signing->changing) /* the closure of a key change may yet be rolled back */
+        return;
     node->signing->phase = signing_phase(node, &term);
     set_fetching(node);
     keep_proven(node);
