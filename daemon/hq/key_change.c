@@ -26,6 +26,7 @@
 #include <string.h>
 
 #define TELL_MS 20000 /* how long the former key serves chapters that are slow to answer */
+#define REPEAT_MS 4000
 #define POLL_MS 100
 #define FIRST_VERSION_WITH_LINE 0x000600 /* 0.6.0 */
 
@@ -128,12 +129,27 @@ static bool all_have_hung_up(struct node *node)
     return true;
 }
 
+/* A chapter that is still connected may have missed a message because its queue was full. */
+static void repeat_keys(struct node *node)
+{
+    struct former_connection *former = &node->rotation->former;
+
+    if (!former->in_use ||
+        turn_now(node) < former->since_ms + (former->repeats + 1) * REPEAT_MS)
+        return;
+    former->repeats++;
+    for (size_t i = 0; i < node->links->count; i++)
+        if (node->links->list[i].greeted)
+            hq_keys_greet(node, &node->links->list[i]);
+}
+
 /* R4.19 */
 void key_change_turn(struct node *node)
 {
     struct former_connection *former = &node->rotation->former;
     const struct identity *identity = &node->self->identity;
 
+    repeat_keys(node);
     if (!former->in_use ||
         (turn_now(node) < former->since_ms + TELL_MS && !all_have_hung_up(node)) ||
         turn_check(node, identity_promote_next_curve(node->self->dir)) != OK)

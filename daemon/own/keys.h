@@ -22,6 +22,7 @@ struct store_txn;
 struct former_connection {
     bool in_use;
     int64_t since_ms;
+    int64_t repeats;      /* how often the new keys were sent again */
     struct identity keys; /* only the CURVE key is set */
 };
 
