@@ -103,13 +103,20 @@ static void forge_member(void)
 
 static void forge_entry(struct node *node, enum sim_forgery forgery, int chapter)
 {
-    const bool of_hq = forgery == FORGERY_CURVE_KEY || forgery == FORGERY_EPOCH;
+    const bool of_hq = forgery == FORGERY_CURVE_KEY || forgery == FORGERY_EPOCH ||
+                       forgery == FORGERY_OBSTACLES;
     const struct roster_node *place = roster_find(node, world.nodes[of_hq ? 0 : chapter].code);
     struct roster_entry entry = place->entry;
 
     (void)snprintf(entry.name, sizeof entry.name, is_safe(0) ? LATE_NAME : "forged");
-    if (forgery == FORGERY_SUSPENSION)
+    if (forgery == FORGERY_SUSPENSION || forgery == FORGERY_OBSTACLES)
         entry.state = CHAPTER_SUSPENDED;
+    if (forgery == FORGERY_REVOCATION)
+        entry.state = CHAPTER_REVOKED;
+    if (forgery == FORGERY_OBSTACLES) {
+        entry.address[0] = '\0';
+        entry.records_max = 1;
+    }
     if (forgery == FORGERY_EPOCH)
         entry.epoch += FORGED_EPOCHS;
     if (forgery == FORGERY_CURVE_KEY) {

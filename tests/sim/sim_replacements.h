@@ -18,6 +18,8 @@ enum sim_forgery {
     FORGERY_CURVE_KEY,  /* a connection key for HQ that only the thief has */
     FORGERY_EPOCH,      /* a much later epoch in HQ's roster entry */
     FORGERY_SUCCESSION, /* a signing key for HQ that only the thief has */
+    FORGERY_OBSTACLES,  /* HQ is suspended, and has no address and room for one record */
+    FORGERY_REVOCATION, /* of a chapter */
     FORGERY_COUNT
 };
 
