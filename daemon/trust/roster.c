@@ -110,7 +110,9 @@ static void list_admitted(const struct node *node, struct admitted *out)
     for (size_t i = 0; i < node->roster->count; i++) {
         const struct roster_entry *entry = &node->roster->list[i]->entry;
 
-        if (entry->state != CHAPTER_ENROLLED)
+        /* When HQ replaces its own key, its links must stay to tell the chapters (R4.19). */
+        if (entry->state != CHAPTER_ENROLLED ||
+            (node->self->is_hq && strcmp(entry->code, "hq") == 0))
             continue;
         memcpy(out->code[out->count], entry->code, CODE_SIZE);
         memcpy(out->key[out->count++], entry->curve_key, KEY_SIZE);
