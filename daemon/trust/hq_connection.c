@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* hq_connection.c - Verify, store and forward HQ's key notice (R4.16, R4.17). */
 #include "daemon/trust/hq_connection.h"
+#include "daemon/trust/closure.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
@@ -46,8 +47,10 @@ static struct slice message_of(struct node *node)
 
 void hq_connection_send(struct node *node, const struct link *link)
 {
-    if (node->hq_connection->stated.serial != 0)
-        turn_send(node, link->handle, message_of(node));
+    if (node->hq_connection->stated.serial == 0)
+        return;
+    closure_send(node, link); /* the peer may hang up before the hello that usually brings it */
+    turn_send(node, link->handle, message_of(node));
 }
 
 enum status hq_connection_check(struct node *node, struct slice bytes)
