@@ -11,6 +11,7 @@
 #include "daemon/records/reminders.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/trust/closure.h"
+#include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -264,6 +265,43 @@ static void drop_ended_at_nothing(struct node *node)
     }
 }
 
+/* Check whether this node's copy of HQ's feed is in an epoch that began after the recovery key
+ * retired a key, or is frozen there, although no valid head of that epoch has arrived. */
+static bool is_in_forged_epoch(const struct node *node, const struct node_feed *feed)
+{
+    const struct feed_mark *mark = &feed->replica.feed.tier[TIER_FEDERATION];
+    const struct succession *change = hq_keys_last_recovered(node->hq_keys);
+
+    if (change == NULL)
+        return false;
+    if (mark->epoch <= change->until_epoch)
+        return feed->stored.hold != FEED_OK && feed->stored.hold_epoch > change->until_epoch;
+    return !roster_signed(node, "hq", mark->epoch, mark->seq,
+                          signed_head_bytes(&feed->stored.tier[TIER_FEDERATION].head),
+                          head_verify);
+}
+
+/* R4.23: A thief can show a chapter HQ's closure but not the succession, and then sign in the
+ * new epoch.  No later epoch would replace that state. */
+static void drop_forged_epoch(struct node *node)
+{
+    const uint32_t index = feeds_find(node, "hq");
+    struct node_feed *feed = node->feeds->list[index];
+
+    if (node->self->is_hq || !node->hq_keys->changed || feed->building)
+        return;
+    node->hq_keys->changed = false;
+    if (!is_in_forged_epoch(node, feed) || turn_write(node) == NULL)
+        return;
+    feed->stored.hold = FEED_OK;
+    feed->replica.feed.freeze = FREEZE_NONE;
+    feed->replica.feed.head_count = feed->replica.feed.head_next = 0;
+    replica_disproved(&node->feeds->replica, index);
+    node->pending_work->roster_changed = true;
+    if (turn_check(node, store_delete_heads(&node->turn->txn, "hq")) == OK)
+        (void)turn_check(node, drop_feed(node, index));
+}
+
 /* --- after HQ's own recovery -------------------------------------------------------------- */
 
 static void close_again(struct node *node, const struct roster_entry *old)
@@ -350,6 +388,7 @@ void chapters_turn(struct node *node)
     bool first = node->grants->places_at_ms == 0;
 
     drop_ended_at_nothing(node);
+    drop_forged_epoch(node);
     /* Only a restored HQ can lack a head at which it closed an epoch itself. */
     if (!node->self->is_hq || node->hq_closure->stated.epoch == 0 ||
         node->signing->phase != EPOCH_SIGNING || turn_now(node) < node->grants->places_at_ms)

@@ -196,15 +196,12 @@ void key_change_note_chapter(struct node *node, const char *code)
 /* A chapter that exchanges only files never connects. Its head shows which roster it had. */
 static bool has_new_roster(const struct node *node, const char *code)
 {
-    const struct hq_keys *chain = node->hq_keys;
-    size_t count = chain->count;
+    const struct succession *change = hq_keys_last_recovered(node->hq_keys);
     struct head head;
 
-    while (count > 0 && !chain->recovered[count - 1])
-        count--;
-    return count > 0 && !node->signing->recovering &&
+    return change != NULL && !node->signing->recovering &&
            feeds_head(node->feeds->list[feeds_find(node, code)], &head) &&
-           head.roster_epoch > chain->read[count - 1].until_epoch;
+           head.roster_epoch > change->until_epoch;
 }
 
 enum key_change_standing key_change_standing_of(struct node *node,

@@ -37,6 +37,15 @@ const uint8_t *hq_keys_newest(const struct node *node)
                                : hq_keys->read[hq_keys->count - 1].sign_key;
 }
 
+const struct succession *hq_keys_last_recovered(const struct hq_keys *hq_keys)
+{
+    size_t count = hq_keys->count;
+
+    while (count > 0 && !hq_keys->recovered[count - 1])
+        count--;
+    return count > 0 ? &hq_keys->read[count - 1] : NULL;
+}
+
 bool hq_keys_have(const struct node *node, const uint8_t key[KEY_SIZE])
 {
     for (size_t i = 0; i < node->hq_keys->count; i++)
@@ -96,6 +105,7 @@ static void put_in_chain(struct hq_keys *hq_keys, size_t place, struct slice byt
     hq_keys->read[place] = *succession;
     hq_keys->recovered[place] = recovered;
     hq_keys->count = place + 1;
+    hq_keys->changed = true;
 }
 
 enum status hq_keys_store(struct node *node)

@@ -18,6 +18,7 @@ struct hq_keys {
     struct succession read[SUCCESSIONS_MAX];
     bool recovered[SUCCESSIONS_MAX]; /* signed by the recovery key */
     size_t count;
+    bool changed; /* hq/chapters.c has yet to compare HQ's feed with the chain */
 };
 
 /* the largest value of META_HQ_KEYS */
@@ -29,6 +30,8 @@ const uint8_t *hq_keys_at(const struct node *node, uint64_t epoch, uint64_t seq)
 void hq_keys_greet(struct node *node, const struct link *link);
 struct slice hq_keys_bytes(const struct signed_succession *succession);
 const uint8_t *hq_keys_newest(const struct node *node);
+/* Return the newest succession that the recovery key signed, or NULL. */
+const struct succession *hq_keys_last_recovered(const struct hq_keys *hq_keys);
 /* Check whether the key is a current or former key of HQ. */
 bool hq_keys_have(const struct node *node, const uint8_t key[KEY_SIZE]);
 enum status hq_keys_store(struct node *node) MUST_CHECK;

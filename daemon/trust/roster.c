@@ -382,17 +382,11 @@ bool roster_signed(const struct node *node, const char *code, uint64_t epoch, ui
 /* R4.22: A thief can also sign heads for the positions at which the stolen key was valid. */
 static bool precedes_replacement(const struct node *node, const struct head *head)
 {
-    const struct hq_keys *chain = node->hq_keys;
+    const struct succession *change = hq_keys_last_recovered(node->hq_keys);
 
-    if (strcmp(head->origin, "hq") != 0 || node->hq_connection->stated.serial == 0 ||
-        head->epoch >= node->hq_closure->stated.epoch)
-        return false;
-    for (size_t i = 0; i < chain->count; i++)
-        if (chain->recovered[i] &&
-            feed_compare(head->epoch, head->seq, chain->read[i].until_epoch,
-                         chain->read[i].until_seq) <= 0)
-            return true;
-    return false;
+    return change != NULL && node->hq_connection->stated.serial != 0 &&
+           strcmp(head->origin, "hq") == 0 && head->epoch < node->hq_closure->stated.epoch &&
+           feed_compare(head->epoch, head->seq, change->until_epoch, change->until_seq) <= 0;
 }
 
 bool roster_head_proven(struct node *node, struct slice envelope, const struct head *head)

@@ -87,6 +87,18 @@ enum status store_put_head(struct store_txn *txn, const struct head *head,
     return OK;
 }
 
+enum status store_delete_heads(struct store_txn *txn, const char *origin)
+{
+    uint8_t buffer[ORIGIN_KEY_SIZE];
+    const struct slice prefix = origin_prefix(buffer, origin);
+    size_t count = 0;
+    enum status status = count_heads(txn, prefix, &count);
+
+    for (; status == OK && count > 0; count--)
+        status = delete_oldest(txn, prefix);
+    return status;
+}
+
 enum status store_list_heads(struct store_txn *txn, const char *origin, struct signed_head *out,
                              size_t max, size_t *out_count)
 {
