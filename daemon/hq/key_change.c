@@ -3,8 +3,8 @@
 #include "daemon/hq/key_change.h"
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/invitation.h"
+#include "daemon/io/clock.h"
 #include "daemon/own/keys.h"
-#include "daemon/records/today.h"
 #include "daemon/sync/dial.h"
 #include "daemon/sync/hello.h"
 #include "daemon/trust/closure.h"
@@ -57,8 +57,8 @@ static enum status announce(struct node *node, const struct sign_key *recovery,
     struct key_notice notice = { .serial = node->hq_connection->stated.serial + 1 };
     struct signed_key_notice envelope;
 
-    if (today_stamp_s(node) > notice.serial)
-        notice.serial = today_stamp_s(node);
+    if (clock_wall_s() > notice.serial)
+        notice.serial = clock_wall_s();
     memcpy(notice.federation, node->self->federation, HASH_SIZE);
     memcpy(notice.curve_key, curve_key, KEY_SIZE);
     key_notice_sign(&notice, recovery, &envelope);

@@ -406,7 +406,11 @@ static void on_succession_of_hq(struct node *node, struct slice bytes,
 {
     if (hq_keys_know(node->hq_keys, bytes))
         return;
-    if (!may_extend(node, bytes) || !hq_keys_extend(node, bytes, succession)) {
+    const bool allowed = may_extend(node, bytes);
+
+    if (allowed && node->self->is_hq)
+        hq_keys_yield(node, bytes, succession);
+    if (!allowed || !hq_keys_extend(node, bytes, succession)) {
         node->turn->counters.events_refused++;
         return;
     }

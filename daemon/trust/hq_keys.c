@@ -137,6 +137,21 @@ bool hq_keys_extend(struct node *node, struct slice bytes, const struct successi
     return true;
 }
 
+void hq_keys_yield(struct node *node, struct slice bytes, const struct succession *forgotten)
+{
+    struct hq_keys *hq_keys = node->hq_keys;
+
+    if (hq_keys->count == 0)
+        return;
+    const struct succession *last = &hq_keys->read[hq_keys->count - 1];
+
+    if (last->until_epoch == forgotten->until_epoch &&
+        last->until_seq == forgotten->until_seq &&
+        memcmp(last->sign_key, node->self->identity.sign.public_key, KEY_SIZE) == 0 &&
+        succession_verify(bytes, node->self->genesis.recovery_key) == OK)
+        hq_keys->count--;
+}
+
 void hq_keys_send(struct node *node, const struct link *link, struct slice bytes)
 {
     struct mp_writer *writer = turn_writer(node);

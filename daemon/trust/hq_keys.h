@@ -36,6 +36,9 @@ bool hq_keys_know(const struct hq_keys *hq_keys, struct slice bytes);
 /* Add a succession to the chain in memory. Return false if it does not fit into the chain or is
  * not validly signed. */
 bool hq_keys_extend(struct node *node, struct slice bytes, const struct succession *succession);
+/* R4.21: A restored HQ may have replaced its key at the very head at which it did so before. If
+ * this is the forgotten succession, which the chapters have, make room for it. */
+void hq_keys_yield(struct node *node, struct slice bytes, const struct succession *forgotten);
 void hq_keys_send(struct node *node, const struct link *link, struct slice bytes);
 
 #endif
