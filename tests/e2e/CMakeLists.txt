@@ -30,6 +30,7 @@ set(quick_faults test_absent_chapter_catches_up_cheaply test_hq_away test_clone_
 set(quick_gate test_a_number_has_one_member test_writes_between_a_plan_and_its_changes
     test_imports_take_turns test_older_facts)
 set(quick_hostile test_a_tap_reads_nothing test_nonsense_at_the_control_socket)
+set(quick_hq_keys test_online_chapters_follow)
 set(quick_import test_separators_and_marks test_encodings test_modes test_an_export_comes_back
     test_rejected_rows_can_be_mended)
 set(quick_merge test_by_hand test_on_arrival)

@@ -303,6 +303,9 @@ def test_recovery_guide():
         f.in_sync()
         wait_for_state(f.hq, "ok")
 
+        page.run("keys rotate")
+        f.in_sync()
+
 
 def test_bold_words_are_labels_of_the_web_ui():
     scripts = "".join(map(read, glob.glob(os.path.join(ROOT, "client/web/page/*.js"))))

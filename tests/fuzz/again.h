@@ -346,6 +346,11 @@ static inline bool again_write_message(struct slice message, struct mp_writer *w
             return false;
         wire_write_key(writer, succession);
         return true;
+    case WIRE_KEY_NOTICE:
+        if (wire_read_key_notice(message, &succession) != OK)
+            return false;
+        wire_write_key_notice(writer, succession);
+        return true;
     case WIRE_TRIAL:
         if (wire_read_trial(message) != OK)
             return false;

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* keys_fuzz.c - any bytes as what says whose word counts: a closure of HQ's epoch, a succession
- * of keys, a recovery key as it is typed. */
+ * of keys, a key notice, a key line, a recovery key as it is typed. */
 #include <string.h>
 
 #include "daemon/io/identity.h"
 #include "proto/closure.h"
-#include "proto/succession.h"
+#include "proto/key_notice.h"
+#include "proto/text_line.h"
 #include "tests/fuzz/again.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -42,6 +43,38 @@ static void try_succession(struct slice bytes)
     ASSERT(memcmp(written.bytes, bytes.data, body) == 0);
 }
 
+static void try_key_notice(struct slice bytes)
+{
+    const struct sign_key key = again_key();
+    struct signed_key_notice written;
+    struct key_notice notice;
+
+    ASSERT(key_notice_verify(bytes, key.public_key) != OK);
+    if (key_notice_read(bytes, &notice) != OK)
+        return;
+    key_notice_sign(&notice, &key, &written);
+    ASSERT(again_but_signature(slice_of(written.bytes, written.size), bytes) == AGAIN_SAME);
+}
+
+/* Also try the bytes as the content of a line, since few mutations pass the checksum. */
+static void try_key_line(struct slice bytes)
+{
+    static struct key_line line;
+    static uint8_t buffer[KEY_LINE_SIZE_MAX];
+    static char text[KEY_LINE_SIZE_MAX];
+    static char written[KEY_LINE_SIZE_MAX];
+    struct mp_writer writer;
+
+    (void)key_line_parse(bytes, &line);
+    mp_writer_init(&writer, buffer, sizeof buffer);
+    mp_write_raw(&writer, bytes);
+    if (text_line_format(KEY_LINE_PREFIX, &writer, text, sizeof text) != OK ||
+        key_line_parse(slice_of_text(text), &line) != NULL)
+        return;
+    key_line_format(&line, written);
+    ASSERT(strcmp(text, written) == 0);
+}
+
 static void try_recovery_key(struct slice bytes)
 {
     char text[256];
@@ -62,6 +95,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
     try_closure(bytes);
     try_succession(bytes);
+    try_key_notice(bytes);
+    try_key_line(bytes);
     try_recovery_key(bytes);
     return 0;
 }

@@ -9,6 +9,7 @@
 #include "proto/applicants.h"
 #include "proto/closure.h"
 #include "proto/feeds_file.h"
+#include "proto/key_notice.h"
 #include "proto/succession.h"
 #include "tests/unit/vector_samples.h"
 #include "tests/unit/vector_text.h"
@@ -420,6 +421,22 @@ static inline void make_offer(struct vector *vector)
     begin_bytes(vector, &writer);
     wire_write_offer(&writer, TIERS_FEDERATION, signed_head_bytes(&sample_get()->envelopes[2]));
     end_bytes(vector, &writer);
+}
+
+static inline void make_key_notice_message(struct vector *vector)
+{
+    const struct sample *sample = sample_get();
+    struct key_notice notice = { .serial = 1939723200 };
+    struct signed_key_notice envelope;
+    struct mp_writer writer;
+
+    memcpy(notice.federation, sample->federation, HASH_SIZE);
+    memset(notice.curve_key, 0x4b, KEY_SIZE);
+    key_notice_sign(&notice, &sample->recovery, &envelope);
+    begin_bytes(vector, &writer);
+    wire_write_key_notice(&writer, slice_of(envelope.bytes, envelope.size));
+    end_bytes(vector, &writer);
+    state_key(vector, &sample->recovery);
 }
 
 static inline void make_closure_message(struct vector *vector)

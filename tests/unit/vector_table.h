@@ -197,6 +197,13 @@ FORM("closure", "wire",
             "federation", "epoch that begins", "instance", "closed seq", "closed hash",
             "signature"))
 
+FORM("key-notice", "wire",
+     "# 26, key notice: HQ has a new connection key.  The signature is Ed25519, by the\n"
+     "# recovery key, over \"chapterd conn 1\" and a NUL || version (1 byte) || body.",
+     make_key_notice_message, check_message,
+     LABELS("message", "type: key notice", ">notice", "envelope", "version", ">body", "body",
+            "federation", "serial", "new CURVE key", "signature"))
+
 FORM("key", "wire",
      "# 18, key: HQ's first key gives way to another after its head (1, 2).  The signature is "
      "by\n"
