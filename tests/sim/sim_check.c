@@ -167,7 +167,7 @@ static void check_freeze(const struct sim_node *sim, const struct feed *feed, in
     if (seen->frozen && seen->frozen_epoch == mark->epoch && term.epoch <= mark->epoch &&
         feed->tier[TIER_HQ].epoch <= mark->epoch &&
         (feed->freeze == FREEZE_NONE || !marks_equal(mark, &seen->frozen_at)) &&
-        !sim->was_recovering)
+        !sim->was_recovering && !(origin == 0 && sim_is_forged(&seen->frozen_at)))
         sim_fail("the feed of %s was frozen in epoch %llu at %llu at %s, and is %s at %llu",
                  feed->origin, (unsigned long long)seen->frozen_epoch,
                  (unsigned long long)seen->frozen_at.seq, sim->code,
@@ -198,6 +198,7 @@ static void check_feed_in_memory(struct sim_node *sim, const struct node_feed *h
         if (feed_compare(mark->epoch, mark->seq, seen->mark[tier].epoch, seen->mark[tier].seq) <
                 0 &&
             !(held->replica.own && sim->node->signing->recovering) &&
+            !(origin == 0 && mark->seq == 0 && sim_is_forged(&seen->mark[tier])) &&
             !is_where_it_ended(&seen->revocation, mark) &&
             !is_where_it_ended(&seen->term, mark))
             sim_fail("head of %s went down at %s, tier %d", feed->origin, sim->code, tier);

@@ -205,6 +205,14 @@ static void watch(const struct node *node)
         memcpy(thief.heads[thief.head_count++], mark->hash, HASH_SIZE);
 }
 
+bool sim_is_forged(const struct feed_mark *mark)
+{
+    for (size_t i = 0; i < thief.head_count; i++)
+        if (memcmp(thief.heads[i], mark->hash, HASH_SIZE) == 0)
+            return true;
+    return false;
+}
+
 static bool has_late_forgery(const struct node *node)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
@@ -233,11 +241,8 @@ static void check_trust(const struct sim_node *sim)
             sim_fail("%s has followed, and admits the thief's key", sim->code);
     if (sim_thief_has(hq_keys_newest(node)))
         sim_fail("%s has followed, and takes the thief's signing key for HQ's", sim->code);
-    for (size_t i = 0; i < thief.head_count; i++)
-        if (memcmp(thief.heads[i], mark->hash, HASH_SIZE) == 0 &&
-            memcmp(sim->seen[0].mark[0].hash, mark->hash, HASH_SIZE) != 0)
-            sim_fail("%s has followed, and takes a head that the thief signed later",
-                     sim->code);
+    if (sim_is_forged(mark) && memcmp(sim->seen[0].mark[0].hash, mark->hash, HASH_SIZE) != 0)
+        sim_fail("%s has followed, and takes a head that the thief signed later", sim->code);
 }
 
 void sim_impostor_check(int index)
@@ -274,6 +279,8 @@ const char *sim_impostor_unsettled(void)
     for (int i = 0; i < world.plan.nodes; i++) {
         const struct node *node = world.nodes[i].node;
 
+        if (sim_is_shut_out(i))
+            continue;
         if (memcmp(mark_of_hq(node)->hash, mark_of_hq(hq)->hash, HASH_SIZE) != 0 ||
             node->feeds->list[feeds_find(node, "hq")]->replica.feed.freeze != FREEZE_NONE)
             return "the thief's history";

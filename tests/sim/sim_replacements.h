@@ -44,7 +44,8 @@ void sim_impostor_forget(void);
 void sim_impostor_act(const struct sim_action *action);
 bool sim_is_diverted(int index); /* HQ's address leads this node to the impostor */
 bool sim_thief_has(const uint8_t key[KEY_SIZE]);
-void sim_impostor_check(int index); /* before the node's other checks */
+bool sim_is_forged(const struct feed_mark *mark); /* after the replacement */
+void sim_impostor_check(int index);               /* before the node's other checks */
 void sim_impostor_check_sent(int from, int to, struct slice message);
 /* Return what is left of the thief's work, or NULL.  All nodes must run. */
 const char *sim_impostor_unsettled(void);
