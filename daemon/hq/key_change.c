@@ -193,12 +193,16 @@ void key_change_note_chapter(struct node *node, const char *code)
                                                    node->hq_connection->stated.serial));
 }
 
-/* A chapter that exchanges only files never connects. Its head shows which roster it had. */
+/* A chapter that exchanges only files never connects. Its head shows which roster it had.
+ * One that has connected with the former key may have that roster without the notice. */
 static bool has_new_roster(const struct node *node, const char *code)
 {
     const struct succession *change = hq_keys_last_recovered(node->hq_keys);
+    const uint32_t peer = feeds_find_peer(node, code);
     struct head head;
 
+    if (peer != NO_PEER && node->links->contacts[peer].seen_ms != 0)
+        return false;
     return change != NULL && !node->signing->recovering &&
            feeds_head(node->feeds->list[feeds_find(node, code)], &head) &&
            head.roster_epoch > change->until_epoch;
