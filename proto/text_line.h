@@ -18,7 +18,7 @@ enum status text_line_format(const char *prefix, struct mp_writer *writer, char 
 /* Copy text without its white space, since mail programs wrap long lines.  Returns false if it
  * does not fit. */
 bool text_line_unwrap(struct slice text, char *out_text, size_t out_size);
-/* Decode what follows the prefix into buffer.  Returns NULL, or the reason why it is invalid. */
+/* Decode what follows the prefix into buffer.  Returns NULL, or why it is invalid. */
 const char *text_line_decode(const char *text, uint8_t *buffer, size_t buffer_size,
                              struct slice *out_bytes);
 

@@ -39,7 +39,7 @@ enum status identity_store_next(const char *dir, const struct sign_key *key) MUS
 enum status identity_load_next(const char *dir, struct sign_key *out_key) MUST_CHECK;
 /* Replace the current signing key's file with that of the next key. */
 enum status identity_promote_next(const char *dir) MUST_CHECK;
-/* Do the same for HQ's next connection key. Loading changes only the CURVE key of `identity`. */
+/* Do the same for HQ's next connection key. Loading changes only that key of `identity`. */
 enum status identity_make_next_curve(const char *dir, uint8_t out_public[KEY_SIZE]) MUST_CHECK;
 enum status identity_load_next_curve(const char *dir, struct identity *identity) MUST_CHECK;
 enum status identity_promote_next_curve(const char *dir) MUST_CHECK;

@@ -37,8 +37,8 @@ enum status keys_load(struct node *node, struct store_txn *txn) MUST_CHECK;
 enum status keys_follow(struct node *node) MUST_CHECK;
 void keys_turn(struct node *node);
 int64_t keys_next_ms(const struct node *node);
-/* Begin a key change.  The current key signs the change, unless hq/key_change.c supplies the recovery key.
- * On failure, `*out_error` is a message for the user. */
+/* Begin a key change.  The current key signs the change, unless hq/key_change.c supplies the
+ * recovery key.  On failure, `*out_error` is a message for the user. */
 enum status keys_rotate(struct node *node, const struct sign_key *recovery,
                         const char **out_error) MUST_CHECK;
 /* Add a succession to the chain of HQ's keys and pass it on, if it is valid and new. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* keys.c - Handle "keys.rotate" and "keys.show" for this node's signing key and connection key. */
+/* keys.c - Handle "keys.rotate" and "keys.show" for this node's keys. */
 #include "daemon/own/keys.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
