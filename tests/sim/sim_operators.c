@@ -15,6 +15,7 @@
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_applications.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_replacements.h"
 
 #define SIM_TIERS 3 /* that a field may be in */
 #define LOOK_EVERY_MS 2000
@@ -556,7 +557,7 @@ void sim_operators_help(void)
     world.operators_at_ms = world.now_ms + LOOK_EVERY_MS;
     if (lasts(0,
               hq != NULL && hq->signing->phase == EPOCH_ASKING &&
-                  hq->signing->own_epoch.wanted != 0,
+                  hq->signing->own_epoch.wanted != 0 && !sim_replacements_come_first(),
               WAIT_MS)) {
         close_hqs_epoch(index);
         world.wrong_since_ms[0] = 0;

@@ -7,6 +7,7 @@
 
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
+#include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "proto/token.h"
 
@@ -14,16 +15,20 @@
 #define INVITATIONS_MAX 4
 #define LOOK_EVERY_MS 1000
 #define FOLLOW_MS 25000 /* over a working link */
+#define FIRM_MS 5000
 #define NEW_CODE "zz"
 
 static struct {
     uint8_t keys[KEYS_MAX][KEY_SIZE];
     int key_count;
     int owed; /* replacements that the operator has yet to make */
-    int64_t look_at_ms;
+    int64_t changed_ms, look_at_ms;
+    /* The steps after HQ was restored from a backup with older keys. */
+    enum { RESTORE_NONE, RESTORE_REPLACING, RESTORE_FETCHING, RESTORE_REPLACING_AGAIN } restore;
     struct chapter {
         int followed;
         int source;     /* a node that has followed further, and has a working link with it */
+        bool firm;      /* the link may end meanwhile */
         int64_t due_ms; /* by then it must follow; 0: there is no source */
     } chapters[SIM_NODES_MAX];
     struct invitation {
@@ -142,6 +147,34 @@ static void present_invitations(void)
     }
 }
 
+static bool has_fetched_all(const struct node *hq)
+{
+    const struct feed_mark *own = feeds_own_mark(hq);
+
+    for (int i = 1; i < world.plan.nodes; i++) {
+        const struct feed_mark *held = &world.nodes[i].seen[0].mark[TIER_FEDERATION];
+
+        if (is_enrolled(i) && !sim_is_forged(held) &&
+            feed_compare(held->epoch, held->seq, own->epoch, own->seq) > 0)
+            return false;
+    }
+    return true;
+}
+
+/* Follow the recovery guide's procedure for a backup with the old keys. */
+static void go_on_restoring(const struct node *hq)
+{
+    if (state.restore != RESTORE_FETCHING || !state.list_is_empty || !has_fetched_all(hq))
+        return;
+    state.restore = RESTORE_REPLACING_AGAIN;
+    state.owed = 1;
+}
+
+bool sim_replacements_come_first(void)
+{
+    return state.restore != RESTORE_NONE;
+}
+
 static void look(void)
 {
     struct mp_writer writer;
@@ -151,6 +184,7 @@ static void look(void)
         replace();
     if (state.key_count < 2 || world.nodes[0].node == NULL)
         return;
+    go_on_restoring(world.nodes[0].node);
     present_invitations();
     sim_begin_request(&writer, "keys.show", 0);
     if ((state.showing = ask(0, &writer)) != NULL)
@@ -227,20 +261,22 @@ static bool is_linked(int a, int b)
     return false;
 }
 
-/* A link with HQ counts even if it ends, because HQ must keep its former key for long enough,
- * also after a crash. */
+/* A link that HQ has soon after the change, or after its next start, counts even if it ends.
+ * HQ must keep its former key for long enough. */
 static void await(int index)
 {
     struct chapter *chapter = &state.chapters[index];
 
     if (chapter->due_ms != 0 && (is_apart(index, chapter->source) ||
-                                 (chapter->source != 0 && !is_linked(index, chapter->source))))
+                                 (!chapter->firm && !is_linked(index, chapter->source))))
         chapter->due_ms = 0;
     if (chapter->due_ms != 0 && world.nodes[chapter->source].node == NULL)
         chapter->due_ms = world.now_ms + FOLLOW_MS;
     for (int i = 0; i < world.plan.nodes && chapter->due_ms == 0; i++)
         if (sim_followed(i) > chapter->followed && !is_apart(index, i) && is_linked(index, i)) {
             chapter->source = i;
+            chapter->firm = i == 0 && (world.now_ms < state.changed_ms + FIRM_MS ||
+                                       world.now_ms < world.nodes[0].started_ms + FIRM_MS);
             chapter->due_ms = world.now_ms + FOLLOW_MS;
         }
     if (chapter->due_ms != 0 && world.now_ms > chapter->due_ms)
@@ -295,7 +331,10 @@ static void note_key(const uint8_t key[KEY_SIZE])
     world.hits[FAULT_REPLACE]++;
     state.owed -= state.owed > 0;
     state.list_is_empty = false;
-    state.look_at_ms = world.now_ms;
+    state.look_at_ms = state.changed_ms = world.now_ms;
+    if (state.restore != RESTORE_NONE && state.owed == 0)
+        state.restore =
+            state.restore == RESTORE_REPLACING_AGAIN ? RESTORE_NONE : RESTORE_FETCHING;
 }
 
 void sim_replacements_check(int index)
@@ -309,6 +348,10 @@ void sim_replacements_check(int index)
             sim_fail("an invitation from before the replacement has enrolled a chapter");
     if (index == 0)
         note_key(key);
+    if (index == 0 && number_of(key) >= 0 && number_of(key) < state.key_count - 1) {
+        state.restore = RESTORE_REPLACING;
+        state.owed = 1;
+    }
     if (number_of(key) < chapter->followed && chapter->followed > 0)
         sim_fail("%s has followed, and goes back to an older key of HQ", sim->code);
     if (number_of(key) <= chapter->followed)
@@ -320,7 +363,7 @@ void sim_replacements_check(int index)
 
 const char *sim_replacements_unsettled(void)
 {
-    if (state.owed > 0)
+    if (state.owed > 0 || state.restore != RESTORE_NONE)
         return "the replacement of HQ's keys";
     if (state.key_count > 1 && !state.list_is_empty)
         return "a chapter that HQ lists as not having followed";

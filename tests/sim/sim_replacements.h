@@ -37,7 +37,8 @@ int64_t sim_replacements_next_ms(void);
 void sim_replacements_check(int index); /* after each turn, and each start */
 /* Return what is not finished, or NULL.  All nodes must run. */
 const char *sim_replacements_unsettled(void);
-int sim_followed(int index); /* the number of HQ's key at the node's last check */
+bool sim_replacements_come_first(void); /* before `chapterd recover` */
+int sim_followed(int index);            /* the number of HQ's key at the node's last check */
 
 /* sim_impostor.c */
 void sim_impostor_forget(void);

@@ -103,6 +103,16 @@ static void draw_transfer(struct drawing *drawing)
     add(drawing, at_ms, ACTION_TRANSFER, to_hq ? chapter : 0, to_hq ? 0 : chapter, course);
 }
 
+/* HQ's only backup is the stolen one. */
+static void draw_restore(struct drawing *drawing)
+{
+    const int64_t at_ms = drawing->replace_ms + 3000 + below(drawing, 3000);
+
+    drawing->plan->faults |= 1ull << FAULT_HQ_COPY;
+    add(drawing, drawing->copy_ms, ACTION_BACKUP, 0, 0, 0);
+    add(drawing, at_ms, ACTION_RESTORE, 0, 0, 50 + below(drawing, 1000));
+}
+
 uint64_t sim_replacements_restrict(uint64_t seed, uint64_t allowed, int *nodes)
 {
     static const int usual[] = { 2, 3, 3, 3, 3, 4, 4, 5 };
@@ -134,8 +144,10 @@ void sim_replacements_draw(struct sim_plan *plan)
         add(&drawing, drawing.replace_ms + below(&drawing, 3000), ACTION_INVITE, 0, 0, 0);
     for (int i = 1; i < plan->nodes; i++)
         draw_chapter(&drawing, i);
-    /* A thief who signs can complete a transfer in HQ's name, so the two do not meet. */
-    if (below(&drawing, 2) == 0)
+    /* A transfer can lose its member in a restore, or to a thief who signs in HQ's name. */
+    if (below(&drawing, 6) == 0)
+        draw_restore(&drawing);
+    else if (below(&drawing, 2) == 0)
         for (uint32_t i = 1 + below(&drawing, 4); i > 0; i--)
             draw_forgery(&drawing);
     else
