@@ -43,8 +43,6 @@ static void on_hello(struct node *node, struct link *link, struct slice message)
     if (!hello_take(node, link, message, &first))
         return;
     surplus_offer(node, link);
-    if (!link->dialled)
-        key_change_note_chapter(node, node->feeds->peers[link->peer]->code);
     if (first)
         purge_greet(node, link);
 }
@@ -142,6 +140,9 @@ static void on_message(struct node *node, struct link *link, struct slice messag
             links_note_seen(node, link);
         if (!(messages[i].ways & RARE) || peer_limits_allow_proof(node, link->peer))
             messages[i].handle(node, link, message);
+        /* Summaries keep coming, so a full disk only delays this note. */
+        if ((type == WIRE_HELLO || type == WIRE_SUMMARY) && !link->dialled && link->greeted)
+            key_change_note_chapter(node, node->feeds->peers[link->peer]->code);
         return;
     }
     if (type > WIRE_TYPE_LAST) /* from a later version (R18.2) */
