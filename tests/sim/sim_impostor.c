@@ -61,6 +61,16 @@ static bool is_safe(int index)
     return thief.active && sim_followed(index) > thief.stolen;
 }
 
+/* The succession and the closure come before the notice, but a full queue or a failed turn can
+ * lose them.  HQ sends them again when the chapter connects, and lists it until then. */
+static bool knows_signing_key(int index)
+{
+    return is_safe(index) &&
+           !(sim_is_listed(index) && world.hits[FAULT_DROP] + world.hits[FAULT_NO_MEMORY] +
+                                             world.hits[FAULT_DISK_FULL] !=
+                                         0);
+}
+
 /* --- the thief ---------------------------------------------------------------------------- */
 
 static void member_id(bool late, uint8_t out_id[ID_SIZE])
@@ -179,7 +189,7 @@ void sim_impostor_act(const struct sim_action *action)
         sim_network_break(action->a, action->value != 0 ? 0 : world.plan.nodes);
     } else if (thief.active) {
         forge((enum sim_forgery)action->value, action->a);
-        if (is_safe(action->b))
+        if (knows_signing_key(action->b))
             sim_send_theft(0, action->b, &thief.sign);
     }
 }
@@ -239,6 +249,8 @@ static void check_trust(const struct sim_node *sim)
     for (size_t i = 0; i < thief.key_count && !node->self->is_hq; i++)
         if (roster_admit(node, PORT_ROUTER, thief.keys[i]))
             sim_fail("%s has followed, and admits the thief's key", sim->code);
+    if (!knows_signing_key((int)(sim - world.nodes)))
+        return;
     if (sim_thief_has(hq_keys_newest(node)))
         sim_fail("%s has followed, and takes the thief's signing key for HQ's", sim->code);
     if (sim_is_forged(mark) && memcmp(sim->seen[0].mark[0].hash, mark->hash, HASH_SIZE) != 0)

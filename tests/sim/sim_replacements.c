@@ -28,6 +28,7 @@ static struct {
     struct chapter {
         int followed;
         int source;     /* a node that has followed further, and has a working link with it */
+        bool listed;    /* at HQ's last answer */
         bool firm;      /* the link may end meanwhile */
         int64_t due_ms; /* by then it must follow; 0: there is no source */
     } chapters[SIM_NODES_MAX];
@@ -58,6 +59,11 @@ void sim_replacements_forget_node(int index)
 int sim_followed(int index)
 {
     return state.chapters[index].followed;
+}
+
+bool sim_is_listed(int index)
+{
+    return state.chapters[index].listed;
 }
 
 static bool is_enrolled(int index)
@@ -164,6 +170,9 @@ static bool has_fetched_all(const struct node *hq)
 /* Follow the recovery guide's procedure for a backup with the old keys. */
 static void go_on_restoring(const struct node *hq)
 {
+    if (state.restore == RESTORE_NONE && hq->signing->recovering && !signing_waits(hq) &&
+        !signing_own_key_in_force(hq)) /* a chapter that was offline has shown it a later key */
+        state.restore = RESTORE_FETCHING;
     if (state.restore != RESTORE_FETCHING || !state.list_is_empty || !has_fetched_all(hq))
         return;
     state.restore = RESTORE_REPLACING_AGAIN;
@@ -225,6 +234,7 @@ static void take_list(struct slice result)
             continue;
         if (behind && !listed && !world.restored[i])
             sim_fail("%s has not followed, and HQ does not list it", world.nodes[i].code);
+        state.chapters[i].listed = listed;
         state.list_is_empty &= !listed;
         if (world.healing && (listed || behind) && state.chapters[i].due_ms == 0)
             tell(i);
@@ -331,6 +341,8 @@ static void note_key(const uint8_t key[KEY_SIZE])
     world.hits[FAULT_REPLACE]++;
     state.owed -= state.owed > 0;
     state.list_is_empty = false;
+    for (int i = 1; i < world.plan.nodes; i++)
+        state.chapters[i].listed = true;
     state.look_at_ms = state.changed_ms = world.now_ms;
     if (state.restore != RESTORE_NONE && state.owed == 0)
         state.restore =

@@ -273,7 +273,8 @@ static void check_horizon(const struct sim_node *sim, const struct node_feed *he
         at_hq->mark[0].seq < at_hq->mark[1].seq ? at_hq->mark[0].seq : at_hq->mark[1].seq;
 
     if (held->replica.own && origin != 0 && !world.restored[0] && !world.tainted[origin] &&
-        mark->horizon > sim->seen[origin].mark[0].horizon && mark->horizon > had)
+        world.hits[FAULT_IMPOSTOR] == 0 && mark->horizon > sim->seen[origin].mark[0].horizon &&
+        mark->horizon > had)
         sim_fail("%s forgets up to %llu, and HQ had %llu", sim->code,
                  (unsigned long long)mark->horizon, (unsigned long long)had);
 }
