@@ -249,7 +249,7 @@ static enum status rotate_hq(struct node *node, const struct sign_key *by,
     succession.until_epoch = feeds_own_mark(node)->epoch;
     succession.until_seq = feeds_own_mark(node)->seq;
     /* R4.21: a restored HQ may have learned of a change after which no head has survived. */
-    if (node->signing->recovering && last != NULL &&
+    if (!signing_own_key_in_force(node) && last != NULL &&
         feed_compare(last->until_epoch, last->until_seq, succession.until_epoch,
                      succession.until_seq) >= 0) {
         succession.until_epoch = last->until_epoch;
