@@ -482,10 +482,12 @@ static void close_hqs_epoch(int index)
     if (store_get_meta_uint(&txn, META_PROVEN_EPOCH, &proven) == OK && proven > closure.epoch)
         closure.epoch = proven;
     closure.epoch++;
-    /* R21.35: after a second restore, only the chapters know that this epoch has been used. */
+    /* R21.35: after a second restore, or one from before a replacement of the keys, only the chapters know that this epoch has been used. */
     if (closure.epoch > world.hq_epoch_opened)
         world.hq_epoch_opened = closure.epoch;
-    else if (!knows && world.hits[FAULT_HQ_COPY] + world.hits[FAULT_HQ_TWICE] > 1)
+    else if (!knows && world.hits[FAULT_HQ_COPY] + world.hits[FAULT_HQ_TWICE] +
+                               (world.hits[FAULT_REPLACE] != 0) >
+                           1)
         world.tainted[0] = true;
     closure_sign(&closure, &world.recovery, &envelope);
     sim_must(store_put_meta(&txn, META_CLOSURE, slice_of(envelope.bytes, envelope.size)),

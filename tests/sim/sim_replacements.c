@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "daemon/trust/closure.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -16,13 +17,14 @@
 #define LOOK_EVERY_MS 1000
 #define FOLLOW_MS 25000 /* over a working link */
 #define FIRM_MS 5000
+#define FETCH_MS 5000 /* the operator waits at least so long for a restored HQ */
 #define NEW_CODE "zz"
 
 static struct {
     uint8_t keys[KEYS_MAX][KEY_SIZE];
     int key_count;
     int owed; /* replacements that the operator has yet to make */
-    int64_t changed_ms, look_at_ms;
+    int64_t changed_ms, listed_ms, look_at_ms;
     /* The steps after HQ was restored from a backup with older keys. */
     enum { RESTORE_NONE, RESTORE_REPLACING, RESTORE_FETCHING, RESTORE_REPLACING_AGAIN } restore;
     struct chapter {
@@ -133,7 +135,7 @@ void sim_replacements_act(const struct sim_action *action)
         invite(action->a);
     } else if (action->kind == ACTION_TELL) {
         tell(action->a);
-    } else {
+    } else if (state.restore == RESTORE_NONE) {
         state.owed++;
         state.look_at_ms = world.now_ms + LOOK_EVERY_MS;
         replace();
@@ -153,6 +155,7 @@ static void present_invitations(void)
     }
 }
 
+/* Heads of the first epoch may be void, because the stolen key signed them. */
 static bool has_fetched_all(const struct node *hq)
 {
     const struct feed_mark *own = feeds_own_mark(hq);
@@ -160,7 +163,7 @@ static bool has_fetched_all(const struct node *hq)
     for (int i = 1; i < world.plan.nodes; i++) {
         const struct feed_mark *held = &world.nodes[i].seen[0].mark[TIER_FEDERATION];
 
-        if (is_enrolled(i) && !sim_is_forged(held) &&
+        if (is_enrolled(i) && held->epoch > 1 &&
             feed_compare(held->epoch, held->seq, own->epoch, own->seq) > 0)
             return false;
     }
@@ -173,10 +176,11 @@ static void go_on_restoring(const struct node *hq)
     if (state.restore == RESTORE_NONE && hq->signing->recovering && !signing_waits(hq) &&
         !signing_own_key_in_force(hq)) /* a chapter that was offline has shown it a later key */
         state.restore = RESTORE_FETCHING;
-    if (state.restore != RESTORE_FETCHING || !state.list_is_empty || !has_fetched_all(hq))
+    if (state.restore != RESTORE_FETCHING || !state.list_is_empty || !has_fetched_all(hq) ||
+        world.now_ms < state.listed_ms + FETCH_MS)
         return;
-    state.restore = RESTORE_REPLACING_AGAIN;
-    state.owed = 1;
+    state.owed = !signing_own_key_in_force(hq);
+    state.restore = state.owed ? RESTORE_REPLACING_AGAIN : RESTORE_NONE;
 }
 
 bool sim_replacements_come_first(void)
@@ -236,6 +240,8 @@ static void take_list(struct slice result)
             sim_fail("%s has not followed, and HQ does not list it", world.nodes[i].code);
         state.chapters[i].listed = listed;
         state.list_is_empty &= !listed;
+        if (listed)
+            state.listed_ms = world.now_ms;
         if (world.healing && (listed || behind) && state.chapters[i].due_ms == 0)
             tell(i);
     }
@@ -339,6 +345,8 @@ static void note_key(const uint8_t key[KEY_SIZE])
         return;
     sim_trace("HQ's key %d", state.key_count - 1);
     world.hits[FAULT_REPLACE]++;
+    if (world.nodes[0].node->hq_closure->stated.epoch > world.hq_epoch_opened)
+        world.hq_epoch_opened = world.nodes[0].node->hq_closure->stated.epoch;
     state.owed -= state.owed > 0;
     state.list_is_empty = false;
     for (int i = 1; i < world.plan.nodes; i++)
