@@ -237,7 +237,6 @@ static enum status objection(enum status status, const char *error, const char *
 static enum status rotate_hq(struct node *node, const struct sign_key *by,
                              const char **out_error)
 {
-    const struct succession *last = hq_keys_last_recovered(node->hq_keys);
     struct succession succession = { .code = "hq" };
     struct signed_succession envelope;
     enum status status;
@@ -248,12 +247,12 @@ static enum status rotate_hq(struct node *node, const struct sign_key *by,
     memcpy(succession.federation, node->self->federation, HASH_SIZE);
     succession.until_epoch = feeds_own_mark(node)->epoch;
     succession.until_seq = feeds_own_mark(node)->seq;
-    /* R4.21: a restored HQ may have learned of a change after which no head has survived. */
-    if (!signing_own_key_in_force(node) && last != NULL &&
-        feed_compare(last->until_epoch, last->until_seq, succession.until_epoch,
-                     succession.until_seq) >= 0) {
-        succession.until_epoch = last->until_epoch;
-        succession.until_seq = last->until_seq + 1;
+    /* R4.21: A restored HQ cannot tell how far the key that it has forgotten has signed. That key
+     * stays valid until HQ's next epoch, so that no head which a chapter holds becomes void. */
+    if (!signing_own_key_in_force(node)) {
+        succession.until_epoch =
+            signing_term(node).epoch - (node->signing->phase != EPOCH_ASKING);
+        succession.until_seq = SEQ_MAX;
     }
     succession_sign(&succession, by, &node->signing->next, &envelope);
     if (!hq_keys_extend(node, hq_keys_bytes(&envelope), &succession))
