@@ -198,6 +198,8 @@
       TAKES(chapter), READS)                                                                   \
     X("feeds.import", control_feeds_import, TAKES(message), TAKES(message), WRITES)            \
     X("hq", control_hq, TAKES(address), TAKES(address), ACTS)                                  \
+    X("keys.backup", control_keys_backup, TAKES(confirm) | TAKES(recipient), TAKES(recipient), \
+      ACTS)                                                                                    \
     X("keys.rotate", control_keys_rotate, TAKES(recovery), 0, WRITES)                          \
     X("keys.show", control_keys_show, 0, 0, READS)                                             \
     X("map.get", control_map_get, TAKES(header), TAKES(header), READS)                         \

@@ -109,6 +109,7 @@ enum argument_form {
     X(read_only, FORM_BOOL)                                                                    \
     X(purpose, FORM_TEXT)                                                                      \
     X(rates, FORM_MAP)                                                                         \
+    X(recipient, FORM_TEXT)                                                                    \
     X(records_max, FORM_UINT)                                                                  \
     X(recovery, FORM_TEXT)                                                                     \
     X(region, FORM_TEXT)                                                                       \
@@ -184,6 +185,7 @@ struct request {
     uint64_t asked;             /* identifies the compaction or audit that it waits for */
     uint64_t backup_bytes;      /* the size of the finished backup; 0: not finished */
     int32_t backup_date;        /* the date in its name, if the daemon chose the name */
+    bool backup_encrypted;
 };
 
 /* A command handler writes its result and returns OK.  To park the request, it sets due_ms and

@@ -17,6 +17,7 @@
 
 #include "daemon/io/identity.h"
 #include "daemon/io/store.h"
+#include "proto/age_key.h"
 
 struct backup_header {
     char code[CODE_SIZE];

@@ -15,8 +15,12 @@
 enum status last_backup_describe(const struct node *node, struct store_txn *txn,
                                  uint64_t time_s, struct backup_facts *out)
 {
+    enum status status;
+
     *out = (struct backup_facts){ .time_s = time_s, .has_chapters = node->roster->count > 1 };
     memcpy(out->sign_key, node->self->identity.sign.public_key, KEY_SIZE);
+    if ((status = backup_key_read(txn, out->key)) != OK)
+        return status;
     return store_last_history(txn, &out->edits);
 }
 

@@ -21,6 +21,7 @@ struct backup_facts {
     uint8_t sign_key[KEY_SIZE]; /* the public half */
     uint64_t edits;             /* the number of the newest entry in this node's history */
     bool has_chapters;
+    char key[AGE_RECIPIENT_SIZE]; /* the backup key to which it is encrypted; "": none */
 };
 
 struct backup_job {
@@ -41,6 +42,8 @@ struct backup_job {
     atomic_bool done;
 };
 
+/* Get the public key to which this node's backups are encrypted, or "" if it has none. */
+enum status backup_key_read(struct store_txn *txn, char out[AGE_RECIPIENT_SIZE]) MUST_CHECK;
 /* Start a backup and take ownership of the job, which must be on the heap with `path`,
  * `facts` and `asker` set. Return NO_MEMORY if no thread can be created, or AGAIN if the caller
  * must retry in the next turn. In both cases the job is freed. */

@@ -54,6 +54,7 @@
 #define META_ROLL "roll."              /* prefix: days/rolls.c */
 #define META_ROLLS_SAVED "rolls_saved" /* date of the newest roll that a backup contains */
 
+#define META_BACKUP_KEY "backup_key"   /* text: the age recipient of all backups */
 #define META_LAST_BACKUP "last_backup" /* own/last_backup.c */
 #define META_RESTORED "restored" /* time of a restored backup, until it is the last backup */
 

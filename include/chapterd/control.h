@@ -136,6 +136,7 @@
     X("feeds.export", "return one chunk of a chapter's data for offline exchange")             \
     X("feeds.import", "apply one chunk of an offline exchange file")                           \
     X("hq", "set a new address for HQ, if HQ answers there")                                   \
+    X("keys.backup", "set the public key to which backups are encrypted")                      \
     X("keys.rotate", "replace this node's signing key")                                        \
     X("keys.show", "show this node's public keys")                                             \
     X("map.get", "return the saved column mapping for a kind of import file")                  \

@@ -129,6 +129,7 @@ static enum status finish(struct request *request, const struct backup_job *job)
                       job->series.directory);
         request->backup_bytes = job->size;
         request->backup_date = job->series.today;
+        request->backup_encrypted = job->facts.key[0] != '\0';
     }
     backup_end(node);
     return status == OK ? OK : refuse(request, status);
@@ -180,6 +181,7 @@ enum status control_backup(struct request *request, struct mp_writer *writer)
     }
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "bytes", request->backup_bytes);
+    mp_write_key_bool(writer, "encrypted", request->backup_encrypted);
     mp_write_text(writer, "file");
     write_file(request, writer);
     mp_map_end(writer, map);

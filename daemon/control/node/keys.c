@@ -7,6 +7,7 @@
 #include "daemon/control/values.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/signing.h"
+#include "daemon/turn/backup.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -14,12 +15,21 @@
 
 #include <sodium.h>
 
-static enum status answer_keys(const struct node *node, struct mp_writer *writer)
+static enum status answer_keys(struct request *request, struct mp_writer *writer)
 {
+    const struct node *node = request->node;
     const struct hq_keys *hq_keys = node->hq_keys;
     const struct signing *signing = node->signing;
+    char backup_key[AGE_RECIPIENT_SIZE];
+    struct store_txn *txn;
+    enum status status;
 
+    if ((status = request_read(request, &txn)) != OK)
+        return status;
+    if ((status = backup_key_read(txn, backup_key)) != OK)
+        return request_store_error(request, status);
     const size_t map = mp_map_begin(writer);
+    value_write_key_text(writer, "backup_key", slice_of_text(backup_key));
     mp_write_key_uint(writer, "changes_of_hq", hq_keys->count);
     value_write_key_hex(writer, "curve_key", node->self->identity.curve_public, KEY_SIZE);
     value_write_key_hex(writer, "next_key", signing->has_next ? signing->next.public_key : NULL,
@@ -31,7 +41,7 @@ static enum status answer_keys(const struct node *node, struct mp_writer *writer
 
 enum status control_keys_show(struct request *request, struct mp_writer *writer)
 {
-    return answer_keys(request->node, writer);
+    return answer_keys(request, writer);
 }
 
 enum status control_keys_rotate(struct request *request, struct mp_writer *writer)
@@ -64,5 +74,5 @@ enum status control_keys_rotate(struct request *request, struct mp_writer *write
         return request_error(request, status, "chapterctl keys show", "%s", error);
     log_event(LOG_NOTICE, "event=key_rotation uid=%lld recovery=%s", (long long)request->uid,
               recovery->given ? "yes" : "no");
-    return answer_keys(node, writer);
+    return answer_keys(request, writer);
 }
