@@ -25,47 +25,152 @@
 
 static const uint8_t magic[MAGIC_SIZE] = "chapterd bak 2";
 
-/* Hash the first `size` bytes of the file. */
-static enum status hash_file(int fd, uint64_t size, uint8_t out_hash[HASH_SIZE])
+/* --- reading ------------------------------------------------------------------------------ */
+
+static enum status read_file(void *context, uint64_t at, uint8_t *out, size_t size)
+{
+    const struct backup *backup = context;
+
+    for (size_t done = 0; done < size;) {
+        const ssize_t got = pread(backup->fd, out + done, size - done, (off_t)(at + done));
+
+        if (got > 0)
+            done += (size_t)got;
+        else if (got == 0 || errno != EINTR)
+            return got == 0 ? INVALID : status_of_errno(errno);
+    }
+    return OK;
+}
+
+/* Check the hash at the end of `bytes`. */
+static enum status check_hash(struct byte_range bytes, uint8_t out_hash[HASH_SIZE])
 {
     static uint8_t piece[PIECE_SIZE];
     crypto_generichash_state state;
+    enum status status = OK;
 
-    if (lseek(fd, 0, SEEK_SET) != 0)
-        return status_of_errno(errno);
     crypto_generichash_init(&state, NULL, 0, HASH_SIZE);
-    while (size > 0) {
-        const ssize_t got = read(fd, piece, size < PIECE_SIZE ? (size_t)size : PIECE_SIZE);
+    while (bytes.size > HASH_SIZE && status == OK) {
+        const uint64_t left = bytes.size - HASH_SIZE;
+        const size_t size = left < PIECE_SIZE ? (size_t)left : PIECE_SIZE;
 
-        if (got < 0)
-            return status_of_errno(errno);
-        if (got == 0)
-            return INVALID;
-        crypto_generichash_update(&state, piece, (size_t)got);
-        size -= (uint64_t)got;
+        status = byte_range_take(&bytes, piece, size);
+        crypto_generichash_update(&state, piece, size);
     }
     crypto_generichash_final(&state, out_hash, HASH_SIZE);
-    return OK;
+    if (status == OK && (status = byte_range_take(&bytes, piece, HASH_SIZE)) == OK &&
+        memcmp(piece, out_hash, HASH_SIZE) != 0)
+        status = INVALID;
+    sodium_memzero(piece, sizeof piece);
+    return status;
+}
+
+static enum status take_header(struct backup *backup, struct byte_range *rest)
+{
+    uint8_t lead[LEAD_SIZE] = { 0 };
+    uint8_t bytes[HEADER_SIZE_MAX];
+    uint8_t seed[SEED_SIZE];
+    uint8_t curve[KEY_SIZE];
+    struct unpacker unpacker = unpacker_of(slice_of(lead + MAGIC_SIZE, 4));
+    struct mp_reader reader;
+    uint32_t size;
+    enum status status;
+
+    if ((status = byte_range_take(rest, lead, sizeof lead)) != OK)
+        return status;
+    if (memcmp(lead, magic, MAGIC_SIZE) != 0 || (size = unpack_u32(&unpacker)) > sizeof bytes)
+        return INVALID;
+    if ((status = byte_range_take(rest, bytes, size)) != OK)
+        return status;
+    mp_reader_init(&reader, slice_of(bytes, size));
+    mp_read_array_exact(&reader, 6);
+    if (mp_read_uint(&reader, UINT64_MAX) != BACKUP_VERSION)
+        mp_fail(&reader, INVALID);
+    mp_read_text(&reader, backup->header.code, sizeof backup->header.code);
+    mp_read_bin_exact(&reader, backup->header.federation, HASH_SIZE);
+    backup->header.created = mp_read_uint(&reader, UINT64_MAX);
+    mp_read_bin_exact(&reader, seed, SEED_SIZE);
+    mp_read_bin_exact(&reader, curve, KEY_SIZE);
+    if (mp_reader_finish(&reader) == OK && code_valid(slice_of_text(backup->header.code)))
+        identity_of_seeds(seed, curve, &backup->identity);
+    else
+        mp_fail(&reader, INVALID);
+    sodium_memzero(seed, sizeof seed);
+    sodium_memzero(curve, sizeof curve);
+    sodium_memzero(bytes, sizeof bytes);
+    return mp_reader_finish(&reader);
+}
+
+static enum status open_with(struct backup *backup, const char *path,
+                             const struct age_identities *identities, const uint8_t *file_key)
+{
+    struct byte_range plain = { read_file, backup, 0, 0 };
+    struct stat found;
+    enum status status;
+
+    backup->fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (backup->fd < 0 || fstat(backup->fd, &found) != 0)
+        return status_of_errno(errno);
+    if (!S_ISREG(found.st_mode))
+        return INVALID;
+    plain.size = (uint64_t)found.st_size;
+    status = age_reader_init(&backup->age, plain, identities, file_key, &plain);
+    if (status != OK && backup->age.fault != AGE_OTHER_FORMAT)
+        return status;
+    if (plain.size < HASH_SIZE)
+        return INVALID;
+    backup->entries = plain;
+    backup->entries.size -= HASH_SIZE;
+    if ((status = take_header(backup, &backup->entries)) != OK ||
+        (status = check_hash(plain, backup->hash)) != OK)
+        return status;
+    return entries_check(&backup->entries);
+}
+
+enum status backup_open(struct backup *backup, const char *path,
+                        const struct age_identities *identities)
+{
+    return open_with(backup, path, identities, NULL);
+}
+
+void backup_close(struct backup *backup)
+{
+    file_close(&backup->fd);
+    sodium_memzero(backup, sizeof *backup);
+    backup->fd = -1;
+}
+
+enum status backup_restore(const struct backup *backup, const char *dir)
+{
+    enum status status;
+
+    /* Write the keys last. A directory without them is not a node yet, so an interrupted
+     * restore can be repeated there. */
+    if ((status = identity_prepare(dir)) != OK ||
+        (status = store_install(dir, &backup->entries)) != OK)
+        return status;
+    return identity_store(dir, &backup->identity);
 }
 
 /* --- writing ------------------------------------------------------------------------------ */
 
-/* Buffers the output into large writes, and hashes it. */
+/* Buffers the output into large writes, hashes it, and encrypts it if there is a key. */
 struct sink {
     int fd;
-    uint64_t size;
+    uint64_t size; /* of the file */
+    bool encrypts;
+    struct age_writer age;
     size_t used;
     crypto_generichash_state hash;
     uint8_t piece[PIECE_SIZE];
 };
 
-static struct sink *sink_new(int fd)
+static struct sink *sink_new(void)
 {
     struct sink *sink = calloc(1, sizeof *sink);
 
     if (sink == NULL)
         return NULL;
-    sink->fd = fd;
     crypto_generichash_init(&sink->hash, NULL, 0, HASH_SIZE);
     return sink;
 }
@@ -79,12 +184,20 @@ static void sink_free(struct sink **sink)
     *sink = NULL;
 }
 
+static enum status sink_write(void *context, struct slice bytes)
+{
+    struct sink *sink = context;
+
+    sink->size += bytes.size;
+    return file_write_all(sink->fd, bytes);
+}
+
 static enum status sink_flush(struct sink *sink)
 {
-    const enum status status = file_write_all(sink->fd, slice_of(sink->piece, sink->used));
+    const struct slice bytes = slice_of(sink->piece, sink->used);
 
     sink->used = 0;
-    return status;
+    return sink->encrypts ? age_write(&sink->age, bytes) : sink_write(sink, bytes);
 }
 
 static enum status sink_put(void *context, struct slice bytes)
@@ -93,7 +206,6 @@ static enum status sink_put(void *context, struct slice bytes)
     enum status status;
 
     crypto_generichash_update(&sink->hash, bytes.data, bytes.size);
-    sink->size += bytes.size;
     while (bytes.size > 0) {
         const size_t room = PIECE_SIZE - sink->used;
         const size_t size = bytes.size < room ? bytes.size : room;
@@ -135,26 +247,25 @@ static enum status write_header(struct sink *sink, const struct identity *identi
     return status;
 }
 
-static enum status fill(int fd, struct store *store, const struct identity *identity,
-                        const struct backup_header *header, uint64_t *out_size)
+static enum status fill(struct sink *sink, struct store *store, const struct identity *identity,
+                        const struct backup_header *header)
 {
-    CLEANUP(sink_free) struct sink *sink = sink_new(fd);
     uint8_t hash[HASH_SIZE];
     enum status status;
 
-    if (sink == NULL)
-        return NO_MEMORY;
+    sink->encrypts = header->key[0] != '\0';
+    if (sink->encrypts &&
+        (status = age_writer_init(&sink->age, header->key, sink_write, sink)) != OK)
+        return status;
     if ((status = write_header(sink, identity, header)) != OK ||
         (status = entries_write(store, sink_put, sink)) != OK)
         return status;
     crypto_generichash_final(&sink->hash, hash, sizeof hash);
     if ((status = sink_put(sink, slice_of(hash, sizeof hash))) != OK ||
-        (status = sink_flush(sink)) != OK)
+        (status = sink_flush(sink)) != OK ||
+        (sink->encrypts && (status = age_writer_finish(&sink->age)) != OK))
         return status;
-    if (fsync(fd) != 0)
-        return status_of_errno(errno);
-    *out_size = sink->size;
-    return OK;
+    return fsync(sink->fd) == 0 ? OK : status_of_errno(errno);
 }
 
 /* Give the finished file its final name, unless that name exists. */
@@ -169,15 +280,17 @@ static enum status give_name(const char *part, const char *path)
     return unlink(part) == 0 ? OK : status_of_errno(errno);
 }
 
-enum status backup_write(struct store *store, const struct identity *identity,
-                         const struct backup_header *header, const char *path,
-                         uint64_t *out_size)
+static enum status write_file(struct sink *sink, struct store *store,
+                              const struct identity *identity,
+                              const struct backup_header *header, const char *path)
 {
     CLEANUP(file_close) int fd = -1;
     char part[PATH_MAX];
     struct stat there;
     enum status status;
 
+    if (sink == NULL)
+        return NO_MEMORY;
     if (snprintf(part, sizeof part, "%s.part", path) >= (int)sizeof part)
         return TOO_LARGE;
     if (lstat(path, &there) == 0)
@@ -187,9 +300,10 @@ enum status backup_write(struct store *store, const struct identity *identity,
     fd = open(part, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
     if (fd < 0)
         return status_of_errno(errno);
+    sink->fd = fd;
     status = fchmod(fd, 0600) == 0 ? OK : status_of_errno(errno);
     if (status == OK)
-        status = fill(fd, store, identity, header, out_size);
+        status = fill(sink, store, identity, header);
     if (status == OK)
         status = give_name(part, path);
     if (status != OK) {
@@ -199,132 +313,24 @@ enum status backup_write(struct store *store, const struct identity *identity,
     return file_sync_parent(path);
 }
 
-/* --- reading ------------------------------------------------------------------------------ */
-
-struct backup {
-    int fd;
-    struct backup_header header;
-    struct identity identity;
-    uint64_t data_at;
-    uint64_t data_size;
-};
-
-static void backup_done(struct backup *backup)
+enum status backup_write(struct store *store, const struct identity *identity,
+                         const struct backup_header *header, const char *path,
+                         uint64_t *out_size)
 {
-    identity_wipe(&backup->identity);
-}
+    CLEANUP(sink_free) struct sink *sink = sink_new();
+    const enum status status = write_file(sink, store, identity, header, path);
 
-static enum status read_header(struct backup *backup)
-{
-    uint8_t lead[LEAD_SIZE] = { 0 };
-    uint8_t bytes[HEADER_SIZE_MAX];
-    uint8_t seed[SEED_SIZE];
-    uint8_t curve[KEY_SIZE];
-    struct unpacker unpacker = unpacker_of(slice_of(lead + MAGIC_SIZE, 4));
-    struct mp_reader reader;
-    uint32_t size;
-
-    if (pread(backup->fd, lead, sizeof lead, 0) != (ssize_t)sizeof lead ||
-        memcmp(lead, magic, MAGIC_SIZE) != 0 || (size = unpack_u32(&unpacker)) > sizeof bytes ||
-        pread(backup->fd, bytes, size, LEAD_SIZE) != (ssize_t)size)
-        return INVALID;
-    mp_reader_init(&reader, slice_of(bytes, size));
-    mp_read_array_exact(&reader, 6);
-    if (mp_read_uint(&reader, UINT64_MAX) != BACKUP_VERSION)
-        mp_fail(&reader, INVALID);
-    mp_read_text(&reader, backup->header.code, sizeof backup->header.code);
-    mp_read_bin_exact(&reader, backup->header.federation, HASH_SIZE);
-    backup->header.created = mp_read_uint(&reader, UINT64_MAX);
-    mp_read_bin_exact(&reader, seed, SEED_SIZE);
-    mp_read_bin_exact(&reader, curve, KEY_SIZE);
-    if (mp_reader_finish(&reader) == OK && code_valid(slice_of_text(backup->header.code)))
-        identity_of_seeds(seed, curve, &backup->identity);
-    else
-        mp_fail(&reader, INVALID);
-    sodium_memzero(seed, sizeof seed);
-    sodium_memzero(curve, sizeof curve);
-    sodium_memzero(bytes, sizeof bytes);
-    backup->data_at = LEAD_SIZE + size;
-    return mp_reader_finish(&reader);
-}
-
-enum status backup_open(const char *path, int *out_fd)
-{
-    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-
-    if (fd < 0)
-        return status_of_errno(errno);
-    *out_fd = fd;
-    return OK;
-}
-
-static enum status read_backup(int fd, struct backup *out)
-{
-    uint8_t stored[HASH_SIZE];
-    uint8_t hash[HASH_SIZE];
-    struct stat found;
-    uint64_t size;
-    enum status status;
-
-    out->fd = fd;
-    if (fstat(out->fd, &found) != 0)
-        return status_of_errno(errno);
-    size = (uint64_t)found.st_size;
-    if (!S_ISREG(found.st_mode) || size <= LEAD_SIZE + HASH_SIZE)
-        return INVALID;
-    if ((status = read_header(out)) != OK)
-        return status;
-    if (out->data_at + HASH_SIZE >= size)
-        return INVALID;
-    out->data_size = size - HASH_SIZE - out->data_at;
-    if ((status = hash_file(out->fd, size - HASH_SIZE, hash)) != OK)
-        return status;
-    if (pread(out->fd, stored, HASH_SIZE, (off_t)(size - HASH_SIZE)) != HASH_SIZE ||
-        memcmp(stored, hash, HASH_SIZE) != 0)
-        return INVALID;
-    if (lseek(out->fd, (off_t)out->data_at, SEEK_SET) < 0)
-        return status_of_errno(errno);
-    return OK;
-}
-
-/* On success, the file is positioned at the first entry. */
-static enum status check_entries(const struct backup *backup)
-{
-    const enum status status = entries_check(backup->fd, backup->data_size);
-
-    if (status == OK && lseek(backup->fd, (off_t)backup->data_at, SEEK_SET) < 0)
-        return status_of_errno(errno);
+    if (status == OK)
+        *out_size = sink->size;
     return status;
 }
 
-enum status backup_check(const char *path, struct backup_header *out_header)
+enum status backup_write_checked(struct store *store, const struct identity *identity,
+                                 const struct backup_header *header, const char *path)
 {
-    CLEANUP(file_close) int fd = -1;
-    CLEANUP(backup_done) struct backup backup = { .fd = -1 };
-    enum status status = backup_open(path, &fd);
+    CLEANUP(sink_free) struct sink *sink = sink_new();
+    CLEANUP(backup_close) struct backup backup = { .fd = -1 };
+    const enum status status = write_file(sink, store, identity, header, path);
 
-    if (status == OK)
-        status = read_backup(fd, &backup);
-    if (status == OK)
-        status = check_entries(&backup);
-    if (status == OK)
-        *out_header = backup.header;
-    return status;
-}
-
-enum status backup_restore(int fd, const char *dir)
-{
-    CLEANUP(backup_done) struct backup backup = { .fd = -1 };
-    enum status status = read_backup(fd, &backup);
-
-    if (status == OK)
-        status = check_entries(&backup);
-    if (status != OK)
-        return status;
-    /* Write the keys last. A directory without them is not a node yet, so an interrupted
-     * restore can be repeated there. */
-    if ((status = identity_prepare(dir)) != OK ||
-        (status = store_install(dir, backup.fd, backup.data_size)) != OK)
-        return status;
-    return identity_store(dir, &backup.identity);
+    return status == OK ? open_with(&backup, path, NULL, sink->age.file_key) : status;
 }

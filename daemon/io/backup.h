@@ -11,18 +11,21 @@
  *   3. the header, in MessagePack:
  *      [2, code, federation, created, seed of the signing key, CURVE secret]
  *   4. the store's entries (store/entries.c)
- *   5. a BLAKE2b-256 hash of all the preceding bytes */
+ *   5. a BLAKE2b-256 hash of all the preceding bytes
+ *
+ * If the node has a backup key, these bytes are the plaintext of an age file (proto/age.h). */
 #ifndef CHAPTERD_BACKUP_H
 #define CHAPTERD_BACKUP_H
 
 #include "daemon/io/identity.h"
 #include "daemon/io/store.h"
-#include "proto/age_key.h"
+#include "proto/age.h"
 
 struct backup_header {
     char code[CODE_SIZE];
     uint8_t federation[HASH_SIZE];
-    uint64_t created; /* seconds since 1970 */
+    uint64_t created;             /* seconds since 1970 */
+    char key[AGE_RECIPIENT_SIZE]; /* for writing: encrypt to this public key; "": do not */
 };
 
 /* Write a backup to `path`. Return EXISTS if the path exists. The file is named path.part until
@@ -33,14 +36,30 @@ struct backup_header {
 enum status backup_write(struct store *store, const struct identity *identity,
                          const struct backup_header *header, const char *path,
                          uint64_t *out_size) MUST_CHECK;
-/* Read and check the whole file. Return INVALID if it is not a backup or is incomplete, and
- * UNSUPPORTED if its store is from another version. */
-enum status backup_check(const char *path, struct backup_header *out_header) MUST_CHECK;
-/* Open a backup for backup_restore().  This is a separate step so that the caller can drop its
- * privileges in between.  The caller closes the descriptor. */
-enum status backup_open(const char *path, int *out_fd) MUST_CHECK;
+/* Like backup_write(), but also read the file back. Only its writer can do that without the
+ * secret key. */
+enum status backup_write_checked(struct store *store, const struct identity *identity,
+                                 const struct backup_header *header,
+                                 const char *path) MUST_CHECK;
+
+/* An open backup. Set `fd` to -1 at first, and do not move it. */
+struct backup {
+    struct backup_header header;
+    uint8_t hash[HASH_SIZE];
+    int fd;
+    struct identity identity;
+    struct byte_range entries;
+    struct age_reader age; /* age.fault explains INVALID; AGE_OTHER_FORMAT: not encrypted */
+};
+
+/* Open a backup and check the whole file. `identities` may be NULL. Return INVALID if it is not
+ * a backup, is incomplete or cannot be decrypted, and UNSUPPORTED if its store is from another
+ * version. Close the backup in any case. The caller can drop its privileges after this step. */
+enum status backup_open(struct backup *backup, const char *path,
+                        const struct age_identities *identities) MUST_CHECK;
+void backup_close(struct backup *backup);
 /* Create the keys and the store in dir from the backup. Return EXISTS if dir already has
  * either. */
-enum status backup_restore(int fd, const char *dir) MUST_CHECK;
+enum status backup_restore(const struct backup *backup, const char *dir) MUST_CHECK;
 
 #endif

@@ -37,10 +37,10 @@ void store_close(struct store **store);
 /* Check whether DIR/db was written on a system with another word size. store_open() reports
  * such a store as STORE_DAMAGED. */
 bool store_is_foreign(const char *dir);
-/* Create DIR/db from a backup's entries, which are the next `size` bytes of fd. Return EXISTS
- * if there is a store with different entries. Return INVALID or UNSUPPORTED if the bytes are
- * not usable entries. */
-enum status store_install(const char *dir, int fd, uint64_t size) MUST_CHECK;
+/* Create DIR/db from a backup's entries. Return EXISTS if there is a store with different
+ * entries. Return INVALID or UNSUPPORTED if the bytes are not usable entries. */
+struct byte_range;
+enum status store_install(const char *dir, const struct byte_range *bytes) MUST_CHECK;
 /* Register a handler for damage that is found in the middle of an LMDB call: a truncated file,
  * an unreadable page or a corrupt page. The handler gets a description. It must end the
  * process, because the call cannot be resumed. */

@@ -21,7 +21,8 @@ enum command_exit { COMMAND_OK = 0, COMMAND_FAILED = 1, COMMAND_USAGE = 2 };
       "[TOKEN|-] --dir DIR [--listen HOST:PORT [--advertise HOST] | --dial-only] "             \
       "[--proxy URL|none] [--proxy-credentials FILE] [--preset minimal|default]",              \
       "enroll this chapter in a federation, using the invitation token from HQ")               \
-    X("restore", restore, "FILE --dir DIR", "restore a node's directory from a backup")        \
+    X("restore", restore, "FILE --dir DIR [--identity KEYFILE|-]",                             \
+      "restore a node's directory from a backup")                                              \
     X("recover", recover, "--dir DIR",                                                         \
       "let HQ resume after a restore or a lost key; read the recovery key from standard "      \
       "input")                                                                                 \
@@ -32,7 +33,8 @@ enum command_exit { COMMAND_OK = 0, COMMAND_FAILED = 1, COMMAND_USAGE = 2 };
     X("host setup", host_setup, "DOMAIN[:PORT]",                                               \
       "prepare this machine to host chapters at https://NAME.DOMAIN")                          \
     X("host add", host_add,                                                                    \
-      "TOKEN|-|--backup FILE [--name NAME] [--secretary PERSON] [--preset minimal|default]",   \
+      "TOKEN|-|--backup FILE [--identity KEYFILE|-] [--name NAME] [--secretary PERSON] "       \
+      "[--preset minimal|default]",                                                            \
       "run a chapter's node on this machine, and print its secretary's link")                  \
     X("host list", host_list, "[--json]",                                                      \
       "list the hosted chapters with their state, last backup and address")                    \

@@ -5,13 +5,14 @@
 #include "daemon/program/restore.h"
 
 #include "daemon/io/directory.h"
-#include "daemon/io/file.h"
 #include "daemon/own/last_backup.h"
 #include "daemon/program/command.h"
 #include "daemon/program/explain.h"
+#include "daemon/program/key_file.h"
 #include "daemon/program/service.h"
 #include "proto/words.h"
 
+#include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -62,8 +63,9 @@ static int explain_directory(const char *dir, enum status status)
     return COMMAND_FAILED;
 }
 
-static void say(const char *dir, const struct backup_header *header)
+static void say(const char *dir, const struct backup *backup)
 {
+    const struct backup_header *header = &backup->header;
     char when[32] = "";
     const time_t created = (time_t)header->created;
     struct tm parts;
@@ -80,24 +82,92 @@ static void say(const char *dir, const struct backup_header *header)
                   "a new epoch.");
     command_print(
         "Until then, it also shows people who were erased after the backup, so do not export.");
+    if (backup->age.fault != AGE_OTHER_FORMAT)
+        command_print("If you have replaced the backup key since, run chapterctl keys backup "
+                      "--replace again.");
     if (strcmp(header->code, "hq") == 0)
         command_print("This node is HQ. After you start it, run chapterctl status to see the "
                       "remaining steps.");
     command_print("%s", "");
 }
 
-int restore_open(struct restore *restore)
+static void explain_no_match(const struct restore *restore, const struct age_identities *keys)
 {
-    enum status status = backup_check(restore->file, &restore->header);
+    char recipient[AGE_RECIPIENT_SIZE];
+    uint8_t public_key[AGE_KEY_SIZE];
 
-    if (status == OK)
-        status = backup_open(restore->file, &restore->fd);
-    return status == OK ? COMMAND_OK : explain_file(restore->file, status);
+    if (restore->identity == NULL) {
+        command_error("%s is encrypted, and no key was given", restore->file);
+        command_remedy("add --identity KEYFILE with the secret that chapterctl keys backup "
+                       "printed, or --identity - to type it");
+        return;
+    }
+    command_error("the key does not open %s. The backup was encrypted to a different key, or "
+                  "its first lines are damaged.",
+                  restore->file);
+    if (keys->mistake == AGE_KEY_MISTYPED)
+        command_remedy("the key file also has a key with a typing error, so check that one");
+    (void)crypto_scalarmult_base(public_key, keys->keys[0]);
+    age_recipient_format(public_key, recipient);
+    command_remedy(
+        "use the key that this node had when the backup was made, not the one for %s",
+        recipient);
 }
 
-void restore_close(const struct restore *restore)
+static int explain_backup(const struct restore *restore, const struct age_identities *keys,
+                          enum status status)
 {
-    file_close(&restore->fd);
+    const char *file = restore->file;
+    char quoted[QUOTED_SIZE];
+
+    (void)words_quote(quoted, sizeof quoted, file);
+    switch (restore->backup.age.fault) {
+    case AGE_NO_MATCH:
+        explain_no_match(restore, keys);
+        break;
+    case AGE_DAMAGED:
+        command_error("%s is an encrypted backup, but it is incomplete or damaged", file);
+        command_remedy("copy or download the file again, or use another backup");
+        break;
+    case AGE_PASSPHRASE:
+        command_error("%s is encrypted with a passphrase, which chapterd does not read", file);
+        command_remedy("decrypt it, and restore the result: age -d -o NEWFILE %s", quoted);
+        break;
+    case AGE_ARMORED:
+    case AGE_OTHER_VERSION:
+        command_error("%s is an age file %s, which chapterd does not read", file,
+                      restore->backup.age.fault == AGE_ARMORED ? "in ASCII armor"
+                                                               : "of an unknown version");
+        command_remedy("decrypt it, and restore the result: age -d -i KEYFILE -o NEWFILE %s",
+                       quoted);
+        break;
+    case AGE_NO_FAULT:
+    case AGE_OTHER_FORMAT:
+        return explain_file(file, status);
+    }
+    return COMMAND_FAILED;
+}
+
+int restore_open(struct restore *restore)
+{
+    CLEANUP(key_file_wipe) struct age_identities keys = { 0 };
+    struct backup *backup = &restore->backup;
+    enum status status = backup_open(backup, restore->file, NULL);
+
+    if (status == OK && restore->identity != NULL)
+        command_note("%s is not encrypted, so the key is not needed.", restore->file);
+    if (backup->age.fault == AGE_NO_MATCH && restore->identity != NULL) {
+        backup_close(backup);
+        if (!key_file_read(restore->identity, &keys))
+            return COMMAND_FAILED;
+        status = backup_open(backup, restore->file, &keys);
+    }
+    return status == OK ? COMMAND_OK : explain_backup(restore, &keys, status);
+}
+
+void restore_close(struct restore *restore)
+{
+    backup_close(&restore->backup);
 }
 
 int restore_fill_directory(void *context)
@@ -108,8 +178,9 @@ int restore_fill_directory(void *context)
     enum status status = directory_lock(restore->dir, &lock, &pid);
 
     if (status == OK || status == NOT_FOUND)
-        status = backup_restore(restore->fd, restore->dir);
-    if (status == OK && last_backup_note_restore(restore->dir, restore->header.created) != OK)
+        status = backup_restore(&restore->backup, restore->dir);
+    if (status == OK &&
+        last_backup_note_restore(restore->dir, restore->backup.header.created) != OK)
         command_print("The date of this backup could not be recorded, so chapterctl status "
                       "will name an earlier one.");
     if (is_of_file(status))
@@ -121,9 +192,10 @@ int command_restore(int argc, char **argv)
 {
     const char *dir = NULL;
     const char *file = NULL;
-    const struct command_option options[] = { { "--dir", &dir, NULL } };
+    CLEANUP(restore_close) struct restore restore = { .backup.fd = -1 };
+    const struct command_option options[] = { { "--dir", &dir, NULL },
+                                              { "--identity", &restore.identity, NULL } };
     const struct command_line line = { options, sizeof options / sizeof options[0], &file };
-    CLEANUP(restore_close) struct restore restore = { .fd = -1 };
     char buffer[COMMAND_PATH_SIZE];
     bool service;
     int code;
@@ -132,7 +204,7 @@ int command_restore(int argc, char **argv)
         return code;
     if (file == NULL) {
         command_error("restore needs the name of a backup file");
-        command_remedy("usage: chapterd restore FILE --dir DIR");
+        command_remedy("usage: chapterd restore FILE --dir DIR [--identity KEYFILE|-]");
         return COMMAND_USAGE;
     }
     if ((dir = command_directory(dir, buffer)) == NULL)
@@ -149,7 +221,7 @@ int command_restore(int argc, char **argv)
                    : restore_fill_directory(&restore);
     if (code != COMMAND_OK)
         return code;
-    say(dir, &restore.header);
+    say(dir, &restore.backup);
     service_print_start(service, dir);
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }

@@ -11,13 +11,13 @@
 struct restore {
     const char *dir;
     const char *file;
-    struct backup_header header;
-    int fd; /* opened in advance, because the service's user may not be able to */
+    const char *identity; /* the key file, "-" for standard input, or NULL */
+    struct backup backup; /* opened in advance, because the service's user may not be able to */
 };
 
-/* Check and open `file`, and set `header` and `fd`. */
+/* Check and open `file`.  Read `identity` only if the file is encrypted. */
 int restore_open(struct restore *restore);
-void restore_close(const struct restore *restore);
+void restore_close(struct restore *restore);
 /* Create the keys and the store in `dir`.  `context` is an open struct restore. */
 int restore_fill_directory(void *context);
 

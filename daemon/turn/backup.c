@@ -56,6 +56,7 @@ enum status backup_begin(struct node *node, struct backup_job *job)
     job->identity = &node->self->identity;
     memcpy(job->header.code, node->self->code, CODE_SIZE);
     memcpy(job->header.federation, node->self->federation, HASH_SIZE);
+    memcpy(job->header.key, job->facts.key, sizeof job->header.key);
     job->header.created = job->facts.time_s;
     job->began_ms = clock_boot_ms();
     /* A backup is needed most when the disk cannot take a checkpoint. In that case write it in

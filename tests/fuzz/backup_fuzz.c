@@ -90,7 +90,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
     begin();
     write_file(bytes);
-    status = backup_check(file, &header);
+    status = check_file(file, &header);
     if (status == OK)
         status = restore_file(file, restored);
     if (status == OK) {

@@ -78,7 +78,7 @@ static void expect(const struct file *file, enum status expected)
     struct backup_header header;
 
     write_hashed(file);
-    assert_int_equal(backup_check(path, &header), expected);
+    assert_int_equal(check_file(path, &header), expected);
     assert_int_equal(restore_file(path, restored), expected);
     assert_int_equal(access(restored, F_OK), expected == OK ? 0 : -1);
 }
@@ -207,7 +207,7 @@ static void nobody_reads_along(void **state)
     assert_int_equal(stat(elsewhere, &found), 0);
     assert_int_equal(found.st_mode & 0777, 0600);
     assert_true((uint64_t)found.st_size == size);
-    assert_ok(backup_check(elsewhere, &back));
+    assert_ok(check_file(elsewhere, &back));
     assert_string_equal(back.code, "fr");
     assert_int_equal(access(part, F_OK), -1);
     assert_status(backup_write(place->store, &identity, &other, elsewhere, &size), EXISTS);
@@ -262,7 +262,7 @@ static void has_its_name_once_it_is_whole(void **state)
     assert_int_equal(access(part, F_OK), 0);
     assert_ok(store_open(place->dir, MAP_SIZE_TEST, &place->store));
     assert_ok(backup_write(place->store, &identity, &header, next, &size));
-    assert_ok(backup_check(next, &header));
+    assert_ok(check_file(next, &header));
     assert_int_equal(access(part, F_OK), -1);
 }
 

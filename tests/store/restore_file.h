@@ -1,17 +1,25 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* restore_file.h - Restore a backup by its path, in the two steps of `chapterd restore`. */
+/* restore_file.h - Check or restore a plain backup by its path, as `chapterd restore` does. */
 #ifndef CHAPTERD_RESTORE_FILE_H
 #define CHAPTERD_RESTORE_FILE_H
 
 #include "daemon/io/backup.h"
-#include "daemon/io/file.h"
+
+static inline enum status check_file(const char *path, struct backup_header *out_header)
+{
+    CLEANUP(backup_close) struct backup backup = { .fd = -1 };
+    const enum status status = backup_open(&backup, path, NULL);
+
+    *out_header = backup.header;
+    return status;
+}
 
 static inline enum status restore_file(const char *path, const char *dir)
 {
-    CLEANUP(file_close) int fd = -1;
-    const enum status status = backup_open(path, &fd);
+    CLEANUP(backup_close) struct backup backup = { .fd = -1 };
+    const enum status status = backup_open(&backup, path, NULL);
 
-    return status == OK ? backup_restore(fd, dir) : status;
+    return status == OK ? backup_restore(&backup, dir) : status;
 }
 
 #endif

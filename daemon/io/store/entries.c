@@ -7,15 +7,12 @@
  * size (2), the value's size (4), the key and the value. A key size of 0 (2) ends a table. */
 #include "daemon/io/store/entries.h"
 
-#include "daemon/io/file.h"
 #include "daemon/io/notify.h"
 #include "daemon/io/store/filler.h"
 #include "daemon/io/store/pack.h"
 #include "daemon/io/store/table.h"
 
-#include <errno.h>
 #include <string.h>
-#include <unistd.h>
 
 #define KEY_SIZE_MAX 511 /* LMDB's limit */
 #define VALUE_SIZE_MAX ((size_t)1024 * 1024)
@@ -76,9 +73,8 @@ enum status entries_write(struct store *store, entries_put *put, void *context)
 static uint8_t buffer[BUFFER_SIZE];
 
 struct entries {
-    int fd;
-    uint64_t left; /* bytes not yet read from the file */
-    size_t at;     /* the buffered bytes from `at` to `end` are unconsumed */
+    struct byte_range unread;
+    size_t at; /* the buffered bytes from `at` to `end` are unconsumed */
     size_t end;
     unsigned tables; /* the number of tables */
     unsigned table;
@@ -89,38 +85,32 @@ struct entries {
 /* Consume the next `size` bytes, at most BUFFER_SIZE. Return INVALID if there are fewer. */
 static enum status take(struct entries *entries, size_t size, struct slice *out)
 {
-    while (entries->end - entries->at < size) {
-        const size_t room = BUFFER_SIZE - (entries->end - entries->at);
-        ssize_t got;
+    const size_t held = entries->end - entries->at;
 
-        if (entries->left == 0)
+    if (held < size) {
+        const size_t room = BUFFER_SIZE - held;
+        const size_t more = entries->unread.size < room ? (size_t)entries->unread.size : room;
+        enum status status;
+
+        if (held + more < size)
             return INVALID;
-        memmove(buffer, buffer + entries->at, entries->end - entries->at);
-        entries->end -= entries->at;
+        memmove(buffer, buffer + entries->at, held);
+        if ((status = byte_range_take(&entries->unread, buffer + held, more)) != OK)
+            return status;
         entries->at = 0;
-        got = read(entries->fd, buffer + entries->end,
-                   entries->left < room ? (size_t)entries->left : room);
-        if (got < 0 && errno == EINTR)
-            continue;
-        if (got <= 0) {
-            const enum status status = got < 0 ? status_of_errno(errno) : INVALID;
-
-            return status != OK ? status : IO;
-        }
-        entries->end += (size_t)got;
-        entries->left -= (uint64_t)got;
+        entries->end = held + more;
     }
     *out = slice_of(buffer + entries->at, size);
     entries->at += size;
     return OK;
 }
 
-static enum status entries_begin(int fd, uint64_t size, struct entries *out)
+static enum status entries_begin(const struct byte_range *bytes, struct entries *out)
 {
     struct slice tables = SLICE_NONE;
     enum status status;
 
-    *out = (struct entries){ .fd = fd, .left = size };
+    *out = (struct entries){ .unread = *bytes };
     if ((status = take(out, 1, &tables)) != OK)
         return status;
     out->tables = tables.data[0];
@@ -152,7 +142,7 @@ static enum status take_key_size(struct entries *entries, uint16_t *out_size)
         entries->table++;
         entries->last_size = 0;
     }
-    return entries->left == 0 && entries->at == entries->end ? NOT_FOUND : INVALID;
+    return entries->unread.size == 0 && entries->at == entries->end ? NOT_FOUND : INVALID;
 }
 
 /* Return NOT_FOUND after the last entry. The slices are valid until the next call. */
@@ -186,25 +176,25 @@ static enum status next_entry(struct entries *entries, struct slice *out_key,
     return OK;
 }
 
-enum status entries_check(int fd, uint64_t size)
+enum status entries_check(const struct byte_range *bytes)
 {
     struct entries entries;
     struct slice key;
     struct slice value;
-    enum status status = entries_begin(fd, size, &entries);
+    enum status status = entries_begin(bytes, &entries);
 
     while (status == OK)
         status = next_entry(&entries, &key, &value);
     return status == NOT_FOUND ? OK : status;
 }
 
-enum status entries_fill(int fd, uint64_t size, const char *path, uint64_t map_size)
+enum status entries_fill(const struct byte_range *bytes, const char *path, uint64_t map_size)
 {
     CLEANUP(filler_close) struct filler filler = { .env = NULL };
     struct entries entries;
     struct slice key;
     struct slice value;
-    enum status status = entries_begin(fd, size, &entries);
+    enum status status = entries_begin(bytes, &entries);
 
     if (status == OK)
         status = filler_open(path, map_size, &filler);
@@ -246,11 +236,11 @@ static enum status match_all(struct entries *entries, struct store_txn *txn)
     return status == NOT_FOUND ? match_counts(txn, counted) : status;
 }
 
-enum status entries_match(int fd, uint64_t size, struct store *store)
+enum status entries_match(const struct byte_range *bytes, struct store *store)
 {
     struct entries entries;
     CLEANUP(store_abort) struct store_txn txn = { 0 };
-    enum status status = entries_begin(fd, size, &entries);
+    enum status status = entries_begin(bytes, &entries);
 
     if (status == OK)
         status = store_begin_read(store, &txn);

@@ -18,14 +18,13 @@
 
 /* Open the new store once as a check. Well-formed entries may still not make a complete
  * store. */
-static enum status fill_directory(const char *temporary, int fd, uint64_t size)
+static enum status fill_directory(const char *temporary, const struct byte_range *bytes)
 {
     struct store *store = NULL;
     char path[PATH_MAX];
     enum status status = file_path(path, temporary, "data.mdb");
 
-    if (status != OK ||
-        (status = entries_fill(fd, size, temporary, STORE_SIZE_DEFAULT)) != OK ||
+    if (status != OK || (status = entries_fill(bytes, temporary, STORE_SIZE_DEFAULT)) != OK ||
         (status = open_at(temporary, STORE_SIZE_DEFAULT, &store)) != OK)
         return status;
     status = store->redo.state == REDO_NONE ? OK : INVALID; /* a backup never refers to a log */
@@ -33,18 +32,17 @@ static enum status fill_directory(const char *temporary, int fd, uint64_t size)
     return status == OK ? file_sync_parent(path) : status;
 }
 
-/* Return EXISTS if the existing store's entries differ from those in fd. */
-static enum status check_made_of(const char *path, int fd, uint64_t size)
+/* Return EXISTS if the existing store's entries differ from those in `bytes`. */
+static enum status check_made_of(const char *path, const struct byte_range *bytes)
 {
     CLEANUP(store_close) struct store *store = NULL;
 
-    return open_at(path, STORE_SIZE_DEFAULT, &store) == OK &&
-                   entries_match(fd, size, store) == OK
+    return open_at(path, STORE_SIZE_DEFAULT, &store) == OK && entries_match(bytes, store) == OK
                ? OK
                : EXISTS;
 }
 
-enum status store_install(const char *dir, int fd, uint64_t size)
+enum status store_install(const char *dir, const struct byte_range *bytes)
 {
     char temporary[PATH_MAX];
     char path[PATH_MAX];
@@ -54,10 +52,10 @@ enum status store_install(const char *dir, int fd, uint64_t size)
     if (status != OK)
         return status;
     if (lstat(path, &there) == 0)
-        return check_made_of(path, fd, size);
+        return check_made_of(path, bytes);
     if ((status = temporary_make(dir, temporary)) != OK)
         return status;
-    if ((status = fill_directory(temporary, fd, size)) == OK && rename(temporary, path) != 0)
+    if ((status = fill_directory(temporary, bytes)) == OK && rename(temporary, path) != 0)
         status = status_of_lmdb(errno);
     if (status == OK)
         return file_sync_parent(path);

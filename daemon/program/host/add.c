@@ -66,19 +66,14 @@ static int read_backup(struct add *add)
 
     if (restore_open(restore) != COMMAND_OK)
         return COMMAND_FAILED;
-    if (strcmp(restore->header.code, "hq") == 0) {
+    if (strcmp(restore->backup.header.code, "hq") == 0) {
         command_error("%s is a backup of HQ, which cannot be a hosted chapter", restore->file);
         command_remedy("restore HQ as this machine's own node, with chapterd restore FILE");
         return COMMAND_FAILED;
     }
-    /* A backup ends with its own hash. */
-    if (lseek(restore->fd, -HASH_SIZE, SEEK_END) < 0 ||
-        read(restore->fd, add->receipt, HASH_SIZE) != HASH_SIZE) {
-        (void)hosted_cannot("read", restore->file);
-        return COMMAND_FAILED;
-    }
+    memcpy(add->receipt, restore->backup.hash, HASH_SIZE);
     restore->dir = add->chapter.dir;
-    return choose_name(add, restore->header.code);
+    return choose_name(add, restore->backup.header.code);
 }
 
 static bool can_run(const struct hosted *chapter)
@@ -261,6 +256,17 @@ static void point_out_source(const struct hosted *chapter)
     command_remedy("check its link or file: chapterd host ctl %s source show", chapter->name);
 }
 
+static bool point_to_backup_key(const struct hosted *chapter)
+{
+    json_auto_t *keys = ctl_ask(chapter, SUBPROCESS_WORDS("keys", "show"));
+
+    if (!json_is_string(json_object_get(keys, "backup_key")))
+        command_print("Its backups are not encrypted yet. To create a key for the secretary to "
+                      "keep: chapterd host ctl %s keys backup",
+                      chapter->name);
+    return command_flush();
+}
+
 static int run(struct add *add)
 {
     CLEANUP(file_close) int lock = -1;
@@ -270,7 +276,7 @@ static int run(struct add *add)
         !hosted_lock(chapter, &lock) || !can_run(chapter) || !make_node(add) || !start(add))
         return COMMAND_FAILED;
     point_out_source(chapter);
-    if (give_link(add) && back_up(chapter) && command_flush())
+    if (give_link(add) && back_up(chapter) && point_to_backup_key(chapter))
         return COMMAND_OK;
     command_error("%s is running, but its link or its first backup is missing", chapter->name);
     command_remedy("fix the error above, then run the same command again");
@@ -279,11 +285,10 @@ static int run(struct add *add)
 
 int command_host_add(int argc, char **argv)
 {
-    struct add add = { .restore.fd = -1 };
+    struct add add = { .restore.backup.fd = -1 };
     const struct command_option options[] = {
-        { "--backup", &add.restore.file, NULL },
-        { "--name", &add.name, NULL },
-        { "--preset", &add.preset, NULL },
+        { "--backup", &add.restore.file, NULL }, { "--identity", &add.restore.identity, NULL },
+        { "--name", &add.name, NULL },           { "--preset", &add.preset, NULL },
         { "--secretary", &add.secretary, NULL },
     };
     const struct command_line line = { options, sizeof options / sizeof options[0],
@@ -296,6 +301,8 @@ int command_host_add(int argc, char **argv)
         return command_misused(argv[0], "needs either an invitation token or --backup FILE");
     if (add.token == NULL && add.preset != NULL)
         return command_misused(argv[0], "takes --preset only with a token");
+    if (add.token != NULL && add.restore.identity != NULL)
+        return command_misused(argv[0], "takes --identity only with --backup");
     if (add.secretary != NULL && (!authors_name_valid(slice_of_text(add.secretary)) ||
                                   authors_name_reserved(slice_of_text(add.secretary))))
         return command_misused(argv[0], "needs a person's short name after --secretary");

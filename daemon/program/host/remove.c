@@ -19,6 +19,7 @@
 #include "daemon/program/pending.h"
 #include "daemon/program/service.h"
 #include "daemon/program/subprocess.h"
+#include "daemon/turn/backup.h"
 #include "daemon/turn/config.h"
 
 #include <errno.h>
@@ -76,22 +77,24 @@ static enum status write_draft(const struct removal *removal)
     CLEANUP(directory_unlock) int lock = -1;
     CLEANUP(identity_wipe) struct identity identity = { 0 };
     CLEANUP(store_close) struct store *store = NULL;
+    CLEANUP(store_abort) struct store_txn txn = { 0 };
     const char *dir = removal->chapter.leaving;
     struct backup_header header = { .created = clock_wall_s() };
     struct membership membership;
-    uint64_t size;
     enum status status;
 
     if ((status = membership_look(dir, &lock, &membership)) != OK ||
         (status = identity_load(dir, &identity)) != OK ||
-        (status = store_open(dir, STORE_SIZE_DEFAULT, &store)) != OK)
+        (status = store_open(dir, STORE_SIZE_DEFAULT, &store)) != OK ||
+        (status = store_begin_read(store, &txn)) != OK ||
+        (status = backup_key_read(&txn, header.key)) != OK)
         return status;
+    store_abort(&txn);
     (void)snprintf(header.code, sizeof header.code, "%s", membership.code);
     genesis_federation(slice_of(membership.genesis, membership.genesis_size),
                        header.federation);
     (void)unlink(removal->draft);
-    status = backup_write(store, &identity, &header, removal->draft, &size);
-    return status == OK ? backup_check(removal->draft, &header) : status;
+    return backup_write_checked(store, &identity, &header, removal->draft);
 }
 
 /* This runs as the chapter's user, so that root never parses a chapter's store. */
@@ -202,6 +205,8 @@ static bool publish(const struct removal *removal)
     if (hosted_has(path, "backups"))
         command_print("The backups that were made by hand are in %s/backups.", path);
     command_print("On the chapter's new machine, run: chapterd restore " BACKUP_NAME);
+    command_print(
+        "If the chapter has a backup key, the file is encrypted. Then add --identity KEYFILE.");
     command_print("When the chapter works there, delete the host's copy: rm -r %s", path);
     return command_flush();
 }
