@@ -109,6 +109,7 @@
     X(surplus_list)                                                                            \
     X(surplus_adopt)                                                                           \
     X(surplus_discard)                                                                         \
+    X(keys_backup)                                                                             \
     X(keys_show)                                                                               \
     X(keys_rotate)                                                                             \
     X(hq)                                                                                      \

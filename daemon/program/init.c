@@ -103,6 +103,7 @@ static int report(const struct init_options *options, const struct membership *m
     if (!options->service) {
         command_print("Next:");
         command_print("  chapterd run --dir %s", quoted);
+        command_print("  chapterctl -s %s%s keys backup", quoted, CONTROL_PATH_SUFFIX);
         command_print("  chapterctl -s %s%s invite fr", quoted, CONTROL_PATH_SUFFIX);
     }
     printed = command_flush();
@@ -167,6 +168,8 @@ static int found_in_service(struct init_options *options)
         (code = service_start(options->dir)) != COMMAND_OK)
         return code;
     command_print("HQ is running as a system service and will start at boot. Next:");
+    command_print("  chapterctl keys backup                          create the key that "
+                  "encrypts backups");
     command_print("  chapterctl backup /var/backups/chapterd/first   back up HQ's keys, which "
                   "exist nowhere else");
     command_print("  chapterctl invite fr                            create a token for a "

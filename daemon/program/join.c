@@ -18,6 +18,7 @@
 #include "daemon/program/membership.h"
 #include "daemon/program/pending.h"
 #include "daemon/program/service.h"
+#include "daemon/turn/config.h"
 #include "proto/token.h"
 #include "proto/trouble.h"
 #include "proto/words.h"
@@ -401,8 +402,12 @@ static int report_joined(const struct join *join)
                       "only. The federation's counts by country and by month of joining show "
                       "this chapter's members as unknown, also at HQ. To undo this: chapterctl "
                       "tiers preset default");
-    if (!join->service)
+    if (!join->service) {
         command_print("Next: chapterd run --dir %s", join->quoted);
+        command_print(
+            "Then create the key that encrypts backups: chapterctl -s %s%s keys backup",
+            join->quoted, CONTROL_PATH_SUFFIX);
+    }
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }
 
@@ -514,6 +519,7 @@ static int put_in_service(struct join *join)
     command_print("This chapter is running as a system service and will start at boot. Next:");
     command_print(
         "  chapterctl import FILE        preview an import of members from a spreadsheet");
+    command_print("  chapterctl keys backup        create the key that encrypts backups");
     command_print("  chapterctl status             see which chapters are in sync");
     command_print("  usermod -aG chapterd USER     let USER see the status without being root");
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;

@@ -132,6 +132,7 @@ hq: health rules
 hq: classes
 fr: backup fr/saved.backup
 fr: surplus list
+fr: keys backup
 fr: keys show
 fr: keys rotate exit 4
 fr: hq {address}

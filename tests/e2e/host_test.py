@@ -164,7 +164,9 @@ def test_add_can_be_repeated():
 def test_move_out_loses_nothing():
     """HQ is offline, so the final backup has the only copy of the last edits."""
     with Federation() as f, Host() as host:
-        host.host("add", f.invite("fr"))
+        check("host ctl fr keys backup" in host.host("add", f.invite("fr")), "no advice")
+        key = Path(f.dir, "key.txt")
+        key.write_text(host.host("ctl", "fr", "keys", "backup"))
         host.file(NODES + "/fr/chapterd.conf").write_text("lapse_after_days = 30\n")
         host.host("ctl", "fr", "backup", BACKUPS + "/fr/auto-election")
         f.hq.stop()
@@ -188,7 +190,9 @@ def test_move_out_loses_nothing():
         check(archive.stat().st_mode & 0o77 == 0 and archive.stat().st_uid == 0, "others can read")
 
         fr = f.nodes["fr"] = Node(f, "fr")
-        f.daemon("restore", str(archive / "final.backup"), "--dir", fr.dir)
+        final = archive / "final.backup"
+        check(b"Metz" not in final.read_bytes(), "the final backup is not encrypted")
+        f.daemon("restore", str(final), "--dir", fr.dir, "--identity", str(key))
         f.hq.start()
         fr.start()
         wait_until(lambda: "Durand" in f.hq.ctl("members", "list")[1]
@@ -202,15 +206,24 @@ def test_move_in_and_restore():
     with Federation() as f, Host() as host:
         fr = f.join("fr")
         fr.add(name="Zoé Durand", city="Lyon")
-        backup = fr.json("backup")["file"]
+        backup = os.path.join(f.dir, "plain.backup")
+        fr.ctl("backup", backup)
+        key = Path(f.dir, "key.txt")
+        key.touch(0o600)  # so the chapter's user cannot read it
+        key.write_text(fr.ctl("keys", "backup")[1])
+        sealed = fr.json("backup")["file"]
         fr.stop()
-        check("token=" in host.host("add", "--backup", backup), "no link")
+        host.refuses("no key was given", "add", "--backup", sealed)
+        said = host.host("add", "--backup", sealed, "--identity", str(key))
+        check("token=" in said and "keys backup" not in said, said)
         check("listen=dial-only" in host.read("log"), "the node listens on its former port")
         host.host("ctl", "fr", "members", "add", "name=Karim Benali", "city=Paris")
-        check("already added" in host.host("add", "--backup", backup), "not recognized")
+        said = host.host("add", "--backup", sealed, "--identity", str(key))
+        check("already added" in said, "not recognized")
         check(re.search("Lyon.*Paris", host.host("ctl", "fr", "export"), re.S), "members are lost")
 
         nightly = host.file(json.loads(host.host("ctl", "fr", "--json", "backup"))["file"])
+        newer = nightly.read_bytes()
         host.run("systemctl", "--quiet", "stop", "chapterd@fr.service")
         check(host.states() == {"fr": "stopped"}, host.states())
         error = host.run("chapterd", "run", "--dir", NODES + "/fr/", code=1)[1]
@@ -218,7 +231,7 @@ def test_move_in_and_restore():
         host.run("mv", NODES + "/fr", NODES + "/fr.before")
         host.host("add", "--backup", backup)
         check(list(host.states()) == ["fr"], host.states())
-        check(b"Paris" in nightly.read_bytes(), "the newer backup was replaced")
+        check(nightly.read_bytes() == newer, "the newer backup was replaced")
 
         f.hq.stop()
         rotation = host.start("chapterd", "host", "ctl", "fr", "keys", "rotate")

@@ -44,8 +44,10 @@ static enum exit_code ask(struct session *session, const char *command,
 COMMAND(backup, "backup", "", "[FILE]",
         "save data and keys to a file, for \"chapterd restore\"", WORDS(0, 1),
         "FILE must not exist yet. The daemon writes the file and keeps working\n"
-        "meanwhile. A backup contains this node's secret keys, so keep it where no one\n"
-        "else can read it. To restore it, run chapterd restore FILE --dir DIR.\n"
+        "meanwhile. A backup contains every member and this node's secret keys. It is\n"
+        "encrypted once you have run chapterctl keys backup. Otherwise, keep it where no\n"
+        "one else can read it. To restore it, run chapterd restore FILE --dir DIR, and\n"
+        "add --identity KEYFILE if it is encrypted.\n"
         "\n"
         "Without FILE, the daemon chooses the directory and the name. It keeps one such\n"
         "backup per day, and deletes all but the newest three.\n"
@@ -73,9 +75,16 @@ static enum exit_code run_backup(struct session *session, struct arguments argum
         print_line("%s: %" JSON_INTEGER_FORMAT " bytes",
                    named ? arguments.words[0] : json_text(result, "file"),
                    json_count(result, "bytes"));
-        report_notice(options,
-                      "The backup contains this node's secret keys. Keep it where no one else "
-                      "can read it. To restore it, run chapterd restore FILE --dir DIR.");
+        if (json_is_true(json_object_get(result, "encrypted")))
+            report_notice(
+                options, "The backup is encrypted. Keep a copy away from this machine. To "
+                         "restore it, run chapterd restore FILE --identity KEYFILE --dir DIR.");
+        else
+            report_notice(
+                options,
+                "The backup contains this node's secret keys. Keep it where no one else "
+                "can read it. To restore it, run chapterd restore FILE --dir DIR. To encrypt "
+                "further backups, run chapterctl keys backup.");
     }
     return code;
 }

@@ -13,8 +13,8 @@
 #define POLL_MS 200
 #define POLLS_MAX 50 /* 10 s */
 
-static const char *const key_order[] = { "sign_key", "next_key", "curve_key", "changes_of_hq",
-                                         NULL };
+static const char *const key_order[] = { "sign_key",      "next_key",   "curve_key",
+                                         "changes_of_hq", "backup_key", NULL };
 
 static enum exit_code print_keys(const struct options *options, const json_t *keys)
 {

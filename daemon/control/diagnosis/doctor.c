@@ -16,6 +16,7 @@
 #include "daemon/control/values.h"
 #include "daemon/io/place.h"
 #include "daemon/sync/reach_probe.h"
+#include "daemon/turn/backup.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
@@ -174,8 +175,12 @@ static void look_backup(struct diagnosis *diagnosis)
 {
     char text[BACKUPS_TEXT_SIZE];
     const bool due = backups_describe(diagnosis->node, text);
+    struct store_txn *txn = turn_read(diagnosis->node);
+    char key[AGE_RECIPIENT_SIZE];
+    const bool plain = txn != NULL && backup_key_read(txn, key) == OK && key[0] == '\0';
 
-    tell(diagnosis, "backup", due ? BACKUPS_REMEDY : "", "%s", text);
+    tell(diagnosis, "backup", due ? BACKUPS_REMEDY : "", "%s%s", text,
+         plain ? " Backups are not encrypted until you run chapterctl keys backup." : "");
 }
 
 static void look_readers(struct diagnosis *diagnosis)
