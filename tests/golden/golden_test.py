@@ -300,6 +300,9 @@ COMMANDS = [
     ("compact", "lu", ["compact"], 0),
     ("compact-json", "fr", ["--json", "compact"], 0),
     ("compact-word", "lu", ["compact", "now"], 2),
+    ("keys-backup-json", "lu", ["--json", "keys", "backup"], 0),
+    ("keys-backup-again", "lu", ["keys", "backup"], 1),
+    ("keys-backup-replace", "lu", ["keys", "backup", "--replace"], 0),
     ("keys-show", "lu", ["keys", "show"], 0),
     ("keys-show-json", "hq", ["--json", "keys", "show"], 0),
     ("keys-show-word", "lu", ["keys", "show", "sign"], 2),
@@ -361,6 +364,8 @@ WORDS = [
     (r"(?m)^([^,]*,(?:[^,]*,){9},(?:[^,]*,){4}Individual,)20\d\d-\d\d-\d\d\b", r"\1TODAY"),
     (r"(erased today \(|\"applied\":\")20\d\d-\d\d-\d\d\b", r"\1TODAY"),
     (r"\b[0-9a-f]{64}\b", "DIGEST"),
+    (r"\bage1\w{58}|AGE-SECRET-KEY-1\w{58}", "AGE-KEY"),
+    (r"(?m)^#  ( \w{4}){4} \w+$", "#   FIVE GROUPS"),
     (r"\b(?=[0-9a-f]*[a-f])(?=[0-9a-f]*[0-9])[0-9a-f]{16}\b", "SHORT-DIGEST"),
     (r"(?m)(SHORT-DIGEST +\d+ +)\d+( +\d+)$", r"\1N\2"),  # bytes fetched
     (r"(?m)(,DIGEST,\d+,)\d+(,\d+)$", r"\1N\2"),           # the same in CSV
