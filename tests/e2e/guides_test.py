@@ -121,6 +121,7 @@ def test_terminal_guide():
         lu, fr = f.chapter("lu"), f.chapter("fr")
         f.in_sync()
         wait_for_state(fr, "ok")
+        fr.ctl("keys", "backup")
         f.write("members.csv", sample_spreadsheet())
         page.run("import members.csv", status=4)
         page.run("import members.csv --apply", status=4)
@@ -272,6 +273,7 @@ def test_recovery_guide():
         f.write("recovery-key.txt", f.recovery_key + "\n")
         fr.ctl("import", f.path("members.csv"), "--apply")
         f.in_sync()
+        f.write("backup-key.txt", fr.ctl("keys", "backup")[1])
         fr.ctl("backup", f.path("fr.backup"))
 
         fr.stop()
