@@ -73,7 +73,7 @@ def test_the_file_and_the_paper_are_enough():
         check(nightly.read_bytes().startswith(AGE), "a backup without a name is encrypted")
         secret = re.search("AGE-SECRET-KEY-1(\\w+)", sheet)[1].encode()
         for path in [Path(fr.log), *Path(fr.dir).rglob("*")]:
-            check(not path.is_file() or secret not in path.read_bytes(), "the secret is in %s" % path)
+            check(not path.is_file() or secret not in path.read_bytes(), "secret in %s" % path)
         check(b"Canary" not in back_up(fr, "sealed"), "the backup can be read")
 
         fr.stop()
@@ -150,7 +150,8 @@ def test_files_and_keys():
         typo = secret[:30] + ("Q" if secret[30] != "Q" else "P") + secret[31:]
         for key, expected in ((None, "--identity KEYFILE"), ("", "no secret key"),
                               (stranger, "a different key"), (typo, "wrong or missing"),
-                              (secret[:-1], "wrong or missing"), (key_of(hq), "only a public key"),
+                              (secret[:-1], "wrong or missing"),
+                              (key_of(hq), "only a public key"),
                               (f.recovery_key, "recovery key"), (sealed, "itself an encrypted file")):
             restore(f, sealed, key, expected)
         error = f.daemon("restore", os.path.join(f.dir, "sealed"), "--identity", secret, "--dir",
@@ -167,7 +168,8 @@ def test_files_and_keys():
                         sealed.replace(b"\n", b"\r\n"), AGE + b"-> added\n\n" + body,
                         AGE + b"-> endless\n\n" * 6000 + body):
             restore(f, damaged, secret, "an encrypted backup, but it is incomplete or damaged")
-        restore(f, AGE + b"-> scrypt " + b"A" * 22 + b" 18\n" + b"A" * 43 + b"\n", None, "passphrase")
+        scrypt = b"-> scrypt " + b"A" * 22 + b" 18\n" + b"A" * 43 + b"\n"
+        restore(f, AGE + scrypt, None, "passphrase")
 
 
 def private_bytes(pid):
@@ -201,10 +203,11 @@ def test_encryption_needs_constant_memory():
         reading = [peak_bytes([CHAPTERD, "restore", path, "--identity", key,
                                "--dir", "%s.node" % path]) for path in (sealed, plain)]
         limit = sealed.stat().st_size / 2
-        check(SLOW > 1 or max(writing - before, reading[0] - reading[1]) < limit,  # not with sanitizers
-              (before, writing, reading, limit))
+        if SLOW == 1:  # sanitizers need more
+            check(max(writing - before, reading[0] - reading[1]) < limit,
+                  (before, writing, reading, limit))
 
 
 if __name__ == "__main__":
-    main(test_the_file_and_the_paper_are_enough, test_no_key_without_its_secret, test_files_and_keys,
-         test_encryption_needs_constant_memory)
+    main(test_the_file_and_the_paper_are_enough, test_no_key_without_its_secret,
+         test_files_and_keys, test_encryption_needs_constant_memory)

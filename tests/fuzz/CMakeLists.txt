@@ -30,6 +30,8 @@ foreach(source IN LISTS sources)
             set(labels fuzz slow)
         elseif(name MATCHES "^(backup|store)$") # each input creates a store
             set(effort --rounds=30 --step=16)
+        elseif(name STREQUAL age) # each input takes several key exchanges
+            list(APPEND effort --step=4)
         elseif(name STREQUAL reply) # each input runs a chapterctl command
             set(effort --rounds=4 --step=64)
         endif()
