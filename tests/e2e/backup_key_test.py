@@ -152,7 +152,8 @@ def test_files_and_keys():
                               (stranger, "a different key"), (typo, "wrong or missing"),
                               (secret[:-1], "wrong or missing"),
                               (key_of(hq), "only a public key"),
-                              (f.recovery_key, "recovery key"), (sealed, "itself an encrypted file")):
+                              (f.recovery_key, "recovery key"),
+                              (sealed, "itself an encrypted file")):
             restore(f, sealed, key, expected)
         error = f.daemon("restore", os.path.join(f.dir, "sealed"), "--identity", secret, "--dir",
                          os.path.join(f.dir, "none"), check=False)[2]
