@@ -15,8 +15,8 @@
 #define POLLS_TO_CONNECT 35 /* a chapter dials again within 7 s */
 #define POLLS_AT_HQ_MAX 150 /* HQ tells the chapters for up to 20 s */
 
-static const char *const key_order[] = { "sign_key", "next_key", "curve_key", "changes_of_hq",
-                                         NULL };
+static const char *const key_order[] = { "sign_key",      "next_key",   "curve_key",
+                                         "changes_of_hq", "backup_key", NULL };
 
 static void print_codes(const char *title, const json_t *codes)
 {
