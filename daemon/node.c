@@ -47,6 +47,7 @@
 #include "daemon/records/day_start.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/expiry.h"
+#include "daemon/records/list_source.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/retained.h"
@@ -64,7 +65,6 @@
 #include "daemon/sync/hello.h"
 #include "daemon/sync/hints.h"
 #include "daemon/sync/link_log.h"
-#include "daemon/sync/list_reports.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/sync/pull.h"
 #include "daemon/sync/push.h"
@@ -300,7 +300,7 @@ static void set_limits(struct node_config *config)
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(retained_offers)         \
     X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(fetch_progress)    \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) X(audit)      \
-    X(dissolution) X(list_source) X(list_reports) X(lapse_survey) X(history_index) X(year)     \
+    X(dissolution) X(list_source) X(lapse_survey) X(history_index) X(year)                     \
     X(member_index) X(import_lock) X(remind) X(tag_example) X(transfers) X(list_exchange)   \
     X(linked) X(hq_links) X(answers) X(routing) X(intake) X(endings) X(applications)
 /* clang-format on */

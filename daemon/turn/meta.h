@@ -39,6 +39,7 @@
 #define META_DUPE "dupe."      /* + hash: control/members/dupes.c */
 #define META_MAP "map."        /* + fingerprint: members/maps.c */
 #define META_SOURCE "source"   /* records/list_source.c */
+#define META_LIST "list."      /* HQ: + code: sync/list_reports.c */
 
 #define META_AUTHOR "author."          /* + epoch, sequence number: members/authors.c */
 #define META_WEB_LINK "web_link."      /* + name: control/node/web.c */

@@ -98,7 +98,6 @@ struct node {
     struct day_start *day_start;
     struct list_source *list_source;
     struct list_exchange *list_exchange;
-    struct list_reports *list_reports;
     struct beats *beats;
     struct vector *vector;
     struct quiet *quiet;

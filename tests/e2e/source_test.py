@@ -212,6 +212,19 @@ def test_the_schedule_and_what_hq_sees():
         check(f.hq.ask("counts").get("stale_lists") == (None if well else ["fr"]), "the counts")
         check(alarms(f.hq) == ["chapter-source"] * (state in ("overdue", "stopped")), "HQ's alarm")
 
+    def hq_remembers(state):
+        def known():
+            source = feed_of(f.hq, "fr").get("source", {})
+            return [source.get(key) for key in ("state", "last_read", "every_seconds")]
+
+        fr.stop()
+        before = known()
+        f.hq.kill()
+        f.hq.start()
+        check(known() == before and before[0] == state, (before, known()))
+        hq_sees(state)
+        fr.start()
+
     with Dated() as f, ListServer() as server:
         fr, lu = f.join("fr"), f.join("lu")
         columns = f.hq.ctl("--csv", "status")[1].splitlines()[0]
@@ -230,8 +243,10 @@ def test_the_schedule_and_what_hq_sees():
         check("stopped, " in f.hq.ctl("status")[1], "the column")
         check("import of fr has stopped" in f.hq.ctl("check", check=False)[1], "check")
         check("import of fr is not up to date" in f.hq.ctl("counts")[1], "counts")
+        hq_remembers("stopped")
         fr.ctl("source", "remove")
         hq_sees(None)
+        hq_remembers(None)
 
         fr.ctl("source", "set", server.link, "--every", "2h")
         stops(fr, "not-a-list", "--due")
@@ -244,7 +259,10 @@ def test_the_schedule_and_what_hq_sees():
         f.pass_to("2031-06-20 14:30")
         check(fr.ctl("source", "run", "--due") == (0, "", "") and not alarms(fr), "not due")
         fr.stop()
+        f.hq.stop()
         f.pass_to("2031-06-20 16:30")
+        later = feed_of(f.hq.start(), "fr")["source"]
+        check(later["last_read"] == source["last_read"] and later["age_seconds"] > 3 * 3600, later)
         hq_sees("overdue")
         fr.start()
         check(alarms(fr) == ["source-overdue"], "a timer that does not run")
