@@ -30,6 +30,7 @@
 #include "daemon/messages.h"
 #include "daemon/own/address.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/downloads.h"
 #include "daemon/own/horizon.h"
 #include "daemon/own/import_lock.h"
 #include "daemon/own/keys.h"
@@ -264,6 +265,7 @@ static enum status open_parts(struct node *node)
     if (status != OK)
         return status;
     store_compact_clean(node->self->dir);
+    downloads_clean(node->self->dir);
     if ((status = load_identity_of_federation(node)) != OK)
         return status;
     if ((status = address_choose(node)) != OK || (status = boot_count(node)) != OK)
@@ -300,7 +302,7 @@ static void set_limits(struct node_config *config)
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(retained_offers)         \
     X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(fetch_progress)    \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) X(audit)      \
-    X(dissolution) X(list_source) X(lapse_survey) X(history_index) X(year)                     \
+    X(dissolution) X(list_source) X(downloads) X(lapse_survey) X(history_index) X(year)        \
     X(member_index) X(import_lock) X(remind) X(tag_example) X(transfers) X(list_exchange)   \
     X(linked) X(hq_links) X(answers) X(routing) X(intake) X(endings) X(applications)
 /* clang-format on */
@@ -366,6 +368,7 @@ void node_close(struct node **node_pointer)
     turn_out_drop(node);
     free(node->turn->out);
     backup_end(node);
+    downloads_close(node, true);
     store_compact_close(&node->compaction->copy);
     server_drop_all(node);
     search_index_drop_all(node);
@@ -613,6 +616,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
     /* 1. Settle the previous turn.  Its commit came last, so only now can requests and jobs
      * learn whether their work is durable or was rolled back. */
     server_settle(node);
+    downloads_close(node, false);
     jobs_settle(node);
 
     /* 2. Sleep until a message arrives or the earliest timer is due.  There is no sleep if

@@ -27,8 +27,11 @@
 /* The library needs this for the headers, a copy of the cookies and the answer's headers. */
 #define CONNECTION_MEMORY (4 * HEADERS_SIZE_MAX)
 #define BODIES_SIZE_MAX ((size_t)128 * 1024 * 1024) /* for all pending large bodies */
+#define PIECE_SIZE ((size_t)256 * 1024)             /* of a long file */
 #define CLOSING_MS 50
 #define LAST_ANSWERS_MS 5000 /* a client that does not read delays a stop by this much */
+
+_Static_assert(HTTP_READ_FAILED == MHD_CONTENT_READER_END_WITH_ERROR, "it is passed on");
 
 struct http {
     struct MHD_Daemon *daemon;
@@ -130,11 +133,11 @@ static void on_connection(void *context, struct MHD_Connection *connection, void
         idle_remove(*state);
 }
 
-static void note_activity(struct MHD_Connection *connection, bool is_answering)
+static void note_activity(struct MHD_Connection *connection, enum idle_stage stage)
 {
     idle_touch(
         MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context,
-        is_answering);
+        stage);
 }
 
 /* --- answers ------------------------------------------------------------------------------ */
@@ -242,6 +245,11 @@ static bool pack(struct MHD_Connection *connection, struct http_answer *answer)
     return smaller;
 }
 
+static void free_body(struct http_answer answer)
+{
+    (answer.release != NULL ? answer.release : free)(answer.body);
+}
+
 static enum MHD_Result send_answer(struct MHD_Connection *connection,
                                    struct http_answer *answer)
 {
@@ -254,11 +262,14 @@ static enum MHD_Result send_answer(struct MHD_Connection *connection,
     if (is_unchanged(connection, answer))
         answer->code = MHD_HTTP_NOT_MODIFIED; /* the library then leaves out the body */
     packed = pack(connection, answer);
-    note_activity(connection, true);
-    response =
-        MHD_create_response_from_buffer(answer->size, answer->body, MHD_RESPMEM_MUST_FREE);
+    note_activity(connection, answer->read != NULL ? IDLE_STREAMING : IDLE_ANSWERING);
+    response = answer->read != NULL
+                   ? MHD_create_response_from_callback(answer->size, PIECE_SIZE, answer->read,
+                                                       answer->body, answer->release)
+                   : MHD_create_response_from_buffer(answer->size, answer->body,
+                                                     MHD_RESPMEM_MUST_FREE);
     if (response == NULL) {
-        free(answer->body);
+        free_body(*answer);
         return MHD_NO;
     }
     if (add_headers(response, answer) &&
@@ -316,7 +327,7 @@ bool http_defer(const struct http_request *request, http_handler *work, void *co
 
 static void start_deferred(struct http_exchange *exchange)
 {
-    note_activity(exchange->request.connection, true);
+    note_activity(exchange->request.connection, IDLE_ANSWERING);
     MHD_suspend_connection(exchange->request.connection);
     exchange->has_thread = pthread_create(&exchange->thread, NULL, run_deferred, exchange) == 0;
     if (!exchange->has_thread)
@@ -496,7 +507,7 @@ static enum MHD_Result begin(struct http *http, struct http_request *request, vo
     capacity = exchange->is_chunked ? HTTP_SMALL_BODY : request->body_size;
     exchange->is_refused =
         !admit(request, exchange, http->settings.admit == NULL ? 0 : capacity);
-    note_activity(request->connection, false);
+    note_activity(request->connection, IDLE_RECEIVING);
     if (!exchange->is_refused || awaits_body(request)) {
         *state = exchange;
         return MHD_YES;
@@ -535,7 +546,7 @@ static bool receive(struct http_request *request, struct http_exchange *exchange
         drop_body(exchange);
     else if (is_wanted)
         memcpy(exchange->body + exchange->received - size, piece, size);
-    note_activity(request->connection, false);
+    note_activity(request->connection, IDLE_RECEIVING);
     return exchange->received <= BODIES_SIZE_MAX;
 }
 
@@ -604,11 +615,11 @@ static void on_completed(void *context, struct MHD_Connection *connection, void 
     struct http_exchange *exchange = *state;
 
     (void)code;
-    note_activity(connection, false);
+    note_activity(connection, IDLE_RECEIVING);
     if (exchange == NULL)
         return;
     if (exchange->work != NULL)
-        free(end_deferred(exchange).body);
+        free_body(end_deferred(exchange));
     else if (exchange->is_refused)
         free(exchange->answer.body);
     if (exchange->is_sending)

@@ -11,11 +11,13 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/types.h>
 
 #include "chapterd/status.h"
 
 #define HTTP_SMALL_BODY ((size_t)256 * 1024) /* there is always room for a body of this size */
 #define HTTP_DEFERRED_MAX 32
+#define HTTP_READ_FAILED (-2)
 
 struct http_exchange;
 
@@ -50,6 +52,10 @@ struct http_answer {
     const char *type; /* content type; like headers, it must outlive the handler */
     char *body;       /* allocated with malloc; the server frees it */
     size_t size;
+    /* For a long file, `body` is only the context of these two.  `read` fetches a piece when
+     * the client has room for it, and returns its size or HTTP_READ_FAILED. */
+    ssize_t (*read)(void *body, uint64_t offset, char *out_bytes, size_t size);
+    void (*release)(void *body);
     const char *const *headers; /* extra headers: names and values alternate, then NULL */
     const char *cookie;         /* the value of Set-Cookie; NULL: none */
     const char *file;           /* file name for a download; NULL: display the body */

@@ -10,13 +10,17 @@
 
 #include "client/base/time.h"
 
+/* A proxy with a slow client fills its buffers, and then takes nothing for minutes. */
+#define STREAM_PATIENCE 40
+
 struct idle_connection *idle_add(struct idle *idle, int socket)
 {
     for (size_t i = 0; i < IDLE_CONNECTIONS_MAX; i++) {
         struct idle_connection *connection = &idle->connections[i];
 
         if (!connection->is_open) {
-            *connection = (struct idle_connection){ true, false, socket, time_monotonic_ms() };
+            *connection =
+                (struct idle_connection){ true, IDLE_RECEIVING, socket, time_monotonic_ms() };
             return connection;
         }
     }
@@ -24,11 +28,11 @@ struct idle_connection *idle_add(struct idle *idle, int socket)
     return NULL;
 }
 
-void idle_touch(struct idle_connection *connection, bool is_answering)
+void idle_touch(struct idle_connection *connection, enum idle_stage stage)
 {
     if (connection == NULL)
         return;
-    connection->is_answering = is_answering;
+    connection->stage = stage;
     connection->active_ms = time_monotonic_ms();
 }
 
@@ -42,7 +46,7 @@ void idle_remove(struct idle_connection *connection)
 static bool is_waiting(const struct idle_connection *connection)
 {
     struct pollfd socket = { .fd = connection->socket,
-                             .events = connection->is_answering ? POLLOUT : POLLIN };
+                             .events = connection->stage == IDLE_RECEIVING ? POLLIN : POLLOUT };
 
     return poll(&socket, 1, 0) != 0;
 }
@@ -53,9 +57,10 @@ static bool is_downloading(const struct idle_connection *connection, int64_t lim
     struct tcp_info info;
     socklen_t size = sizeof info;
 
-    return connection->is_answering &&
+    return connection->stage != IDLE_RECEIVING &&
            getsockopt(connection->socket, IPPROTO_TCP, TCP_INFO, &info, &size) == 0 &&
-           info.tcpi_last_data_sent < limit_ms;
+           info.tcpi_last_data_sent <
+               limit_ms * (connection->stage == IDLE_STREAMING ? STREAM_PATIENCE : 1);
 }
 
 void idle_close_expired(struct idle *idle, int64_t limit_ms)

@@ -12,9 +12,11 @@
 
 #define IDLE_CONNECTIONS_MAX 256
 
+enum idle_stage { IDLE_RECEIVING, IDLE_ANSWERING, IDLE_STREAMING };
+
 struct idle_connection {
     bool is_open; /* false: this entry is free */
-    bool is_answering;
+    enum idle_stage stage;
     int socket;
     int64_t active_ms; /* on the monotonic clock */
 };
@@ -26,8 +28,8 @@ struct idle {
 
 /* Start watching a socket.  If there is no room, shut the socket down and return NULL. */
 struct idle_connection *idle_add(struct idle *idle, int socket);
-/* Record activity, and whether an answer is now being sent.  connection may be NULL. */
-void idle_touch(struct idle_connection *connection, bool is_answering);
+/* Record activity, and what the connection does next.  connection may be NULL. */
+void idle_touch(struct idle_connection *connection, enum idle_stage stage);
 /* Stop watching a socket before it is closed.  connection may be NULL. */
 void idle_remove(struct idle_connection *connection);
 /* Shut down the sockets whose clients have done nothing for this long. */

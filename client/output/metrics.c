@@ -92,6 +92,8 @@ static void write_node(FILE *stream, const json_t *node)
 
 static void write_backup(FILE *stream, const json_t *backup)
 {
+    const json_t *away = json_object_get(backup, "away");
+
     if (backup == NULL) /* an older daemon */
         return;
     gauge(stream, "backup_due", "1 if this node needs a new backup, 0 if not.",
@@ -100,6 +102,14 @@ static void write_backup(FILE *stream, const json_t *backup)
         gauge(stream, "backup_age_seconds",
               "Age of the last complete backup. Absent if there is none or its age is unknown.",
               json_count(backup, "age_seconds"));
+    if (away != NULL)
+        gauge(stream, "backup_away_due",
+              "1 if this node needs a new backup away from its disk, 0 if not.",
+              json_is_true(json_object_get(away, "due")));
+    if (json_is_integer(json_object_get(away, "age_seconds")))
+        gauge(stream, "backup_away_age_seconds",
+              "Age of the last backup that was downloaded or written to another disk.",
+              json_count(away, "age_seconds"));
 }
 
 /* --- a series for each chapter ------------------------------------------------------------ */

@@ -15,6 +15,7 @@
     X("bulk.limits", "count", false)                                                           \
     X("bulk.list", "bulk time cursor limit", false)                                            \
     X("bulk.undo", "bulk time", true)                                                          \
+    X("backup.confirm", "file", true)                                                          \
     X("backup.place", "", false)                                                               \
     X("chapters.dissolve", "chapter to remaining confirm", true)                               \
     X("chapters.edit", "chapter name country region type records_max bytes_max", true)         \

@@ -24,6 +24,7 @@
     X("roll.quorum", endpoint_quorum, ENDPOINT_SMALL, false)                                   \
     X("roll.summary", endpoint_roll_summary, ENDPOINT_SMALL, false)                            \
     X("backup", endpoint_backup, ENDPOINT_SMALL, true)                                         \
+    X("backup.download", endpoint_backup_download, ENDPOINT_SMALL, true)                       \
     X("currency", endpoint_currency, ENDPOINT_SMALL, false)                                    \
     X("effects", endpoint_effects, ENDPOINT_SMALL, false)                                      \
     X("sync", endpoint_sync, ENDPOINT_SMALL, false)                                            \

@@ -16,9 +16,11 @@
 #include "client/web/reply.h"
 #include "client/web/upload.h"
 #include "client/web/visitor.h"
+#include "proto/words.h"
 
 #define API "/api/"
 #define SPREADSHEET "/members.xlsx"
+#define SLOW_CALLS "import backup backup.download" /* each gets a thread */
 
 /* Forbid content from other sites, embedding in a frame, and turning text into markup. */
 static const char policy[] =
@@ -323,13 +325,17 @@ static void answer_visitor(const struct web *web, const struct http_request *req
     reply_done(&reply);
 }
 
-static void answer_upload(void *context, const struct http_request *request,
+static void answer_slowly(void *context, const struct http_request *request,
                           struct http_answer *out)
 {
+    const bool uploads = strcmp(api_name(request), "import") == 0;
+
     language_use(http_header(request, "Accept-Language"));
-    upload_lock();
+    if (uploads)
+        upload_lock();
     answer_visitor(context, request, out);
-    upload_unlock();
+    if (uploads)
+        upload_unlock();
     out->headers = page_headers;
 }
 
@@ -350,8 +356,8 @@ void web_answer(void *context, const struct http_request *request, struct http_a
             answer_file(web, request, out);
     } else if (name != NULL && strcmp(name, "sign-in") == 0) {
         answer_sign_in(web, request, out);
-    } else if (name != NULL && strcmp(name, "import") == 0) {
-        if (is_known(web, request, &visitor, out) && !http_defer(request, answer_upload, web))
+    } else if (name != NULL && words_contain(SLOW_CALLS, name)) {
+        if (is_known(web, request, &visitor, out) && !http_defer(request, answer_slowly, web))
             http_say(out, 503, "the server is busy, so try again later");
     } else {
         answer_visitor(web, request, out);

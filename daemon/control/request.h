@@ -65,6 +65,7 @@ enum argument_form {
     X(date, FORM_DATE)                                                                         \
     X(deep, FORM_BOOL)                                                                         \
     X(detailed, FORM_BOOL)                                                                     \
+    X(download, FORM_BOOL)                                                                     \
     X(dry_run, FORM_BOOL)                                                                      \
     X(due, FORM_DATE)                                                                          \
     X(email, FORM_TEXT)                                                                        \

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* last_backup.c - Store the record of the newest backup in the meta table:
+/* last_backup.c - Store the records in the meta table:
  *
- *   "last_backup" -> [time in seconds, public signing key, edits, has chapters] */
+ *   "last_backups" -> [away, if there is one; any]
+ *   record         =  [time in seconds, public signing key, edits, has chapters, backup key, place]
+ *   "last_backup"  -> the first four elements of a record, as older versions store it */
 #include "daemon/own/last_backup.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/full.h"
 #include "daemon/turn/meta.h"
@@ -24,14 +27,25 @@ enum status last_backup_describe(const struct node *node, struct store_txn *txn,
     return store_last_history(txn, &out->edits);
 }
 
-void last_backup_note(struct node *node, const struct backup_facts *facts)
+static void keep(struct last_backup *last, const struct backup_facts *facts, uint64_t now_s)
 {
-    *node->last_backup = (struct last_backup){
-        .exists = true, .unstored = true, .of_this_run = true, .facts = *facts
-    };
+    struct backup_record *const records[] = { &last->any, &last->away };
+    const bool is_away = facts->place == PLACE_ELSEWHERE || facts->place == PLACE_DOWNLOADED;
+
+    /* A slow download can end after a newer backup.  A record from the future is not newer. */
+    for (size_t i = 0; i < (is_away ? 2 : 1); i++)
+        if (records[i]->facts.time_s <= facts->time_s || records[i]->facts.time_s > now_s)
+            *records[i] = (struct backup_record){ true, *facts };
+    last->unstored = true;
 }
 
-enum status last_backup_note_restore(const char *dir, uint64_t time_s)
+void last_backup_note(struct node *node, const struct backup_facts *facts)
+{
+    keep(node->last_backup, facts, today_stamp_s(node));
+    node->last_backup->of_this_run = true;
+}
+
+enum status last_backup_note_restore(const char *dir, int backup_fd, uint64_t time_s)
 {
     CLEANUP(store_close) struct store *store = NULL;
     CLEANUP(store_abort) struct store_txn txn = { 0 };
@@ -39,50 +53,79 @@ enum status last_backup_note_restore(const char *dir, uint64_t time_s)
 
     if ((status = store_open(dir, STORE_SIZE_DEFAULT, &store)) != OK ||
         (status = store_begin_write(store, &txn)) != OK ||
-        (status = store_put_meta_uint(&txn, META_RESTORED, time_s)) != OK)
+        (status = store_put_meta_uint(&txn, META_RESTORED, time_s)) != OK ||
+        (status = store_put_meta_uint(&txn, META_RESTORED_FROM,
+                                      disks_place_of(backup_fd, dir))) != OK)
         return status;
     return store_commit_turn(&txn);
 }
 
-static enum status read_facts(struct slice value, struct backup_facts *out)
+static enum status load_records(struct store_txn *txn, const char *name,
+                                struct last_backup *last)
 {
+    const bool is_old = strcmp(name, META_LAST_BACKUP) == 0;
     struct mp_reader reader;
+    struct slice value;
+    const enum status status = store_get_meta(txn, name, &value);
 
+    if (status != OK)
+        return status == NOT_FOUND ? OK : status;
     mp_reader_init(&reader, value);
-    mp_read_array_exact(&reader, 4);
-    out->time_s = mp_read_uint(&reader, UINT64_MAX);
-    mp_read_bin_exact(&reader, out->sign_key, KEY_SIZE);
-    out->edits = mp_read_uint(&reader, UINT64_MAX);
-    out->has_chapters = mp_read_bool(&reader);
+    for (size_t left = is_old ? 1 : mp_read_array(&reader, 2); left > 0; left--) {
+        struct backup_facts facts = { .place = PLACE_UNKNOWN };
+
+        mp_read_array_exact(&reader, is_old ? 4 : 6);
+        facts.time_s = mp_read_uint(&reader, UINT64_MAX);
+        mp_read_bin_exact(&reader, facts.sign_key, KEY_SIZE);
+        facts.edits = mp_read_uint(&reader, UINT64_MAX);
+        facts.has_chapters = mp_read_bool(&reader);
+        if (!is_old) {
+            mp_read_text(&reader, facts.key, sizeof facts.key);
+            facts.place = (enum backup_place)mp_read_uint(&reader, PLACE_DOWNLOADED);
+        }
+        keep(last, &facts, 0);
+    }
+    last->unstored = is_old;
     return mp_reader_finish(&reader) == OK ? OK : STORE_DAMAGED;
 }
 
+/* Storing the records deletes their other sources, so any that exists is newer. */
 enum status last_backup_load(struct node *node)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
-    struct last_backup *last = node->last_backup;
-    uint64_t restored_s = 0;
-    struct slice value;
+    uint64_t restored_s = 0, place = PLACE_UNKNOWN;
+    struct backup_facts facts;
     enum status status;
 
     if ((status = store_begin_read(node->turn->store, &txn)) != OK ||
-        (status = store_get_meta_uint(&txn, META_RESTORED, &restored_s)) != OK)
+        (status = load_records(&txn, META_LAST_BACKUPS, node->last_backup)) != OK ||
+        (status = load_records(&txn, META_LAST_BACKUP, node->last_backup)) != OK ||
+        (status = store_get_meta_uint(&txn, META_RESTORED, &restored_s)) != OK ||
+        restored_s == 0 ||
+        (status = store_get_meta_uint(&txn, META_RESTORED_FROM, &place)) != OK ||
+        (status = last_backup_describe(node, &txn, restored_s, &facts)) != OK)
         return status;
-    if (restored_s != 0) {
-        last->exists = last->unstored = true;
-        return last_backup_describe(node, &txn, restored_s, &last->facts);
-    }
-    if ((status = store_get_meta(&txn, META_LAST_BACKUP, &value)) != OK)
-        return status == NOT_FOUND ? OK : status;
-    last->exists = true;
-    return read_facts(value, &last->facts);
+    facts.place = place <= PLACE_DOWNLOADED ? (enum backup_place)place : PLACE_UNKNOWN;
+    keep(node->last_backup, &facts, 0);
+    return OK;
 }
 
-/* A turn can fail after this, so the record counts as stored only once it is read back. */
+static void write_facts(struct mp_writer *writer, const struct backup_facts *facts)
+{
+    mp_write_array(writer, 6);
+    mp_write_uint(writer, facts->time_s);
+    mp_write_bin(writer, facts->sign_key, KEY_SIZE);
+    mp_write_uint(writer, facts->edits);
+    mp_write_bool(writer, facts->has_chapters);
+    mp_write_text(writer, facts->key);
+    mp_write_uint(writer, facts->place);
+}
+
+/* A turn can fail after this, so the records count as stored only once they are read back. */
 void last_backup_turn(struct node *node)
 {
     struct last_backup *last = node->last_backup;
-    uint8_t bytes[KEY_SIZE + 32];
+    uint8_t bytes[2 * sizeof(struct backup_facts) + 32];
     struct store_txn *txn;
     struct mp_writer writer;
     struct slice stored;
@@ -90,17 +133,18 @@ void last_backup_turn(struct node *node)
     if (!last->unstored || full_effect(node) != NULL || (txn = turn_read(node)) == NULL)
         return;
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, 4);
-    mp_write_uint(&writer, last->facts.time_s);
-    mp_write_bin(&writer, last->facts.sign_key, KEY_SIZE);
-    mp_write_uint(&writer, last->facts.edits);
-    mp_write_bool(&writer, last->facts.has_chapters);
+    mp_write_array(&writer, last->away.exists ? 2 : 1);
+    if (last->away.exists)
+        write_facts(&writer, &last->away.facts);
+    write_facts(&writer, &last->any.facts);
     ASSERT(writer.status == OK);
-    if (store_get_meta(txn, META_LAST_BACKUP, &stored) == OK &&
+    if (store_get_meta(txn, META_LAST_BACKUPS, &stored) == OK &&
         slice_equal(stored, mp_writer_bytes(&writer)) &&
         store_get_meta(txn, META_RESTORED, &stored) == NOT_FOUND)
         last->unstored = false;
     else if ((txn = turn_write(node)) != NULL &&
-             turn_check(node, store_delete_meta(txn, META_RESTORED)) == OK)
-        (void)turn_check(node, store_put_meta(txn, META_LAST_BACKUP, mp_writer_bytes(&writer)));
+             turn_check(node, store_delete_meta(txn, META_RESTORED)) == OK &&
+             turn_check(node, store_delete_meta(txn, META_LAST_BACKUP)) == OK)
+        (void)turn_check(node,
+                         store_put_meta(txn, META_LAST_BACKUPS, mp_writer_bytes(&writer)));
 }

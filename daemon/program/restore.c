@@ -109,7 +109,8 @@ int restore_fill_directory(void *context)
 
     if (status == OK || status == NOT_FOUND)
         status = backup_restore(restore->fd, restore->dir);
-    if (status == OK && last_backup_note_restore(restore->dir, restore->header.created) != OK)
+    if (status == OK &&
+        last_backup_note_restore(restore->dir, restore->fd, restore->header.created) != OK)
         command_print("The date of this backup could not be recorded, so chapterctl status "
                       "will name an earlier one.");
     if (is_of_file(status))

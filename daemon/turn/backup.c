@@ -2,6 +2,7 @@
 /* backup.c - Run a backup in a thread, from a snapshot of the store. */
 #include "daemon/turn/backup.h"
 #include "daemon/io/clock.h"
+#include "daemon/io/file.h"
 #include "daemon/turn/commit.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/meta.h"
@@ -9,8 +10,11 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 enum status backup_key_read(struct store_txn *txn, char out[AGE_RECIPIENT_SIZE])
 {
@@ -30,6 +34,21 @@ enum status backup_key_read(struct store_txn *txn, char out[AGE_RECIPIENT_SIZE])
     return OK;
 }
 
+static void place_file(struct backup_job *job)
+{
+    const int fd = open(job->path, O_RDONLY | O_CLOEXEC);
+
+    if (!job->is_download) {
+        job->facts.place = disks_place_of(fd, job->dir);
+        file_close(&fd);
+        return;
+    }
+    job->facts.place = PLACE_DOWNLOADED;
+    job->fd = fd;
+    if (fd < 0 || unlink(job->path) != 0)
+        job->status = status_of_errno(errno);
+}
+
 static void *write_backup(void *context)
 {
     struct backup_job *job = context;
@@ -40,6 +59,8 @@ static void *write_backup(void *context)
     else
         job->status =
             backup_write(job->store, job->identity, &job->header, job->path, &job->size);
+    if (job->status == OK)
+        place_file(job);
     atomic_store(&job->done, true);
     return NULL;
 }
@@ -52,6 +73,8 @@ enum status backup_begin(struct node *node, struct backup_job *job)
         free(job);
         return AGAIN;
     }
+    job->fd = -1;
+    job->dir = node->self->dir;
     job->store = node->turn->store;
     job->identity = &node->self->identity;
     memcpy(job->header.code, node->self->code, CODE_SIZE);
@@ -82,6 +105,7 @@ void backup_end(struct node *node)
         return;
     if (node->jobs->backup->has_thread)
         (void)pthread_join(node->jobs->backup->thread, NULL);
+    file_close_deleted(node->jobs->backup->fd);
     free(node->jobs->backup);
     node->jobs->backup = NULL;
 }

@@ -11,6 +11,7 @@
 #include <stdatomic.h>
 
 #include "daemon/io/backup_series.h"
+#include "daemon/io/disks.h"
 
 struct node;
 struct store;
@@ -22,6 +23,7 @@ struct backup_facts {
     uint64_t edits;             /* the number of the newest entry in this node's history */
     bool has_chapters;
     char key[AGE_RECIPIENT_SIZE]; /* the backup key to which it is encrypted; "": none */
+    enum backup_place place;
 };
 
 struct backup_job {
@@ -31,7 +33,10 @@ struct backup_job {
     const struct identity *identity;
     struct backup_header header;
     char path[BACKUP_PATH_SIZE];
-    bool in_series; /* the daemon has chosen the path */
+    bool in_series;   /* the daemon has chosen the path */
+    bool is_download; /* the file is deleted at once, and stays open as `fd` */
+    int fd;
+    const char *dir; /* of the node */
     struct backup_series series;
     const void *asker; /* the request that started the backup */
     int32_t roll;      /* the date of the newest roll that no earlier backup has; 0: none */

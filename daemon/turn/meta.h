@@ -55,8 +55,10 @@
 #define META_ROLL "roll."              /* prefix: days/rolls.c */
 #define META_ROLLS_SAVED "rolls_saved" /* date of the newest roll that a backup contains */
 
-#define META_BACKUP_KEY "backup_key"   /* text: the age recipient of all backups */
-#define META_LAST_BACKUP "last_backup" /* own/last_backup.c */
+#define META_BACKUP_KEY "backup_key"       /* text: the age recipient of all backups */
+#define META_LAST_BACKUP "last_backup"     /* before version 0.6.0: own/last_backup.c */
+#define META_LAST_BACKUPS "last_backups"   /* own/last_backup.c */
+#define META_RESTORED_FROM "restored_from" /* enum backup_place of a restored backup */
 #define META_RESTORED "restored" /* time of a restored backup, until it is the last backup */
 
 #define META_YEAR_ENDS "year_ends"   /* a day of the year (own/year.h); 0: none */

@@ -118,6 +118,7 @@ struct node {
     struct horizon *horizon;
     struct rotation *rotation;
     struct last_backup *last_backup;
+    struct downloads *downloads;
     struct lapse_survey *lapse_survey;
     struct year *year;
     struct member_index *member_index;

@@ -128,7 +128,9 @@
     X("chapters.suspend", "suspend a chapter (HQ only)")                                       \
     X("chapters.rekey", "create a token for a chapter to rejoin with new keys (HQ only)")      \
     X("backup", "write a backup to a new file")                                                \
+    X("backup.confirm", "record that a downloaded backup has arrived")                         \
     X("backup.place", "show where backups are written")                                        \
+    X("backup.read", "return a piece of a backup that is being downloaded")                    \
     X("compact", "rewrite the data file without its unused space")                             \
     X("config", "show the settings in effect")                                                 \
     X("config.check", "check a configuration without applying it")                             \

@@ -14,6 +14,7 @@ import socket
 import ssl
 import subprocess
 
+from backup_download_test import download
 from federation import SLOW, Federation, check, die_with_parent, free_port_pair, main, wait_until
 from page_server import FOREIGN_COOKIES, PageServer, page_of
 from skips import skip
@@ -167,6 +168,9 @@ def try_proxy(name, configure):
                         secrets += ask_about_a_person(client)
                         upload(client)
                         check(f.hq.ask("counts")["memberships"] == 4000, "all rows have arrived")
+                        f.hq.ctl("keys", "backup")
+                        check(client.ask("backup.confirm", file=download(client)[0])[0] == 200,
+                              "a backup passes the proxy")
             # The server is down.  A browser shows the proxy's error page, and asks for its icon.
             old = "/?token=" + client.token
             check(client.request("GET", old)[0] == 502, "an old link, without the server")

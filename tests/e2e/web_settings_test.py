@@ -125,6 +125,20 @@ def check_guide_links(browser):
     browser.fits("guide")
 
 
+def download_backup(node, browser):
+    """Return the saved file and the secret key."""
+    browser.sees("#away", "you need a backup key")
+    check(not browser.all("#away button"), "a download is offered without a key")
+    key = node.ctl("keys", "backup")[1]
+    browser.driver.refresh()
+    name, data = browser.download(lambda: browser.press("Download backup"))
+    browser.sees("#away dd", "Downloaded")
+    browser.fits("backup")
+    with open(os.path.join(node.federation.dir, name), "wb") as file:
+        file.write(data)
+    return file.name, key
+
+
 def test_handover():
     """An administrator follows the checklist, and the chapter moves to the successor's computer."""
     with Federation() as f:
@@ -138,12 +152,11 @@ def test_handover():
             browser.fits("handover")
             invite(browser, "Marie", "Full access")
             token = take_link(browser).split("token=")[1]
+            backup, key = download_backup(fr, browser)
             check_guide_links(browser)
-        backup = os.path.join(f.dir, "move.backup")
-        fr.ctl("backup", backup)
         fr.stop()
         shutil.rmtree(fr.dir)
-        f.daemon("restore", backup, "--dir", fr.dir)
+        f.daemon("restore", backup, "--dir", fr.dir, "--identity", "-", stdin=key)
         fr.start()
         with browser_of(fr) as browser:
             sign_in(browser, "http://%s/#/?token=%s" % (browser.host, token))

@@ -374,16 +374,19 @@ static void print_colored(const struct options *options, enum cell_color color,
         fputs("\033[0m", stdout);
 }
 
-static void print_backup(const json_t *backup)
+static void print_backup(const char *label, const json_t *backup)
 {
+    const char *place = json_text(backup, "place");
     char span[SPAN_TEXT_SIZE];
 
     time_format_span(json_count(backup, "age_seconds"), span);
     if (json_is_integer(json_object_get(backup, "age_seconds")))
-        print_line("last backup: %s ago", span);
+        print_line("%s: %s ago (place: %s)", label, span, place[0] != '\0' ? place : "unknown");
     else if (backup != NULL) /* not an older daemon */
-        print_line("last backup: %s",
+        print_line("%s: %s", label,
                    json_text(backup, "time")[0] == '\0' ? "none" : "age unknown");
+    if (strcmp(place, "same-disk") == 0 || strcmp(place, "unknown") == 0)
+        print_backup("last backup away from this disk", json_object_get(backup, "away"));
 }
 
 /* Print the node's heading.  The name is shortened so that the state fits on the line. */
@@ -411,7 +414,7 @@ static void print_node(const struct options *options, const json_t *node)
     print_line("%s of %s (%s)",
                strcmp(json_text(node, "role"), "hq") == 0 ? "headquarters" : "chapter",
                json_text(node, "federation_name"), federation);
-    print_backup(json_object_get(node, "backup"));
+    print_backup("last backup", json_object_get(node, "backup"));
     if (options->verbose)
         print_line("chapterd %s, sandbox: %s", json_text(node, "version"),
                    json_text(node, "sandbox"));

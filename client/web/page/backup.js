@@ -1,22 +1,28 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* backup.js - Show the last backup, make a new one, and offer a copy to keep elsewhere.
- *
- * A backup holds the node's secret keys, so it never passes through the browser. */
+/* backup.js - Show the last backup, make a new one, and offer a copy to keep elsewhere. */
 import { busy, button, el, fill, replace } from "./dom.js";
 import { _, language, ago, number, time } from "./language.js";
 import { action, say, trouble } from "./message.js";
 import { guideLink, mark, save } from "./pieces.js";
 import { completed } from "./problem.js";
-import { ask } from "./server.js";
+import { ask, downloadBackup } from "./server.js";
 
 /* Why a backup is due, by the daemon's codes. */
 const reasons = {
     none: _("Without a backup, some details would be lost with this computer."),
     old: _("The last backup is more than a month old."),
     keys: _("The security keys were replaced after the last backup."),
+    "backup-key": _("The backup key was replaced after the last backup."),
     chapters: _("The last backup was made before any chapter had joined."),
     undated: _("The date was wrong when the last backup was made, or is wrong today."),
     roll: _("The newest voter roll is not in any backup."),
+};
+
+const places = {
+    "same-disk": _("On the same disk as the members' data"),
+    elsewhere: _("On another disk"),
+    downloaded: _("Downloaded"),
+    unknown: _("Possibly on the same disk as the members' data"),
 };
 
 /* Why a backup has failed, by the daemon's codes. */
@@ -43,29 +49,45 @@ function drawAge({ time: made, age_seconds: age }) {
         : fill(_("Last backup: {age}"), { age: ago(made, new Date(Date.parse(made) + 1000 * age).toISOString()) });
 }
 
-function drawFacts(backup, { directory, file }) {
-    const facts = [backup.age_seconds !== null && [_("Date"), time(backup.time)],
-                   file ? [_("File"), el("code", {}, file)] : [_("Folder"), el("code", {}, directory)]];
+const drawFacts = (...facts) => el("dl", { class: "backup-facts" }, facts.filter(Boolean).map(
+    ([label, value]) => [el("dt", {}, label), el("dd", {}, value)]));
 
-    return el("dl", { class: "backup-facts" }, facts.filter(Boolean).map(
-        ([label, value]) => [el("dt", {}, label), el("dd", {}, value)]));
+function drawDownload(place, page, away, hasKey) {
+    const progress = el("progress", { hidden: true, "aria-label": _("Download backup") });
+    const download = async () => {
+        progress.removeAttribute("value");
+        progress.hidden = false;
+        await downloadBackup((share) => { progress.value = share; }).finally(() => { progress.hidden = true; });
+        say(_("The backup was downloaded. Copy it to a USB stick or another computer."));
+        await drawBackup(place, page);
+        place.querySelector("#away button").focus();
+    };
+
+    return el("div", { class: "card", id: "away" },
+        el("div", { class: "apart" }, el("h3", {}, _("Keep a copy somewhere else")),
+           hasKey && !page.readOnly && action(_("Download backup"), download, "main")),
+        progress,
+        away.due && el("p", { class: "due" }, mark("warn", _("A new copy is due."))),
+        el("p", {}, _("A backup on this computer is lost if its disk fails or the computer is stolen.")),
+        drawFacts([_("Last copy"), away.time === null ? _("None recorded") : time(away.time)],
+                  away.place && [_("Place"), places[away.place]]),
+        el("p", { class: hasKey ? "hint" : "local-only" }, hasKey
+            ? _("The file is encrypted. Only your backup key opens it, so keep that paper in a different place.")
+            : _("To download a backup, you need a backup key, which you keep on paper. Ask the person who installed"
+              + " or hosts chapterd to create one. For safety, these pages cannot do that."), " ",
+           guideLink(_("How backups work"), "guide", "make-a-backup")));
 }
 
-function drawCopy(page) {
+function drawList(page) {
     const name = `members-${page.chapter}-${new Date().toISOString().slice(0, 10)}.xlsx`;
     const download = async () => save(name, await (await completed(
         fetch("members.xlsx", { headers: { "Accept-Language": language } }), "reads")).blob());
 
     return el("div", { class: "card" },
-        el("div", { class: "apart" }, el("h3", {}, _("Keep a copy somewhere else")),
-           action(_("Download the member list"), download)),
-        el("p", {}, _("A backup on this computer is lost if its disk fails or the computer is stolen. Download the"
-          + " member list and keep it in a safe place, such as a USB stick.")),
+        el("div", { class: "apart" }, el("h3", {}, _("Spreadsheet")), action(_("Download the member list"), download)),
         el("p", { class: "hint" }, _("The spreadsheet has your own members with all their fields, including the"
           + " private ones, and you can import it again. It is not a full backup: it has no history, officers or"
-          + " security keys.")),
-        page.isHq && el("p", { class: "headquarters" }, _("Headquarters cannot be rebuilt from a spreadsheet. Ask"
-          + " your administrator to copy each backup file to another place.")));
+          + " security keys.")));
 }
 
 export async function drawBackup(place, page) {
@@ -83,13 +105,15 @@ export async function drawBackup(place, page) {
 
     replace(place, el("div", { class: "card" },
         el("div", { class: "apart" }, el("h3", {}, drawAge(backup)),
-           !page.readOnly && button(_("Back up now"), onclick, "main")),
+           !page.readOnly && button(_("Back up now"), onclick, where.encrypted ? "" : "main")),
         backup.due && el("p", { class: "due" }, mark("warn", _("A backup is due.")), " ", reasons[backup.reason]),
         !backup.due && backup.time !== null && el("p", {}, mark("good", _("No backup is due."))),
-        problems, drawFacts(backup, where),
+        problems,
+        drawFacts(backup.age_seconds !== null && [_("Date"), time(backup.time)],
+                  backup.place && [_("Place"), places[backup.place]],
+                  backup.place !== "downloaded" && [where.file ? _("File") : _("Folder"),
+                                                    el("code", {}, where.file ?? where.directory)]),
         el("p", { class: "hint" }, fill(_("One backup per day is kept, and only the newest {count}. Once an erasure"
-          + " is complete, the next backup deletes the earlier ones. A backup contains secret keys, so it cannot be"
-          + " downloaded here."), { count: number(where.kept) }), " ",
-           guideLink(_("How to copy a full backup to a USB stick"), "terminal", "make-a-backup"))),
-    drawCopy(page));
+          + " is complete, the next backup deletes the earlier ones."), { count: number(where.kept) }))),
+    drawDownload(place, page, backup.away ?? { time: null }, where.encrypted), drawList(page));
 }

@@ -28,10 +28,11 @@ async function drawHandover(place, page) {
         step(_("Let your successor sign in"), _("Keep your own access until they can see the member list.")),
         step(_("Record the change"), _("Under \"Officers\", end your term and add your successor.")),
         step(_("Pass on the backups"),
-             _("Click \"Back up now\". That backup holds secret keys, so it stays on the computer that runs chapterd."
-               + " Hand over any USB sticks with backups, and delete your own exports and spreadsheets."), " ",
+             _("Click \"Download backup\". Give your successor that file and the paper with the backup key, because"
+               + " together they restore everything on any computer. Delete your own backups, exports and"
+               + " spreadsheets."), " ",
              page.isHq && [_("Hand over the recovery key too."), " "],
-             guideLink(_("How to copy a full backup to a USB stick"), "terminal", "make-a-backup")),
+             guideLink(_("How backups work"), "guide", "make-a-backup")),
         step(_("End your own access"), sayWayOut(page, isLocal))),
     el("p", {}, guideLink(_("Read these steps in the guide"), "guide", "hand-over-to-a-successor"))));
 }

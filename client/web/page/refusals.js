@@ -115,6 +115,8 @@ const texts = new Map(Object.entries({
 
     /* Access and backups */
     "backup-running": _("Another backup is being made. Try again when it has finished."),
+    "downloads-running": _("Too many backups are being downloaded. Try again in ten minutes."),
+    "no-backup-key": _("A backup can be downloaded only after your administrator has created a backup key."),
     "link-exists": _("Someone with this name already has access."),
     "name-reserved": _("This name is reserved. Choose another one."),
 }));

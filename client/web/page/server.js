@@ -6,8 +6,8 @@ import { completed, effectOf, Problem } from "./problem.js";
 
 export { Problem };
 
-const post = (name, body, effect = effectOf(name)) => completed(
-    fetch(`/api/${name}`, { method: "POST", body, headers: { "Accept-Language": language } }), effect);
+const send = (name, body) => fetch(`/api/${name}`, { method: "POST", body, headers: { "Accept-Language": language } });
+const post = (name, body, effect = effectOf(name)) => completed(send(name, body), effect);
 
 export async function ask(name, args = {}) {
     return (await post(name, JSON.stringify(args), args.dry_run ? "reads" : undefined)).json();
@@ -16,6 +16,26 @@ export async function ask(name, args = {}) {
 /* Ask for a file, and hand it to the browser under the given name. */
 export async function download(name, args, fileName) {
     save(fileName, await (await post(name, JSON.stringify(args))).blob());
+}
+
+/* Download an encrypted backup, and tell the daemon once all of it has arrived.  onProgress gets 0 to 1. */
+export async function downloadBackup(onProgress) {
+    let received = 0;
+    const watch = (response) => new Response(response.body.pipeThrough(new TransformStream({
+        transform(piece, stream) {
+            received += piece.length;
+            onProgress(received / Number(response.headers.get("Backup-Size") ?? Infinity));
+            stream.enqueue(piece);
+        },
+    })), response);
+    const response = await completed(send("backup.download", "{}").then(watch), "reads");
+    const [, file] = /"(.+)"/.exec(response.headers.get("Content-Disposition")) ?? [];
+
+    if (received !== Number(response.headers.get("Backup-Size"))) { /* a proxy has ended it early */
+        throw new Problem(0, {}, "reads");
+    }
+    save(file, await response.blob());
+    await ask("backup.confirm", { file });
 }
 
 /* All of a list that comes in pages: the daemon's answers, one after the other. */

@@ -24,16 +24,35 @@
 #define AHEAD_S 3600                  /* a clock may be corrected by this much */
 #define STUCK_MS 3600000
 
-enum reason { NOT_DUE, DUE_NONE, DUE_KEYS, DUE_UNDATED, DUE_CHAPTERS, DUE_OLD, DUE_ROLL };
+enum reason {
+    NOT_DUE,
+    DUE_NONE,
+    DUE_KEYS,
+    DUE_BACKUP_KEY,
+    DUE_UNDATED,
+    DUE_CHAPTERS,
+    DUE_OLD,
+    DUE_ROLL
+};
 
 static const char *const reason_words[] = {
     [NOT_DUE] = "",
     [DUE_NONE] = "none",
     [DUE_KEYS] = "keys",
+    [DUE_BACKUP_KEY] = "backup-key",
     [DUE_UNDATED] = "undated",
     [DUE_CHAPTERS] = "chapters",
     [DUE_OLD] = "old",
     [DUE_ROLL] = "roll",
+};
+
+static const struct {
+    const char *name, *text;
+} places[] = {
+    [PLACE_UNKNOWN] = { "unknown", ", possibly on the same disk as the data" },
+    [PLACE_SAME_DISK] = { "same-disk", ", on the same disk as the data" },
+    [PLACE_ELSEWHERE] = { "elsewhere", ", on another disk" },
+    [PLACE_DOWNLOADED] = { "downloaded", " and downloaded" },
 };
 
 struct verdict {
@@ -41,6 +60,7 @@ struct verdict {
     bool dated;          /* the age is known */
     bool lacks_chapters; /* a restored HQ would refuse every chapter */
     uint64_t time_s, age_s;
+    enum backup_place place;
     enum reason reason;
 };
 
@@ -50,15 +70,18 @@ static bool holds_federation(const struct node *node)
 }
 
 /* An earlier version recorded only the time of a backup, for the reports on erasures. */
-static bool find_facts(struct node *node, struct store_txn *txn, struct backup_facts *out)
+static bool find_facts(struct node *node, struct store_txn *txn,
+                       const struct backup_record *record, struct backup_facts *out)
 {
     char key[META_NAME_SIZE] = "";
     struct made_backup listed;
-    bool found = node->last_backup->exists;
+    bool found = record->exists;
 
-    *out = node->last_backup->facts;
-    while (!node->last_backup->exists && txn != NULL &&
+    *out = record->facts;
+    while (!record->exists && record == &node->last_backup->any && txn != NULL &&
            files_next_backup(txn, key, &listed) == OK) {
+        if (listed.path[0] != '/') /* a download, which was not confirmed */
+            continue;
         *out = (struct backup_facts){ .time_s = listed.time_ms / 1000, .has_chapters = true };
         memcpy(out->sign_key, node->self->identity.sign.public_key, KEY_SIZE);
         found = true;
@@ -83,17 +106,20 @@ static bool needs_first_backup(const struct node *node, struct store_txn *txn, u
                           grace_is_over(first.time_s, now_s));
 }
 
-static struct verdict judge(struct node *node)
+static struct verdict judge(struct node *node, const struct backup_record *record)
 {
     const uint64_t now_s = today_stamp_s(node);
     const bool roll_unsaved = roll_custody_unsaved(node) != 0;
     struct store_txn *txn = turn_read(node);
     struct backup_facts facts;
-    struct verdict verdict = { .exists = find_facts(node, txn, &facts) };
+    struct verdict verdict = { .exists = find_facts(node, txn, record, &facts) };
+    char key[AGE_RECIPIENT_SIZE] = "";
     uint64_t edits = 0;
 
-    if (txn != NULL)
-        (void)turn_check(node, store_last_history(txn, &edits));
+    if (txn != NULL && turn_check(node, store_last_history(txn, &edits)) == OK &&
+        backup_key_read(txn, key) != OK)
+        key[0] = '\0';
+    verdict.place = facts.place;
     verdict.time_s = facts.time_s;
     verdict.dated =
         verdict.exists && facts.time_s >= TODAY_FIRST_S && facts.time_s <= now_s + AHEAD_S;
@@ -103,6 +129,8 @@ static struct verdict judge(struct node *node)
         verdict.reason = needs_first_backup(node, txn, edits, now_s) ? DUE_NONE : NOT_DUE;
     else if (memcmp(facts.sign_key, node->self->identity.sign.public_key, KEY_SIZE) != 0)
         verdict.reason = DUE_KEYS;
+    else if (facts.key[0] != '\0' && strcmp(facts.key, key) != 0)
+        verdict.reason = DUE_BACKUP_KEY;
     else if (!verdict.dated)
         verdict.reason = DUE_UNDATED;
     else if (verdict.lacks_chapters && verdict.age_s > GRACE_S)
@@ -118,6 +146,8 @@ static const char *flaw_of(const struct verdict *verdict)
 {
     if (verdict->reason == DUE_KEYS)
         return " It holds a signing key that has been replaced since.";
+    if (verdict->reason == DUE_BACKUP_KEY)
+        return " Only a backup key that has been replaced since can open it.";
     if (verdict->lacks_chapters)
         return " No chapter had joined yet, so it cannot restore the list of chapters.";
     return verdict->reason == DUE_ROLL ? " The newest voter roll has no backup." : "";
@@ -150,8 +180,9 @@ static void describe(const struct node *node, const struct verdict *verdict,
     char span[SPAN_SIZE];
 
     if (verdict->dated)
-        (void)snprintf(last, sizeof last, "the last backup was made %s ago",
-                       finding_span((int64_t)verdict->age_s * 1000, span));
+        (void)snprintf(last, sizeof last, "the last backup was made %s ago%s",
+                       finding_span((int64_t)verdict->age_s * 1000, span),
+                       places[verdict->place].text);
     else if (verdict->exists)
         (void)snprintf(last, sizeof last,
                        "the age of the last backup is unknown, because the date was wrong when "
@@ -160,24 +191,46 @@ static void describe(const struct node *node, const struct verdict *verdict,
                    risk_of(node, verdict), advice_of(verdict));
 }
 
+/* This is never an alarm, because the daemon cannot see a job that copies the files away. */
+static bool needs_copy(struct node *node)
+{
+    return judge(node, &node->last_backup->any).reason == NOT_DUE &&
+           judge(node, &node->last_backup->away).reason != NOT_DUE;
+}
+
 bool backups_describe(struct node *node, char out_text[BACKUPS_TEXT_SIZE])
 {
-    const struct verdict verdict = judge(node);
+    const struct verdict verdict = judge(node, &node->last_backup->any);
 
     describe(node, &verdict, out_text);
+    if (needs_copy(node))
+        (void)snprintf(out_text + strlen(out_text), BACKUPS_TEXT_SIZE - strlen(out_text),
+                       " Keep a copy somewhere else.");
     return verdict.reason != NOT_DUE;
+}
+
+static void write_verdict(struct node *node, const struct backup_record *record,
+                          struct mp_writer *writer)
+{
+    const struct verdict verdict = judge(node, record);
+
+    const size_t map = mp_map_begin(writer);
+    value_write_key_uint_if(writer, "age_seconds", verdict.dated, verdict.age_s);
+    if (record == &node->last_backup->any) {
+        mp_write_text(writer, "away");
+        write_verdict(node, &node->last_backup->away, writer);
+    }
+    mp_write_key_bool(writer, "due", verdict.reason != NOT_DUE);
+    value_write_key_text(writer, "place",
+                         slice_of_text(verdict.exists ? places[verdict.place].name : ""));
+    value_write_key_text(writer, "reason", slice_of_text(reason_words[verdict.reason]));
+    value_write_key_time(writer, "time", verdict.time_s);
+    mp_map_end(writer, map);
 }
 
 void backups_write(struct node *node, struct mp_writer *writer)
 {
-    const struct verdict verdict = judge(node);
-
-    const size_t map = mp_map_begin(writer);
-    value_write_key_uint_if(writer, "age_seconds", verdict.dated, verdict.age_s);
-    mp_write_key_bool(writer, "due", verdict.reason != NOT_DUE);
-    value_write_key_text(writer, "reason", slice_of_text(reason_words[verdict.reason]));
-    value_write_key_time(writer, "time", verdict.time_s);
-    mp_map_end(writer, map);
+    write_verdict(node, &node->last_backup->any, writer);
 }
 
 /* --- alarms and notices ------------------------------------------------------------------- */
@@ -190,7 +243,7 @@ static size_t write_due(struct node *node, bool is_alarm, struct mp_writer *writ
 
     if (is_alarm != holds_federation(node))
         return 0;
-    verdict = judge(node);
+    verdict = judge(node, &node->last_backup->any);
     if (verdict.reason == NOT_DUE || verdict.reason == DUE_ROLL)
         return 0;
     describe(node, &verdict, text);
@@ -216,6 +269,12 @@ size_t backups_write_alarms(struct node *node, struct mp_writer *writer)
 void backups_add_notices(struct node *node, struct listing *notices)
 {
     notices->count += write_due(node, false, &notices->items);
+    if (needs_copy(node))
+        alarm_code_write(
+            listing_add(notices), ALARM("backup-not-away"), NULL,
+            "no current backup is known to be anywhere but on this node's disk. "
+            "If your own job copies the backups away, you need not do anything.",
+            "download a backup under Settings in the web UI, or write one to another disk");
     if (node->self->config.live_copy && !node->last_backup->of_this_run)
         alarm_code_write(
             listing_add(notices), ALARM("live-copy"), NULL,

@@ -17,7 +17,7 @@ struct node;
 
 /* Describe the last backup for people.  Returns true if a new one is due. */
 bool backups_describe(struct node *node, char out_text[BACKUPS_TEXT_SIZE]);
-/* Write {age_seconds, due, reason, time}. */
+/* Write {age_seconds, away, due, place, reason, time}. */
 void backups_write(struct node *node, struct mp_writer *writer);
 /* Write the alarms, and return their number. */
 size_t backups_write_alarms(struct node *node, struct mp_writer *writer);

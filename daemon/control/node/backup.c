@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* backup.c - Handle "backup", "backup.place" and "compact".
+/* backup.c - Handle "backup", the "backup.*" commands and "compact".
  *
  * A separate thread writes a backup from a snapshot.  A compaction runs between turns. */
 #include "daemon/turn/backup.h"
@@ -10,6 +10,7 @@
 #include "daemon/erasure/files.h"
 #include "daemon/erasure/purge.h"
 #include "daemon/io/clock.h"
+#include "daemon/own/downloads.h"
 #include "daemon/own/last_backup.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/full.h"
@@ -26,8 +27,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define POLL_MS 100
+#define PIECE_SIZE_MAX ((size_t)1024 * 1024)
 
 /* Get the directory for backups without a file name.  Return false if its path is too long. */
 static bool find_directory(const struct node *node, char out[BACKUP_PATH_SIZE])
@@ -42,12 +45,35 @@ static bool find_directory(const struct node *node, char out[BACKUP_PATH_SIZE])
            BACKUP_PATH_SIZE;
 }
 
+/* The job encrypts to the key in its facts, so no later change can make a download plain. */
+static enum status prepare_download(struct request *request, struct backup_job *job)
+{
+    struct node *node = request->node;
+
+    if (ARGUMENT(request, file)->given || downloads_find(node, request->link) != NULL)
+        return request_error(request, USAGE, "use a new connection, and give no file",
+                             "a connection can have one download, which the daemon names");
+    if (job->facts.key[0] == '\0')
+        return request_refuse(
+            request, REFUSAL("no-backup-key"), REFUSED, "chapterctl keys backup",
+            "only an encrypted backup can be downloaded, and this node has no backup key");
+    if (downloads_find_free(node) == NULL)
+        return request_refuse(request, REFUSAL("downloads-running"), REFUSED,
+                              "try again when one has finished",
+                              "too many backups are being downloaded");
+    job->is_download = true;
+    (void)snprintf(job->path, sizeof job->path, "%.1024s/" DOWNLOADS_FILE, node->self->dir);
+    return OK;
+}
+
 static enum status choose_path(struct request *request, struct store_txn *txn,
                                struct backup_job *job)
 {
     const struct node *node = request->node;
     struct backup_series *series = &job->series;
 
+    if (ARGUMENT(request, download)->flag)
+        return prepare_download(request, job);
     if (ARGUMENT(request, file)->given) {
         if (slice_copy_text(ARGUMENT(request, file)->text, job->path, sizeof job->path) &&
             job->path[0] == '/')
@@ -111,18 +137,27 @@ static enum status refuse(struct request *request, enum status status)
                          "the daemon cannot write the backup file: %s", status_text(status));
 }
 
-/* Record a finished backup, and free its job. */
-static enum status finish(struct request *request, const struct backup_job *job)
+static void count_backup(struct node *node, const struct backup_facts *facts, int32_t roll)
+{
+    last_backup_note(node, facts);
+    if (roll != 0 && roll == roll_custody_unsaved(node) && full_effect(node) == NULL)
+        (void)turn_check(node, roll_custody_note_backup(node, roll));
+}
+
+/* Record a finished backup, and free its job.  A download counts only once it is confirmed, but
+ * an erasure must list it in any case. */
+static enum status finish(struct request *request, struct backup_job *job)
 {
     struct node *node = request->node;
     const enum status status = job->status;
 
     if (status == OK) {
         log_event(LOG_NOTICE, "event=backup_written bytes=%llu", (unsigned long long)job->size);
+        if (job->is_download)
+            downloads_add(node, request->link, job);
+        else
+            count_backup(node, &job->facts, job->roll);
         files_note_backup(node, job);
-        last_backup_note(node, &job->facts);
-        if (job->roll != 0 && full_effect(node) == NULL)
-            (void)turn_check(node, roll_custody_note_backup(node, job->roll));
         if (job->in_series && !job->series.rotated)
             log_event(LOG_WARNING,
                       "event=old_backups_left remedy=\"delete the older backups in %s\"",
@@ -139,12 +174,15 @@ static enum status finish(struct request *request, const struct backup_job *job)
 static void write_file(const struct request *request, struct mp_writer *writer)
 {
     const struct node *node = request->node;
+    const struct download *download = downloads_find(request->node, request->link);
     struct backup_series series = { .directory = "" };
     char path[BACKUP_PATH_SIZE];
 
     backup_series_name(&series, node->self->code, node->self->federation);
     if (ARGUMENT(request, file)->given)
         mp_write_str(writer, ARGUMENT(request, file)->text);
+    else if (ARGUMENT(request, download)->flag && download != NULL)
+        mp_write_text(writer, download->name);
     else if (find_directory(node, series.directory) &&
              backup_series_path(&series, request->backup_date, path))
         mp_write_text(writer, path);
@@ -155,7 +193,7 @@ static void write_file(const struct request *request, struct mp_writer *writer)
 enum status control_backup(struct request *request, struct mp_writer *writer)
 {
     struct node *node = request->node;
-    const struct backup_job *job = node->jobs->backup;
+    struct backup_job *job = node->jobs->backup;
     enum status status;
 
     if (!request_is_parked(request))
@@ -188,10 +226,57 @@ enum status control_backup(struct request *request, struct mp_writer *writer)
     return OK;
 }
 
+enum status control_backup_read(struct request *request, struct mp_writer *writer)
+{
+    struct download *download = downloads_find(request->node, request->link);
+    const uint64_t offset = ARGUMENT(request, offset)->number;
+    const uint64_t limit = ARGUMENT(request, limit)->number;
+    uint8_t *piece;
+    ssize_t size;
+
+    if (download == NULL || offset > download->sent || limit == 0 || limit > PIECE_SIZE_MAX)
+        return request_error(request, USAGE,
+                             "read a download in order, at most 1 MiB at a time",
+                             "this connection has no download with such a piece");
+    if ((piece = malloc(limit)) == NULL)
+        return request_error(request, NO_MEMORY, "try again later",
+                             "the daemon is out of memory");
+    if ((size = pread(download->fd, piece, limit, (off_t)offset)) >= 0) {
+        download->sent = offset + (uint64_t)size;
+        const size_t map = mp_map_begin(writer);
+        mp_write_text(writer, "data");
+        mp_write_bin(writer, piece, (size_t)size);
+        mp_map_end(writer, map);
+    }
+    free(piece);
+    return size >= 0 ? OK
+                     : request_error(request, IO, "check the disk (dmesg)",
+                                     "the daemon cannot read the backup");
+}
+
+/* A proxy may have taken the whole file and lost it, so only the reader knows of success. */
+enum status control_backup_confirm(struct request *request, struct mp_writer *writer)
+{
+    for (size_t i = 0; i < DOWNLOADS_MAX; i++) {
+        const struct download *download = &request->node->downloads->of[i];
+
+        if (download->size == 0 || download->sent != download->size ||
+            !slice_is_text(ARGUMENT(request, file)->text, download->name))
+            continue;
+        log_event(LOG_NOTICE, "event=backup_downloaded file=%s", download->name);
+        count_backup(request->node, &download->facts, download->roll);
+        mp_map_end(writer, mp_map_begin(writer));
+        return OK;
+    }
+    return request_error(request, NOT_FOUND, "download the backup again",
+                         "no recent download of that name was read to its end");
+}
+
 enum status control_backup_place(struct request *request, struct mp_writer *writer)
 {
     const struct node *node = request->node;
-    struct made_backup last = node->new_backup->made;
+    struct made_backup last = node->new_backup->made, listed;
+    char backup_key[AGE_RECIPIENT_SIZE];
     char directory[BACKUP_PATH_SIZE];
     char key[META_NAME_SIZE] = "";
     struct store_txn *txn;
@@ -199,15 +284,19 @@ enum status control_backup_place(struct request *request, struct mp_writer *writ
 
     if ((status = request_read(request, &txn)) != OK)
         return status;
-    while (node->new_backup->made.time_ms == 0 && files_next_backup(txn, key, &last) == OK)
-        ;
+    if ((status = backup_key_read(txn, backup_key)) != OK)
+        return request_store_error(request, status);
+    while (node->new_backup->made.time_ms == 0 && files_next_backup(txn, key, &listed) == OK)
+        if (listed.path[0] == '/') /* not a download */
+            last = listed;
     /* A restored store lists only the backups before the one that it came from. */
-    if (last.time_ms / 1000 < node->last_backup->facts.time_s || last.path[0] != '/')
+    if (last.time_ms / 1000 < node->last_backup->any.facts.time_s || last.path[0] != '/')
         last.path[0] = '\0';
     if (!find_directory(node, directory))
         directory[0] = '\0';
     const size_t map = mp_map_begin(writer);
     value_write_key_text(writer, "directory", slice_of_text(directory));
+    mp_write_key_bool(writer, "encrypted", backup_key[0] != '\0');
     value_write_key_text(writer, "file", slice_of_text(last.path));
     mp_write_key_uint(writer, "kept", BACKUP_SERIES_KEPT);
     mp_map_end(writer, map);

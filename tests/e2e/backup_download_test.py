@@ -1,0 +1,214 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Download an encrypted backup from the web server, and move a chapter with it."""
+
+import json
+import os
+import socket
+
+from api import Api, new_token
+from backups_test import last, pass_to
+from control import Control, Refused
+from dated import Dated
+from federation import MENDED, Federation, Node, check, main, wait_until
+from list_server import ListServer, runs
+from page_server import page_of
+
+AGE = b"age-encryption.org/v1\n"
+
+
+def download(page):
+    """Return the name and the bytes of a backup."""
+    code, headers, data = page.request("POST", "/api/backup.download", b"{}")
+    check(code == 200 and data.startswith(AGE), (code, data[:200]))
+    check(len(data) == int(headers["Backup-Size"]), headers)
+    return headers.get_filename(), data
+
+
+def enter_as(node, page, *words):
+    page.address = node.json("web", "invite", *words)["address"]
+    page.enter()
+
+
+def test_who_may_download():
+    with Federation() as f, page_of(f.hq) as page:
+        hq = f.hq
+        hq.add(name="Quirin Vogel")
+        recipient = f.join("fr").json("keys", "backup")["backup_key"]
+        api = Api(page, new_token(hq, "crm", "write"))
+
+        def cannot_set_the_key():
+            before = hq.ask("keys.show")["backup_key"]
+            for name in "keys.backup", "backup", "backup.download", "backup.confirm":
+                for arguments in {"recipient": recipient}, {"recipient": recipient, "confirm": True}:
+                    check(page.ask(name, **arguments)[0] in (400, 404), name)
+            for path in "/keys.backup", "/keys/backup", "/backup", "/../backup.download":
+                api.expect(404, "POST", path, {"recipient": recipient})
+            check(hq.ask("keys.show")["backup_key"] == before, "the key has changed")
+
+        check(page.ask("backup.download")[0] == 401, "a stranger")
+        enter_as(hq, page, "Thief")
+        cannot_set_the_key()
+        check(page.ask("backup.download")[1]["cause"] == "no-backup-key", "without a key")
+        check(page.ask("backup")[0] == 200, "a plain backup")
+        check(page.ask("backup.read", offset=0, limit=100)[0] == 404, "the page reads a backup")
+        hq.ctl("keys", "backup")
+        cannot_set_the_key()
+        name, data = download(page)
+        check(b"Quirin" not in data, "a member in the clear")
+        enter_as(hq, page, "Reader", "--read-only")
+        check(page.ask("backup.download")[0] == page.ask("backup.confirm", file=name)[0] == 403,
+              "a reader")
+
+
+def peak_memory(process):
+    with open("/proc/%d/status" % process.pid) as status:
+        return next(int(x.split()[1]) * 1024 for x in status if x.startswith("VmHWM:"))
+
+
+def stall(page):
+    """Begin a download, and read nothing after its headers."""
+    connection = page.connect()
+    connection.sock = socket.socket()
+    connection.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 65536)
+    connection.sock.connect(("127.0.0.1", page.port))
+    connection.request("POST", "/api/backup.download", b"{}",
+                       {"Cookie": page.cookie, "Origin": "http://" + page.host})
+    return connection, connection.getresponse()
+
+
+def test_slow_and_repeated_downloads():
+    def held():
+        folder = "/proc/%d/fd/" % hq.process.pid
+        return sum("/download" in os.path.realpath(folder + x) for x in os.listdir(folder))
+
+    with Federation() as f, page_of(f.hq) as page:
+        hq = f.hq
+        member = hq.apply([{"op": "put", "fields": {"name": "Member %d" % i, "notes": "x" * 1000}}
+                           for i in range(12000)])[0]["id"]
+        hq.ctl("keys", "backup")
+        daily = hq.json("backup")["file"]
+        stamp = os.stat(daily).st_mtime_ns
+        page.enter()
+        page.ask("page")
+        before = peak_memory(page.process)
+        stalled = [stall(page) for _ in range(3)]
+        check([answer.status for _, answer in stalled] == [200] * 3 and held() == 3, held())
+        check(page.ask("backup.download")[1]["cause"] == "downloads-running", "a fourth")
+        name = stalled[0][1].headers.get_filename()
+        check(page.ask("backup.confirm", file=name)[0] == 422, "an unfinished download counts")
+        with Control(hq.socket) as other:
+            try:
+                check(not other.ask("backup.read", offset=0, limit=100), "another client reads")
+            except Refused:
+                pass
+
+        wait_until(lambda: hq.ask("members.erase", id=member)["done"], MENDED, "an erasure")
+        check(name in str(hq.ask("members.erase", id=member)["remains"]), "its report")
+        size = len(stalled[0][1].read())
+        check(peak_memory(page.process) - before < size / 2, "the server holds the file")
+        check(last(hq)["away"]["time"] is None, "it counts before the reader has confirmed it")
+        check(page.ask("backup.confirm", file=name)[0] == 200, "a finished download")
+        check(last(hq)["away"]["place"] == "downloaded", last(hq))
+        for connection, answer in stalled:
+            answer.close()
+            connection.close()
+        wait_until(lambda: hq.ask("version") and held() == 0, MENDED, "the files are freed")
+        check(os.stat(daily).st_mtime_ns == stamp, "a download has replaced the daily backup")
+
+        leftover = os.path.join(hq.dir, "download.part")
+        check(not [x for x in os.listdir(hq.dir) if x.startswith("download")], "a file is left")
+        hq.kill()
+        with open(leftover, "w"):
+            pass
+        check(not os.path.exists(hq.start() and leftover), "the file of a crash is left")
+
+
+def test_the_reminder():
+    def check_reminder(node, place, away_place, reason):
+        backup = last(node)
+        away = backup["away"]
+        check((backup["due"], backup["place"], away["place"], away["reason"]) ==
+              (False, place, away_place, reason), backup)
+        due = reason is not None
+        check(any(x["code"] == "backup-not-away" for x in node.status()["notices"]) == due, "notice")
+        check("\nchapterd_backup_away_due %d\n" % due in node.ctl("metrics")[1], "metrics")
+        code, out, _ = node.ctl("check", "-w", "1000d", "-c", "1000d", check=False)
+        check(code == 0 and ("away from this disk is due" in out) == due and place in out, out)
+        finding, = (x for x in json.loads(node.ctl("--json", "doctor", check=False)[1])
+                    if x["check"] == "backup")
+        check(finding["ok"] and ("somewhere else" in finding["text"]) == due, finding)
+
+    def take_home(node):
+        with page_of(node) as page:
+            page.enter()
+            check(page.ask("backup.confirm", file=download(page)[0])[0] == 200, "the confirmation")
+
+    with Dated(begins="2031-06-02 12:00") as f:
+        hq = f.hq
+        hq.add(name="Ann")
+        key = hq.ctl("keys", "backup")[1]
+        pass_to(f, "2031-06-10 12:00")
+        with page_of(hq) as page:
+            page.enter()
+            download(page)
+        check(last(hq)["reason"] == "none", "a download counts without a confirmation")
+        hq.ctl("backup")
+        check_reminder(hq, "same-disk", None, "none")
+        check("away from this disk: none" in hq.ctl("status")[1], "status")
+        take_home(hq)
+        check_reminder(hq, "downloaded", "downloaded", None)
+        hq.add(name="Bob")
+        pass_to(f, "2031-07-14 12:00")
+        file = hq.json("backup")["file"]
+        hq.kill()
+        check_reminder(hq.start(), "same-disk", "downloaded", None)
+        pass_to(f, "2031-07-16 12:00")
+        check_reminder(hq, "same-disk", "downloaded", "old")
+        take_home(hq)
+        hq.ctl("keys", "backup", "--replace")
+        check(last(hq)["reason"] == last(hq)["away"]["reason"] == "backup-key", last(hq))
+
+        hq.stop()
+        os.rename(hq.dir, hq.dir + ".before")
+        f.daemon("restore", file.replace("/backups/", ".before/backups/"), "--dir", hq.dir,
+                 "--identity", "-", stdin=key)
+        restored = last(hq.start())
+        check(restored["place"] == "same-disk" and restored["away"]["time"] < "2031-06-11", restored)
+
+
+def test_a_move_needs_only_the_file_and_the_paper():
+    """The host does not cooperate, so its node keeps running."""
+    with Federation() as f, ListServer() as server:
+        host = f.join("fr", listen=False)
+        host.ctl("tiers", "set", "email", "chapter")
+        member = host.add(name="Ann", email="ann@example.org", phone="+33 1 23 45 67 89")["id"]
+        host.ctl("source", "set", server.link)
+        runs(host, added=20)
+        token = new_token(host, "crm", "write")
+        paper = "\n".join(host.ctl("keys", "backup")[1].splitlines()[-4:]).replace("#", "")
+        with page_of(host) as page:
+            enter_as(host, page, "Marie")
+            link = page.address
+            name, data = download(page)
+        with open(os.path.join(f.dir, name), "wb") as file:
+            file.write(data)
+        tiers = host.json("tiers")
+
+        moved = f.nodes["moved"] = Node(f, "moved")
+        f.daemon("restore", file.name, "--dir", moved.dir, "--identity", "-", stdin=paper)
+        moved.start()
+        wait_until(lambda: moved.status()["node"]["state"] == "ok", MENDED, "HQ accepts the move")
+        check(moved.add(name="Bob")["ok"], "the chapter can be edited")
+        check(moved.ask("members.get", id=member)["member"]["email"] and
+              moved.json("tiers") == tiers, "the local fields and the tiers")
+        check(moved.json("source", "show")["location"] == server.link, "the source")
+        with page_of(moved) as page:
+            page.address = link
+            page.enter()
+            download(page)
+            check(Api(page, token).get("/members/" + member)["phone"], "the token")
+
+
+if __name__ == "__main__":
+    main(test_who_may_download, test_slow_and_repeated_downloads, test_the_reminder,
+         test_a_move_needs_only_the_file_and_the_paper)
