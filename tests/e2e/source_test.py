@@ -9,7 +9,7 @@ import subprocess
 
 from api import Api, new_token
 from control import Refused
-from dated import Dated
+from dated import ROUND_S, Dated
 from federation import BIN, CLEARED, HEARD, Federation, Slowed, check, main, wait_until
 from list_server import (HEADER, SECRET, ListServer, alarms, feed_of, list_of, moved, people, runs,
                          shown, stops, written)
@@ -256,6 +256,9 @@ def test_the_schedule_and_what_hq_sees():
         hq_sees("fresh")
         source = feed_of(f.hq, "fr")["source"]
         check(source["every_seconds"] == 7200 and source["last_read"] > "2031-06-20T12:59", source)
+        turns = f.hq.counters()["turns"]
+        f.hurry_to(f.now() + 4 * ROUND_S)
+        check(f.hq.counters()["turns"] - turns < 3, "HQ writes in every round")
         f.pass_to("2031-06-20 14:30")
         check(fr.ctl("source", "run", "--due") == (0, "", "") and not alarms(fr), "not due")
         fr.stop()
