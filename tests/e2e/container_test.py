@@ -288,8 +288,11 @@ def test_move_in_and_back_up():
     with new_chapter() as (f, c):
         old = f.join("fr", listen=False)
         old.add(name="Early", country="FR", city="Lyon")
+        key = old.ctl("keys", "backup")[1]
         c.give("my chapter.backup", Path(old.json("backup")["file"]).read_bytes())
         old.stop()
+        c.refuses("needs its secret key in backup-key.txt")
+        c.give("backup-key.txt.txt", key.encode("utf-16"))
         c.start().ready()
         c.add("Late")
         c.stop()
@@ -306,6 +309,8 @@ def test_move_in_and_back_up():
         stamp.write_text("2020-01-01\n")
         c.skip_five_minutes()
         check(list(backups.glob("auto-fr-*.backup")), "no backup on a new day")
+        backup = c.json("status")["node"]["backup"]
+        check(backup["place"] == "same-disk" and backup["away"]["time"] is None, backup)
 
 
 def test_scheduled_import():
