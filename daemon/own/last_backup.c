@@ -2,7 +2,7 @@
 /* last_backup.c - Store the records in the meta table:
  *
  *   "last_backups" -> [away, if there is one; any]
- *   record         =  [time in seconds, public signing key, edits, has chapters, backup key, place]
+ *   record         =  [seconds, public signing key, edits, has chapters, backup key, place]
  *   "last_backup"  -> the first four elements of a record, as older versions store it */
 #include "daemon/own/last_backup.h"
 #include "daemon/records/today.h"
@@ -45,6 +45,20 @@ void last_backup_note(struct node *node, const struct backup_facts *facts)
     node->last_backup->of_this_run = true;
 }
 
+/* After a move, the old origin is the former host's, and new links would go there.  So it
+ * counts only until a web UI starts here (control/node/web.c). */
+static enum status demote_web_origin(struct store_txn *txn)
+{
+    char origin[BACKUP_PATH_SIZE];
+    struct slice value;
+    enum status status = store_get_meta(txn, META_WEB_ORIGIN, &value);
+
+    if (status == OK && slice_copy_text(value, origin, sizeof origin))
+        status = store_put_meta(txn, META_WEB_ADDRESS, slice_of_text(origin));
+    return status == OK || status == NOT_FOUND ? store_delete_meta(txn, META_WEB_ORIGIN)
+                                               : status;
+}
+
 enum status last_backup_note_restore(const char *dir, int backup_fd, uint64_t time_s)
 {
     CLEANUP(store_close) struct store *store = NULL;
@@ -53,6 +67,7 @@ enum status last_backup_note_restore(const char *dir, int backup_fd, uint64_t ti
 
     if ((status = store_open(dir, STORE_SIZE_DEFAULT, &store)) != OK ||
         (status = store_begin_write(store, &txn)) != OK ||
+        (status = demote_web_origin(&txn)) != OK ||
         (status = store_put_meta_uint(&txn, META_RESTORED, time_s)) != OK ||
         (status = store_put_meta_uint(&txn, META_RESTORED_FROM,
                                       disks_place_of(backup_fd, dir))) != OK)

@@ -177,35 +177,38 @@ def test_the_reminder():
 
 
 def test_a_move_needs_only_the_file_and_the_paper():
-    """The host does not cooperate, so its node keeps running."""
-    with Federation() as f, ListServer() as server:
+    with Dated() as f, ListServer() as server:
         host = f.join("fr", listen=False)
-        host.ctl("tiers", "set", "email", "chapter")
+        host.ctl("tiers", "set", "email=chapter")
         member = host.add(name="Ann", email="ann@example.org", phone="+33 1 23 45 67 89")["id"]
         host.ctl("source", "set", server.link)
         runs(host, added=20)
         token = new_token(host, "crm", "write")
         paper = "\n".join(host.ctl("keys", "backup")[1].splitlines()[-4:]).replace("#", "")
-        with page_of(host) as page:
+        with page_of(host, "--origin", "https://fr.host.example") as page:
             enter_as(host, page, "Marie")
             link = page.address
             name, data = download(page)
         with open(os.path.join(f.dir, name), "wb") as file:
             file.write(data)
-        tiers = host.json("tiers")
+        tiers = host.json("tiers", "list")
 
         moved = f.nodes["moved"] = Node(f, "moved")
         f.daemon("restore", file.name, "--dir", moved.dir, "--identity", "-", stdin=paper)
         moved.start()
-        wait_until(lambda: moved.status()["node"]["state"] == "ok", MENDED, "HQ accepts the move")
+        wait_until(lambda: moved.status()["node"]["state"] == "quarantined", MENDED, "it waits")
+        check("+33" in moved.ctl("export")[1], "an export while the host's node is running")
+        host.stop()
+        f.hurry_until(lambda: moved.status()["node"]["state"] == "ok", 300, "the move")
         check(moved.add(name="Bob")["ok"], "the chapter can be edited")
         check(moved.ask("members.get", id=member)["member"]["email"] and
-              moved.json("tiers") == tiers, "the local fields and the tiers")
-        check(moved.json("source", "show")["location"] == server.link, "the source")
+              moved.json("tiers", "list") == tiers, "the local fields and the tiers")
+        runs(moved, outcome="unchanged")
         with page_of(moved) as page:
             page.address = link
             page.enter()
             download(page)
+            check(page.host in moved.json("web", "invite", "Paul")["address"], "a link to the host")
             check(Api(page, token).get("/members/" + member)["phone"], "the token")
 
 
