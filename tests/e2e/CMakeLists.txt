@@ -14,6 +14,7 @@ set(slow_files merger churn claims crash hostile_peer idle long_line outside par
 set(quick_api_changes test_a_copy_stays_equal test_long_polling)
 set(quick_api_recipes test_curl_from_cron)
 set(quick_applications_edges test_undo test_erasure_report)
+set(quick_backup_download test_who_may_download test_the_reminder)
 set(quick_clock test_a_chapter_that_starts_ahead_loses_nothing test_hq_a_month_ahead_opens_nothing)
 set(quick_days test_a_day_with_dues test_a_roll)
 set(quick_demo test_short_form test_a_daemon_is_killed)

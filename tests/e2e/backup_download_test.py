@@ -39,8 +39,8 @@ def test_who_may_download():
         def cannot_set_the_key():
             before = hq.ask("keys.show")["backup_key"]
             for name in "keys.backup", "backup", "backup.download", "backup.confirm":
-                for arguments in {"recipient": recipient}, {"recipient": recipient, "confirm": True}:
-                    check(page.ask(name, **arguments)[0] in (400, 404), name)
+                for more in {}, {"confirm": True}:
+                    check(page.ask(name, recipient=recipient, **more)[0] in (400, 404), name)
             for path in "/keys.backup", "/keys/backup", "/backup", "/../backup.download":
                 api.expect(404, "POST", path, {"recipient": recipient})
             check(hq.ask("keys.show")["backup_key"] == before, "the key has changed")
@@ -130,7 +130,8 @@ def test_the_reminder():
         check((backup["due"], backup["place"], away["place"], away["reason"]) ==
               (False, place, away_place, reason), backup)
         due = reason is not None
-        check(any(x["code"] == "backup-not-away" for x in node.status()["notices"]) == due, "notice")
+        notices = [x["code"] for x in node.status()["notices"]]
+        check(("backup-not-away" in notices) == due, notices)
         check("\nchapterd_backup_away_due %d\n" % due in node.ctl("metrics")[1], "metrics")
         code, out, _ = node.ctl("check", "-w", "1000d", "-c", "1000d", check=False)
         check(code == 0 and ("away from this disk is due" in out) == due and place in out, out)
@@ -173,7 +174,8 @@ def test_the_reminder():
         f.daemon("restore", file.replace("/backups/", ".before/backups/"), "--dir", hq.dir,
                  "--identity", "-", stdin=key)
         restored = last(hq.start())
-        check(restored["place"] == "same-disk" and restored["away"]["time"] < "2031-06-11", restored)
+        check(restored["place"] == "same-disk", restored)
+        check(restored["away"]["time"].startswith("2031-06-10"), restored)
 
 
 def test_a_move_needs_only_the_file_and_the_paper():

@@ -144,6 +144,48 @@ static void queues_clients_beyond_the_limit(void **state)
     http_close(&http);
 }
 
+static ssize_t read_zeros(void *body, uint64_t offset, char *out_bytes, size_t size)
+{
+    (void)body;
+    (void)offset;
+    memset(out_bytes, 0, size);
+    return (ssize_t)size;
+}
+
+static void answer_stream(void *context, const struct http_request *request,
+                          struct http_answer *out)
+{
+    (void)context;
+    (void)request;
+    *out = (struct http_answer){ .code = 200,
+                                 .type = "text/plain",
+                                 .body = malloc(1),
+                                 .size = LARGE_SIZE,
+                                 .read = read_zeros,
+                                 .release = free };
+}
+
+/* Each silent client lasts for one idle period, so they measure the pause. */
+static void keeps_a_stream_that_pauses(void **state)
+{
+    struct http_settings settings = { .host = "127.0.0.1",
+                                      .port = (uint16_t)(30000 + getpid() % 2000),
+                                      .idle_ms = IDLE_MS / 8,
+                                      .handler = answer_stream };
+    struct http *http = NULL;
+    int client;
+
+    (void)state;
+    while (http_open(&settings, &http) == ADDRESS_IN_USE)
+        settings.port++;
+    client = connect_to(http, settings.port);
+    send_text(client, "GET /" END "\r\n");
+    for (int i = 0; i < 5; i++)
+        assert_int_equal(finish(http, connect_to(http, settings.port)), 0);
+    assert_true(finish(http, client) > LARGE_SIZE);
+    http_close(&http);
+}
+
 static void answer_late(void *context, const struct http_request *request,
                         struct http_answer *out)
 {
@@ -185,6 +227,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = { cmocka_unit_test(keeps_waiting_clients),
                                         cmocka_unit_test(queues_clients_beyond_the_limit),
+                                        cmocka_unit_test(keeps_a_stream_that_pauses),
                                         cmocka_unit_test(wakes_for_a_deferred_answer) };
 
     alarm(120); /* in case the silent connection is never closed */
