@@ -100,7 +100,6 @@ struct node {
     struct day_start *day_start;
     struct list_source *list_source;
     struct list_exchange *list_exchange;
-    struct list_reports *list_reports;
     struct beats *beats;
     struct vector *vector;
     struct quiet *quiet;
@@ -121,6 +120,7 @@ struct node {
     struct horizon *horizon;
     struct rotation *rotation;
     struct last_backup *last_backup;
+    struct downloads *downloads;
     struct lapse_survey *lapse_survey;
     struct year *year;
     struct member_index *member_index;
