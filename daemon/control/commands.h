@@ -188,8 +188,11 @@
     X("chapters.dissolve", control_chapters_dissolve,                                          \
       TAKES(chapter) | TAKES(to) | TAKES(confirm) | TAKES(remaining), TAKES(chapter), WRITES)  \
     X("chapters.suspend", control_chapters_suspend, TAKES(chapter), TAKES(chapter), WRITES)    \
-    X("backup", control_backup, TAKES(file), 0, ACTS)                                          \
+    X("backup", control_backup, TAKES(download) | TAKES(file), 0, ACTS)                        \
+    X("backup.confirm", control_backup_confirm, TAKES(file), TAKES(file), ACTS)                \
     X("backup.place", control_backup_place, 0, 0, READS)                                       \
+    X("backup.read", control_backup_read, TAKES(limit) | TAKES(offset),                        \
+      TAKES(limit) | TAKES(offset), READS)                                                     \
     X("compact", control_compact, 0, 0, ACTS)                                                  \
     X("config", control_config, 0, 0, READS)                                                   \
     X("config.check", control_config_check, TAKES(lines), 0, READS)                            \
@@ -198,6 +201,8 @@
       TAKES(chapter), READS)                                                                   \
     X("feeds.import", control_feeds_import, TAKES(message), TAKES(message), WRITES)            \
     X("hq", control_hq, TAKES(address) | TAKES(key_line), 0, ACTS)                             \
+    X("keys.backup", control_keys_backup, TAKES(confirm) | TAKES(recipient), TAKES(recipient), \
+      ACTS)                                                                                    \
     X("keys.rotate", control_keys_rotate, TAKES(recovery), 0, WRITES)                          \
     X("keys.show", control_keys_show, 0, 0, READS)                                             \
     X("map.get", control_map_get, TAKES(header), TAKES(header), READS)                         \

@@ -11,6 +11,7 @@
 #include <stdatomic.h>
 
 #include "daemon/io/backup_series.h"
+#include "daemon/io/disks.h"
 
 struct node;
 struct store;
@@ -21,6 +22,8 @@ struct backup_facts {
     uint8_t sign_key[KEY_SIZE]; /* the public half */
     uint64_t edits;             /* the number of the newest entry in this node's history */
     bool has_chapters;
+    char key[AGE_RECIPIENT_SIZE]; /* the backup key to which it is encrypted; "": none */
+    enum backup_place place;
 };
 
 struct backup_job {
@@ -30,7 +33,10 @@ struct backup_job {
     const struct identity *identity;
     struct backup_header header;
     char path[BACKUP_PATH_SIZE];
-    bool in_series; /* the daemon has chosen the path */
+    bool in_series;   /* the daemon has chosen the path */
+    bool is_download; /* the file is deleted at once, and stays open as `fd` */
+    int fd;
+    const char *dir; /* of the node */
     struct backup_series series;
     const void *asker; /* the request that started the backup */
     int32_t roll;      /* the date of the newest roll that no earlier backup has; 0: none */
@@ -41,6 +47,8 @@ struct backup_job {
     atomic_bool done;
 };
 
+/* Get the public key to which this node's backups are encrypted, or "" if it has none. */
+enum status backup_key_read(struct store_txn *txn, char out[AGE_RECIPIENT_SIZE]) MUST_CHECK;
 /* Start a backup and take ownership of the job, which must be on the heap with `path`,
  * `facts` and `asker` set. Return NO_MEMORY if no thread can be created, or AGAIN if the caller
  * must retry in the next turn. In both cases the job is freed. */

@@ -128,7 +128,9 @@
     X("chapters.suspend", "suspend a chapter (HQ only)")                                       \
     X("chapters.rekey", "create a token for a chapter to rejoin with new keys (HQ only)")      \
     X("backup", "write a backup to a new file")                                                \
+    X("backup.confirm", "record that a downloaded backup has arrived")                         \
     X("backup.place", "show where backups are written")                                        \
+    X("backup.read", "return a piece of a backup that is being downloaded")                    \
     X("compact", "rewrite the data file without its unused space")                             \
     X("config", "show the settings in effect")                                                 \
     X("config.check", "check a configuration without applying it")                             \
@@ -136,6 +138,7 @@
     X("feeds.export", "return one chunk of a chapter's data for offline exchange")             \
     X("feeds.import", "apply one chunk of an offline exchange file")                           \
     X("hq", "set a new address for HQ, if HQ answers there")                                   \
+    X("keys.backup", "set the public key to which backups are encrypted")                      \
     X("keys.rotate", "replace this node's signing key")                                        \
     X("keys.show", "show this node's public keys")                                             \
     X("map.get", "return the saved column mapping for a kind of import file")                  \
