@@ -234,6 +234,27 @@ static enum status objection(enum status status, const char *error, const char *
     return status;
 }
 
+/* R4.21: A restored HQ cannot tell how far a key that it has forgotten has signed.  That key
+ * stays valid until HQ's next epoch, so that no head which a chapter holds becomes void. */
+static enum status spare_forgotten_key(struct node *node, struct succession *succession)
+{
+    const struct succession *last = hq_keys_last_recovered(node->hq_keys);
+    const bool asking = node->signing->phase == EPOCH_ASKING;
+
+    succession->until_epoch = signing_term(node).epoch - !asking;
+    succession->until_seq = SEQ_MAX;
+    if (!asking || last == NULL || last->until_epoch < succession->until_epoch)
+        return OK;
+    /* The closure that came with that key is missing.  `chapterd recover` must skip its epoch. */
+    succession->until_epoch = last->until_epoch + 1;
+    if (node->signing->proven_kept >= succession->until_epoch)
+        return OK;
+    if (turn_write(node) == NULL)
+        return node->turn->error;
+    node->signing->proven_kept = succession->until_epoch;
+    return store_put_meta_uint(&node->turn->txn, META_PROVEN_EPOCH, succession->until_epoch);
+}
+
 static enum status rotate_hq(struct node *node, const struct sign_key *by,
                              const char **out_error)
 {
@@ -247,13 +268,9 @@ static enum status rotate_hq(struct node *node, const struct sign_key *by,
     memcpy(succession.federation, node->self->federation, HASH_SIZE);
     succession.until_epoch = feeds_own_mark(node)->epoch;
     succession.until_seq = feeds_own_mark(node)->seq;
-    /* R4.21: A restored HQ cannot tell how far the key that it has forgotten has signed. That key
-     * stays valid until HQ's next epoch, so that no head which a chapter holds becomes void. */
-    if (!signing_own_key_in_force(node)) {
-        succession.until_epoch =
-            signing_term(node).epoch - (node->signing->phase != EPOCH_ASKING);
-        succession.until_seq = SEQ_MAX;
-    }
+    if (!signing_own_key_in_force(node) &&
+        (status = spare_forgotten_key(node, &succession)) != OK)
+        return objection(turn_check(node, status), "cannot write to the database", out_error);
     succession_sign(&succession, by, &node->signing->next, &envelope);
     if (!hq_keys_extend(node, hq_keys_bytes(&envelope), &succession))
         return objection(
