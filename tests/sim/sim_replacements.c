@@ -56,6 +56,9 @@ void sim_replacements_forget(void)
 void sim_replacements_forget_node(int index)
 {
     state.chapters[index] = (struct chapter){ 0 };
+    for (int i = 1; i < world.plan.nodes; i++)
+        if (state.chapters[i].source == index)
+            state.chapters[i].due_ms = 0;
 }
 
 int sim_followed(int index)
