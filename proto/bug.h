@@ -152,7 +152,16 @@
     X(DISSOLUTION_OUTRANKED, "a restored HQ prefers its own entry to a forgotten dissolution") \
     X(HOME_NOT_AWAITED, "HQ names a new home while the former one still has the link")         \
     X(APPLICANT_TOLD_TO_ALL, "HQ sends an applicant to chapters that are not named")           \
-    X(ANSWER_HIDES_SURPLUS, "a chapter's answer counts as an edit of HQ's record")
+    X(ANSWER_HIDES_SURPLUS, "a chapter's answer counts as an edit of HQ's record")             \
+    X(OLD_LINK_KEPT, "a chapter keeps its link with HQ's former key")                          \
+    X(ENTRY_OUTRANKS_NOTICE, "a thief's roster entry changes HQ's connection key back")        \
+    X(NOTICE_BEFORE_SUCCESSION, "a chapter gets HQ's connection key before its signing key")   \
+    X(EARLIER_HEADS_GOOD, "HQ's stolen key stays valid for positions before the change")       \
+    X(FORMER_KEY_NOT_KEPT, "HQ changes its connection key before the chapters know it")        \
+    X(FOLLOWED_BY_FORMER_KEY, "a link with HQ's former key counts as having followed")         \
+    X(INVITATIONS_KEPT, "invitations outlast the replacement of HQ's keys")                    \
+    X(FORGED_EPOCH_KEPT, "a chapter keeps what a thief signed in HQ's new epoch")              \
+    X(EPOCH_LEFT_OPEN, "HQ replaces its keys without beginning an epoch")
 
 #ifdef CHAPTERD_BUGS
 #define BUG_ENUM(name, text) BUG_##name,

@@ -21,6 +21,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 #include "proto/country.h"
 #include "proto/token.h"
 #include "proto/wire.h"
@@ -291,7 +292,7 @@ static void drop_forged_epoch(struct node *node)
     if (node->self->is_hq || !node->hq_keys->changed || feed->building)
         return;
     node->hq_keys->changed = false;
-    if (!is_in_forged_epoch(node, feed) || turn_write(node) == NULL)
+    if (!is_in_forged_epoch(node, feed) || BUG(FORGED_EPOCH_KEPT) || turn_write(node) == NULL)
         return;
     feed->stored.hold = FEED_OK;
     feed->replica.feed.freeze = FREEZE_NONE;

@@ -20,6 +20,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -91,8 +92,9 @@ enum status key_change_begin(struct node *node, const struct sign_key *recovery,
     if ((status = keys_rotate(node, recovery, out_error)) != OK)
         return status;
     /* The notice comes last, because a chapter hangs up when it has it. */
-    if ((!node->signing->recovering && (status = close_epoch(node, recovery)) != OK) ||
-        (status = invitation_end_unused(node)) != OK ||
+    if ((!node->signing->recovering && !BUG(EPOCH_LEFT_OPEN) &&
+         (status = close_epoch(node, recovery)) != OK) ||
+        (!BUG(INVITATIONS_KEPT) && (status = invitation_end_unused(node)) != OK) ||
         (status = announce(node, recovery, curve_key)) != OK)
         return objection(turn_check(node, status), "cannot write to the database", out_error);
     enrol_note_open(node, &(struct invitations_open){ 0 });
@@ -151,7 +153,8 @@ void key_change_turn(struct node *node)
 
     repeat_keys(node);
     if (!former->in_use ||
-        (turn_now(node) < former->since_ms + TELL_MS && !all_have_hung_up(node)) ||
+        (turn_now(node) < former->since_ms + TELL_MS && !all_have_hung_up(node) &&
+         !BUG(FORMER_KEY_NOT_KEPT)) ||
         turn_check(node, identity_promote_next_curve(node->self->dir)) != OK)
         return;
     sodium_memzero(former, sizeof *former);
@@ -186,8 +189,8 @@ void key_change_note_chapter(struct node *node, const char *code)
 {
     char name[META_NAME_SIZE];
 
-    if (is_replaced(node) && !node->rotation->former.in_use && !signing_waits(node) &&
-        !has_connected(node, code, name) && full_effect(node) == NULL &&
+    if (is_replaced(node) && (!node->rotation->former.in_use || BUG(FOLLOWED_BY_FORMER_KEY)) &&
+        !signing_waits(node) && !has_connected(node, code, name) && full_effect(node) == NULL &&
         turn_write(node) != NULL)
         (void)turn_check(node, store_put_meta_uint(&node->turn->txn, name,
                                                    node->hq_connection->stated.serial));

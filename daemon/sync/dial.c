@@ -12,6 +12,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 
 #include <string.h>
 
@@ -87,7 +88,7 @@ static bool is_settled(struct node *node, const struct target *target)
 static bool is_wanted(struct node *node, const struct link *link, const struct target *targets,
                       size_t count)
 {
-    if (!link->dialled || link->probe)
+    if (!link->dialled || link->probe || (BUG(OLD_LINK_KEPT) && link->up))
         return true;
     for (size_t i = 0; i < count; i++) {
         if (memcmp(targets[i].entry->curve_key, link->key, KEY_SIZE) != 0)

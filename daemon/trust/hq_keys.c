@@ -8,6 +8,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 
 #include <string.h>
 
@@ -172,6 +173,8 @@ void hq_keys_send(struct node *node, const struct link *link, struct slice bytes
 
 void hq_keys_greet(struct node *node, const struct link *link)
 {
+    if (BUG(NOTICE_BEFORE_SUCCESSION))
+        hq_connection_send(node, link);
     for (size_t i = 0; i < node->hq_keys->count; i++)
         hq_keys_send(node, link, hq_keys_bytes(&node->hq_keys->chain[i]));
     hq_connection_send(node, link);

@@ -37,7 +37,9 @@ static size_t position_of(const struct roster *roster, const char *code)
  * and fetching the feed that replaces it. */
 static void correct_hq(const struct node *node, struct roster_entry *entry)
 {
-    memcpy(entry->curve_key, node->hq_connection->stated.curve_key, KEY_SIZE);
+    if (!BUG(ENTRY_OUTRANKS_NOTICE) || node->self->is_hq ||
+        node->roster->key_notice.serial == 0)
+        memcpy(entry->curve_key, node->hq_connection->stated.curve_key, KEY_SIZE);
     entry->state = CHAPTER_ENROLLED;
     if (node->self->is_hq)
         return;
@@ -397,7 +399,7 @@ bool roster_head_proven(struct node *node, struct slice envelope, const struct h
     roster_term_of(node, head->origin, &term);
     if (feed_is_closed_head(&term, head->epoch, head->seq, head->hash))
         return true;
-    if (precedes_replacement(node, head))
+    if (precedes_replacement(node, head) && !BUG(EARLIER_HEADS_GOOD))
         return false;
     if (head->epoch < term.epoch && place != NULL && !BUG(HELD_TIER_HQ_UNPROVEN) &&
         memcmp(head->hash, place->entry.closed_hq_hash, HASH_SIZE) == 0)

@@ -286,6 +286,8 @@ static int try_bugs(const struct options *options)
             batch.allowed |= FAULTS_OF_DISSOLUTIONS;
         if (bug >= BUG_HOME_NOT_AWAITED && bug <= BUG_ANSWER_HIDES_SURPLUS)
             batch.allowed |= FAULTS_OF_APPLICATIONS;
+        if (bug >= BUG_OLD_LINK_KEPT && bug <= BUG_EPOCH_LEFT_OPEN)
+            batch.allowed |= FAULTS_OF_REPLACEMENTS;
         hunt(&batch, (enum bug)bug, &totals, &seed, failure);
         missed += totals.failures == 0;
         if (totals.failures != 0)
