@@ -206,6 +206,14 @@ static void write_feed(struct mp_writer *writer, struct node *node, uint32_t ind
     mp_map_end(writer, map);
 }
 
+/* An empty feed outside the roster is what remains of a forged chapter (R4.24). */
+static bool is_listed(const struct request *request, const struct node_feed *feed)
+{
+    return is_wanted(request, feed->stored.origin) &&
+           (feed->replica.feed.tier[TIER_FEDERATION].seq != 0 ||
+            roster_find(request->node, feed->stored.origin) != NULL);
+}
+
 static void write_feeds(struct mp_writer *writer, const struct request *request)
 {
     const struct node *node = request->node;
@@ -214,10 +222,10 @@ static void write_feeds(struct mp_writer *writer, const struct request *request)
     size_t wanted = 0;
 
     for (size_t i = 0; i < count; i++)
-        wanted += is_wanted(request, node->feeds->list[order[i]]->replica.feed.origin);
+        wanted += is_listed(request, node->feeds->list[order[i]]);
     mp_write_array(writer, wanted);
     for (size_t i = 0; i < count; i++)
-        if (is_wanted(request, node->feeds->list[order[i]]->replica.feed.origin))
+        if (is_listed(request, node->feeds->list[order[i]]))
             write_feed(writer, request->node, order[i]);
 }
 
