@@ -263,13 +263,23 @@ def test_the_thiefs_changes_are_left_out():
         thief.start().ctl("chapters", "revoke", "lu")
         wait_until(lambda: fr.feeds()["hq"] == thief.feeds()["hq"], MENDED, "fr is deceived")
         thief.stop()
+        f.hq.start()
+        wait_until(lambda: f.hq.feeds()["hq"] == fr.feeds()["hq"], MENDED, "HQ fetches its feed")
+        replace_keys(f)
+        recover(f)
+        wait_until(lambda: fr.feeds()["hq"][0] == 2, MENDED, "the next epoch reaches fr")
+
         listen_at(f, free_port_pair())  # no chapter can connect
         restore(f, backup)
         replace_keys(f)
-        listen_at(f, f.hq.port)
         recover(f)
+        wait_until(lambda: f.hq.feeds()["hq"][0] == 2, MENDED, "HQ begins its next epoch")
+        line = replace_keys(f)["line"]
+        listen_at(f, f.hq.port)
+        f.hq.stop()
+        f.hq.start()
         for chapter in (fr, lu):
-            chapter.ctl("hq", f.hq.json("keys", "show")["line"], check=False)
+            chapter.ctl("hq", line, check=False)
         all_follow(f)
         lu.add(name="Still enrolled")
         f.agree()
