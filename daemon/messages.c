@@ -12,6 +12,7 @@
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/retained_offers.h"
 #include "daemon/recovery/surplus.h"
+#include "daemon/sync/beat_poll.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/compress.h"
 #include "daemon/sync/events.h"
@@ -101,6 +102,8 @@ static const struct {
     { WIRE_HELLO, on_hello, LINK_ONLY },
     { WIRE_EVENT, events_on_message, PUBLISHED },
     { WIRE_BEAT, beats_on_message, PUBLISHED },
+    { WIRE_BEATS_REQUEST, beat_poll_on_request, RARE },
+    { WIRE_BEATS, beat_poll_on_answer, RARE },
     { WIRE_VECTOR, hello_on_vector, PUBLISHED },
     { WIRE_SUMMARY, summary_on_message, RARE },
     { WIRE_WANT, serve_on_want, LINK_ONLY },

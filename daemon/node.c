@@ -59,6 +59,7 @@
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/retained_offers.h"
 #include "daemon/recovery/void_feeds.h"
+#include "daemon/sync/beat_poll.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/broadcast_tree.h"
 #include "daemon/sync/compress.h"
@@ -579,6 +580,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
 
     due = earliest(due, hello_next_ms(node));
     due = earliest(due, quiet_next_ms(node));
+    due = earliest(due, beat_poll_next_ms(node));
     due = earliest(due, summary_next_ms(node));
     due = earliest(due, today_next_ms(node));
     due = earliest(due, hints_next_ms(node));
@@ -665,6 +667,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         broadcast_tree_turn(node);
         hello_turn(node);
         summary_turn(node);
+        beat_poll_turn(node);
         delivery_turn(node);
         fetch_progress_turn(node);
         link_log_turn(node);

@@ -61,6 +61,7 @@
     X(BEAT_NOT_FLOODED, "heartbeats are not forwarded")                                        \
     X(NO_ECHO, "heartbeats do not echo HQ's heartbeat")                                        \
     X(STALE_SHOWN_CURRENT, "a stale feed is shown as current")                                 \
+    X(POLLED_AGE_IGNORED, "the age of a requested heartbeat is ignored")                       \
     X(SUMMARY_AGE_IGNORED, "the ages in HQ's summary are ignored")                             \
     X(SUMMARY_DATED_ON_ARRIVAL, "a delayed summary counts as new")                             \
     X(SUMMARY_FROM_ANYONE, "a chapter's summary confirms feeds")                               \

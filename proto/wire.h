@@ -41,7 +41,9 @@ enum wire_type {
     WIRE_APPLICANTS_REQUEST = 24, /* applicants.h */
     WIRE_APPLICANTS = 25,
     WIRE_KEY_NOTICE = 26, /* key_notice.h */
-    WIRE_TYPE_LAST = WIRE_KEY_NOTICE
+    WIRE_BEATS_REQUEST = 28,
+    WIRE_BEATS = 29,
+    WIRE_TYPE_LAST = WIRE_BEATS
 };
 
 /* A list that is still encoded.  Its elements are read one by one from reader. */
@@ -267,6 +269,7 @@ struct wire_awaited {
  * on this link.  HQ's summary also says which feeds are current.  Unknown flags are ignored. */
 #define WIRE_FETCHING 1u    /* the sender is fetching changes */
 #define WIRE_NEEDS_BEATS 2u /* the sender needs the chapters' signed heartbeats */
+#define WIRE_POLLS 4u       /* the sender requests heartbeats, and answers such requests */
 #define WIRE_GROUPS_MAX 4
 #define WIRE_BITS_SIZE ((ORIGINS_MAX + 7) / 8)
 #define WIRE_STAMP_MAX (UINT64_C(1) << 62)
@@ -375,5 +378,28 @@ void wire_write_cleared_entry(struct mp_writer *writer, const struct wire_cleare
  * epoch (8, big-endian), seq (8) and hash (32).  Heartbeats and tier hq are not included. */
 void wire_vector_hash(const struct wire_hello_entry *entries, size_t count,
                       uint8_t out_hash[HASH_SIZE]);
+
+/* --- beats request, beats (R15.14) -------------------------------------------------------- */
+
+#define WIRE_AGE_UNIT_MS 5000
+#define WIRE_AGE_MS_MAX (UINT8_MAX * WIRE_AGE_UNIT_MS)
+#define WIRE_BEATS_MAX 32
+/* By position in the roster: a heartbeat is wanted if it is younger than so many units. */
+struct wire_beats_request {
+    uint8_t younger_than[ORIGINS_MAX];
+};
+struct wire_beats {
+    size_t count;
+    struct wire_aged_beat {
+        uint64_t age_ms;
+        struct slice beat;
+    } list[WIRE_BEATS_MAX];
+};
+void wire_write_beats_request(struct mp_writer *writer,
+                              const struct wire_beats_request *request);
+enum status wire_read_beats_request(struct slice message,
+                                    struct wire_beats_request *out) MUST_CHECK;
+void wire_write_beats(struct mp_writer *writer, const struct wire_beats *beats);
+enum status wire_read_beats(struct slice message, struct wire_beats *out) MUST_CHECK;
 
 #endif

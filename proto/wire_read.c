@@ -581,3 +581,45 @@ enum status wire_read_summary(struct slice message, struct wire_summary *out)
         *out = summary;
     return mp_reader_finish(&reader);
 }
+
+enum status wire_read_beats_request(struct slice message, struct wire_beats_request *out)
+{
+    struct wire_beats_request request = { { 0 } };
+    struct mp_reader reader;
+    size_t count = 0;
+
+    begin(&reader, message, WIRE_BEATS_REQUEST, 3);
+    const struct slice bits = mp_read_bin(&reader, ORIGINS_MAX / 8);
+    const struct slice limits = mp_read_bin(&reader, ORIGINS_MAX);
+
+    if (mp_reader_finish(&reader) != OK)
+        return mp_reader_finish(&reader);
+    for (size_t i = 0; i < 8 * bits.size; i++) {
+        if (!(bits.data[i / 8] >> (i % 8) & 1))
+            continue;
+        if (count == limits.size || limits.data[count] == 0)
+            return INVALID;
+        request.younger_than[i] = limits.data[count++];
+    }
+    if (count != limits.size || (bits.size != 0 && bits.data[bits.size - 1] == 0))
+        return INVALID;
+    *out = request;
+    return OK;
+}
+
+enum status wire_read_beats(struct slice message, struct wire_beats *out)
+{
+    struct mp_reader reader;
+    struct wire_beats beats = { 0 };
+
+    begin(&reader, message, WIRE_BEATS, 2);
+    beats.count = mp_read_array(&reader, WIRE_BEATS_MAX);
+    for (size_t i = 0; i < beats.count; i++) {
+        mp_read_array_exact(&reader, 2);
+        beats.list[i].age_ms = mp_read_uint(&reader, WIRE_AGE_MS_MAX);
+        beats.list[i].beat = read_envelope(&reader, SIGNED_BEAT_SIZE_MAX);
+    }
+    if (mp_reader_finish(&reader) == OK)
+        *out = beats;
+    return mp_reader_finish(&reader);
+}

@@ -285,3 +285,34 @@ void wire_write_summary_end(struct mp_writer *writer, const struct wire_summary 
         mp_write_bin(writer, summary->groups[i].bits.data, summary->groups[i].bits.size);
     }
 }
+
+void wire_write_beats_request(struct mp_writer *writer,
+                              const struct wire_beats_request *request)
+{
+    uint8_t bits[WIRE_BITS_SIZE] = { 0 };
+    uint8_t limits[ORIGINS_MAX];
+    size_t size = 0;
+    size_t count = 0;
+
+    for (size_t i = 0; i < ORIGINS_MAX; i++) {
+        if (request->younger_than[i] == 0)
+            continue;
+        bits[i / 8] |= (uint8_t)(1u << (i % 8));
+        size = i / 8 + 1;
+        limits[count++] = request->younger_than[i];
+    }
+    begin(writer, WIRE_BEATS_REQUEST, 3);
+    mp_write_bin(writer, bits, size);
+    mp_write_bin(writer, limits, count);
+}
+
+void wire_write_beats(struct mp_writer *writer, const struct wire_beats *beats)
+{
+    begin(writer, WIRE_BEATS, 2);
+    mp_write_array(writer, beats->count);
+    for (size_t i = 0; i < beats->count; i++) {
+        mp_write_array(writer, 2);
+        mp_write_uint(writer, beats->list[i].age_ms);
+        mp_write_bin(writer, beats->list[i].beat.data, beats->list[i].beat.size);
+    }
+}

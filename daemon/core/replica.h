@@ -98,9 +98,10 @@ struct replica_feed {
     struct replica_tier tier[TIERS_PUBLISHED];
     struct replica_pull pull[TIERS_PUBLISHED]; /* a fetch of both tiers uses the first slot */
     /* Used by freshness.h. */
-    struct beat beat; /* the newest heartbeat by (boot, counter); boot is 0 if none */
-    int64_t beat_at_ms;
-    bool echo_repeats; /* the heartbeat before it had the same boot and the same echo */
+    struct beat beat;        /* the newest heartbeat by (boot, counter); boot is 0 if none */
+    int64_t beat_at_ms;      /* its age counts from this time (R15.15) */
+    int64_t beat_arrived_ms; /* when it first arrived, which may be later */
+    bool echo_repeats;       /* the heartbeat before it had the same boot and the same echo */
     /* HQ's word that the origin had no later head than this one at that time (R15.12). */
     struct confirmation {
         struct replica_claim head; /* seq is 0 if there is none */

@@ -24,9 +24,9 @@
 
 #define ANSWER_HQ_AFTER_MS 5000 /* R15.9: minimum interval before answering HQ's heartbeat */
 #define OWN_BEAT_SPACING_MS 1000
-/* Without this delay, a chapter's timer would expire just as HQ's next heartbeat arrives, and
- * the chapter would send two. */
-#define WAIT_FOR_HQ_MS 1000
+/* A published heartbeat states no age, so only one as young as this is published. */
+#define PUBLISHED_AGE_MS_MAX 5000
+#define OLDER_PEER_AGE_MS_MAX 45000 /* an older chapter has no other way to get heartbeats */
 #define NEWS_AFTER_MS 250 /* lets feeds that become current together share a summary */
 #define EPOCH_SHIFT 32    /* the epoch's position in `boot` */
 #define STARTS_MAX (UINT64_C(1) << 31)
@@ -51,6 +51,13 @@ static void publish(struct node *node, const char *origin, struct slice message,
     }
 }
 
+static void send_to_older(struct node *node, struct slice message)
+{
+    for (size_t i = 0; i < node->links->count; i++)
+        if (quiet_subscriber_needs_push(node, &node->links->list[i]))
+            turn_send(node, node->links->list[i].handle, message);
+}
+
 /* Check whether this node's heartbeat goes over the link as a message of its own. */
 static bool needs_own_beat(const struct node *node, const struct link *link)
 {
@@ -59,7 +66,7 @@ static bool needs_own_beat(const struct node *node, const struct link *link)
     if (quiet_is_round_link(node, link))
         return false;
     /* A peer that has not lost HQ subscribes to nothing, but passes the heartbeat on to HQ. */
-    return link->dialled ? !quiet_is_link(node, link)
+    return link->dialled ? node->quiet->hq_lost || quiet_peer_needs_beats(link)
                          : node->quiet->hq_lost && !quiet_peer_needs_beats(link);
 }
 
@@ -70,6 +77,8 @@ static void spread_own(struct node *node, struct slice envelope)
     wire_write_beat(writer, envelope);
     if (node->self->is_hq)
         links_publish_to_older(node, node->self->code, mp_writer_bytes(writer));
+    else if (node->quiet->hears_hq && node->quiet->is_polled)
+        send_to_older(node, mp_writer_bytes(writer));
     else
         publish(node, node->self->code, mp_writer_bytes(writer), false);
     for (size_t i = 0; i < node->links->count; i++) {
@@ -127,8 +136,10 @@ void beats_send_own(struct node *node)
     const int64_t now = turn_now(node);
     const bool has_beat = may_beat(node);
 
-    node->pending_work->beat_at_ms =
-        now + BEAT_INTERVAL_MS + (node->self->is_hq ? 0 : WAIT_FOR_HQ_MS);
+    node->pending_work->beat_at_ms = quiet_next_beat_ms(node);
+    /* Do not wait for a whole interval of an outage to try again. */
+    if (!has_beat && node->pending_work->beat_at_ms > now + 2 * BEAT_INTERVAL_MS)
+        node->pending_work->beat_at_ms = now + BEAT_INTERVAL_MS;
     node->pending_work->last_beat_ms = now;
     for (size_t i = 0; i < node->links->count; i++) {
         struct link *link = &node->links->list[i];
@@ -379,13 +390,13 @@ struct slice beats_recent(struct node *node, uint32_t index)
                : SLICE_NONE;
 }
 
-/* HQ: Check whether the chapters would keep the feed current until the next round. */
+/* Check whether the feed stays current until the next round. */
 static bool lasts_a_round(const struct node *node, const struct node_feed *feed)
 {
     bool proven;
 
-    return freshness_left_ms(&feed->replica, &node->feeds->hq_beats, true, turn_now(node),
-                             &proven) > BEAT_INTERVAL_MS + ANSWER_HQ_AFTER_MS;
+    return freshness_left_ms(&feed->replica, &node->feeds->hq_beats, node->self->is_hq,
+                             turn_now(node), &proven) > BEAT_INTERVAL_MS + ANSWER_HQ_AFTER_MS;
 }
 
 /* Keep a verified heartbeat of another node, and pass it on. */
@@ -395,11 +406,13 @@ static void accept_beat(struct node *node, uint32_t peer, uint32_t index,
     struct node_feed *feed = node->feeds->list[index];
     const bool repeats =
         beat->epoch == feed->replica.beat.epoch && beat->seq == feed->replica.beat.seq;
-    const bool was_fading = node->self->is_hq && !lasts_a_round(node, feed);
+    const bool was_fading = !lasts_a_round(node, feed);
+    const int64_t age_ms = turn_now(node) - at_ms;
     struct mp_writer *writer;
 
     keep(feed, peer, beat, envelope, at_ms);
-    if (was_fading && lasts_a_round(node, feed)) {
+    feed->replica.beat_arrived_ms = turn_now(node);
+    if (node->self->is_hq && was_fading && lasts_a_round(node, feed)) {
         node->pending_work->freshness_changed = true;
         pending_work_vector(node, NEWS_AFTER_MS);
     }
@@ -416,7 +429,14 @@ static void accept_beat(struct node *node, uint32_t peer, uint32_t index,
     writer = turn_writer(node);
     wire_write_beat(writer, envelope);
     /* A summary cannot prove that a head exists which even HQ lacks. */
-    publish(node, beat->origin, mp_writer_bytes(writer), !repeats && beats_is_ahead(feed));
+    const bool proves_head = !repeats && beats_is_ahead(feed);
+
+    /* R15.3: Chapters that poll get the other heartbeats when they need them. */
+    if (node->self->is_hq || quiet_hq_is_older(node) || strcmp(beat->origin, "hq") == 0 ||
+        ((proves_head || was_fading) && age_ms < PUBLISHED_AGE_MS_MAX))
+        publish(node, beat->origin, mp_writer_bytes(writer), proves_head);
+    else if (age_ms < OLDER_PEER_AGE_MS_MAX)
+        send_to_older(node, mp_writer_bytes(writer));
 }
 
 /* R15.2 */
@@ -449,10 +469,17 @@ static void check_beat(struct node *node, uint32_t peer, const struct beat *beat
         accept_beat(node, peer, index, beat, envelope, at_ms);
 }
 
+/* R15.15: Date it so that it counts for no longer in an outage than otherwise. */
 void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
                 struct slice envelope)
 {
-    check_beat(node, peer, beat, envelope, turn_now(node));
+    const bool may_last = !node->self->is_hq && !node->quiet->hears_hq &&
+                          !quiet_hq_is_older(node) && strcmp(beat->origin, "hq") != 0;
+    const int64_t age_ms =
+        may_last ? freshness_outage_window_ms(node->feeds->replica.feed_count) - BEAT_FRESH_MS
+                 : 0;
+
+    check_beat(node, peer, beat, envelope, turn_now(node) - age_ms);
 }
 
 void beats_show(struct node *node, const struct link *link, uint32_t index)
@@ -494,6 +521,35 @@ static void show_on_other_links(struct node *node, const struct link *link, uint
 static bool is_newest(const struct node_feed *feed, struct slice envelope)
 {
     return slice_equal(envelope, slice_of(feed->beat.bytes, feed->beat.size));
+}
+
+/* R15.15: One relay must not make a feed stale by overstating the age, so a repeated heartbeat
+ * may correct it. It is never fresher than when it first arrived. */
+static void correct_age(struct replica_feed *feed, int64_t at_ms)
+{
+    if (at_ms > feed->beat_arrived_ms)
+        at_ms = feed->beat_arrived_ms;
+    if (at_ms > feed->beat_at_ms)
+        feed->beat_at_ms = at_ms;
+}
+
+bool beats_take_polled(struct node *node, uint32_t peer, struct slice envelope, int64_t at_ms)
+{
+    struct beat beat;
+    uint32_t index;
+
+    if (beat_read(envelope, &beat) != OK) {
+        node->turn->counters.messages_malformed++;
+        return false;
+    }
+    if ((index = feeds_find(node, beat.origin)) == NO_PEER)
+        return false;
+    if (is_newest(node->feeds->list[index], envelope)) {
+        correct_age(&node->feeds->list[index]->replica, at_ms);
+        return false;
+    }
+    check_beat(node, peer, &beat, envelope, at_ms);
+    return is_newest(node->feeds->list[index], envelope);
 }
 
 /* R15.13: The other chapters learn of a chapter that has lost HQ through HQ's summary. */

@@ -45,7 +45,10 @@ void beats_on_message(struct node *node, struct link *link, struct slice message
 /* Process a heartbeat that the peer sent as soon as it had it. at_ms is when the heartbeat
  * arrived, or an earlier time if it is known to have been delayed. */
 void beats_take(struct node *node, struct link *link, struct slice envelope, int64_t at_ms);
-/* Process a heartbeat that the peer delivered in any way, such as inside a hello. */
+/* Process a heartbeat that answers a request, and that was signed no earlier than at_ms. Return
+ * true if it was new. */
+bool beats_take_polled(struct node *node, uint32_t peer, struct slice envelope, int64_t at_ms);
+/* Process a heartbeat of unknown age, such as one inside a hello. */
 void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
                 struct slice envelope);
 /* Verify the feed's deferred heartbeat. Call this before using or reporting the freshness of

@@ -57,8 +57,8 @@ static struct slice beat_for(struct node *node, const struct link *link, uint32_
         (link->peer != NO_PEER &&
          strcmp(feed->replica.feed.origin, node->feeds->peers[link->peer]->code) == 0))
         return beats_newest(node, index);
-    return quiet_peer_needs_beats(link) || beats_is_ahead(feed) ? beats_recent(node, index)
-                                                                : SLICE_NONE;
+    return quiet_peer_needs_push(node, link) || beats_is_ahead(feed) ? beats_recent(node, index)
+                                                                     : SLICE_NONE;
 }
 
 static uint32_t capabilities_for(struct node *node, struct link *link)

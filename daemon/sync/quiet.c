@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* quiet.c - Decide whether this chapter has lost HQ, and what to expect of each link. */
 #include "daemon/sync/quiet.h"
+#include "daemon/core/freshness.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
@@ -9,11 +10,13 @@
 #include "proto/bug.h"
 #include "proto/wire.h"
 
+#include <sodium.h>
+
 /* How long HQ may take to be heard again, without a link to it and with one. A restart or a
  * short cut then costs the other chapters nothing. */
 #define LINK_WAIT_MS 500
 #define ROUND_WAIT_MS 5000
-/* On a slow line, the heartbeats that replace HQ's summaries would crowd out HQ itself. So wait
+/* On a slow line, the heartbeats from older neighbors would crowd out HQ itself. So wait
  * as long as they would take: per feed, two rounds of a heartbeat on each of four links. */
 #define SLOW_LINE_BYTES_PER_S 8000
 #define LOSS_BYTES_PER_FEED 2000
@@ -21,8 +24,11 @@
 /* The first heartbeat after the loss waits until the other chapters have subscribed. */
 #define FIRST_BEAT_AFTER_MS 1000
 #define FIRST_BEAT_SPREAD_MS 10 /* per feed, so that not all chapters send at once */
-/* A quiet link is tested only once HQ is lost. Both waits together stay below 90 s. */
-#define CHAPTER_SILENCE_MS 40000
+/* Without this delay, a chapter's timer would expire just as HQ's next heartbeat arrives, and
+ * the chapter would send two. */
+#define WAIT_FOR_HQ_MS 1000
+/* A quiet link is tested only once HQ is lost. It then carries something every 30 s. */
+#define CHAPTER_SILENCE_MS 50000
 /* How long a restarting chapter tries HQ alone. The handshake on a slow line takes seconds. */
 #define HQ_FAILS_WAIT_MS 2000
 #define HQ_SILENT_WAIT_MS 15000
@@ -37,10 +43,25 @@ bool quiet_peer_needs_beats(const struct link *link)
     return link->summaries && (link->summary.peer_flags & WIRE_NEEDS_BEATS);
 }
 
-bool quiet_is_link(const struct node *node, const struct link *link)
+bool quiet_link_polls(const struct node *node, const struct link *link)
 {
-    return link->summaries && !quiet_is_round_link(node, link) && !node->quiet->hq_lost &&
-           !quiet_peer_needs_beats(link);
+    return link->summaries && (link->summary.peer_flags & WIRE_POLLS) &&
+           !quiet_hq_is_older(node);
+}
+
+bool quiet_peer_needs_push(const struct node *node, const struct link *link)
+{
+    return quiet_peer_needs_beats(link) && (node->self->is_hq || !quiet_link_polls(node, link));
+}
+
+/* An older chapter subscribes to HQ's topic here if HQ does not reach it. */
+bool quiet_subscriber_needs_push(const struct node *node, const struct link *link)
+{
+    if (link->dialled || !link->greeted)
+        return false;
+    if (link->summaries)
+        return quiet_peer_needs_push(node, link);
+    return link->one_port || transport_has_subscriber(node->turn->transport, "hq");
 }
 
 bool quiet_hq_is_older(const struct node *node)
@@ -115,14 +136,35 @@ static int64_t lost_at_ms(const struct node *node)
            (links_to_hq(node) != NULL ? ROUND_WAIT_MS : LINK_WAIT_MS);
 }
 
-static void beat_soon(struct node *node)
+/* R15.16: Keep the phase, so that the chapters' heartbeats stay spread over the interval. */
+int64_t quiet_next_beat_ms(const struct node *node)
 {
-    const uint64_t spread_ms = FIRST_BEAT_SPREAD_MS * node->feeds->replica.feed_count;
-    const int64_t at_ms = turn_now(node) + FIRST_BEAT_AFTER_MS +
-                          (int64_t)(node->feeds->replica.random_state % spread_ms);
+    const int64_t interval_ms = freshness_outage_interval_ms(node->feeds->replica.feed_count);
+    const int64_t phase_ms = node->quiet->phase_ms;
+    const int64_t now = turn_now(node);
 
-    if (at_ms < node->pending_work->beat_at_ms)
-        node->pending_work->beat_at_ms = at_ms;
+    if (!node->quiet->hq_lost || quiet_hq_is_older(node) ||
+        freshness_hq_heard(&node->feeds->hq_beats, now))
+        return now + BEAT_INTERVAL_MS + (node->self->is_hq ? 0 : WAIT_FOR_HQ_MS);
+    return phase_ms > now ? phase_ms : now + interval_ms - (now - phase_ms) % interval_ms;
+}
+
+/* HQ's last confirmation is of the round before its last, and lasts for one interval. */
+static void plan_first_beat(struct node *node)
+{
+    const size_t count = node->feeds->replica.feed_count;
+    const uint32_t random = randombytes_random();
+    const int64_t soonest_ms = turn_now(node) + FIRST_BEAT_AFTER_MS +
+                               (int64_t)(random % (FIRST_BEAT_SPREAD_MS * count));
+    struct quiet *quiet = node->quiet;
+
+    quiet->phase_ms = quiet->heard_until_ms - ROUND_OVERDUE_MS +
+                      random % (freshness_outage_interval_ms(count) - BEAT_INTERVAL_MS + 1);
+    if (quiet->heard_until_ms != 0 && quiet->phase_ms > soonest_ms &&
+        node->pending_work->beat_at_ms > turn_now(node) + BEAT_AFTER_HEAD_MS)
+        node->pending_work->beat_at_ms = quiet->phase_ms;
+    else if (soonest_ms < node->pending_work->beat_at_ms)
+        node->pending_work->beat_at_ms = soonest_ms;
 }
 
 static void follow_hq(struct node *node)
@@ -143,17 +185,12 @@ static void follow_hq(struct node *node)
         quiet->decided = false; /* subscribing to every origin takes seconds on such a line */
     quiet->decided |= quiet->hq_lost;
     if (quiet->hq_lost && !was_lost && !quiet_hq_is_older(node))
-        beat_soon(node);
-}
-
-/* An older chapter subscribes to HQ's topic here if HQ does not reach it. */
-static bool subscriber_needs_beats(const struct node *node, const struct link *link)
-{
-    if (link->dialled || !link->greeted)
-        return false;
-    if (link->summaries)
-        return quiet_peer_needs_beats(link);
-    return link->one_port || transport_has_subscriber(node->turn->transport, "hq");
+        plan_first_beat(node);
+    if (was_lost && !quiet->hq_lost)
+        pending_work_beat(node, BEAT_INTERVAL_MS + WAIT_FOR_HQ_MS);
+    freshness_note_outage(&node->feeds->hq_beats,
+                          quiet->missed_ms != 0 && !quiet_hq_is_older(node),
+                          node->feeds->replica.feed_count, now);
 }
 
 static void expect(struct node *node, struct link *link)
@@ -163,9 +200,10 @@ static void expect(struct node *node, struct link *link)
 
     if (quiet_is_round_link(node, link)) {
         interval_ms = BEAT_INTERVAL_MS;
-    } else if (quiet_is_link(node, link)) {
+    } else if (quiet_link_polls(node, link) ||
+               (link->summaries && !node->quiet->hq_lost && !quiet_peer_needs_beats(link))) {
         interval_ms = QUIET_INTERVAL_MS;
-        silence_ms = 0;
+        silence_ms = node->quiet->hq_lost && !link->probe ? CHAPTER_SILENCE_MS : 0;
     } else if (link->summaries) {
         silence_ms = CHAPTER_SILENCE_MS;
     }
@@ -179,16 +217,25 @@ static void expect(struct node *node, struct link *link)
 
 void quiet_turn(struct node *node)
 {
+    const struct link *hq = links_to_hq(node);
+
     if (node->self->is_hq)
         return;
     follow_hq(node);
     if (turn_now(node) >= dials_all_ms(node))
         node->quiet->dials_all = node->pending_work->dial_due = true;
     node->quiet->needs_beats = node->quiet->hq_lost;
+    node->quiet->is_polled = false;
     for (size_t i = 0; i < node->links->count; i++) {
-        node->quiet->needs_beats |= subscriber_needs_beats(node, &node->links->list[i]);
-        expect(node, &node->links->list[i]);
+        struct link *link = &node->links->list[i];
+
+        node->quiet->needs_beats |= quiet_subscriber_needs_push(node, link);
+        node->quiet->is_polled |=
+            !link->dialled && quiet_peer_needs_beats(link) && quiet_link_polls(node, link);
+        expect(node, link);
     }
+    if (node->quiet->is_polled && hq != NULL && !quiet_link_polls(node, hq))
+        node->quiet->needs_beats = true;
 }
 
 int64_t quiet_next_ms(const struct node *node)

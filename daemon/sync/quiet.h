@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* quiet.h - Keep the links between chapters quiet for as long as HQ's summaries arrive.
+/* quiet.h - Notice that HQ is lost, and keep the links between chapters quiet either way.
  *
  * A chapter that hears headquarters (HQ) needs nothing from the other chapters but hints. Once
  * it has lost HQ, it needs their signed heartbeats, and says so in its summaries (R15.13).
+ * It requests them (beat_poll.h), whereas older nodes must be sent them.
  * node_turn() calls quiet_turn() before the timers that depend on the result. */
 #ifndef CHAPTERD_SYNC_QUIET_H
 #define CHAPTERD_SYNC_QUIET_H
@@ -17,18 +18,28 @@ struct quiet {
     bool hears_hq;          /* HQ's summaries arrive, with its heartbeats */
     bool hq_lost;           /* they have failed to, or HQ sends none */
     bool decided;           /* HQ has confirmed feeds or is lost; reset on a slow line */
-    bool needs_beats;       /* this chapter, or one that dials it, needs signed heartbeats */
+    bool needs_beats;       /* HQ must send every heartbeat, without being asked */
+    bool is_polled;         /* a chapter that dials this one requests heartbeats */
     bool dials_all;         /* a chapter that keeps restarting has begun to dial the others */
     int64_t heard_until_ms; /* when HQ's next round is overdue */
     int64_t missed_ms;      /* since when peers are up although HQ is not heard; 0: not so */
+    int64_t phase_ms;       /* without HQ, this chapter's heartbeats are timed from here */
+    int64_t poll_at_ms;     /* beat_poll.c: when the next request is due */
+    int64_t polls_since_ms; /* beat_poll.c: 0 while this chapter requests nothing */
 };
 
 /* Check whether the link carries rounds, which means that it is to or from HQ and that both
  * ends send summaries. */
 bool quiet_is_round_link(const struct node *node, const struct link *link);
-/* Check whether the link joins two chapters that send summaries and have not lost HQ. */
-bool quiet_is_link(const struct node *node, const struct link *link);
 bool quiet_peer_needs_beats(const struct link *link);
+/* Check whether both ends of the link can request heartbeats (R15.14). */
+bool quiet_link_polls(const struct node *node, const struct link *link);
+/* Check whether the peer needs heartbeats and will not request them. */
+bool quiet_peer_needs_push(const struct node *node, const struct link *link);
+/* Check the same of a chapter that dials this one, which may be too old to say so. */
+bool quiet_subscriber_needs_push(const struct node *node, const struct link *link);
+/* Return when the heartbeat after the one that is sent now is due. */
+int64_t quiet_next_beat_ms(const struct node *node);
 /* Check whether HQ's latest hello said that it sends no summaries. */
 bool quiet_hq_is_older(const struct node *node);
 /* Check whether this chapter dials only HQ for now, because it keeps restarting. */

@@ -115,7 +115,8 @@ static unsigned flags_for(const struct node *node, const struct link *link)
     const bool needs_beats =
         quiet_is_round_link(node, link) ? node->quiet->needs_beats : node->quiet->hq_lost;
 
-    return (is_fetching(node) ? WIRE_FETCHING : 0) | (needs_beats ? WIRE_NEEDS_BEATS : 0);
+    return (is_fetching(node) ? WIRE_FETCHING : 0) | (needs_beats ? WIRE_NEEDS_BEATS : 0) |
+           (quiet_hq_is_older(node) ? 0 : WIRE_POLLS);
 }
 
 /* Get an entry of this node's vector. Return false if the peer has no need of it. */
@@ -193,10 +194,10 @@ void summary_send_news(struct node *node)
     }
 }
 
-/* On links to and from HQ, the heartbeat's timer makes summaries due instead. */
+/* While there are rounds, the heartbeat's timer makes their summaries due instead. */
 static int64_t periodic_ms(const struct node *node, const struct link *link)
 {
-    if (!link->summaries || quiet_is_round_link(node, link))
+    if (!link->summaries || (quiet_is_round_link(node, link) && !node->quiet->hq_lost))
         return INT64_MAX;
     return link->summary.sent_ms + link->interval_ms;
 }
@@ -216,7 +217,7 @@ void summary_turn(struct node *node)
             continue;
         if (changed & WIRE_FETCHING)
             pending_work_vector(node, VECTOR_AFTER_CHANGE_MS);
-        if (!link->summary.due && !(changed & WIRE_NEEDS_BEATS) &&
+        if (!link->summary.due && !(changed & (WIRE_NEEDS_BEATS | WIRE_POLLS)) &&
             now < periodic_ms(node, link))
             continue;
         if (!listed)
@@ -370,9 +371,12 @@ void summary_on_message(struct node *node, struct link *link, struct slice messa
     if (!link->summaries ||
         (summary.entries.count > ENTRIES_FREE && !peer_limits_allow_hello(node, link->peer)))
         return;
-    link->summary.peer_flags = (unsigned)(summary.flags & (WIRE_FETCHING | WIRE_NEEDS_BEATS));
-    if (quiet_peer_needs_beats(link) && !had_beats)
-        link->summary.due = link->summary.share_beats = true;
+    link->summary.peer_flags =
+        (unsigned)(summary.flags & (WIRE_FETCHING | WIRE_NEEDS_BEATS | WIRE_POLLS));
+    if (quiet_peer_needs_beats(link) && !had_beats) {
+        link->summary.due = true;
+        link->summary.share_beats = quiet_peer_needs_push(node, link);
+    }
     for (struct wire_list list = summary.entries; wire_next_entry(&list, &entry);)
         vector_take_entry(node, link, &entry, false);
     if (node->self->is_hq) {

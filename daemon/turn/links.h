@@ -46,6 +46,7 @@ struct link_summary {
     int64_t changed_ms; /* when the peer's hash last changed */
     int64_t checked_ms; /* when the hashes last agreed or a full hello arrived */
     int64_t pause_ms;   /* between full hellos, for as long as the hashes differ */
+    int64_t polled_ms;  /* when this node last requested heartbeats; 0: never */
     /* HQ: the chapter's clock was at least clock_boot_ms() + offset_ms at offset_at_ms. */
     int64_t offset_ms, offset_at_ms;
 };

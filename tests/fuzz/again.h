@@ -257,6 +257,8 @@ static inline bool again_write_message(struct slice message, struct mp_writer *w
         struct wire_closure closure;
         struct wire_tried tried;
         struct wire_awaited awaited;
+        struct wire_beats_request beats_request;
+        struct wire_beats beats;
     } as;
     struct slice succession;
     char address[ADDRESS_SIZE];
@@ -275,6 +277,16 @@ static inline bool again_write_message(struct slice message, struct mp_writer *w
         if (wire_read_beat(message, &as.beat) != OK)
             return false;
         wire_write_beat(writer, as.beat.beat);
+        return true;
+    case WIRE_BEATS_REQUEST:
+        if (wire_read_beats_request(message, &as.beats_request) != OK)
+            return false;
+        wire_write_beats_request(writer, &as.beats_request);
+        return true;
+    case WIRE_BEATS:
+        if (wire_read_beats(message, &as.beats) != OK)
+            return false;
+        wire_write_beats(writer, &as.beats);
         return true;
     case WIRE_VECTOR:
         if (wire_read_vector(message, &as.vector) != OK)

@@ -231,6 +231,7 @@ static const char *const likely_cases[BUG_COUNT] = {
     [BUG_REVOKED_RECEIVER_NOT_FILLED] =
         SIM_CASES "/receiver-revoked-before-hq-had-the-names.plan",
     [BUG_ANSWER_HIDES_SURPLUS] = SIM_CASES "/resignation-behind-an-answer.plan",
+    [BUG_POLLED_AGE_IGNORED] = SIM_CASES "/a-long-outage-of-hq.plan",
     [BUG_NEVER_LOSES_HQ] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_BEAT_NOT_FLOODED] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_HELLO_BEGINS_ROUND] = SIM_CASES "/idle-beside-a-restarting-chapter.plan",

@@ -9,7 +9,8 @@
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
 
-#define FRESH_MS 91000 /* the promised 90 s, and a second for the way */
+#define FRESH_MS 91000        /* the promised 90 s, and a second for the way */
+#define PUBLISHED_AGE_MS 6000 /* of a heartbeat that is published, and a second for the way */
 #define WATCH_EVERY_MS 500
 #define LOOK_EVERY_MS 5000
 
@@ -37,6 +38,14 @@ static bool hears_hq(int index)
     return false;
 }
 
+/* R15.16, without the daemon's own functions. */
+static int64_t outage_window_ms(void)
+{
+    const int64_t nodes = world.plan.nodes < 10 ? 10 : world.plan.nodes;
+
+    return 1000 * (nodes < 30 ? 9 * nodes : nodes < 300 ? 3 * nodes + 180 : 1080);
+}
+
 /* Return how old the node's information may be, or 0 if nothing is promised. */
 static int64_t allowed_age_ms(int index)
 {
@@ -45,7 +54,10 @@ static int64_t allowed_age_ms(int index)
 
     if (world.nodes[index].node->self->is_hq || had_hq || hears_hq(index))
         return FRESH_MS;
-    return world.watched ? FRESH_MS + SIM_RELAY_DELAY_MS : 0;
+    if (!world.watched)
+        return 0;
+    return outage_window_ms() +
+           (sim_has(FAULT_RELAY) ? SIM_RELAY_DELAY_MS + 1000 : PUBLISHED_AGE_MS);
 }
 
 static void check_feed(const struct sim_node *sim, const struct node_feed *held, int64_t age_ms)

@@ -13,6 +13,7 @@
 #define IDLE_MS 300000
 #define LOOK_EVERY_MS 5000
 #define OUTAGE_MS 120000
+#define OUTAGE_IDLE_MS 180000
 #define OUTAGE_WRITERS 5
 
 static struct cost {
@@ -86,8 +87,7 @@ static void lose_hq(void)
     sim_stop(0);
     for (int i = 1; i <= writers; i++)
         sim_write(i, (uint32_t)(world.plan.nodes + i));
-    sim_run_until(world.now_ms + OUTAGE_MS);
-    sim_stay_current(LOOK_EVERY_MS, -1);
+    sim_run_until(world.now_ms + LOOK_EVERY_MS);
     for (int i = 1; i < world.plan.nodes && !sim_failed(); i++)
         for (int origin = 1; origin <= writers; origin++) {
             struct node *node = world.nodes[i].node;
@@ -97,6 +97,15 @@ static void lose_hq(void)
                 sim_fail("%s lacks a change of %s while HQ is down", world.nodes[i].code,
                          world.nodes[origin].code);
         }
+    sim_stay_current(OUTAGE_MS - LOOK_EVERY_MS, -1);
+}
+
+/* These are the third to fifth minute of the outage. */
+static void idle_without_hq(void)
+{
+    sim_traffic_idle(OUTAGE_IDLE_MS, 0);
+    printf("a day without HQ: a chapter that only dials out moves %.1f MB\n",
+           (double)sim_traffic_per_day(1, OUTAGE_IDLE_MS, 0) / 1e6);
 }
 
 static void regain_hq(void)
@@ -134,6 +143,7 @@ void sim_run_large(int nodes, bool trace)
         { "calm down", wait_for_quiet },
         { "idle", idle },
         { "lose HQ", lose_hq },
+        { "without HQ", idle_without_hq },
         { "regain HQ", regain_hq },
         { "recount", check_stores },
     };

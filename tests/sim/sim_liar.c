@@ -354,7 +354,7 @@ bool sim_liar_sends(int from, int to, int connection, int stream, struct sim_pac
     if (tells(&lie, FAULT_PRY, 10))
         pry(&lie);
     if ((type == WIRE_EVENT || type == WIRE_CHANGES || type == WIRE_BEAT ||
-         type == WIRE_SUMMARY) &&
+         type == WIRE_BEATS || type == WIRE_SUMMARY) &&
         tells(&lie, FAULT_WITHHOLD, 50)) {
         world.hits[FAULT_WITHHOLD]++;
         return false;

@@ -17,7 +17,9 @@ static struct {
 
 static bool proves_freshness(struct slice message)
 {
-    return wire_type_of(message) == WIRE_BEAT || wire_type_of(message) == WIRE_SUMMARY;
+    const unsigned type = wire_type_of(message);
+
+    return type == WIRE_BEAT || type == WIRE_BEATS || type == WIRE_SUMMARY;
 }
 
 void sim_relay_keep(const struct sim_packet *packet)

@@ -15,6 +15,8 @@
 #define CHAPTER_BUDGET 8000000
 #define HQ_BUDGET_PER_CHAPTER (600000000 / 85)
 #define INCOMING_LINK_BUDGET 1000000
+#define OUTAGE_BUDGET 15000000
+#define OUTAGE_INCOMING_LINK_BUDGET 13000000
 
 /* --- transfers ---------------------------------------------------------------------------- */
 
@@ -107,15 +109,22 @@ void sim_traffic_await(int origin, int slow)
 
 /* --- idleness ----------------------------------------------------------------------------- */
 
+static bool lacks_hq(int index)
+{
+    return world.nodes[0].node == NULL || sim_pair(0, index)->cut;
+}
+
+/* A chapter that HQ reaches also fetches the heartbeats for those that dial it and lack HQ. */
 static uint64_t budget_of(int index)
 {
-    uint64_t budget = CHAPTER_BUDGET;
+    uint64_t budget = lacks_hq(index) ? OUTAGE_BUDGET : CHAPTER_BUDGET;
 
     if (index == 0)
         return HQ_BUDGET_PER_CHAPTER * (uint64_t)(world.plan.nodes - 1);
     for (int i = 0; i < world.connection_count; i++)
         if (world.connections[i].used && world.connections[i].listener == index)
-            budget += INCOMING_LINK_BUDGET;
+            budget += lacks_hq(world.connections[i].dialler) ? OUTAGE_INCOMING_LINK_BUDGET
+                                                             : INCOMING_LINK_BUDGET;
     return budget;
 }
 

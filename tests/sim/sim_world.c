@@ -390,7 +390,7 @@ static void act(const struct sim_action *action)
         sim_pair(action->a, action->b)->lag_ms = value;
         break;
     case ACTION_CURRENT:
-        sim_stay_current(value, -1);
+        sim_stay_current(value, action->b == 1 ? 0 : -1);
         break;
     case ACTION_WATCH:
         sim_watch_freshness(value);

@@ -156,6 +156,28 @@ static void a_greeting_counts_only_from_hq(void **state)
     of_hq->own = true;
 }
 
+/* R15.15 */
+static void a_stated_age_is_corrected_up_to_the_arrival(void **state)
+{
+    struct node *node = ((struct hq *)*state)->node;
+    const uint32_t peer = feeds_make_peer(node, "lu");
+    const int64_t first_ms = monotonic_ms;
+    struct signed_beat envelope;
+
+    beat.counter++;
+    beat_sign(&beat, &fr.key, &envelope);
+    const struct slice bytes = slice_of(envelope.bytes, envelope.size);
+
+    monotonic_ms += 60000;
+    assert_true(beats_take_polled(node, peer, bytes, first_ms - 500000));
+    assert_int_equal(feed->replica.beat_at_ms, first_ms);
+    monotonic_ms += 60000;
+    assert_false(beats_take_polled(node, peer, bytes, first_ms + 40000));
+    assert_int_equal(feed->replica.beat_at_ms, first_ms + 40000);
+    assert_false(beats_take_polled(node, peer, bytes, monotonic_ms));
+    assert_int_equal(feed->replica.beat_at_ms, first_ms + 60000);
+}
+
 int main(void)
 {
 #define HEARD(test) cmocka_unit_test_setup_teardown(test, with_first_beat, hq_free)
@@ -165,6 +187,7 @@ int main(void)
         HEARD(a_forged_one_is_never_shown),
         HEARD(one_that_is_repeated_becomes_no_younger),
         HEARD(news_and_what_others_need_do_not_wait),
+        HEARD(a_stated_age_is_corrected_up_to_the_arrival),
         HEARD(a_chapter_is_due_after_hq),
         HEARD(a_greeting_counts_only_from_hq),
     };

@@ -211,13 +211,13 @@ static void test_confirmations(void **state)
 
     (void)state;
     assert_int_equal(freshness_heard_ms(&feed), NOW);
-    assert_int_equal(freshness_due_ms(&feed), NOW + BEAT_INTERVAL_MS);
+    assert_int_equal(freshness_due_ms(&feed, &beats, NOW), NOW + BEAT_INTERVAL_MS);
     memset(&feed.beat, 0, sizeof feed.beat);
     assert_int_equal(freshness_heard_ms(&feed), 0);
-    assert_int_equal(freshness_due_ms(&feed), 0);
+    assert_int_equal(freshness_due_ms(&feed, &beats, NOW), 0);
     feed.confirmed = (struct confirmation){ .head = { 1, 5 }, .at_ms = NOW - 30000 };
     assert_int_equal(freshness_heard_ms(&feed), NOW - 30000);
-    assert_int_equal(freshness_due_ms(&feed), NOW + 30000);
+    assert_int_equal(freshness_due_ms(&feed, &beats, NOW), NOW + 30000);
     assert_int_equal(freshness_left_ms(&feed, &beats, false, NOW, &proven), 60000);
     assert_true(proven);
     assert_int_equal(freshness_state(&feed, &beats, false, NOW + 59999), STATE_CURRENT);
@@ -286,6 +286,46 @@ static void test_echo_of_an_unseen_heartbeat(void **state)
     assert_int_equal(freshness_left_ms(&feed, &beats, true, NOW, &proven), 0);
 }
 
+/* R15.16: Among 86 nodes, news counts for 438 s without HQ. */
+static void test_outage(void **state)
+{
+    struct hq_beats beats = { .count = 0 };
+    const struct replica_feed signing = feed_of("fr");
+    const struct replica_feed hq = feed_of("hq");
+    struct replica_feed confirmed = { .feed = signing.feed, .fetchable = true };
+
+    (void)state;
+    assert_int_equal(freshness_outage_window_ms(10), BEAT_FRESH_MS);
+    assert_int_equal(freshness_outage_window_ms(ORIGINS_MAX), 18 * 60000);
+    freshness_note_outage(&beats, true, 86, NOW);
+    assert_int_equal(freshness_state(&signing, &beats, false, NOW + 437999), STATE_CURRENT);
+    assert_int_equal(freshness_state(&signing, &beats, false, NOW + 438000), STATE_STALE);
+    assert_int_equal(freshness_due_ms(&signing, &beats, NOW + 1000), NOW + 438000);
+    assert_int_equal(freshness_state(&hq, &beats, false, NOW + BEAT_FRESH_MS), STATE_STALE);
+
+    /* Only a confirmation that was still valid lasts longer. */
+    confirmed.confirmed = (struct confirmation){ .head = { 1, 5 }, .at_ms = NOW - 89000 };
+    assert_int_equal(freshness_state(&confirmed, &beats, false, NOW + 300000), STATE_CURRENT);
+    confirmed.confirmed.at_ms = NOW - BEAT_FRESH_MS;
+    assert_int_equal(freshness_state(&confirmed, &beats, false, NOW), STATE_STALE);
+
+    struct hq_beats back = beats;
+
+    freshness_note_hq(&back, 4, 1, NOW + 200000);
+    freshness_note_outage(&back, false, 86, NOW + 200000);
+    assert_int_equal(freshness_state(&signing, &back, false, NOW + 289999), STATE_CURRENT);
+    assert_int_equal(freshness_state(&signing, &back, false, NOW + 290000), STATE_STALE);
+
+    /* The window stays open for as long again as the outage has lasted, up to 90 s. */
+    freshness_note_outage(&beats, false, 86, NOW + 2000);
+    assert_int_equal(freshness_window_ms(&beats, NOW + 3999), 438000);
+    assert_int_equal(freshness_window_ms(&beats, NOW + 4000), BEAT_FRESH_MS);
+    freshness_note_outage(&beats, true, 86, NOW + 10000);
+    freshness_note_outage(&beats, false, 86, NOW + 900000);
+    assert_int_equal(freshness_window_ms(&beats, NOW + 989999), 438000);
+    assert_int_equal(freshness_window_ms(&beats, NOW + 990000), BEAT_FRESH_MS);
+}
+
 static void test_names(void **state)
 {
     (void)state;
@@ -309,6 +349,7 @@ int main(void)
         cmocka_unit_test(test_confirmations),
         cmocka_unit_test(test_old_heartbeats_while_hq_is_away),
         cmocka_unit_test(test_echo_of_an_unseen_heartbeat),
+        cmocka_unit_test(test_outage),
         cmocka_unit_test(test_names),
     };
 

@@ -236,6 +236,27 @@ static inline void make_beat_message(struct vector *vector)
     end_bytes(vector, &writer);
 }
 
+static inline void make_beats_request(struct vector *vector)
+{
+    const struct wire_beats_request request = { { [0] = 18, [9] = 5 } };
+    struct mp_writer writer;
+
+    begin_bytes(vector, &writer);
+    wire_write_beats_request(&writer, &request);
+    end_bytes(vector, &writer);
+}
+
+static inline void make_beats(struct vector *vector)
+{
+    const struct signed_beat *beat = &sample_get()->fr_beat_envelope;
+    const struct wire_beats beats = { 1, { { 12000, slice_of(beat->bytes, beat->size) } } };
+    struct mp_writer writer;
+
+    begin_bytes(vector, &writer);
+    wire_write_beats(&writer, &beats);
+    end_bytes(vector, &writer);
+}
+
 static inline void make_vector_message(struct vector *vector)
 {
     struct wire_hello_entry entries[2];

@@ -112,6 +112,15 @@ FORM("event-both", "wire", "# 2, event, as fr announces it to HQ: with both tier
 FORM("beat-message", "wire", "# 3, beat: carries beat.hex.", make_beat_message, check_message,
      LABELS("message", "type: beat", ">beat", BEAT_LABELS))
 
+FORM("beats-request", "wire",
+     "# 28, beats request: younger than 90 s for the first chapter, and 25 s for the tenth.",
+     make_beats_request, check_message,
+     LABELS("message", "type: beats request", "bits", "limits"))
+
+FORM("beats", "wire", "# 29, beats: carries beat.hex, which is 12 s old.", make_beats,
+     check_message,
+     LABELS("message", "type: beats", "heartbeats", "heartbeat", "age", ">beat", BEAT_LABELS))
+
 FORM("vector", "wire",
      "# 4, vector: the hash of the vector that hello.hex gives in full.\n"
      "# BLAKE2b-256(\"chapterd vec 1\" and 2 NULs || for each origin: code (16 bytes) || epoch "

@@ -193,7 +193,9 @@ static int64_t silent_since(const struct subject *subject)
 
     if (lost_ms != 0 && subject->heard_ms <= lost_ms)
         return lost_ms;
-    if (subject->now_ms + BEAT_INTERVAL_MS - freshness_due_ms(&subject->feed->replica) >
+    if (subject->now_ms + BEAT_INTERVAL_MS -
+            freshness_due_ms(&subject->feed->replica, &subject->node->feeds->hq_beats,
+                             subject->now_ms) >
         BEAT_QUIET_MS)
         return subject->heard_ms != 0 ? subject->heard_ms : subject->node->self->started_ms;
     return 0;
@@ -430,7 +432,7 @@ static bool by_delay(const struct subject *subject, struct finding *out)
         "a heartbeat from %s arrived %s ago, but it was more than %d s old. Either that "
         "chapter is not hearing from HQ, or a node in between is delaying messages.",
         subject->code, finding_span(subject->now_ms - subject->heard_ms, span),
-        BEAT_FRESH_MS / 1000);
+        (int)(freshness_window_ms(&subject->node->feeds->hq_beats, subject->now_ms) / 1000));
 }
 
 static bool by_absent_hq(const struct subject *subject, struct finding *out)

@@ -79,7 +79,9 @@ bool in_sync_met_anybody(const struct node *node)
 
 int64_t in_sync_heard_ms(const struct node *node, const struct node_feed *feed)
 {
-    const int64_t beat_ms = freshness_due_ms(&feed->replica) - BEAT_INTERVAL_MS;
+    const int64_t beat_ms =
+        freshness_due_ms(&feed->replica, &node->feeds->hq_beats, turn_now(node)) -
+        BEAT_INTERVAL_MS;
 
     return beat_ms > node->self->started_ms ? beat_ms : node->self->started_ms;
 }
