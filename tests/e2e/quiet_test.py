@@ -101,6 +101,8 @@ def test_busy_without_hellos_and_then_without_hq():
         qc.start()
         wait_until(lambda: [code for code, state in states(qc).items() if state != "current"]
                    in ([], ["hq"]), MENDED, "the chapters' own heartbeats arrive")
+        status = qc.ask("status")
+        check(0 <= status["node"]["heard_seconds"] < 3 * ROUND_S, status["node"])
 
 
 if __name__ == "__main__":

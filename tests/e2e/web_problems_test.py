@@ -204,6 +204,7 @@ def test_problems_in_french():
             health = browser.sees(".health", "Fonctions vacantes").text
             check("Trésor" in health and "depuis" not in health, health)  # the date would move
             browser.sees(".alarms", "Le siège est hors ligne")
+            browser.sees(".sync-facts", "Plus anciennes nouvelles")
             browser.fits("status")
             browser.open("members")
             sees_one_banner(browser, "Hors ligne", "Le siège est hors ligne. Vos modifications "

@@ -389,6 +389,16 @@ static void print_backup(const char *label, const json_t *backup)
         print_backup("last backup away from this disk", json_object_get(backup, "away"));
 }
 
+/* Only a chapter without HQ calls a feed current on such old news. */
+static void print_heard(const json_t *node)
+{
+    char span[SPAN_TEXT_SIZE];
+
+    time_format_span(json_count(node, "heard_seconds"), span);
+    if (json_count(node, "heard_seconds") > BEAT_FRESH_MS / 1000)
+        print_line("without HQ, \"current\" rests on news that is up to %s old", span);
+}
+
 /* Print the node's heading.  The name is shortened so that the state fits on the line. */
 static void print_node(const struct options *options, const json_t *node)
 {
@@ -415,6 +425,7 @@ static void print_node(const struct options *options, const json_t *node)
                strcmp(json_text(node, "role"), "hq") == 0 ? "headquarters" : "chapter",
                json_text(node, "federation_name"), federation);
     print_backup("last backup", json_object_get(node, "backup"));
+    print_heard(node);
     if (options->verbose)
         print_line("chapterd %s, sandbox: %s", json_text(node, "version"),
                    json_text(node, "sandbox"));

@@ -18,11 +18,13 @@ const sayAge = (seconds) => ago(new Date(0).toISOString(), new Date(seconds * 10
 
 function drawFacts({ node, peers }, summary, page) {
     const seen = peers.find(({ chapter }) => chapter === "hq")?.last_seen_seconds ?? null;
+    const heard = node.heard_seconds ?? null;
     const drawBackup = (backup) => el("a", { href: "#/settings" },
         (backup?.age_seconds ?? null) === null ? _("None recorded") : sayAge(backup.age_seconds));
     const facts = [
         !page.isHq && [_("Changes waiting to be sent"), summary.unsent === null ? _("Unknown") : number(summary.unsent)],
         !page.isHq && [_("Last contact with headquarters"), seen === null ? _("Unknown") : sayAge(seen)],
+        !page.isHq && !summary.hears_hq && heard !== null && [_("Oldest news from online chapters"), sayAge(heard)],
         page.isHq && [_("Chapters offline"), el("a", { href: "#/chapters" }, number(summary.offline))],
         [_("Last backup"), drawBackup(node.backup)],
         [_("Last copy somewhere else"), drawBackup(node.backup?.away)],

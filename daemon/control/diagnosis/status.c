@@ -73,6 +73,23 @@ static const char *node_state_detail(const struct node *node)
     return place->entry.state == CHAPTER_REVOKED ? "revoked" : "suspended";
 }
 
+/* Write the age of the oldest news on which the state "current" of another feed rests. */
+static void write_heard(struct mp_writer *writer, const struct node *node)
+{
+    int64_t oldest_ms = -1;
+
+    for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        const struct node_feed *feed = node->feeds->list[i];
+        const int64_t age_ms = turn_now(node) - freshness_heard_ms(&feed->replica);
+
+        if (!feed->replica.own && age_ms > oldest_ms &&
+            in_sync_state(node, feed) == STATE_CURRENT)
+            oldest_ms = age_ms;
+    }
+    value_write_key_uint_if(writer, "heard_seconds", oldest_ms >= 0,
+                            (uint64_t)oldest_ms / 1000);
+}
+
 static void write_node(struct mp_writer *writer, struct node *node)
 {
     const struct fetch_report fetches = fetch_report_of_all(node);
@@ -86,6 +103,7 @@ static void write_node(struct mp_writer *writer, struct node *node)
     mp_write_key_bool(writer, "erased_unknown", alarms_erased_unknown(node));
     value_write_key_hex(writer, "federation", node->self->federation, HASH_SIZE);
     mp_write_key_text(writer, "federation_name", node->self->genesis.name);
+    write_heard(writer, node);
     mp_write_key_text(writer, "name", roster_name_of(node, node->self->code));
     fetch_report_write(writer, node, &fetches);
     mp_write_key_text(writer, "role", node->self->is_hq ? "hq" : "chapter");
