@@ -6,9 +6,11 @@ lines.py idle                   bytes per day and processor time of 86 idle node
 lines.py idle --nodes 500       the same for a larger federation
 lines.py idle --restarting      the same while a neighbor of the metered chapter keeps restarting
 lines.py idle --applications    the same if all members have joined at HQ
+lines.py idle --outage HOW      the same without HQ, and then an edit and an import at 16 kbit/s
 lines.py slow                   a first sync and an import at 64 kbit/s with a 600 ms round trip
 lines.py poor                   a first sync at 16 kbit/s with 3 % loss and a cut every 2 minutes
 
+In an outage, HQ's daemon is stopped, its line is silent, or it is blocked for one chapter alone.
 Needs root and a release build. CHAPTERD_BIN names another build. Bytes are those of whole IP
 packets. Every second chapter listens, so each chapter dials HQ and three other chapters."""
 
@@ -33,6 +35,7 @@ POOR = {"kbit": 16, "round_trip_s": 0.6, "loss": 0.03}
 CUT_EVERY_S, CUT_FOR_S = 120, 5
 RESTART_EVERY_S = 10
 PATIENCE_S = 3600
+WINDOW_MINUTES = 3
 STARTS_AT_ONCE = 20  # all daemons share this machine's cores
 
 
@@ -102,11 +105,102 @@ def spend(seconds: float, restarting: Node | None) -> None:
     time.sleep(max(0, end - time.monotonic()))
 
 
+def lose_hq(f: Networked, how: str) -> None:
+    if how == "stopped":
+        f.hq.stop()
+    elif how == "silent":
+        f.lines["hq"].cut(DAY_S, resets=False)
+    else:
+        f.lines["metered"].block(lambda port: port in (f.hq.port, f.hq.port + 1))
+        f.lines["metered"].cut()
+
+
+def regain_hq(f: Networked, how: str) -> None:
+    if how == "stopped":
+        f.hq.start()
+    elif how == "silent":
+        f.lines["hq"].cut()
+    else:
+        f.lines["metered"].block(lambda port: False)
+
+
+def report_minutes(who: str, totals: list[int]) -> None:
+    """Report from a line's bytes at the start of the outage and after each minute."""
+    def per_day(first: int, last: int) -> float:
+        return (totals[last] - totals[first]) * DAY_S / (60 * (last - first)) / 1e6
+
+    end = len(totals) - 1
+    report(f"{who}: the first two minutes", f"{(totals[2] - totals[0]) / 1000:.0f} kB")
+    report(f"{who}: third to fifth minute, per day", f"{per_day(2, 5):.1f} MB")
+    report(f"{who}: from the third minute on, per day", f"{per_day(2, end):.1f} MB")
+    worst = max(per_day(n, n + WINDOW_MINUTES) for n in range(2, end - WINDOW_MINUTES + 1))
+    report(f"{who}: the worst {WINDOW_MINUTES} minutes of those, per day", f"{worst:.1f} MB")
+
+
+def spread(f: Networked, origin: Node) -> float:
+    """Return the seconds until every chapter has the origin's newest change."""
+    began, seq = time.monotonic(), positions(origin)[origin.code]
+    for node in f.running():
+        wait_until(lambda: node is f.hq or
+                   node.ask("status", 60, chapter=origin.code)["feeds"][0]["seq"] >= seq,
+                   PATIENCE_S, f"{node.code} has the changes of {origin.code}")
+    return time.monotonic() - began
+
+
+def outage(f: Networked, options: argparse.Namespace, restarting: Node | None) -> None:
+    metered = f.nodes["metered"]
+    time.sleep(60)  # the summaries about the last chapter's arrival
+    lose_hq(f, options.outage)
+    began = time.monotonic()
+    totals = {code: [f.lines[code].bytes()] for code in ("metered", "listening")}
+    stale, oldest = 0, 0
+    for look in range(1, 4 * max(5, options.seconds // 60) + 1):
+        spend(began + 15 * look - time.monotonic(), restarting)
+        for code in totals if look % 4 == 0 else []:
+            totals[code].append(f.lines[code].bytes())
+        status = metered.ask("status", 60)
+        stale += any(feed["state"] != "current" and feed["chapter"] != "hq"
+                     for feed in status["feeds"])
+        oldest = max(oldest, status["node"].get("heard_seconds") or 0)
+    report_minutes("a dial-only chapter", totals["metered"])
+    report_minutes("a listening chapter", totals["listening"])
+    report("looks, 15 s apart, at which a chapter was not current", f"{stale} of {look}")
+    report("the oldest knowledge of a current chapter", f"{oldest} s")
+
+    metered.add(name="Ann")
+    report("an edit has reached every chapter after", f"{spread(f, metered):.1f} s")
+    line, directory = f.lines["metered"], os.path.join(f.dir, "upload")
+    line.cut(resets=False)
+    metered.add(name="Bob")
+    report("the same if all its connections have just died silently", f"{spread(f, metered):.0f} s")
+    generate(directory, "fr", options.members // 10)
+    line.set(kbit=POOR["kbit"], round_trip_s=POOR["round_trip_s"])
+    for origin, direction, way in ((metered, line.up, "from"),
+                                   (f.nodes["listening"], line.down, "to")):
+        before = direction.bytes
+        origin.ctl("import", os.path.join(directory, "fr.csv"), "--apply", timeout=300)
+        report(f"import of {options.members // 10} members {way} a line of 16 kbit/s",
+               f"{spread(f, origin):.0f} s, {(direction.bytes - before) / 1000:.0f} kB")
+    line.set()
+
+    regain_hq(f, options.outage)
+    began = time.monotonic()
+    wait_until(lambda: is_current(f.hq, positions(metered)), PATIENCE_S,
+               "all feeds are current at HQ", pause=0.5)
+    report("all feeds are current at HQ after its return", f"{time.monotonic() - began:.0f} s")
+    wait_all_current(f)
+    f.check_logs()
+
+
 def idle(options: argparse.Namespace) -> None:
     with Networked("Benchmark Society", hq_line=True) as f:
         began = time.monotonic()
-        populate(f, options.nodes - 2, options.members, options.applications)
+        populate(f, options.nodes - (3 if options.outage else 2), options.members,
+                 options.applications)
         f.add_line("metered")
+        if options.outage:
+            f.add_line("listening")
+            f.join("listening")
         metered = f.join("metered", listen=False)
         if options.applications:
             route(f, ["metered"], options.members // options.nodes)
@@ -115,6 +209,9 @@ def idle(options: argparse.Namespace) -> None:
                f"{time.monotonic() - began:.0f} s")
         neighbors = [p["chapter"] for p in metered.status()["peers"] if p["chapter"] != "hq"]
         restarting = f.nodes[neighbors[0]] if options.restarting else None
+        if options.outage:
+            outage(f, options, restarting)
+            return
         nodes = [node for node in f.running() if node is not restarting]
 
         def totals() -> tuple[float, ...]:
@@ -216,6 +313,7 @@ def main() -> None:
                         help="how long to measure idle nodes (default: 600)")
     parser.add_argument("--restarting", action="store_true")
     parser.add_argument("--applications", action="store_true")
+    parser.add_argument("--outage", choices=("stopped", "silent", "blocked"))
     options = parser.parse_args()
     if options.nodes < 3 or options.seconds < 1:
         parser.error("--nodes must be at least 3, and --seconds at least 1")
