@@ -41,8 +41,8 @@ enum wire_type {
     WIRE_APPLICANTS_REQUEST = 24, /* applicants.h */
     WIRE_APPLICANTS = 25,
     WIRE_KEY_NOTICE = 26, /* key_notice.h */
-    WIRE_BEATS_REQUEST = 28,
-    WIRE_BEATS = 29,
+    WIRE_BEATS_REQUEST = 27,
+    WIRE_BEATS = 28,
     WIRE_TYPE_LAST = WIRE_BEATS
 };
 

@@ -113,11 +113,11 @@ FORM("beat-message", "wire", "# 3, beat: carries beat.hex.", make_beat_message, 
      LABELS("message", "type: beat", ">beat", BEAT_LABELS))
 
 FORM("beats-request", "wire",
-     "# 28, beats request: younger than 90 s for the first chapter, and 25 s for the tenth.",
+     "# 27, beats request: younger than 90 s for the first chapter, and 25 s for the tenth.",
      make_beats_request, check_message,
      LABELS("message", "type: beats request", "bits", "limits"))
 
-FORM("beats", "wire", "# 29, beats: carries beat.hex, which is 12 s old.", make_beats,
+FORM("beats", "wire", "# 28, beats: carries beat.hex, which is 12 s old.", make_beats,
      check_message,
      LABELS("message", "type: beats", "heartbeats", "heartbeat", "age", ">beat", BEAT_LABELS))
 
