@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "daemon/own/write.h"
+#include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -139,6 +140,7 @@ static void forge_entry(struct node *node, enum sim_forgery forgery, int chapter
 static void forge(enum sim_forgery forgery, int chapter)
 {
     struct sim_node *sim = &world.nodes[world.plan.nodes];
+    const struct node *hq = world.nodes[0].node;
     struct node *node = sim->node;
     struct mp_writer writer;
     const char *error;
@@ -157,7 +159,11 @@ static void forge(enum sim_forgery forgery, int chapter)
         return;
     sim_trace("forgery %d", (int)forgery);
     world.tainted[0] = true;
-    if (forgery == FORGERY_MEMBER) {
+    if (forgery == FORGERY_NEW_EPOCH) {
+        if (hq != NULL && hq->hq_closure->bytes.size != 0)
+            closure_take(node,
+                         slice_of(hq->hq_closure->bytes.bytes, hq->hq_closure->bytes.size));
+    } else if (forgery == FORGERY_MEMBER) {
         forge_member();
     } else if (forgery == FORGERY_SUCCESSION) {
         sim_begin_request(&writer, "keys.rotate", 0);

@@ -20,6 +20,7 @@ enum sim_forgery {
     FORGERY_SUCCESSION, /* a signing key for HQ that only the thief has */
     FORGERY_OBSTACLES,  /* HQ is suspended, and has no address and room for one record */
     FORGERY_REVOCATION, /* of a chapter */
+    FORGERY_NEW_EPOCH,  /* a start of the epoch that HQ's newest closure opens */
     FORGERY_COUNT
 };
 
