@@ -447,7 +447,9 @@ void roster_recheck_beat(struct node *node, uint32_t index)
     struct feed_term term;
 
     roster_term_of(node, feed->stored.origin, &term);
-    if (feed->beat.size == 0 || feed->replica.own || beat->epoch <= term.epoch ||
+    /* A thief of HQ's key can also sign heartbeats of HQ's new epoch (R4.23). */
+    if (feed->beat.size == 0 || feed->replica.own ||
+        (beat->epoch <= term.epoch && strcmp(beat->origin, "hq") != 0) ||
         roster_signed(node, beat->origin, beat->epoch, beat->seq,
                       slice_of(feed->beat.bytes, feed->beat.size), beat_verify))
         return;
