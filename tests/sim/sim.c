@@ -186,6 +186,7 @@ static const uint64_t likely_seeds[BUG_COUNT] = {
     [BUG_OFFERED_TWICE] = 162,
     [BUG_OFFER_NOT_SEALED_AGAIN] = 79,
     [BUG_REVOKED_RECEIVER_AWAITED] = 33,
+    [BUG_EPOCH_LEFT_OPEN] = 76,
     [BUG_BATCH_KEPT] = 394,
     [BUG_CENSUS_KEPT] = 199,
     [BUG_FREEZE_FORGOTTEN] = 340,
@@ -231,6 +232,8 @@ static const char *const likely_cases[BUG_COUNT] = {
     [BUG_REVOKED_RECEIVER_NOT_FILLED] =
         SIM_CASES "/receiver-revoked-before-hq-had-the-names.plan",
     [BUG_ANSWER_HIDES_SURPLUS] = SIM_CASES "/resignation-behind-an-answer.plan",
+    [BUG_EARLIER_HEADS_GOOD] = SIM_CASES "/thief-signs-an-earlier-position.plan",
+    [BUG_FORGED_EPOCH_KEPT] = SIM_CASES "/thief-begins-the-new-epoch.plan",
     [BUG_NEVER_LOSES_HQ] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_BEAT_NOT_FLOODED] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_HELLO_BEGINS_ROUND] = SIM_CASES "/idle-beside-a-restarting-chapter.plan",

@@ -30,7 +30,6 @@ static struct {
     size_t key_count;
     uint8_t heads[HEADS_MAX][HASH_SIZE]; /* signed after the replacement */
     size_t head_count;
-    uint8_t seen[HASH_SIZE]; /* the impostor's head after its last turn */
 } thief;
 
 void sim_impostor_forget(void)
@@ -210,15 +209,13 @@ static const struct feed_mark *mark_of_hq(const struct node *node)
 /* Remember the impostor's keys and heads. */
 static void watch(const struct node *node)
 {
-    const struct feed_mark *mark = mark_of_hq(node);
+    const struct feed *feed = &feeds_own(node)->replica.feed;
 
     if (signing_own_key_in_force(node))
         take_key(node->self->identity.sign.public_key);
-    if (memcmp(thief.seen, mark->hash, HASH_SIZE) == 0 || !sim_note_forged(mark))
-        return;
-    memcpy(thief.seen, mark->hash, HASH_SIZE);
-    if (is_safe(0) && thief.head_count < HEADS_MAX)
-        memcpy(thief.heads[thief.head_count++], mark->hash, HASH_SIZE);
+    for (size_t i = 0; i < feed->head_count; i++)
+        if (sim_note_forged(&feed->heads[i]) && is_safe(0) && thief.head_count < HEADS_MAX)
+            memcpy(thief.heads[thief.head_count++], feed->heads[i].hash, HASH_SIZE);
 }
 
 bool sim_is_forged(const struct feed_mark *mark)
