@@ -109,7 +109,7 @@ static const struct {
     { WIRE_REFUSAL, on_refusal, LINK_ONLY },
     { WIRE_EVIDENCE, evidence_on_message, PUBLISHED | RARE },
     { WIRE_KEY, keys_on_message, PUBLISHED | RARE },
-    { WIRE_KEY_NOTICE, hq_connection_on_message, PUBLISHED | RARE },
+    { WIRE_KEY_NOTICE, hq_connection_on_message, RARE },
     { WIRE_CLOSURE, closure_on_message, PUBLISHED | RARE },
     { WIRE_CLEARED, purge_on_message, RARE },
     { WIRE_AWAITED, purge_on_awaited, LINK_ONLY },
