@@ -58,6 +58,7 @@
 #include "daemon/records/verify.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/retained_offers.h"
+#include "daemon/recovery/void_feeds.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/broadcast_tree.h"
 #include "daemon/sync/compress.h"
@@ -655,6 +656,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
          * planned last, when all news about the peers is in. */
         epoch_turn(node);
         key_change_turn(node);
+        void_feeds_turn(node);
         chapters_turn(node);
         retained_offers_turn(node);
         batch_begin_feed(node);

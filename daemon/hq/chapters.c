@@ -6,12 +6,8 @@
 #include "daemon/hq/epochs.h"
 #include "daemon/hq/region.h"
 #include "daemon/own/write.h"
-#include "daemon/records/census.h"
-#include "daemon/records/persons.h"
-#include "daemon/records/reminders.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/trust/closure.h"
-#include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -21,7 +17,6 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/bug.h"
 #include "proto/country.h"
 #include "proto/token.h"
 #include "proto/wire.h"
@@ -219,90 +214,6 @@ void chapters_on_address(struct node *node, struct link *link, struct slice mess
         log_event(LOG_NOTICE, "event=address_changed chapter=%s address=\"%s\"", code, address);
 }
 
-/* --- revoked before HQ held anything ------------------------------------------------------ */
-
-/* R4.4: HQ held nothing of the feed, so no node may keep any of it. */
-static enum status drop_feed(struct node *node, uint32_t index)
-{
-    struct node_feed *feed = node->feeds->list[index];
-    enum status status;
-
-    if (turn_write(node) == NULL)
-        return node->turn->error;
-    if ((status = census_flush(node)) != OK ||
-        (status = reminders_save(node, index, 0, 0)) != OK)
-        return status;
-    for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
-        const uint32_t generation = feed->stored.tier[tier].generation;
-
-        if (generation == 0)
-            continue;
-        if (tier == TIER_FEDERATION &&
-            (status = store_census_merge(&node->turn->txn, generation, -1)) != OK)
-            return status;
-        status = store_discard(&node->turn->txn, feed->stored.origin, generation, 1u << tier);
-        if (status != OK)
-            return status;
-        memset(&feed->stored.tier[tier], 0, sizeof feed->stored.tier[tier]);
-    }
-    feed_go_back(&feed->replica.feed, TIERS_BOTH);
-    node->pending_work->sweep_more = true;
-    if (node->self->is_hq && (status = persons_mark(node, index, 1)) != OK)
-        return status;
-    feeds_advanced(node, index);
-    log_event(LOG_NOTICE, "event=feed_dropped feed=%s", feed->stored.origin);
-    return store_put_feed(&node->turn->txn, &feed->stored);
-}
-
-static void drop_ended_at_nothing(struct node *node)
-{
-    for (size_t i = 0; i < node->feeds->replica.feed_count && !node->turn->failed; i++) {
-        const struct replica_feed *feed = &node->feeds->list[i]->replica;
-
-        if (feed->revoked && feed->until.seq == 0 && !feed->own &&
-            !node->feeds->list[i]->building &&
-            (feed->feed.tier[TIER_FEDERATION].seq != 0 || feed->feed.tier[TIER_HQ].seq != 0))
-            (void)turn_check(node, drop_feed(node, (uint32_t)i));
-    }
-}
-
-/* Check whether this node's copy of HQ's feed is in an epoch that began after the recovery key
- * retired a key, or is frozen there, although no valid head of that epoch has arrived. */
-static bool is_in_forged_epoch(const struct node *node, const struct node_feed *feed)
-{
-    const struct feed_mark *mark = &feed->replica.feed.tier[TIER_FEDERATION];
-    const struct succession *change = hq_keys_last_recovered(node->hq_keys);
-
-    if (change == NULL)
-        return false;
-    if (mark->epoch <= change->until_epoch)
-        return feed->stored.hold != FEED_OK && feed->stored.hold_epoch > change->until_epoch;
-    return !roster_signed(node, "hq", mark->epoch, mark->seq,
-                          signed_head_bytes(&feed->stored.tier[TIER_FEDERATION].head),
-                          head_verify);
-}
-
-/* R4.23: A thief can show a chapter HQ's closure but not the succession, and then sign in the
- * new epoch.  No later epoch would replace that state. */
-static void drop_forged_epoch(struct node *node)
-{
-    const uint32_t index = feeds_find(node, "hq");
-    struct node_feed *feed = node->feeds->list[index];
-
-    if (node->self->is_hq || !node->hq_keys->changed || feed->building)
-        return;
-    node->hq_keys->changed = false;
-    if (!is_in_forged_epoch(node, feed) || BUG(FORGED_EPOCH_KEPT) || turn_write(node) == NULL)
-        return;
-    feed->stored.hold = FEED_OK;
-    feed->replica.feed.freeze = FREEZE_NONE;
-    feed->replica.feed.head_count = feed->replica.feed.head_next = 0;
-    replica_disproved(&node->feeds->replica, index);
-    node->pending_work->roster_changed = true;
-    if (turn_check(node, store_delete_heads(&node->turn->txn, "hq")) == OK)
-        (void)turn_check(node, drop_feed(node, index));
-}
-
 /* --- after HQ's own recovery -------------------------------------------------------------- */
 
 static void close_again(struct node *node, const struct roster_entry *old)
@@ -388,8 +299,6 @@ void chapters_turn(struct node *node)
 {
     bool first = node->grants->places_at_ms == 0;
 
-    drop_ended_at_nothing(node);
-    drop_forged_epoch(node);
     /* Only a restored HQ can lack a head at which it closed an epoch itself. */
     if (!node->self->is_hq || node->hq_closure->stated.epoch == 0 ||
         node->signing->phase != EPOCH_SIGNING || turn_now(node) < node->grants->places_at_ms)

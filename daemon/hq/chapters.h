@@ -32,8 +32,7 @@ enum status chapters_edit(struct node *node, const char *code, const struct chap
                           const char **out_error) MUST_CHECK;
 /* Handle a chapter's announcement of a new address. */
 void chapters_on_address(struct node *node, struct link *link, struct slice message);
-/* On any node, drop the feeds that were revoked before HQ held any of them (R4.4).  At a
- * restored HQ, also close epochs again if their closed head may be lost (R21.13).  Call this in
+/* At a restored HQ, close epochs again if their closed head may be lost (R21.13).  Call this in
  * every turn. */
 void chapters_turn(struct node *node);
 

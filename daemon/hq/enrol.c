@@ -9,6 +9,7 @@
 #include "daemon/hq/token_use.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/keys.h"
 #include "daemon/own/write.h"
 #include "daemon/records/today.h"
 #include "daemon/sync/peer_limits.h"
@@ -156,6 +157,9 @@ static enum status check_invitation(const struct node *node, const char *code, c
             out_error);
     if (has_no_place(node, code))
         return objection(TOO_LARGE, NO_PLACE_TEXT, out_error);
+    if (node->rotation->former.in_use) /* the token would not work yet */
+        return objection(REFUSED, "HQ is replacing its keys, so try again in 20 seconds",
+                         out_error);
     if (node->self->advertise[0] == '\0')
         return objection(REFUSED,
                          "HQ has no address that chapters can connect to; set listen and "

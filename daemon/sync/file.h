@@ -20,6 +20,7 @@ struct wire_changes;
     X(STRANGE, "strange") /* no chapter in the roster has that code */                         \
     X(BUSY, "busy")       /* the feed is being fetched over the network */                     \
     X(UNUSED, "unused")   /* this node does not replicate that tier */                         \
+    X(SEALED, "sealed")   /* HQ: a box that is for another key of HQ */                        \
     X(REFUSED, "refused") /* the signature or the digest is wrong */
 
 #define FILE_OUTCOME_ENUM(name, word) FILE_##name,

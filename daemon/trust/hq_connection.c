@@ -29,12 +29,12 @@ static enum status keep(struct hq_connection *held, struct slice bytes)
 enum status hq_connection_load(struct node *node, struct store_txn *txn)
 {
     struct slice value;
-    const enum status status = store_get_meta(txn, META_KEY_NOTICE, &value);
+    enum status status = store_get_meta(txn, META_KEY_NOTICE, &value);
 
     memset(node->hq_connection, 0, sizeof *node->hq_connection);
-    if (status != OK)
+    if (status != OK || (status = keep(node->hq_connection, value)) != OK)
         return status == NOT_FOUND ? OK : status;
-    return keep(node->hq_connection, value);
+    return store_get_meta_uint(txn, META_FEEDS_CHECKED, &node->hq_connection->checked_epoch);
 }
 
 static struct slice message_of(struct node *node)

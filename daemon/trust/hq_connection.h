@@ -18,6 +18,7 @@ struct store_txn;
 struct hq_connection {
     struct key_notice stated; /* its serial is 0 if there is none */
     struct signed_key_notice bytes;
+    uint64_t checked_epoch; /* of the roster with which the feeds were compared (R4.24) */
 };
 
 enum status hq_connection_load(struct node *node, struct store_txn *txn) MUST_CHECK;

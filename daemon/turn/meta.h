@@ -102,7 +102,8 @@
 #define META_HQ_KEYS "hq_keys"       /* [succession, ...] */
 #define META_KEY_NOTICE "key_notice" /* trust/hq_connection.h */
 #define META_FOLLOWED "followed."    /* HQ: + code: the serial of the notice that it followed */
-#define META_VOID_KEYS "void_keys"   /* retired keys: [[epoch, seq, key], ...] */
+#define META_FEEDS_CHECKED "feeds_checked" /* recovery/void_feeds.c */
+#define META_VOID_KEYS "void_keys"         /* retired keys: [[epoch, seq, key], ...] */
 
 /* HQ: [[code, key, other key, time], ...]: hq/token_use.c */
 #define META_TOKEN_USES "token_uses"

@@ -6,7 +6,8 @@ import os
 import shutil
 import subprocess
 
-from federation import MENDED, Federation, Node, check, fit_marker, main, wait_until
+from federation import (MENDED, Federation, Node, check, fit_marker, free_port_pair, main,
+                        wait_until)
 from hq_restore_test import back_up, names, restore
 
 
@@ -183,6 +184,43 @@ def test_a_deceived_chapter_follows_by_the_line():
         f.verify_all()
 
 
+def test_a_deceived_chapter_drops_forged_chapters():
+    with Federation() as f:
+        fr = f.join("fr", listen=False)
+        lu = f.join("lu", listen=False)
+        lu.add(name="Real", email="real@example.org")
+        f.agree()
+        thief = steal(f)
+        lu.stop()
+        f.hq.stop()
+        thief.start()
+        for code, token in (("lu", ("chapters", "rekey", "lu")), ("ev", ("invite", "ev"))):
+            rogue = f.join("rogue-" + code, listen=False, token=thief.json(*token)["token"])
+            del f.nodes[rogue.code]
+            wait_until(lambda r=rogue: r.ctl("members", "add", "name=Forged", check=False)[0] == 0,
+                       MENDED, "the thief writes as " + code)
+            wait_until(lambda r=rogue, c=code: fr.feeds().get(c) == r.feeds()[c], MENDED,
+                       "fr is deceived")
+            rogue.stop()
+        fr.add(name="By file", email="file@example.org")
+        fr.ctl("feeds", "export", f.dir + "/fr.feeds")
+        fr.stop()
+        thief.stop()
+        check(fr.start().ask("counts")["memberships"] == 4, "fr does not count the forged members")
+        fr.stop()
+
+        f.hq.start()
+        lu.start()
+        line = replace_keys(f)["line"]
+        code, text, _ = f.hq.ctl("feeds", "import", f.dir + "/fr.feeds", check=False)
+        check(code == 4 and "former keys" in text, text)
+        fr.start().ctl("hq", line)
+        all_follow(f)
+        check(fr.ask("counts")["memberships"] == 2, fr.ask("counts"))
+        check("ev" not in fr.feeds(), fr.feeds())
+        f.verify_all()
+
+
 def test_the_thief_has_made_hq_recover():
     with Federation() as f:
         fr = f.join("fr", listen=False)
@@ -198,6 +236,37 @@ def test_the_thief_has_made_hq_recover():
         check(replace_keys(f)["not_followed"] == [], "fr did not follow")
         recover(f)
         wait_until(lambda: fr.feeds()["hq"][0] == 2, MENDED, "the next epoch reaches fr")
+        f.agree()
+        f.verify_all()
+
+
+def listen_at(f, port):
+    f.hq.options = ["--config", f.dir + "/hq.conf"]
+    with open(f.dir + "/hq.conf", "w") as file:
+        file.write("listen = 127.0.0.1:%d\nadvertise = 127.0.0.1:%d\n" % (port, f.hq.port))
+
+
+def test_the_thiefs_changes_are_left_out():
+    """The manual's way to get rid of a revocation that HQ has already fetched."""
+    with Federation() as f:
+        fr = f.join("fr", listen=False)
+        lu = f.join("lu", listen=False)
+        f.agree()
+        backup = back_up(f)
+        thief = steal(f)
+        f.hq.stop()
+        thief.start().ctl("chapters", "revoke", "lu")
+        wait_until(lambda: fr.feeds()["hq"] == thief.feeds()["hq"], MENDED, "fr is deceived")
+        thief.stop()
+        listen_at(f, free_port_pair())  # no chapter can connect
+        restore(f, backup)
+        replace_keys(f)
+        listen_at(f, f.hq.port)
+        recover(f)
+        for chapter in (fr, lu):
+            chapter.ctl("hq", f.hq.json("keys", "show")["line"], check=False)
+        all_follow(f)
+        lu.add(name="Still enrolled")
         f.agree()
         f.verify_all()
 
@@ -225,4 +294,5 @@ def test_a_backup_from_before_the_change():
 if __name__ == "__main__":
     main(test_online_chapters_follow, test_through_another_chapter_after_a_crash,
          test_a_deceived_chapter_follows_by_the_line, test_the_thief_has_made_hq_recover,
+         test_a_deceived_chapter_drops_forged_chapters, test_the_thiefs_changes_are_left_out,
          test_a_backup_from_before_the_change)

@@ -244,7 +244,9 @@ static const char *meaning(const char *outcome)
         { "strange", "not in HQ's list of chapters" },
         { "busy", "skipped, because it is being fetched over the network" },
         { "refused", "does not match what the chapter signed, or is signed with a key that "
-                     "this node does not know" },
+                     "this node does not know. If HQ has new keys, ask for its key line" },
+        { "sealed", "sealed for HQ's former keys. Send the chapter the line from keys show, "
+                    "and ask for a new file" },
     };
 
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
@@ -376,7 +378,7 @@ static enum exit_code print_imported(const struct options *options, const char *
 
         applied += strcmp(outcome, "applied") == 0;
         if (strcmp(outcome, "refused") == 0 || strcmp(outcome, "busy") == 0 ||
-            strcmp(outcome, "strange") == 0)
+            strcmp(outcome, "strange") == 0 || strcmp(outcome, "sealed") == 0)
             code = EXIT_DIFFERENCES;
     }
     result = json_pack("{ss,ss,ss,sO}", "file", path, "from", file->code, "written", written,

@@ -235,8 +235,8 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
             "that count is already closed and cannot be changed");
     if (days_await_surplus(node))
         return request_refuse(request, REFUSAL("busy"), REFUSED, "try again in a minute",
-                              "HQ has just recovered, and a chapter may still send back an "
-                              "earlier result of this count");
+                              "HQ has just recovered or replaced its keys, and a chapter may "
+                              "still send back an earlier result of this count");
     if (memcmp(hq_keys_at(node, mine->epoch, mine->seq), node->self->identity.sign.public_key,
                KEY_SIZE) != 0)
         return request_refuse(request, REFUSAL("busy"), REFUSED, "try again in a second",

@@ -187,8 +187,8 @@ static enum status check_date(struct request *request, const struct ledger_day *
     if (held->opened && days_await_surplus(request->node))
         return request_refuse(
             request, REFUSAL("busy"), REFUSED, "try again in a minute",
-            "HQ has just recovered, and a chapter may still send back a result "
-            "of this count");
+            "HQ has just recovered or replaced its keys, and a chapter may still send back a "
+            "result of this count");
     if (date > today + DAY_AHEAD_DAYS_MAX)
         return request_refuse(
             request, REFUSAL("date-too-far", .field = "date", .limit = DAY_AHEAD_YEARS_MAX),

@@ -153,7 +153,7 @@ enum status control_feeds_import(struct request *request, struct mp_writer *writ
 
     if (wire_type_of(message) != WIRE_CHANGES) {
         if ((opened = unseal(node, message, &size)) == NULL)
-            return answer(writer, "", TIERS_HQ, FILE_UNUSED);
+            return answer(writer, "", TIERS_HQ, node->self->is_hq ? FILE_SEALED : FILE_UNUSED);
         message = slice_of(opened, size);
     }
     if (wire_read_changes(message, &chunk) != OK || chunk.since != 0 ||
