@@ -482,7 +482,8 @@ static void close_hqs_epoch(int index)
     if (store_get_meta_uint(&txn, META_PROVEN_EPOCH, &proven) == OK && proven > closure.epoch)
         closure.epoch = proven;
     closure.epoch++;
-    /* R21.35: after a second restore, or one from before a replacement of the keys, only the chapters know that this epoch has been used. */
+    /* R21.35: after a second restore, or one from before a replacement of the keys, only the
+     * chapters know that this epoch has been used. */
     if (closure.epoch > world.hq_epoch_opened)
         world.hq_epoch_opened = closure.epoch;
     else if (!knows && world.hits[FAULT_HQ_COPY] + world.hits[FAULT_HQ_TWICE] +

@@ -158,7 +158,7 @@ static void present_invitations(void)
     }
 }
 
-/* Heads of the first epoch may be void, because the stolen key signed them. */
+/* Heads of an epoch that a replacement has closed are void (R4.22). */
 static bool has_fetched_all(const struct node *hq)
 {
     const struct feed_mark *own = feeds_own_mark(hq);
@@ -166,7 +166,7 @@ static bool has_fetched_all(const struct node *hq)
     for (int i = 1; i < world.plan.nodes; i++) {
         const struct feed_mark *held = &world.nodes[i].seen[0].mark[TIER_FEDERATION];
 
-        if (is_enrolled(i) && held->epoch > 1 &&
+        if (is_enrolled(i) && held->epoch >= world.hq_epoch_opened &&
             feed_compare(held->epoch, held->seq, own->epoch, own->seq) > 0)
             return false;
     }
