@@ -80,6 +80,7 @@ static void drop_forged(struct node *node, uint32_t index)
     memset(&feed->replica.beat, 0, sizeof feed->replica.beat);
     if (turn_check(node, store_delete_heads(&node->turn->txn, feed->stored.origin)) == OK)
         (void)turn_check(node, drop_feed(node, index));
+    feed->replica.fetchable &= roster_find(node, feed->stored.origin) != NULL;
     replica_disproved(&node->feeds->replica, index);
     node->pending_work->roster_changed = true;
 }

@@ -216,8 +216,13 @@ def test_a_deceived_chapter_drops_forged_chapters():
         check(code == 4 and "former keys" in text, text)
         fr.start().ctl("hq", line)
         all_follow(f)
-        check(fr.ask("counts")["memberships"] == 2, fr.ask("counts"))
-        check("ev" not in fr.feeds(), fr.feeds())
+        for _ in range(2):
+            wait_until(lambda: fr.status()["node"]["state"] == "ok", MENDED, "fr is in sync")
+            counts = fr.ask("counts")
+            check(counts["memberships"] == 2 and not counts["incomplete"], counts)
+            check([x["chapter"] for x in fr.status()["feeds"]] == ["fr", "hq", "lu"], fr.feeds())
+            fr.stop()
+            fr.start()
         f.verify_all()
 
 
