@@ -157,7 +157,8 @@ static enum status check_invitation(const struct node *node, const char *code, c
             out_error);
     if (has_no_place(node, code))
         return objection(TOO_LARGE, NO_PLACE_TEXT, out_error);
-    if (node->rotation->former.in_use) /* the token would not work yet */
+    /* The token would name the former key, or would not work yet. */
+    if (node->signing->changing || node->rotation->former.in_use)
         return objection(REFUSED, "HQ is replacing its keys, so try again in 20 seconds",
                          out_error);
     if (node->self->advertise[0] == '\0')
