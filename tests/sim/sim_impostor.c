@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "daemon/own/write.h"
+#include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -29,7 +30,6 @@ static struct {
     size_t key_count;
     uint8_t heads[HEADS_MAX][HASH_SIZE]; /* signed after the replacement */
     size_t head_count;
-    uint8_t seen[HASH_SIZE]; /* the impostor's head after its last turn */
 } thief;
 
 void sim_impostor_forget(void)
@@ -139,6 +139,7 @@ static void forge_entry(struct node *node, enum sim_forgery forgery, int chapter
 static void forge(enum sim_forgery forgery, int chapter)
 {
     struct sim_node *sim = &world.nodes[world.plan.nodes];
+    const struct node *hq = world.nodes[0].node;
     struct node *node = sim->node;
     struct mp_writer writer;
     const char *error;
@@ -157,7 +158,11 @@ static void forge(enum sim_forgery forgery, int chapter)
         return;
     sim_trace("forgery %d", (int)forgery);
     world.tainted[0] = true;
-    if (forgery == FORGERY_MEMBER) {
+    if (forgery == FORGERY_NEW_EPOCH) {
+        if (hq != NULL && hq->hq_closure->bytes.size != 0)
+            closure_take(node,
+                         slice_of(hq->hq_closure->bytes.bytes, hq->hq_closure->bytes.size));
+    } else if (forgery == FORGERY_MEMBER) {
         forge_member();
     } else if (forgery == FORGERY_SUCCESSION) {
         sim_begin_request(&writer, "keys.rotate", 0);
@@ -204,15 +209,13 @@ static const struct feed_mark *mark_of_hq(const struct node *node)
 /* Remember the impostor's keys and heads. */
 static void watch(const struct node *node)
 {
-    const struct feed_mark *mark = mark_of_hq(node);
+    const struct feed *feed = &feeds_own(node)->replica.feed;
 
     if (signing_own_key_in_force(node))
         take_key(node->self->identity.sign.public_key);
-    if (memcmp(thief.seen, mark->hash, HASH_SIZE) == 0 || !sim_note_forged(mark))
-        return;
-    memcpy(thief.seen, mark->hash, HASH_SIZE);
-    if (is_safe(0) && thief.head_count < HEADS_MAX)
-        memcpy(thief.heads[thief.head_count++], mark->hash, HASH_SIZE);
+    for (size_t i = 0; i < feed->head_count; i++)
+        if (sim_note_forged(&feed->heads[i]) && is_safe(0) && thief.head_count < HEADS_MAX)
+            memcpy(thief.heads[thief.head_count++], feed->heads[i].hash, HASH_SIZE);
 }
 
 bool sim_is_forged(const struct feed_mark *mark)
