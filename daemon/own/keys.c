@@ -245,7 +245,7 @@ static enum status spare_forgotten_key(struct node *node, struct succession *suc
     succession->until_seq = SEQ_MAX;
     if (!asking || last == NULL || last->until_epoch < succession->until_epoch)
         return OK;
-    /* The closure that came with that key is missing.  `chapterd recover` must skip its epoch. */
+    /* That key's closure is missing.  `chapterd recover` must skip its epoch. */
     succession->until_epoch = last->until_epoch + 1;
     if (node->signing->proven_kept >= succession->until_epoch)
         return OK;
