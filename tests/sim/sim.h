@@ -222,7 +222,7 @@ struct sim_node {
 struct sim_signed {
     struct feed_mark mark;
     int64_t at_ms;
-    bool by_hq; /* for a feed in its custody */
+    bool by_hq; /* for a feed in its custody, or by its impostor */
 };
 struct sim_history {
     struct sim_signed *list;

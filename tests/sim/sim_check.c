@@ -89,6 +89,7 @@ bool sim_note_forged(const struct feed_mark *mark)
         return false;
     world.tainted[0] = true;
     sim_note_signed(0, mark);
+    world.history[0].list[world.history[0].count - 1].by_hq = true;
     return true;
 }
 
