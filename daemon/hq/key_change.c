@@ -28,6 +28,7 @@
 
 #define TELL_MS 20000 /* how long the former key serves chapters that are slow to answer */
 #define REPEAT_MS 4000
+#define RETURN_MS 5000
 #define POLL_MS 100
 #define FIRST_VERSION_WITH_LINE 0x000600 /* 0.6.0 */
 
@@ -109,6 +110,10 @@ static bool has_hung_up(struct node *node, const char *code)
 
     if (peer == NO_PEER || node->links->contacts[peer].seen_ms == 0)
         return false; /* HQ may have just started, and the chapter may be about to connect */
+    const int64_t changed_ms = node->links->contacts[peer].changed_ms;
+
+    if (changed_ms < node->rotation->former.since_ms && turn_now(node) < changed_ms + RETURN_MS)
+        return false; /* it left just before the change, and may be reconnecting */
     for (size_t i = 0; i < node->links->count; i++) {
         const struct link *link = &node->links->list[i];
 
