@@ -202,14 +202,13 @@ void key_change_note_chapter(struct node *node, const char *code)
 }
 
 /* A chapter that exchanges only files never connects. Its head shows which roster it had.
- * One that has connected with the former key may have that roster without the notice. */
-static bool has_new_roster(const struct node *node, const char *code)
+ * One that has ever connected may have that epoch without the notice, or from a thief. */
+static bool has_new_roster(struct node *node, const char *code)
 {
     const struct succession *change = hq_keys_last_recovered(node->hq_keys);
-    const uint32_t peer = feeds_find_peer(node, code);
     struct head head;
 
-    if (peer != NO_PEER && node->links->contacts[peer].seen_ms != 0)
+    if (hello_version_of(node, code) != 0)
         return false;
     return change != NULL && !node->signing->recovering &&
            feeds_head(node->feeds->list[feeds_find(node, code)], &head) &&
