@@ -265,7 +265,8 @@ static bool is_apart(int index, int source)
     return world.nodes[index].node == NULL || sim_has(FAULT_DROP) || is_hindered(index) ||
            is_hindered(source) || sim_pair(index, source)->cut ||
            sim_pair(source, index)->cut ||
-           (source == 0 && (sim_is_diverted(index) || world.hq_moved));
+           (source == 0 ? sim_is_diverted(index) || world.hq_moved
+                        : world.hits[FAULT_DROP] != 0);
 }
 
 static bool is_linked(int a, int b)
