@@ -143,8 +143,9 @@ static void on_message(struct node *node, struct link *link, struct slice messag
             links_note_seen(node, link);
         if (!(messages[i].ways & RARE) || peer_limits_allow_proof(node, link->peer))
             messages[i].handle(node, link, message);
-        /* Summaries keep coming, so a full disk only delays this note. */
-        if ((type == WIRE_HELLO || type == WIRE_SUMMARY) && !link->dialled && link->greeted)
+        /* R4.19: A summary answers HQ's hello, so the chapter has the succession too. */
+        if (type == (link->summaries ? WIRE_SUMMARY : WIRE_HELLO) && !link->dialled &&
+            link->greeted)
             key_change_note_chapter(node, node->feeds->peers[link->peer]->code);
         return;
     }

@@ -60,8 +60,8 @@ static enum status announce(struct node *node, const struct sign_key *recovery,
     struct key_notice notice = { .serial = node->hq_connection->stated.serial + 1 };
     struct signed_key_notice envelope;
 
-    if (clock_wall_s() > notice.serial)
-        notice.serial = clock_wall_s();
+    if (clock_wall_ms() > (int64_t)notice.serial)
+        notice.serial = (uint64_t)clock_wall_ms();
     memcpy(notice.federation, node->self->federation, HASH_SIZE);
     memcpy(notice.curve_key, curve_key, KEY_SIZE);
     key_notice_sign(&notice, recovery, &envelope);
@@ -201,28 +201,13 @@ void key_change_note_chapter(struct node *node, const char *code)
                                                    node->hq_connection->stated.serial));
 }
 
-/* A chapter that exchanges only files never connects. Its head shows which roster it had.
- * One that has ever connected may have that epoch without the notice, or from a thief. */
-static bool has_new_roster(struct node *node, const char *code)
-{
-    const struct succession *change = hq_keys_last_recovered(node->hq_keys);
-    struct head head;
-
-    if (hello_version_of(node, code) != 0)
-        return false;
-    return change != NULL && !node->signing->recovering &&
-           feeds_head(node->feeds->list[feeds_find(node, code)], &head) &&
-           head.roster_epoch > change->until_epoch;
-}
-
 enum key_change_standing key_change_standing_of(struct node *node,
                                                 const struct roster_entry *entry)
 {
     char name[META_NAME_SIZE];
 
     if (!is_replaced(node) || entry->state == CHAPTER_REVOKED ||
-        strcmp(entry->code, "hq") == 0 || has_connected(node, entry->code, name) ||
-        has_new_roster(node, entry->code))
+        strcmp(entry->code, "hq") == 0 || has_connected(node, entry->code, name))
         return KEY_CHANGE_FOLLOWED;
     const uint32_t version = hello_version_of(node, entry->code);
 

@@ -18,7 +18,7 @@ enum status key_change_begin(struct node *node, const struct sign_key *recovery,
                              const char **out_error) MUST_CHECK;
 void key_change_turn(struct node *node);
 int64_t key_change_next_ms(const struct node *node);
-/* Note that the chapter has connected to HQ. */
+/* Note that the chapter has used the connection key that HQ has now. */
 void key_change_note_chapter(struct node *node, const char *code);
 
 enum key_change_standing {

@@ -214,7 +214,13 @@ def test_a_deceived_chapter_drops_forged_chapters():
         line = replace_keys(f)["line"]
         code, text, _ = f.hq.ctl("feeds", "import", f.dir + "/fr.feeds", check=False)
         check(code == 4 and "former keys" in text, text)
-        fr.start().ctl("hq", line)
+        f.hq.stop()
+        fr.start().ctl("hq", line, check=False)
+        fr.ctl("feeds", "export", f.dir + "/fr-new.feeds")
+        fr.stop()
+        f.hq.start().ctl("feeds", "import", f.dir + "/fr-new.feeds", check=False)
+        check("fr" not in not_followed(f), "a file for the new key does not count")
+        fr.start()
         all_follow(f)
         for _ in range(2):
             wait_until(lambda: fr.status()["node"]["state"] == "ok", MENDED, "fr is in sync")

@@ -2,6 +2,7 @@
 /* keys_test.c - whose word changes a signing key, and whose does not. */
 #include "daemon/hq/epochs.h"
 #include "daemon/own/batch.h"
+#include "daemon/hq/key_change.h"
 #include "daemon/own/keys.h"
 #include "daemon/own/write.h"
 #include "daemon/trust/hq_keys.h"
@@ -135,15 +136,15 @@ static void test_who_may_rotate(void **state)
 
     put_many(hq, 1, NULL);
     memcpy(hq->node->self->genesis.recovery_key, recovery.public_key, KEY_SIZE);
-    assert_status(keys_rotate(hq->node, &other, &error), REFUSED);
+    assert_status(key_change_begin(hq->node, &other, &error), REFUSED);
     assert_non_null(strstr(error, "not this federation's recovery key"));
     hq->node->self->is_hq = false;
-    assert_status(keys_rotate(hq->node, &recovery, &error), REFUSED);
+    assert_status(key_change_begin(hq->node, &recovery, &error), REFUSED);
     assert_non_null(strstr(error, "only HQ"));
     hq->node->self->is_hq = true;
     assert_int_equal(hq->node->hq_keys->count, 0);
-    assert_ok(keys_rotate(hq->node, &recovery, &error));
-    assert_status(keys_rotate(hq->node, &recovery, &error), AGAIN); /* in this turn */
+    assert_ok(key_change_begin(hq->node, &recovery, &error));
+    assert_status(key_change_begin(hq->node, &recovery, &error), AGAIN); /* in this turn */
     assert_int_equal(hq->node->hq_keys->count, 1);
     turns(hq, 1);
 }

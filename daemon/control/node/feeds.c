@@ -4,6 +4,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
+#include "daemon/hq/key_change.h"
 #include "daemon/sync/file.h"
 #include "daemon/sync/serve.h"
 #include "daemon/trust/roster.h"
@@ -157,11 +158,16 @@ enum status control_feeds_import(struct request *request, struct mp_writer *writ
         message = slice_of(opened, size);
     }
     if (wire_read_changes(message, &chunk) != OK || chunk.since != 0 ||
-        chunk.tiers == TIERS_BOTH)
+        chunk.tiers == TIERS_BOTH) {
         status = request_error(request, INVALID, "ask the sender to export the file again",
                                "the file does not contain a valid list of changes");
-    else
-        status = answer(writer, chunk.origin, chunk.tiers, file_take(node, &chunk));
+    } else {
+        const enum file_outcome outcome = file_take(node, &chunk);
+
+        if (opened != NULL && (outcome == FILE_APPLIED || outcome == FILE_KNOWN))
+            key_change_note_chapter(node, chunk.origin); /* R4.19 */
+        status = answer(writer, chunk.origin, chunk.tiers, outcome);
+    }
     free(opened);
     return status;
 }
