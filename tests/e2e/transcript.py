@@ -31,7 +31,7 @@ RANDOM_VALUES = [re.compile(pattern) for pattern in (
     r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b",  # id of a member or transfer
     r"(?<![\w-])[0-9a-f]{12,}(?![\w-])",  # hash, key, short fingerprint, id of an invitation
     r"\b[0-9a-f]{4}(?: [0-9a-f]{4}){7,}\b",  # full fingerprint
-    r"\bchapterd1\.[\w-]+",  # invitation token
+    r"\b(?:chapterd1|hqkeys1)\.[\w-]+",  # invitation token or key line
     r"\bchapterdroll1\.[\w-]+",  # proof that a member is on a roll
     r"\brecovery1(?:-[0-9A-Z]{4})+",  # recovery key
     r"(?<=\?token=)[\w-]+",  # link to the web UI
