@@ -57,7 +57,7 @@ def test_the_answer_reveals_nobody():
         form = Api(page, new_token(fr, "form", "apply"))
         ids = [add(fr, name=name, email=name.split()[0].lower() + "@example.org", status=status)
                for name, status in zip(people[1:], ("active", "lapsed", "left", "active", "left"))]
-        fr.ask("members.erase", id=ids[3])
+        fr.ctl("members", "erase", ids[3], "--wait", "30")  # its horizon takes a number too
         fr.ask("members.merge", id=ids[4], member=ids[0])
         before = members(fr)
         check_fields(fr, form)
