@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* keys_test.c - whose word changes a signing key, and whose does not. */
 #include "daemon/hq/epochs.h"
-#include "daemon/own/batch.h"
 #include "daemon/hq/key_change.h"
+#include "daemon/own/batch.h"
 #include "daemon/own/keys.h"
 #include "daemon/own/write.h"
 #include "daemon/trust/hq_keys.h"
