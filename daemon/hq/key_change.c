@@ -28,7 +28,6 @@
 
 #define TELL_MS 20000 /* how long the former key serves chapters that are slow to answer */
 #define REPEAT_MS 4000
-#define RETURN_MS 5000
 #define POLL_MS 100
 #define FIRST_VERSION_WITH_LINE 0x000600 /* 0.6.0 */
 
@@ -99,33 +98,25 @@ enum status key_change_begin(struct node *node, const struct sign_key *recovery,
         (status = announce(node, recovery, curve_key)) != OK)
         return objection(turn_check(node, status), "cannot write to the database", out_error);
     enrol_note_open(node, &(struct invitations_open){ 0 });
+    links_expire(node, turn_now(node)); /* a link that has already ended must not count */
     return OK;
 }
 
 /* --- switching ---------------------------------------------------------------------------- */
 
+/* A chapter that was offline, or whose link HQ has closed, may be about to connect. */
 static bool has_hung_up(struct node *node, const char *code)
 {
     const uint32_t peer = feeds_find_peer(node, code);
 
-    if (peer == NO_PEER || node->links->contacts[peer].seen_ms == 0)
-        return false; /* HQ may have just started, and the chapter may be about to connect */
-    const int64_t changed_ms = node->links->contacts[peer].changed_ms;
-
-    if (changed_ms < node->rotation->former.since_ms && turn_now(node) < changed_ms + RETURN_MS)
-        return false; /* it left just before the change, and may be reconnecting */
-    for (size_t i = 0; i < node->links->count; i++) {
-        const struct link *link = &node->links->list[i];
-
-        if (link->peer == peer && !link->dialled &&
-            !transport_is_gone(node->turn->transport, link->handle))
-            return false;
-    }
-    return true;
+    return peer != NO_PEER && !node->feeds->peers[peer]->up &&
+           node->links->contacts[peer].reason == LINKS_CLOSED &&
+           node->links->contacts[peer].changed_ms > node->rotation->former.since_ms;
 }
 
 static bool all_have_hung_up(struct node *node)
 {
+    links_expire(node, turn_now(node));
     for (size_t i = 0; i < node->roster->count; i++) {
         const struct roster_entry *entry = &node->roster->list[i]->entry;
 
