@@ -469,7 +469,8 @@ static void check_beat(struct node *node, uint32_t peer, const struct beat *beat
         accept_beat(node, peer, index, beat, envelope, at_ms);
 }
 
-/* R15.15: Date it so that it counts for no longer in an outage than otherwise. */
+/* R15.15: The heartbeat's age is unknown, so backdate it to count for at most 90 s, even in an
+ * outage. */
 void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
                 struct slice envelope)
 {
