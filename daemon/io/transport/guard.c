@@ -136,7 +136,11 @@ void guard_subscriptions(struct transport *transport)
 
     zmq_msg_init(&frame);
     for (int i = 0; i < SUBSCRIPTIONS_AT_ONCE && transport->xpub != NULL; i++) {
-        if (socket_receive(transport->xpub, &frame) < 0)
+        socket_pause_io();
+        const int size = socket_receive(transport->xpub, &frame);
+
+        socket_resume_io();
+        if (size < 0)
             break;
         take_subscription(transport, &frame);
     }

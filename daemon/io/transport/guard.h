@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* guard.h - Track subscribers, and temporarily ban peers that misbehave.
  *
- * poll_set.c calls guard_subscriptions() when subscriptions arrive on the XPUB socket. A peer
- * that sends too many is disconnected and banned for a minute. */
+ * poll_set.c and send.c call guard_subscriptions() when the XPUB socket may have received
+ * subscriptions. A peer that sends too many is disconnected and banned for a minute. */
 #ifndef CHAPTERD_TRANSPORT_GUARD_H
 #define CHAPTERD_TRANSPORT_GUARD_H
 

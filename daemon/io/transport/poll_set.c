@@ -104,14 +104,23 @@ enum status poll_set_rebuild(struct transport *transport)
     return OK;
 }
 
+static bool is_readable(void *socket)
+{
+    return socket != NULL && (socket_events(socket) & ZMQ_POLLIN) != 0;
+}
+
 static void ask(const struct transport *transport, struct poll_entry *entry)
 {
     entry->dirty = false;
-    if (entry->kind == POLLED_CONTROL)
+    if (entry->kind == POLLED_CONTROL) {
         entry->ready = control_has_request(transport->control);
-    else
-        entry->ready =
-            entry->socket != NULL && (socket_events(entry->socket) & ZMQ_POLLIN) != 0;
+    } else if (entry->kind == POLLED_XPUB) {
+        socket_pause_io();
+        entry->ready = is_readable(entry->socket);
+        socket_resume_io();
+    } else {
+        entry->ready = is_readable(entry->socket);
+    }
 }
 
 static enum status wait_for_any(struct transport *transport, int64_t now_ms, int64_t until_ms)
@@ -162,13 +171,18 @@ static void serve_inner(struct transport *transport)
     }
 }
 
+static bool has_news(const struct transport *transport)
+{
+    return transport->guard.flood || dialled_has_news(transport);
+}
+
 static bool has_messages(const struct transport *transport)
 {
     for (size_t i = 0; i < transport->poll_set.count; i++)
         if (transport->poll_set.entry[i].kind < POLLED_INNER &&
             transport->poll_set.entry[i].ready)
             return true;
-    return transport->guard.flood || dialled_has_news(transport);
+    return has_news(transport);
 }
 
 /* Retry binding the ports if transport_cut_all() failed to. */
@@ -198,7 +212,7 @@ enum status poll_set_wait(struct transport *transport, int64_t deadline_ms)
         until_ms = accept_limit_ms;
     if ((status = poll_set_rebuild(transport)) != OK)
         return status;
-    if (dialled_has_news(transport) || until_ms < now_ms)
+    if (has_news(transport) || until_ms < now_ms)
         until_ms = now_ms;
     if ((status = wait_for_any(transport, now_ms, until_ms)) != OK)
         return status;

@@ -102,9 +102,12 @@ enum status transport_publish(struct transport *transport, const char *topic, st
         return TOO_LARGE;
     }
     socket_mark_dirty(transport, transport->xpub);
+    socket_pause_io();
     /* Include the topic's NUL, so that a subscription to "f" does not match "fr". */
     error = send_queued(transport->xpub, &transport->guard.published,
                         slice_of(topic, strlen(topic) + 1), data);
+    socket_resume_io();
+    guard_subscriptions(transport); /* sending stores subscriptions too */
     if (error != 0) {
         transport->counters.dropped_messages++;
         return error == EAGAIN ? AGAIN : status_of_zmq(error);

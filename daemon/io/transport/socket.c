@@ -7,11 +7,24 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
 
 #define PAUSED_INPUT_WAIT_MS 1
+
+static pthread_mutex_t io_pause = PTHREAD_MUTEX_INITIALIZER;
+
+void socket_pause_io(void)
+{
+    (void)pthread_mutex_lock(&io_pause);
+}
+
+void socket_resume_io(void)
+{
+    (void)pthread_mutex_unlock(&io_pause);
+}
 
 /* This replaces the C library's epoll_wait(), which only libzmq's own threads call.
  *
@@ -26,6 +39,8 @@ int socket_epoll_wait(int poller, struct epoll_event *events, int count_max,
 
 int socket_epoll_wait(int poller, struct epoll_event *events, int count_max, int timeout_ms)
 {
+    socket_pause_io(); /* wait until another thread's pause has ended */
+    socket_resume_io();
     const int count = epoll_pwait(poller, events, count_max, timeout_ms, NULL);
     bool all_hidden = count > 0;
 

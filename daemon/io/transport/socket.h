@@ -30,6 +30,11 @@ void socket_close_monitored(void **socket, void **monitor, int linger_ms);
 /* Call after sending on a socket.  Sending can consume the wake-up of its descriptor, so the
  * next poll must ask the socket itself for events. */
 void socket_mark_dirty(struct transport *transport, const void *socket);
+/* Make libzmq's threads wait before their next poll.  Surround each use of XPUB with these.
+ * Any call on XPUB stores subscriptions until the receive queues are empty.  If libzmq kept
+ * refilling them during a flood, the call would not return, and guard.c could not end it. */
+void socket_pause_io(void);
+void socket_resume_io(void);
 /* Non-blocking wrappers for zmq_send(), zmq_msg_recv(), zmq_bind(), zmq_connect() and
  * ZMQ_EVENTS that retry on EINTR. A signal between two frames of a message would otherwise
  * break the socket's framing permanently. */
