@@ -17,10 +17,11 @@ void key_notice_sign(const struct key_notice *notice, const struct sign_key *rec
     struct mp_writer writer;
 
     mp_writer_init(&writer, body, sizeof body);
-    mp_write_array(&writer, 3);
+    mp_write_array(&writer, 4);
     mp_write_bin(&writer, notice->federation, HASH_SIZE);
     mp_write_uint(&writer, notice->serial);
     mp_write_bin(&writer, notice->curve_key, KEY_SIZE);
+    mp_write_bin(&writer, notice->sign_key, KEY_SIZE);
     out_signed->size = (uint16_t)envelope_write(notice_tag, mp_writer_bytes(&writer), recovery,
                                                 out_signed->bytes, sizeof out_signed->bytes);
 }
@@ -34,10 +35,11 @@ enum status key_notice_read(struct slice bytes, struct key_notice *out_notice)
     if (envelope_read(bytes, SIGNED_KEY_NOTICE_SIZE_MAX, &envelope) != OK)
         return INVALID;
     mp_reader_init(&reader, envelope.body);
-    mp_read_array_exact(&reader, 3);
+    mp_read_array_exact(&reader, 4);
     mp_read_bin_exact(&reader, notice.federation, HASH_SIZE);
     notice.serial = mp_read_uint(&reader, SERIAL_MAX);
     mp_read_bin_exact(&reader, notice.curve_key, KEY_SIZE);
+    mp_read_bin_exact(&reader, notice.sign_key, KEY_SIZE);
     if (mp_reader_finish(&reader) != OK || notice.serial == 0)
         return INVALID;
     *out_notice = notice;

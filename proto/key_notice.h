@@ -3,14 +3,14 @@
  *
  * The federation's recovery key signs this statement (a key notice).  The envelope is that of
  * envelope.h, with the tag "chapterd conn 1" and a NUL.  The body is [federation, serial,
- * curve_key].  Nodes pass it on, and a chapter that no node can reach gets it in a key line,
- * together with everything else that the recovery key has changed (R4.16 to R4.20). */
+ * curve_key, sign_key].  Nodes pass it on, and a chapter that no node can reach gets it in a
+ * key line, together with everything else that the recovery key has changed (R4.16 to R4.20). */
 #ifndef CHAPTERD_PROTO_KEY_NOTICE_H
 #define CHAPTERD_PROTO_KEY_NOTICE_H
 
 #include "proto/succession.h"
 
-#define SIGNED_KEY_NOTICE_SIZE_MAX 160
+#define SIGNED_KEY_NOTICE_SIZE_MAX 192
 #define KEY_LINE_PREFIX "hqkeys1."
 #define KEY_LINE_SIZE_MAX 16384
 
@@ -18,6 +18,7 @@ struct key_notice {
     uint8_t federation[HASH_SIZE];
     uint64_t serial; /* at least 1; the notice with the highest counts */
     uint8_t curve_key[KEY_SIZE];
+    uint8_t sign_key[KEY_SIZE]; /* identifies the succession that was made with it */
 };
 
 struct signed_key_notice {

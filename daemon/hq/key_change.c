@@ -63,6 +63,7 @@ static enum status announce(struct node *node, const struct sign_key *recovery,
         notice.serial = (uint64_t)clock_wall_ms();
     memcpy(notice.federation, node->self->federation, HASH_SIZE);
     memcpy(notice.curve_key, curve_key, KEY_SIZE);
+    memcpy(notice.sign_key, hq_keys_newest(node), KEY_SIZE);
     key_notice_sign(&notice, recovery, &envelope);
     return hq_connection_take(node, slice_of(envelope.bytes, envelope.size));
 }

@@ -420,8 +420,7 @@ int64_t keys_next_ms(const struct node *node)
 static bool may_extend(const struct node *node, struct slice bytes)
 {
     return !node->self->is_hq ||
-           (node->signing->recovering &&
-            succession_verify(bytes, node->self->identity.sign.public_key) != OK);
+           succession_verify(bytes, node->self->identity.sign.public_key) != OK;
 }
 
 /* R4.12, R4.15 */
@@ -442,6 +441,8 @@ static void on_succession_of_hq(struct node *node, struct slice bytes,
         return;
     log_event(LOG_NOTICE, "event=hq_key_changed until=%llu",
               (unsigned long long)succession->until_seq);
+    /* Another history of HQ made that key, so HQ recovers, even if it has just done so. */
+    node->signing->fork_seen |= node->self->is_hq;
     pass_on(node, bytes);
     roster_recheck_beat(node, feeds_find(node, "hq"));
     node->pending_work->tick_due = true;

@@ -91,8 +91,10 @@ static bool is_in_forged_epoch(const struct node *node, const struct node_feed *
 {
     const struct feed_mark *mark = &feed->replica.feed.tier[TIER_FEDERATION];
     const struct succession *change = hq_keys_last_recovered(node->hq_keys);
+    const struct key_notice *notice = &node->hq_connection->stated;
 
-    if (change == NULL)
+    /* A succession that a restored HQ has forgotten does not make HQ's own heads forged. */
+    if (change == NULL || memcmp(notice->sign_key, change->sign_key, KEY_SIZE) != 0)
         return false;
     if (mark->epoch <= change->until_epoch)
         return feed->stored.hold != FEED_OK && feed->stored.hold_epoch > change->until_epoch;
@@ -107,9 +109,9 @@ static void drop_forged_epoch(struct node *node)
 {
     const uint32_t index = feeds_find(node, "hq");
 
-    if (!node->hq_keys->changed || node->feeds->list[index]->building)
+    if (!node->pending_work->hq_keys_changed || node->feeds->list[index]->building)
         return;
-    node->hq_keys->changed = false;
+    node->pending_work->hq_keys_changed = false;
     if (is_in_forged_epoch(node, node->feeds->list[index]) && !BUG(FORGED_EPOCH_KEPT))
         drop_forged(node, index);
 }

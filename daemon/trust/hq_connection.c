@@ -81,6 +81,7 @@ enum status hq_connection_take(struct node *node, struct slice bytes)
         (status = keep(node->hq_connection, bytes)) != OK)
         return turn_check(node, status);
     node->pending_work->roster_changed = true;
+    node->pending_work->hq_keys_changed = true;
     log_event(LOG_NOTICE, "event=hq_connection_key_changed serial=%llu",
               (unsigned long long)node->hq_connection->stated.serial);
     /* A chapter hangs up when it has the notice, so the succession must arrive first. Only a

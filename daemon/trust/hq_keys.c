@@ -5,6 +5,7 @@
 #include "daemon/trust/hq_connection.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -106,7 +107,6 @@ static void put_in_chain(struct hq_keys *hq_keys, size_t place, struct slice byt
     hq_keys->read[place] = *succession;
     hq_keys->recovered[place] = recovered;
     hq_keys->count = place + 1;
-    hq_keys->changed = true;
 }
 
 enum status hq_keys_store(struct node *node)
@@ -145,6 +145,7 @@ bool hq_keys_extend(struct node *node, struct slice bytes, const struct successi
     if (place == SUCCESSIONS_MAX)
         return false;
     put_in_chain(node->hq_keys, place, bytes, succession, recovered);
+    node->pending_work->hq_keys_changed = true;
     return true;
 }
 

@@ -18,7 +18,6 @@ struct hq_keys {
     struct succession read[SUCCESSIONS_MAX];
     bool recovered[SUCCESSIONS_MAX]; /* signed by the recovery key */
     size_t count;
-    bool changed; /* recovery/void_feeds.c has yet to compare HQ's feed with the chain */
 };
 
 /* the largest value of META_HQ_KEYS */

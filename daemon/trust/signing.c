@@ -139,11 +139,13 @@ void signing_explain_former(const struct node *node, const char **out_error,
     *out_error = node->self->is_hq
                      ? "this data directory has an outdated signing key for HQ"
                      : "this data directory has an outdated signing key for this chapter";
-    *out_remedy =
-        node->self->is_hq
-            ? "restore the newest keys, or stop the daemon, move DIR/keys/sign out of the "
-              "directory and run chapterd recover --dir DIR with the recovery key"
-            : "restore the newest keys, or ask HQ to run chapterctl chapters rekey";
+    if (!node->self->is_hq)
+        *out_remedy = "restore the newest keys, or ask HQ to run chapterctl chapters rekey";
+    else if (node->signing->recovering)
+        *out_remedy = "run chapterctl keys rotate --recovery before chapterd recover";
+    else
+        *out_remedy = "restore the newest keys, or stop the daemon, move DIR/keys/sign out of "
+                      "the directory and run chapterd recover --dir DIR with the recovery key";
 }
 
 struct feed_term signing_term(const struct node *node)

@@ -312,8 +312,49 @@ def test_a_backup_from_before_the_change():
         f.verify_all()
 
 
+def test_a_forgotten_key_appears_after_the_recovery():
+    with Federation() as f:
+        fr = f.join("fr")
+        lu = f.join("lu", listen=False)
+        backup = back_up(f)
+        f.agree()
+        fr.stop()
+        f.hq.ctl("chapters", "edit", "lu", "--name", "Renamed")
+        replace_keys(f)
+        f.agree(nodes=[f.hq, lu])
+        lu.stop()
+        restore(f, backup)
+        fr.start()
+        replace_keys(f)
+        recover(f)
+        wait_until(lambda: fr.feeds()["hq"][0] == 2, MENDED, "the next epoch reaches fr")
+        f.hq.add(name="Kept", email="kept@example.org")
+        f.agree(nodes=[f.hq, fr])
+        held = fr.feeds()["hq"]
+
+        f.hq.stop()  # HQ learns of the key only through fr
+        lu.start()
+        wait_until(lambda: fr.ask("keys.show")["changes_of_hq"] == 2, MENDED, "fr has both keys")
+        lu.stop()
+        f.hq.start()
+        wait_until(lambda: "keys rotate --recovery" in str(f.hq.status()["alarms"]), MENDED,
+                   "HQ says what to do")
+        for _ in range(2):
+            check(fr.feeds().get("hq") == held, "fr dropped HQ's feed")
+            check(fr.add(name="Meanwhile")["ok"], "fr cannot write")
+            fr.kill()
+            fr.start()
+        lu.start()
+        replace_keys(f)
+        recover(f)
+        wait_until(lambda: lu.feeds()["hq"][0] == 3, MENDED, "the next epoch reaches lu")
+        all_follow(f)
+        check(names(f.hq, "hq") == ["Kept"], names(f.hq, "hq"))
+        f.verify_all()
+
+
 if __name__ == "__main__":
     main(test_online_chapters_follow, test_through_another_chapter_after_a_crash,
          test_a_deceived_chapter_follows_by_the_line, test_the_thief_has_made_hq_recover,
          test_a_deceived_chapter_drops_forged_chapters, test_the_thiefs_changes_are_left_out,
-         test_a_backup_from_before_the_change)
+         test_a_backup_from_before_the_change, test_a_forgotten_key_appears_after_the_recovery)

@@ -111,6 +111,17 @@ static void draw_restore(struct drawing *drawing)
     drawing->plan->faults |= 1ull << FAULT_HQ_COPY;
     add(drawing, drawing->copy_ms, ACTION_BACKUP, 0, 0, 0);
     add(drawing, at_ms, ACTION_RESTORE, 0, 0, 50 + below(drawing, 1000));
+    if (below(drawing, 2) == 0)
+        return;
+    /* Only a suspended chapter learns the forgotten keys, so HQ does not wait for it. */
+    const int witness = any_chapter(drawing);
+
+    drawing->plan->faults |= 1ull << FAULT_SUSPEND;
+    add(drawing, drawing->copy_ms / 2, ACTION_SUSPEND, witness, 0, 0);
+    add(drawing, at_ms - 500, ACTION_TELL, witness, 0, 0);
+    for (int i = 1; i < drawing->plan->nodes; i++)
+        if (i != witness)
+            add(drawing, drawing->replace_ms - 500, ACTION_DIVERT, i, 0, 1);
 }
 
 uint64_t sim_replacements_restrict(uint64_t seed, uint64_t allowed, int *nodes)

@@ -453,6 +453,7 @@ static inline void make_key_notice_message(struct vector *vector)
 
     memcpy(notice.federation, sample->federation, HASH_SIZE);
     memset(notice.curve_key, 0x4b, KEY_SIZE);
+    memset(notice.sign_key, 0x53, KEY_SIZE);
     key_notice_sign(&notice, &sample->recovery, &envelope);
     begin_bytes(vector, &writer);
     wire_write_key_notice(&writer, slice_of(envelope.bytes, envelope.size));

@@ -211,7 +211,7 @@ FORM("key-notice", "wire",
      "# recovery key, over \"chapterd conn 1\" and a NUL || version (1 byte) || body.",
      make_key_notice_message, check_message,
      LABELS("message", "type: key notice", ">notice", "envelope", "version", ">body", "body",
-            "federation", "serial", "new CURVE key", "signature"))
+            "federation", "serial", "new CURVE key", "new signing key", "signature"))
 
 FORM("key", "wire",
      "# 18, key: HQ's first key gives way to another after its head (1, 2).  The signature is "
