@@ -13,6 +13,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/objection.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -28,12 +29,6 @@
 #define PLACES_EVERY_MS 10000
 #define LOOKS_BEHIND_MAX 6
 #define CLOSED_FOR_THAT_MAX 3 /* per feed, since the daemon started */
-
-static enum status objection(enum status status, const char *error, const char **out_error)
-{
-    *out_error = error;
-    return status;
-}
 
 /* Find the roster entry to change. */
 static enum status find_entry(struct node *node, const char *code,

@@ -17,6 +17,7 @@
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/objection.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -92,12 +93,6 @@ void enrol_note_open(struct node *node, const struct invitations_open *open)
 }
 
 /* --- inviting ----------------------------------------------------------------------------- */
-
-static enum status objection(enum status status, const char *error, const char **out_error)
-{
-    *out_error = error;
-    return status;
-}
 
 _Static_assert(ORIGINS_MAX == 512, "NO_PLACE_TEXT names the limit");
 #define NO_PLACE_TEXT                                                                          \

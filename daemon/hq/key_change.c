@@ -17,6 +17,7 @@
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/objection.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -66,12 +67,6 @@ static enum status announce(struct node *node, const struct sign_key *recovery,
     memcpy(notice.sign_key, hq_keys_newest(node), KEY_SIZE);
     key_notice_sign(&notice, recovery, &envelope);
     return hq_connection_take(node, slice_of(envelope.bytes, envelope.size));
-}
-
-static enum status objection(enum status status, const char *error, const char **out_error)
-{
-    *out_error = error;
-    return status;
 }
 
 enum status key_change_begin(struct node *node, const struct sign_key *recovery,

@@ -16,6 +16,7 @@
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/objection.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -227,12 +228,6 @@ static void pass_on(struct node *node, struct slice bytes)
 }
 
 /* --- rotating ----------------------------------------------------------------------------- */
-
-static enum status objection(enum status status, const char *error, const char **out_error)
-{
-    *out_error = error;
-    return status;
-}
 
 /* R4.21: A restored HQ cannot tell how far a key that it has forgotten has signed.  That key
  * stays valid until HQ's next epoch, so that no head which a chapter holds becomes void. */

@@ -2,6 +2,7 @@
 /* tiers.c - Store the tiers that the chapter has chosen for its fields. */
 #include "daemon/own/tiers.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/objection.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/classes.h"
@@ -121,12 +122,6 @@ static enum status store_choices(struct node *node)
         return writer.status;
     status = store_put_meta(&node->turn->txn, META_TIERS, mp_writer_bytes(&writer));
     return status == OK ? store_followed(node) : status;
-}
-
-static enum status objection(enum status status, const char *error, const char **out_error)
-{
-    *out_error = error;
-    return status;
 }
 
 static enum status choose(struct node *node, struct slice field, bool tier_given,
