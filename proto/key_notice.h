@@ -4,7 +4,7 @@
  * The federation's recovery key signs this statement (a key notice).  The envelope is that of
  * envelope.h, with the tag "chapterd conn 1" and a NUL.  The body is [federation, serial,
  * curve_key, sign_key].  Nodes pass it on, and a chapter that no node can reach gets it in a
- * key line, together with everything else that the recovery key has changed (R4.16 to R4.20). */
+ * key line, with everything else that the recovery key has changed (R4.16 to R4.20). */
 #ifndef CHAPTERD_PROTO_KEY_NOTICE_H
 #define CHAPTERD_PROTO_KEY_NOTICE_H
 

@@ -94,34 +94,10 @@ enum status key_change_begin(struct node *node, const struct sign_key *recovery,
         (status = announce(node, recovery, curve_key)) != OK)
         return objection(turn_check(node, status), "cannot write to the database", out_error);
     enrol_note_open(node, &(struct invitations_open){ 0 });
-    links_expire(node, turn_now(node)); /* a link that has already ended must not count */
     return OK;
 }
 
 /* --- switching ---------------------------------------------------------------------------- */
-
-/* A chapter that was offline, or whose link HQ has closed, may be about to connect. */
-static bool has_hung_up(struct node *node, const char *code)
-{
-    const uint32_t peer = feeds_find_peer(node, code);
-
-    return peer != NO_PEER && !node->feeds->peers[peer]->up &&
-           node->links->contacts[peer].reason == LINKS_CLOSED &&
-           node->links->contacts[peer].changed_ms > node->rotation->former.since_ms;
-}
-
-static bool all_have_hung_up(struct node *node)
-{
-    links_expire(node, turn_now(node));
-    for (size_t i = 0; i < node->roster->count; i++) {
-        const struct roster_entry *entry = &node->roster->list[i]->entry;
-
-        if (entry->state == CHAPTER_ENROLLED && strcmp(entry->code, "hq") != 0 &&
-            !has_hung_up(node, entry->code))
-            return false;
-    }
-    return true;
-}
 
 /* A chapter that is still connected may have missed a message because its queue was full. */
 static void repeat_keys(struct node *node)
@@ -137,7 +113,7 @@ static void repeat_keys(struct node *node)
             hq_keys_greet(node, &node->links->list[i]);
 }
 
-/* R4.19 */
+/* R4.19: Always wait, because a broken link looks like a chapter that has the notice. */
 void key_change_turn(struct node *node)
 {
     struct former_connection *former = &node->rotation->former;
@@ -145,8 +121,7 @@ void key_change_turn(struct node *node)
 
     repeat_keys(node);
     if (!former->in_use ||
-        (turn_now(node) < former->since_ms + TELL_MS && !all_have_hung_up(node) &&
-         !BUG(FORMER_KEY_NOT_KEPT)) ||
+        (turn_now(node) < former->since_ms + TELL_MS && !BUG(FORMER_KEY_NOT_KEPT)) ||
         turn_check(node, identity_promote_next_curve(node->self->dir)) != OK)
         return;
     sodium_memzero(former, sizeof *former);

@@ -3,7 +3,7 @@
  *
  * `chapterctl keys rotate --recovery` starts the change. One port can listen with only one
  * key, so HQ first tells the chapters under its former key. node_turn() calls
- * key_change_turn(), which switches to the new key when they have hung up. */
+ * key_change_turn(), which switches to the new key after 20 s. */
 #ifndef CHAPTERD_HQ_KEY_CHANGE_H
 #define CHAPTERD_HQ_KEY_CHANGE_H
 

@@ -13,7 +13,7 @@
 #define POLL_MS 200
 #define POLLS_MAX 50        /* 10 s */
 #define POLLS_TO_CONNECT 35 /* a chapter dials again within 7 s */
-#define POLLS_AT_HQ_MAX 150 /* HQ tells the chapters for up to 20 s */
+#define POLLS_AT_HQ_MAX 150 /* HQ tells the chapters for 20 s */
 
 static const char *const key_order[] = { "sign_key",      "next_key",   "curve_key",
                                          "changes_of_hq", "backup_key", NULL };
