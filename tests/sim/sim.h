@@ -280,11 +280,12 @@ struct world {
     bool tainted[SIM_NODES_MAX];  /* origins that signed two heads for one seq */
     bool restored[SIM_NODES_MAX]; /* those of which an older copy was put back, or runs, too */
     bool has_backup[SIM_NODES_MAX];
-    uint64_t backup_seq[SIM_NODES_MAX];        /* where its own feed stood then */
-    bool rekeyed[SIM_NODES_MAX];               /* former directories of it are worth nothing */
-    bool disk_is_gone[SIM_NODES_MAX];          /* it waits for HQ's operator */
-    struct sign_key recovery;                  /* HQ's */
-    uint64_t hq_epoch_opened;                  /* the highest that this key has opened */
+    uint64_t backup_seq[SIM_NODES_MAX]; /* where its own feed stood then */
+    bool rekeyed[SIM_NODES_MAX];        /* former directories of it are worth nothing */
+    bool disk_is_gone[SIM_NODES_MAX];   /* it waits for HQ's operator */
+    struct sign_key recovery;           /* HQ's */
+    uint64_t hq_epoch_opened;           /* the highest that this key has opened */
+    uint64_t hq_epoch_given_up; /* HQ replaced its keys before it had fetched this one back */
     struct sign_key former_key[SIM_NODES_MAX]; /* of those that made another */
     bool has_former_key[SIM_NODES_MAX];
     struct sim_choice {

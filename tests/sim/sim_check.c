@@ -7,6 +7,7 @@
 #include "daemon/sync/answer.h"
 #include "daemon/sync/compress.h"
 #include "daemon/sync/serve.h"
+#include "daemon/trust/hq_connection.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -186,6 +187,17 @@ static bool is_where_it_ended(const struct feed_term *term, const struct feed_ma
     return term->revoked && mark->epoch == term->until_epoch && mark->seq == term->until_seq;
 }
 
+/* R4.23, R4.24: After a replacement of HQ's keys, a chapter drops what the thief signed.  An
+ * epoch or a chapter's key that a restored HQ has forgotten looks the same. */
+static bool may_drop(const struct sim_node *sim, int origin, const struct feed_mark *held)
+{
+    if (sim->node->hq_connection->stated.serial == 0 || held->seq == 0)
+        return false;
+    if (origin != 0)
+        return world.restored[0] && world.rekeyed[origin];
+    return sim_is_forged(held) || held->epoch <= world.hq_epoch_given_up;
+}
+
 static void check_feed_in_memory(struct sim_node *sim, const struct node_feed *held)
 {
     const struct feed *feed = &held->replica.feed;
@@ -199,7 +211,7 @@ static void check_feed_in_memory(struct sim_node *sim, const struct node_feed *h
         if (feed_compare(mark->epoch, mark->seq, seen->mark[tier].epoch, seen->mark[tier].seq) <
                 0 &&
             !(held->replica.own && sim->node->signing->recovering) &&
-            !(origin == 0 && mark->seq == 0 && sim_is_forged(&seen->mark[tier])) &&
+            !(mark->seq == 0 && may_drop(sim, origin, &seen->mark[tier])) &&
             !is_where_it_ended(&seen->revocation, mark) &&
             !is_where_it_ended(&seen->term, mark))
             sim_fail("head of %s went down at %s, tier %d", feed->origin, sim->code, tier);
@@ -580,6 +592,7 @@ static void check_want(struct sim_node *sim, int to, struct slice message)
      * not fail if it has advanced the feed, or if a faster peer has taken over one tier. */
     if (last->ended == term.ended && last->handovers == handovers &&
         memcmp(last->held, held, HASH_SIZE) == 0 &&
+        !(want.since == 0 && may_drop(sim, origin, &sim->seen[origin].mark[0])) &&
         !sim->node->feeds->list[feed]->replica.tier[0].damaged &&
         !sim->node->feeds->list[feed]->replica.own &&
         last->at_ms > world.nodes[to].started_ms && last->at_ms > sim->started_ms &&

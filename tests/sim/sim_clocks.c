@@ -31,7 +31,8 @@ struct promise {
     int node;
     uint64_t import; /* 0 for an invitation */
     char code[CODE_SIZE];
-    int64_t until_ms; /* by the true time */
+    int64_t until_ms;      /* by the true time */
+    uint64_t replacements; /* of HQ's keys so far; the next one ends an invitation */
 };
 
 /* A node's last turn in which its clock was right and it knew so, unless midnight was near. */
@@ -157,6 +158,7 @@ static void ask_for_promises(int index)
     if (ask(index, &writer, &result) && mp_map_get_uint(result, "import", &promise.import))
         clocks.promises[clocks.promise_count++] = promise;
     promise = (struct promise){ .until_ms = true_ms() + INVITED_DAYS * DAY_MS };
+    promise.replacements = world.hits[FAULT_REPLACE];
     (void)snprintf(promise.code, sizeof promise.code, "new%u", (uint8_t)clocks.promise_count);
     sim_begin_request(&writer, "invite", 2);
     mp_write_key_text(&writer, "chapter", promise.code);
@@ -364,7 +366,8 @@ static void check_promise(const struct promise *promise)
     world.active = promise->node;
     if (promise->import != 0 && !can_undo(promise->node, promise->import))
         sim_fail("an import of %s can no longer be undone", sim->code);
-    if (promise->import == 0 && invitation_of(sim->node, promise->code, &invitation) != OK)
+    if (promise->import == 0 && promise->replacements == world.hits[FAULT_REPLACE] &&
+        invitation_of(sim->node, promise->code, &invitation) != OK)
         sim_fail("the invitation of %s has expired early", promise->code);
     store_abort(&sim->node->turn->txn);
 }

@@ -190,11 +190,6 @@ static bool send_on(int index, int stream, int from, struct sim_packet *packet)
     return true;
 }
 
-static bool is_hq(int index)
-{
-    return strcmp(world.nodes[index].code, "hq") == 0;
-}
-
 static struct sim_packet *packet_on(int index, int stream, int from, struct slice bytes)
 {
     const struct sim_connection *connection = &world.connections[index];
@@ -206,8 +201,7 @@ static struct sim_packet *packet_on(int index, int stream, int from, struct slic
 
     packet->message.dialled = !to_listener;
     memcpy(packet->message.key,
-           !to_listener && is_hq(from) ? connection->key : world.nodes[from].transport->key,
-           KEY_SIZE);
+           !to_listener ? connection->key : world.nodes[from].transport->key, KEY_SIZE);
     return packet;
 }
 
@@ -636,12 +630,11 @@ static bool cut_between(int a, int b)
     return sim_pair(a, b)->cut || sim_pair(b, a)->cut;
 }
 
-/* Only HQ changes its key while its address stays. */
 static bool proves_key(int listener, const uint8_t key[KEY_SIZE])
 {
     if (world.nodes[listener].impostor)
         return sim_thief_has(key);
-    return !is_hq(listener) || memcmp(world.nodes[listener].transport->key, key, KEY_SIZE) == 0;
+    return memcmp(world.nodes[listener].transport->key, key, KEY_SIZE) == 0;
 }
 
 static void try_connect(struct sim_connection *connection)

@@ -198,6 +198,8 @@ static void rotate(int index, uint32_t draw)
         return;
     world.former_key[index] = sim->node->self->identity.sign;
     world.has_former_key[index] = true;
+    if (recovery && feeds_own_mark(sim->node)->epoch < world.hq_epoch_opened)
+        world.hq_epoch_given_up = world.hq_epoch_opened;
     /* Without its newest key a copy of HQ is worth nothing: one makes another copy then. */
     if (index == 0)
         world.has_backup[0] = false;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "daemon/trust/closure.h"
+#include "daemon/trust/hq_connection.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -158,11 +159,14 @@ static void present_invitations(void)
     }
 }
 
-/* Heads of an epoch that a replacement has closed are void (R4.22). */
+/* Heads of an epoch that a replacement has closed are void (R4.22).  A forked feed is not
+ * fetched. */
 static bool has_fetched_all(const struct node *hq)
 {
     const struct feed_mark *own = feeds_own_mark(hq);
 
+    if (feeds_own(hq)->replica.feed.freeze != FREEZE_NONE)
+        return true;
     for (int i = 1; i < world.plan.nodes; i++) {
         const struct feed_mark *held = &world.nodes[i].seen[0].mark[TIER_FEDERATION];
 
@@ -281,6 +285,15 @@ static bool is_linked(int a, int b)
     return false;
 }
 
+/* A chapter that has only HQ's new roster entry has no notice to pass on. */
+static bool has_notice(int index)
+{
+    const struct node *node = world.nodes[index].node;
+
+    return node != NULL && memcmp(node->hq_connection->stated.curve_key,
+                                  state.keys[sim_followed(index)], KEY_SIZE) == 0;
+}
+
 /* A link that HQ has soon after the change, or after its next start, counts even if it ends.
  * HQ must keep its former key for long enough. */
 static void await(int index)
@@ -293,7 +306,8 @@ static void await(int index)
     if (chapter->due_ms != 0 && world.nodes[chapter->source].node == NULL)
         chapter->due_ms = world.now_ms + FOLLOW_MS;
     for (int i = 0; i < world.plan.nodes && chapter->due_ms == 0; i++)
-        if (sim_followed(i) > chapter->followed && !is_apart(index, i) && is_linked(index, i)) {
+        if (sim_followed(i) > chapter->followed && has_notice(i) && !is_apart(index, i) &&
+            is_linked(index, i)) {
             chapter->source = i;
             chapter->firm = i == 0 && (world.now_ms < state.changed_ms + FIRM_MS ||
                                        world.now_ms < world.nodes[0].started_ms + FIRM_MS);
