@@ -18,7 +18,7 @@ struct key_notice {
     uint8_t federation[HASH_SIZE];
     uint64_t serial; /* at least 1; the notice with the highest counts */
     uint8_t curve_key[KEY_SIZE];
-    uint8_t sign_key[KEY_SIZE]; /* identifies the succession that was made with it */
+    uint8_t sign_key[KEY_SIZE]; /* the signing key from the same replacement */
 };
 
 struct signed_key_notice {

@@ -436,7 +436,7 @@ static void on_succession_of_hq(struct node *node, struct slice bytes,
         return;
     log_event(LOG_NOTICE, "event=hq_key_changed until=%llu",
               (unsigned long long)succession->until_seq);
-    /* Another history of HQ made that key, so HQ recovers, even if it has just done so. */
+    /* A key change that HQ does not know proves that its directory is an old copy. */
     node->signing->fork_seen |= node->self->is_hq;
     pass_on(node, bytes);
     roster_recheck_beat(node, feeds_find(node, "hq"));

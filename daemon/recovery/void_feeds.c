@@ -93,7 +93,7 @@ static bool is_in_forged_epoch(const struct node *node, const struct node_feed *
     const struct succession *change = hq_keys_last_recovered(node->hq_keys);
     const struct key_notice *notice = &node->hq_connection->stated;
 
-    /* A succession that a restored HQ has forgotten does not make HQ's own heads forged. */
+    /* Unless the notice names its key, a restored HQ may have forgotten this succession. */
     if (change == NULL || memcmp(notice->sign_key, change->sign_key, KEY_SIZE) != 0)
         return false;
     if (mark->epoch <= change->until_epoch)

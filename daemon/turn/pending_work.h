@@ -18,7 +18,7 @@ struct pending_work {
     bool tick_due;        /* run the fetch planner in this turn */
     int64_t tick_at_ms;   /* the planner's next deadline */
     bool roster_changed;  /* HQ's feed advanced, so reload the roster after the commit */
-    bool hq_keys_changed; /* recovery/void_feeds.h must check HQ's feed against them */
+    bool hq_keys_changed; /* check whether a retired key signed this copy of HQ's feed */
     int64_t beat_at_ms;   /* when to send this node's next heartbeat */
     int64_t last_beat_ms;
     bool freshness_changed; /* HQ: a feed became current, so do not wait for the next round */

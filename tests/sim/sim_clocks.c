@@ -32,7 +32,7 @@ struct promise {
     uint64_t import; /* 0 for an invitation */
     char code[CODE_SIZE];
     int64_t until_ms;      /* by the true time */
-    uint64_t replacements; /* of HQ's keys so far; the next one ends an invitation */
+    uint64_t replacements; /* the invitation ends when hits[FAULT_REPLACE] exceeds this */
 };
 
 /* A node's last turn in which its clock was right and it knew so, unless midnight was near. */

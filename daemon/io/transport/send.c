@@ -107,7 +107,7 @@ enum status transport_publish(struct transport *transport, const char *topic, st
     error = send_queued(transport->xpub, &transport->guard.published,
                         slice_of(topic, strlen(topic) + 1), data);
     socket_resume_io();
-    guard_subscriptions(transport); /* sending stores subscriptions too */
+    guard_subscriptions(transport); /* libzmq also accepts subscriptions during a send */
     if (error != 0) {
         transport->counters.dropped_messages++;
         return error == EAGAIN ? AGAIN : status_of_zmq(error);
