@@ -26,7 +26,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
 
 from figures import FIGURES, MEASURES, Results, as_markdown, as_text  # noqa: E402
-from measures import BIN, DATE, free_bytes, new_federation, one_run  # noqa: E402
+from measures import BIN, DATE, foreign_series, free_bytes, new_federation, one_run  # noqa: E402
 from postgres import TOOLS  # noqa: E402
 from rows import write_rows  # noqa: E402
 from usage import OtherWork  # noqa: E402
@@ -34,7 +34,7 @@ import peers  # noqa: E402
 
 RESULTS_FILE = os.path.join(HERE, os.pardir, "RESULTS.md")
 BEGIN, END = "<!-- begin: written by bench.py --write -->", "<!-- end -->"
-BYTES_PER_MEMBER = 2500  # of disk, for everything that exists at the same time
+BYTES_PER_MEMBER = 4000  # of disk, for everything that exists at the same time
 
 
 def parse_arguments():
@@ -154,7 +154,7 @@ def main():
         csv = os.path.join(directory, "members.csv")
         write_rows(csv, max(options.members, options.writes))
         foreign_csv = os.path.join(directory, "foreign.csv")
-        if {"foreign", "shared"} & set(options.measures):
+        if foreign_series(options.measures):
             write_rows(foreign_csv, options.members, foreign=True)
         for run in range(options.runs):
             with OtherWork() as other:

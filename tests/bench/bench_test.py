@@ -51,9 +51,9 @@ def test_beside_postgresql():
         return
     run = subprocess.run(
         [sys.executable, os.path.join(HERE, "bench.py"), "--members", "1000", "--runs", "1",
-         "--writes", "10", "--seconds", "2", "--peers", "--only", "write,catchup,update"],
+         "--writes", "10", "--seconds", "2", "--peers", "--only", "write,catchup,used,update"],
         capture_output=True, text=True, timeout=200)
-    check(run.returncode == 0 and run.stdout.count("of PostgreSQL's") == 5, run.stdout + run.stderr)
+    check(run.returncode == 0 and run.stdout.count("of PostgreSQL's") == 8, run.stdout + run.stderr)
 
 
 def test_a_loaded_machine_gets_no_results():

@@ -16,7 +16,7 @@ sys.path.insert(0, os.path.join(HERE, "..", "e2e"))
 
 from dated import Dated  # noqa: E402
 from federation import BIN, SLOW, check, die_with_parent, task_seconds, wait_until  # noqa: E402
-from rows import COLUMNS, active_of  # noqa: E402
+from rows import COLUMNS, active_of, batches  # noqa: E402
 from usage import Usage  # noqa: E402
 from wire import received_bytes  # noqa: E402
 
@@ -68,8 +68,9 @@ def quantile(values, share):
 class Loaded:
     """HQ and fr, into which the CSV is imported; each measure goes on from there."""
 
-    def __init__(self, options, csv, results):
+    def __init__(self, options, csv, results, foreign_csv=None):
         self.options, self.csv, self.results = options, csv, results
+        self.list = foreign_csv or csv  # limit.c reads only `csv`
         self.federation = new_federation()
         self.fr = self.lu = self.import_seconds = None
 
@@ -103,6 +104,14 @@ class Loaded:
         members = self.options.members
         ceiling = limit("import", self.csv, members, 1) if report else None
         self.fr = self.join("fr")
+        self.federation.agree()
+        # In a federation, the rows of other feeds follow a chapter's own in every store.
+        neighbor = self.federation.join("be")
+        self.federation.agree()
+        neighbor.apply([{"op": "put", "fields": {"name": "Neighbor %d" % n, "status": "pending"}}
+                        for n in range(300)])
+        self.federation.agree()
+        neighbor.stop()
         if every_field:
             self.fr.ctl("tiers", "set", *(name + "=federation" for name in COLUMNS.split(",")
                                           if name not in ("kind", "status")))
@@ -139,7 +148,7 @@ class Loaded:
         """Runs chapterctl import --apply; returns its largest RssAnon as seen 20 times a second."""
         largest = 0
         with tempfile.TemporaryFile() as output, subprocess.Popen(
-                [os.path.join(BIN, "chapterctl"), "-s", self.fr.socket, "-q", "import", self.csv,
+                [os.path.join(BIN, "chapterctl"), "-s", self.fr.socket, "-q", "import", self.list,
                  "--apply"], stdin=subprocess.DEVNULL, stdout=output, stderr=output,
                 preexec_fn=die_with_parent) as client:
             while client.poll() is None:
@@ -165,8 +174,8 @@ class Loaded:
             self.add(key, 1e3 * (task_seconds(pid) - before) / result["requests"])
             self.add(key + "_elapsed", 1e3 * result["seconds"] / result["requests"])
 
-    def sync_seconds(self):
-        self.lu = self.federation.join("lu", start=False)
+    def sync_seconds(self, code="lu"):
+        self.lu = self.federation.join(code, start=False)
         begun = time.monotonic()
         self.lu.start()
         self.wait_for(self.lu)
@@ -187,6 +196,47 @@ class Loaded:
         member = self.lu.json("members", "list", "--chapter", "fr", "--limit", "1")[0]
         check(set(COLUMNS.split(",")) <= set(member), "the new chapter lacks fields: %s" % member)
 
+    def apply_seconds(self, ids, word):
+        """Rename the members with `members apply`."""
+        with tempfile.TemporaryFile("w+") as lines:
+            for n, member in enumerate(ids):
+                print(json.dumps({"op": "put", "id": str(member),
+                                  "fields": {"name": "%s %d" % (word, n)}}), file=lines)
+            lines.seek(0)
+            begun = time.monotonic()
+            subprocess.run([os.path.join(BIN, "chapterctl"), "-s", self.fr.socket, "members", "apply",
+                            "-"], stdin=lines, stdout=subprocess.DEVNULL, check=True, timeout=LONG * SLOW)
+            return time.monotonic() - begun
+
+    def used(self):
+        """Apply one batch while lu follows and one while it is offline.  Then sync a new chapter."""
+        members = self.options.members
+        followed, missed = batches(members)
+        self.add("used_apply", self.apply_seconds(followed, "Followed"))
+        begun = time.monotonic()
+        self.wait_for(self.hq)
+        self.wait_for(self.lu)
+        self.add("used_lag", time.monotonic() - begun)
+        self.add("used_disk", self.stop_and_weigh(self.lu) / members)
+        self.apply_seconds(missed, "Missed")
+        self.wait_for(self.hq)
+        self.add("used_catchup", self.catchup_seconds())
+        self.add("used_catchup_disk", self.stop_and_weigh(self.lu) / members)
+        self.add("used_sync", members / self.sync_seconds("ch"))
+        self.add("used_sync_disk", disk_bytes(os.path.join(self.lu.dir, "db")) / members)
+
+    def stop_and_weigh(self, node):
+        """Return the size of the store after a clean stop, which merges the deferred writes."""
+        node.process.terminate()
+        check(node.process.wait(LONG) == 0, "a daemon failed to stop")
+        return disk_bytes(os.path.join(node.dir, "db"))
+
+    def catchup_seconds(self):
+        begun = time.monotonic()
+        self.lu.start()
+        self.wait_for(self.lu)
+        return time.monotonic() - begun
+
     def sync(self):
         """A new chapter takes the whole feed over."""
         members = self.options.members
@@ -204,8 +254,6 @@ class Loaded:
         ids = os.path.join(self.federation.dir, "ids")
         found = program("probe", "ids", self.fr.socket, "fr", ids)["members"]
         check(found >= self.options.members, "only %d members would be updated" % found)
-        if self.lu is None:
-            self.sync_seconds()
         self.add("update_single", self.update_rate("update_single", ids, seconds, 1, 1, 1))
         self.add("update_many", self.update_rate("update_many", ids, seconds, 32, 1, 1))
         seconds = min(seconds, SHORT_SECONDS)
@@ -253,10 +301,7 @@ class Loaded:
                               for m in members])
         check(len(done) == changes and all(line["ok"] for line in done), "changes at fr")
         self.wait_for(self.hq)
-        begun = time.monotonic()
-        self.lu.start()
-        self.wait_for(self.lu)
-        self.add("catchup_seconds", time.monotonic() - begun)
+        self.add("catchup_seconds", self.catchup_seconds())
         self.add("catchup_wire", received_bytes(self.lu.process.pid) / changes)
         size = sum(ID_SIZE + federation_value_size(member) for member in members)
         self.add("catchup_bytes", received_bytes(self.lu.process.pid) / size)
@@ -306,16 +351,23 @@ def one_run(options, csv, foreign_csv, results):
     measures = options.measures
     if "write" in measures:
         write(options, csv, results)
-    loaded_measures = [m for m in ("counts", "sync", "catchup", "idle", "update") if m in measures]
+    loaded_measures = [m for m in ("counts", "sync", "catchup", "idle") if m in measures]
     if "import" in measures or loaded_measures:
         with Loaded(options, csv, results) as loaded:
             loaded.load("import" in measures)
             for measure in loaded_measures:
                 getattr(loaded, measure)()
-    for measure in ("foreign", "shared"):
-        if measure in measures:
-            with Loaded(options, foreign_csv, results) as loaded:
+    for series in foreign_series(measures):
+        with Loaded(options, csv, results, foreign_csv) as loaded:
+            for measure in series:
                 getattr(loaded, measure)()
+
+
+def foreign_series(measures):
+    """List the measures with random ids.  Each series shares the import of its first measure."""
+    return [[first] + [measure for measure in others if measure in measures]
+            for first, *others in (("foreign",), ("shared", "used", "update"))
+            if {first, *others} & set(measures)]
 
 
 def free_bytes(directory):

@@ -16,10 +16,10 @@ import statistics
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from measures import LONG, check, wait_until
+from measures import LONG, check, foreign_series, wait_until
 from federation import free_port_pair
 from postgres import Server
-from rows import COLUMNS
+from rows import COLUMNS, batches
 from usage import Usage
 from wire import received_bytes
 
@@ -144,25 +144,55 @@ class Peers(contextlib.ExitStack):
         self.add(self.measure + "_rate", members / used.seconds)
         if not self.foreign:
             used.report(self.add, "import", members)
-            self.add("import_disk_origin",
-                     int(self.fr.sql("SELECT pg_total_relation_size('members')")) / members)
+            self.add("import_disk_origin", self.size_per_member(self.fr))
             self.add("import_wire", (self.hq.received() - before) / members)
         check(int(self.hq.sql("SELECT count(*) FROM members")) >= members, "members are missing")
 
-    def sync(self):
+    def sync_rate(self, name="lu"):
         self.lu = self.site()
         begun = time.monotonic()
-        self.subscribe(self.lu, "lu", FEDERATION)
+        self.subscribe(self.lu, name, FEDERATION)
         self.lu.wait("SELECT srsubstate IN ('f', 's', 'r') FROM pg_subscription_rel"
                      " WHERE srrelid = 'members'::regclass")
-        self.add(self.measure + "_sync" if self.foreign else "sync_rate",
-                 self.options.members / (time.monotonic() - begun))
+        return self.options.members / (time.monotonic() - begun)
+
+    def sync(self):
+        self.add(self.measure + "_sync" if self.foreign else "sync_rate", self.sync_rate())
+
+    def apply_seconds(self, ids, word):
+        """Rename the members in transactions of 256, the size of a request of `members apply`."""
+        values = ["('%s'::uuid, '%s %d')" % (member, word, n) for n, member in enumerate(ids)]
+        begun = time.monotonic()
+        for at in range(0, len(values), 256):
+            self.fr.sql("UPDATE members SET name = new.name FROM (VALUES %s) new (id, name)"
+                        " WHERE members.id = new.id" % ",".join(values[at:at + 256]))
+        return time.monotonic() - begun
+
+    def size_per_member(self, site):
+        return int(site.sql("SELECT pg_total_relation_size('members')")) / self.options.members
+
+    def used(self):
+        followed, missed = batches(self.options.members)
+        self.settle(self.lu)
+        self.add("used_apply", self.apply_seconds(followed, "Followed"))
+        begun = time.monotonic()
+        there = self.marked()
+        self.hq.wait(there)
+        self.lu.wait(there)
+        self.add("used_lag", time.monotonic() - begun)
+        self.add("used_disk", self.size_per_member(self.lu))
+        self.lu.stop()
+        self.apply_seconds(missed, "Missed")
+        self.add("used_catchup", self.catchup_seconds())
+        self.add("used_catchup_disk", self.size_per_member(self.lu))
+        self.lu.sql("DROP SUBSCRIPTION lu")
+        self.lu.stop()
+        self.add("used_sync", self.sync_rate("ch"))
+        self.add("used_sync_disk", self.size_per_member(self.lu))
 
     def update(self):
-        script = ("\\set id random(1, %d)\nUPDATE members SET name = 'Probe ' || random()"
-                  " WHERE id = :id;\n" % self.options.members)
-        if self.lu is None:
-            self.sync()
+        script = ("\\set n random(0, %d)\nUPDATE members SET name = 'Probe ' || random()"
+                  " WHERE id = md5(:n)::uuid;\n" % (self.options.members - 1))
         self.settle(self.lu)
         self.at_all_sites("VACUUM ANALYZE")  # finish the import's work before the time runs
         self.at_all_sites("CHECKPOINT")
@@ -176,6 +206,8 @@ class Peers(contextlib.ExitStack):
                 self.at_all_sites("CHECKPOINT")
             done = re.search(r"actually processed: ([1-9][0-9]*)", said)
             check(done, "pgbench made no update. Use more --seconds, or a quiet machine.")
+            check(self.lu.sql("SELECT 1 FROM members WHERE name LIKE 'Probe %' LIMIT 1"),
+                  "pgbench's ids match no member")
             self.add(key, int(done.group(1)) / used.seconds)
             used.report(self.add, key, int(done.group(1)))
 
@@ -191,29 +223,34 @@ class Peers(contextlib.ExitStack):
         self.lu.stop()
         self.fr.sql("UPDATE members SET country = CASE country WHEN 'FR' THEN 'LU' ELSE 'FR' END"
                     " WHERE id <= %d" % changes)
+        self.add("catchup_seconds", self.catchup_seconds())
+        self.add("catchup_wire", self.lu.received() / changes)
+
+    def catchup_seconds(self):
         there = self.marked()
         self.hq.wait(there)
         begun = time.monotonic()
         self.lu.start()
         self.lu.wait(there)
-        self.add("catchup_seconds", time.monotonic() - begun)
-        self.add("catchup_wire", self.lu.received() / changes)
+        return time.monotonic() - begun
 
 
 def one_run(options, csv, foreign_csv, results):
     for name in [name for name in os.environ if name.startswith("PG")]:
         del os.environ[name]  # libpq would follow them to another server
-    with Peers(options, results, "import") as peers:
-        peers.begin()
-        if "write" in options.measures:
-            peers.write()
-        peers.load(csv)
-        for measure in ("sync", "catchup", "update"):
-            if measure in options.measures:
+    if {"write", "import", "sync", "catchup"} & set(options.measures):
+        with Peers(options, results, "import") as peers:
+            peers.begin()
+            if "write" in options.measures:
+                peers.write()
+            peers.load(csv)
+            for measure in ("sync", "catchup"):
+                if measure in options.measures:
+                    getattr(peers, measure)()
+    for first, *others in foreign_series(options.measures):
+        with Peers(options, results, first) as peers:
+            peers.begin()
+            peers.load(foreign_csv)
+            peers.sync()
+            for measure in others:
                 getattr(peers, measure)()
-    for measure in ("foreign", "shared"):
-        if measure in options.measures:
-            with Peers(options, results, measure) as peers:
-                peers.begin()
-                peers.load(foreign_csv)
-                peers.sync()

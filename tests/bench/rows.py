@@ -5,6 +5,7 @@ What real members look like is the business of tests/samples; here every row has
 names in several scripts, and no comma or quote, so that limit.c reads them as fast as can be."""
 
 import hashlib
+import random
 import uuid
 
 COLUMNS = "external_id,kind,name,email,country,city,language,phone,joined,status"
@@ -32,9 +33,20 @@ def write_rows(path, count, foreign=False):
                                    range(start, min(start + 10000, count)))))
 
 
+def foreign_id(n):
+    """Return an id in no order.  PostgreSQL computes the same one with md5(n::text)::uuid."""
+    return uuid.UUID(bytes=hashlib.md5(b"%d" % n, usedforsecurity=False).digest())
+
+
 def foreign_row(n):
-    drawn = hashlib.blake2b(b"%d" % n, digest_size=16).digest()
-    return "%s,%s" % (uuid.UUID(bytes=drawn, version=4), row(n))
+    return "%s,%s" % (foreign_id(n), row(n))
+
+
+def batches(members):
+    """Return two lists of ids to update: 102,400 and 77,600 of a million, drawn with repeats."""
+    draw = random.Random(1)
+    return [[foreign_id(draw.randrange(members)) for _ in range(max(1, members * share // 10000))]
+            for share in (1024, 776)]
 
 
 def row(n):
