@@ -68,6 +68,7 @@
 #define CHAPTERD_STORE_STATE_H
 
 #include "daemon/io/store.h"
+#include "daemon/io/store/boundary.h"
 #include "daemon/io/store/deferred.h"
 #include "daemon/io/store/range.h"
 #include "daemon/io/store/redo.h"
@@ -137,6 +138,7 @@ struct store {
         size_t rows;   /* rows stored in this turn */
         size_t writes; /* puts and deletes in this turn, in all tables */
     } writer;
+    struct boundaries boundaries[TABLE_COUNT];
     struct deferred_state deferred;
     struct redo redo;
 };

@@ -129,6 +129,12 @@ static int put_noted(struct store_txn *txn, enum table table, MDB_cursor *cursor
     return code;
 }
 
+static bool grows_with_members(enum table table)
+{
+    return table == TABLE_RECORDS || table == TABLE_BY_ID || table == TABLE_REMOVALS ||
+           table == TABLE_PRIVATE || table == TABLE_PERSON_OF;
+}
+
 static enum status put(struct store_txn *txn, enum table table, struct slice key,
                        struct slice value, unsigned flags)
 {
@@ -142,6 +148,8 @@ static enum status put(struct store_txn *txn, enum table table, struct slice key
         code = deferred_settle(txn->store, txn->handle, table, key);
     if (code == 0)
         code = put_noted(txn, table, *cursor, key, parts, &v, flags);
+    if (code == 0 && grows_with_members(table))
+        code = boundary_note_put(&txn->store->boundaries[table], *cursor);
     return result(txn, code);
 }
 
