@@ -195,6 +195,9 @@ enum status store_next_id(struct store_txn *txn, uint32_t generation,
  * index of tombstones, but the caller must update the sums and the census. */
 enum status store_put_row(struct store_txn *txn, uint32_t generation,
                           const struct change *change) MUST_CHECK;
+/* Do the same for one of very many new records whose ids come in no order. */
+enum status store_put_unsorted_row(struct store_txn *txn, uint32_t generation,
+                                   const struct change *change) MUST_CHECK;
 /* Return the number of rows that this transaction has stored, or 0 if it is not a write. */
 size_t store_rows_put(const struct store_txn *txn);
 /* Delete the given tiers of a record without leaving a tombstone. Use this for expired
@@ -217,7 +220,7 @@ struct store_cursor {
     unsigned tiers;
     uint64_t after;
     bool started;
-    const struct deferred *deferred;
+    struct deferred *deferred;
 };
 enum status store_cursor_open(struct store_txn *txn, uint32_t generation, unsigned tiers,
                               uint64_t after, struct store_cursor *out) MUST_CHECK;

@@ -28,6 +28,17 @@ static void add_members(struct place *place, unsigned count)
     next_turn(place);
 }
 
+static void add_unsorted(struct place *place, unsigned first, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        const struct change change = change_of(first + i, first + i, "new", NULL);
+
+        assert_ok(store_put_unsorted_row(&place->txn, GENERATION, &change));
+        if ((i + 1) % PER_TURN == 0)
+            next_turn(place);
+    }
+}
+
 /* Update member 9 after so many other writes that it is part of a burst. */
 static void defer_one_update(struct place *place)
 {
@@ -99,6 +110,9 @@ static void a_backup_is_the_same_before_and_after_a_merge(void **state)
     uint8_t after[HASH_SIZE] = { 0 };
 
     defer_one_update(place);
+    assert_ok(store_begin_write(place->store, &place->txn));
+    add_unsorted(place, 11, PER_TURN);
+    store_abort(&place->txn);
     assert_ok(entries_write(place->store, hash_bytes, before));
     merge_all(place);
     assert_ok(entries_write(place->store, hash_bytes, after));
@@ -147,6 +161,18 @@ static void scattered_updates_write_less_than_half_a_page_each(void **state)
     assert_in_range((bytes_written() - before) / updates, 1, place->store->page_size / 2);
 }
 
+static void unsorted_additions_write_less_than_a_quarter_page_each(void **state)
+{
+    struct place *place = *state;
+    uint64_t before;
+
+    add_members(place, MEMBERS);
+    before = bytes_written();
+    add_unsorted(place, MEMBERS + 1, MEMBERS / 4);
+    merge_all(place);
+    assert_in_range((bytes_written() - before) / (MEMBERS / 4), 1, place->store->page_size / 4);
+}
+
 int main(void)
 {
 #define OPEN(test) cmocka_unit_test_setup_teardown(test, place_make, place_free)
@@ -156,6 +182,7 @@ int main(void)
         OPEN(a_backup_is_the_same_before_and_after_a_merge),
         OPEN(a_damaged_journal_is_reported),
         OPEN(scattered_updates_write_less_than_half_a_page_each),
+        OPEN(unsorted_additions_write_less_than_a_quarter_page_each),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -3,6 +3,7 @@
  * everything is compared every 100 steps.  A failure prints its seed: model_test SEED replays
  * it alone. */
 #include "daemon/io/store.h"
+#include "daemon/io/store/table.h"
 #include "store_fixture.h"
 
 enum { NUMBERS = 2, IDS = 150, STEPS = 4000, SEEDS = 10 };
@@ -90,7 +91,8 @@ static void step_put(struct place *place)
     }
     if (change.tiers & TIERS_HQ)
         salt_of(change.seq, change.salt);
-    assert_ok(store_put_row(&place->txn, number + 5, &change));
+    assert_ok((id % 3 == 0 ? store_put_row : store_put_unsorted_row)(&place->txn, number + 5,
+                                                                     &change));
 }
 
 static void step_drop(struct place *place)
@@ -171,8 +173,34 @@ static void compare_leaf(const struct leaf *leaf, int tier, uint64_t seq, struct
         assert_memory_equal(salt, expected_salt, SALT_SIZE);
 }
 
+/* A scan of the index and a search for each next id must both find the held ids in order. */
+static void compare_ids_in_order(struct store_txn *txn, unsigned number)
+{
+    CLEANUP(table_scan_close) struct table_scan scan = { 0 };
+    uint8_t from[INDEX_KEY_SIZE + 1] = { [3] = (uint8_t)(number + 5) };
+    uint8_t after[ID_SIZE] = { 0 }; /* this is id 0, so both skip it */
+    uint8_t id[ID_SIZE];
+    struct slice key;
+    struct slice value;
+    int missing = 0;
+
+    for (unsigned n = 1; n < IDS; n++)
+        missing += (model.leaves[number][n][0].seq | model.leaves[number][n][1].seq) != 0;
+    assert_ok(table_scan_open(txn, TABLE_BY_ID, slice_of(from, sizeof from), &scan));
+    for (; store_next_id(txn, number + 5, after, id) == OK; missing--) {
+        const struct leaf *leaves = model.leaves[number][id[ID_SIZE - 1]];
+
+        assert_true(leaves[0].seq != 0 || leaves[1].seq != 0);
+        assert_ok(table_scan_next(&scan, &key, &value));
+        assert_memory_equal(key.data + 4, id, ID_SIZE);
+        memcpy(after, id, ID_SIZE);
+    }
+    assert_int_equal(missing, 0);
+}
+
 static void compare_by_id(struct store_txn *txn, unsigned number)
 {
+    compare_ids_in_order(txn, number);
     for (unsigned id = 0; id < IDS; id++) {
         const struct leaf *leaves = model.leaves[number][id];
         const bool held = leaves[0].seq != 0 || leaves[1].seq != 0;

@@ -22,8 +22,10 @@ enum status store_cursor_open(struct store_txn *txn, uint32_t generation, unsign
 static enum status next_row(struct store_cursor *cursor, struct change *out_change)
 {
     uint8_t buffer[ROW_KEY_SIZE];
-    struct table_scan scan = { cursor->handle, SLICE_NONE, cursor->started, TABLE_RECORDS,
-                               cursor->deferred };
+    struct table_scan scan = { .cursor = cursor->handle,
+                               .started = cursor->started,
+                               .table = TABLE_RECORDS,
+                               .deferred = cursor->deferred };
     struct slice key;
     struct slice value;
     uint32_t generation;

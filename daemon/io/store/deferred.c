@@ -35,7 +35,12 @@
 #define PAGES_PER_WRITE 8                   /* the most free space that a merged write needs */
 #define PREFIX_SIZE (sizeof META_DEFERRED - 1)
 
-enum action { ACTION_PUT, ACTION_DELETE, ACTION_NONE /* LMDB is up to date */ };
+enum action {
+    ACTION_PUT,
+    ACTION_DELETE,
+    ACTION_NONE,   /* LMDB is up to date */
+    ACTION_INSERT, /* a put of a key that LMDB may lack */
+};
 
 struct target {
     uint8_t table;
@@ -59,6 +64,11 @@ struct deferred {
     /* A hash table of 2 * capacity slots. Each is 0, or 1 + the index of a key's last write. */
     uint32_t *slots;
     uint8_t hash_key[crypto_shorthash_KEYBYTES]; /* secret, because peers choose the ids */
+    uint64_t groups; /* the bits of group_of() that occur, which spares most searches */
+    /* The indexes of the inserts among the first `sorted` writes, in key order. */
+    uint32_t *inserts;
+    size_t insert_count;
+    size_t sorted;
 };
 
 /* --- the list ----------------------------------------------------------------------------- */
@@ -78,6 +88,12 @@ static struct target target_of(unsigned table, struct slice key)
     ASSERT(key.size == key_size_of(table));
     memcpy(target.key, key.data, key.size);
     return target;
+}
+
+/* Return a bit that stands for the table and the generation, with which every key begins. */
+static uint64_t group_of(unsigned table, const uint8_t *key)
+{
+    return UINT64_C(1) << (2u * key[3] + (table == TABLE_BY_ID)) % 64;
 }
 
 /* Find the target's slot, or the empty one that it would get. */
@@ -101,7 +117,8 @@ static const struct write *find(const struct deferred *list, unsigned table, str
     struct target target;
     uint32_t slot;
 
-    if (list == NULL || list->count == 0 || key.size != key_size_of(table))
+    if (list == NULL || list->count == 0 || key.size != key_size_of(table) ||
+        !(list->groups & group_of(table, key.data)))
         return NULL;
     target = target_of(table, key);
     slot = *slot_of(list, &target);
@@ -134,6 +151,7 @@ static int append(struct deferred *list, const struct write *write)
 {
     if (list->count == list->capacity && !grow(list))
         return ENOMEM;
+    list->groups |= group_of(write->target.table, write->target.key);
     list->writes[list->count++] = *write;
     *slot_of(list, &write->target) = (uint32_t)list->count;
     return 0;
@@ -144,6 +162,7 @@ void deferred_release(struct deferred **list)
     if (*list != NULL && --(*list)->users == 0) {
         free((*list)->writes);
         free((*list)->slots);
+        free((*list)->inserts);
         free(*list);
     }
     *list = NULL;
@@ -158,15 +177,80 @@ void deferred_done(struct deferred_state *state)
 
 /* --- reading and writing ------------------------------------------------------------------ */
 
-bool deferred_read(const struct deferred *list, unsigned table, struct slice key,
-                   struct slice *value)
+enum status deferred_get(const struct deferred *list, unsigned table, struct slice key,
+                         struct slice *out_value)
 {
     const struct write *write = find(list, table, key);
 
     if (write == NULL)
+        return AGAIN;
+    if (write->action == ACTION_DELETE)
+        return NOT_FOUND;
+    *out_value = slice_of(write->value, write->size);
+    return OK;
+}
+
+static int compare_targets(const void *a, const void *b, void *context)
+{
+    const struct write *writes = context;
+
+    return memcmp(&writes[*(const uint32_t *)a].target, &writes[*(const uint32_t *)b].target,
+                  sizeof writes->target);
+}
+
+/* Sort the inserts that were added since the last call, and merge them with the others. */
+static bool sort_inserts(struct deferred *list)
+{
+    const size_t old_count = list->insert_count;
+    size_t count = old_count;
+    uint32_t *all;
+
+    while (list->sorted < list->count && list->writes[list->sorted].action != ACTION_INSERT)
+        list->sorted++;
+    if (list->sorted == list->count)
         return true;
-    *value = slice_of(write->value, write->size);
-    return write->action == ACTION_PUT;
+    if ((all = calloc(old_count + list->count - list->sorted, sizeof *all)) == NULL)
+        return false;
+    for (; list->sorted < list->count; list->sorted++)
+        if (list->writes[list->sorted].action == ACTION_INSERT)
+            all[count++] = (uint32_t)list->sorted;
+    qsort_r(all + old_count, count - old_count, sizeof *all, compare_targets, list->writes);
+    for (size_t to = 0, old = 0, added = old_count; old < old_count; to++)
+        all[to] =
+            added < count && compare_targets(&all[added], &list->inserts[old], list->writes) < 0
+                ? all[added++]
+                : list->inserts[old++];
+    free(list->inserts);
+    list->inserts = all;
+    list->insert_count = count;
+    return true;
+}
+
+static struct slice inserted_key(const struct deferred *list, size_t rank)
+{
+    return slice_of(list->writes[list->inserts[rank]].target.key, INDEX_KEY_SIZE);
+}
+
+enum status deferred_next_new(struct deferred *list, struct slice from, bool after,
+                              struct slice *out_key)
+{
+    size_t low = 0;
+
+    if (!sort_inserts(list))
+        return NO_MEMORY;
+    for (size_t high = list->insert_count; low < high;) {
+        const size_t middle = low + (high - low) / 2;
+        const int order = slice_compare(inserted_key(list, middle), from);
+
+        if (order < 0 || (order == 0 && after))
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    if (low == list->insert_count)
+        return NOT_FOUND;
+    *out_key = inserted_key(list, low);
+    return OK;
 }
 
 /* The log is open only while there is plenty of space, so a full store defers nothing. */
@@ -179,7 +263,8 @@ static bool is_burst(const struct store *store)
             redo->writes + store->writer.writes >= redo->file.size / LOG_BYTES_PER_WRITE);
 }
 
-bool deferred_add(struct store *store, unsigned table, struct slice key, struct slice value)
+bool deferred_add(struct store *store, unsigned table, struct slice key, struct slice value,
+                  bool is_new)
 {
     struct write write = { .target = target_of(table, key), .action = ACTION_DELETE };
 
@@ -187,7 +272,11 @@ bool deferred_add(struct store *store, unsigned table, struct slice key, struct 
         value.size > sizeof write.value)
         return false;
     if (value.size > 0) {
-        write.action = ACTION_PUT;
+        /* A merge skips the write that this one replaces. */
+        const struct write *last = is_new ? NULL : find(store->deferred.list, table, key);
+
+        is_new = is_new || (last != NULL && last->action == ACTION_INSERT);
+        write.action = is_new ? ACTION_INSERT : ACTION_PUT;
         write.size = (uint8_t)value.size;
         memcpy(write.value, value.data, value.size);
     }
@@ -200,7 +289,7 @@ static int apply(const struct store *store, MDB_txn *txn, struct write write)
     MDB_val key = { key_size_of(write.target.table), write.target.key };
     int code = 0;
 
-    if (write.action == ACTION_PUT)
+    if (write.action == ACTION_PUT || write.action == ACTION_INSERT)
         code = mdb_put(txn, table, &key, &(MDB_val){ write.size, write.value }, 0);
     else if (write.action == ACTION_DELETE)
         code = mdb_del(txn, table, &key, NULL);
@@ -259,7 +348,9 @@ static int load_chunk(struct deferred *list, uint64_t position, const MDB_val *c
         chunk->mv_size % sizeof *writes != 0)
         return MDB_CORRUPTED;
     for (size_t i = 0; i < chunk->mv_size / sizeof *writes && code == 0; i++) {
-        if (key_size_of(writes[i].target.table) == 0 || writes[i].action > ACTION_NONE ||
+        if (key_size_of(writes[i].target.table) == 0 ||
+            writes[i].action >
+                (writes[i].target.table == TABLE_BY_ID ? ACTION_INSERT : ACTION_NONE) ||
             writes[i].size > sizeof writes[i].value)
             return MDB_CORRUPTED;
         code = append(list, &writes[i]);
@@ -379,14 +470,6 @@ int deferred_commit(struct store *store, MDB_txn *txn)
 }
 
 /* --- merging ------------------------------------------------------------------------------ */
-
-static int compare_targets(const void *a, const void *b, void *context)
-{
-    const struct write *writes = context;
-
-    return memcmp(&writes[*(const uint32_t *)a].target, &writes[*(const uint32_t *)b].target,
-                  sizeof writes->target);
-}
 
 static int begin_merge(struct deferred_state *state)
 {

@@ -6,9 +6,10 @@
  * checkpoint appends to a journal in the data file. A later *merge* sorts the list and applies
  * it, so that many writes share a page.
  *
+ * The new index entries of a long snapshot are scattered too, and are deferred in the same way.
+ *
  * table.c looks up every key in the list, so no other code can tell whether a write was
- * deferred. Only writes to existing keys are, so a scan never has to add entries. The redo log
- * records them like any other write.
+ * deferred. The redo log records it like any other write.
  *
  * Functions that return int return 0 or one of LMDB's error codes. */
 #ifndef CHAPTERD_STORE_DEFERRED_H
@@ -33,13 +34,18 @@ int deferred_for_snapshot(struct store *store, MDB_txn *txn, bool may_share,
                           struct deferred **out_list) MUST_CHECK;
 void deferred_release(struct deferred **list);
 
-/* Correct a value that was read from LMDB. Return false if the entry counts as deleted. `list`
- * may be NULL. */
-bool deferred_read(const struct deferred *list, unsigned table, struct slice key,
-                   struct slice *value);
-/* Defer a write to an existing key. An empty value deletes it. Return false if the caller must
- * write to LMDB instead. */
-bool deferred_add(struct store *store, unsigned table, struct slice key, struct slice value);
+/* Get the key's value from the list, which may be NULL. Return NOT_FOUND if the key counts as
+ * deleted, and AGAIN if LMDB is up to date. */
+enum status deferred_get(const struct deferred *list, unsigned table, struct slice key,
+                         struct slice *out_value) MUST_CHECK;
+/* Get the first key whose insertion into by_id was deferred, from `from` on or, if `after`,
+ * above it. A later write may have deleted it. Return NOT_FOUND if there is none. */
+enum status deferred_next_new(struct deferred *list, struct slice from, bool after,
+                              struct slice *out_key) MUST_CHECK;
+/* Defer a write. An empty value deletes the key. Only keys of by_id may be new. Return false if
+ * the caller must write to LMDB instead. */
+bool deferred_add(struct store *store, unsigned table, struct slice key, struct slice value,
+                  bool is_new);
 /* Apply the key's deferred write now, if it has one. Call this before writing to LMDB. */
 int deferred_settle(struct store *store, MDB_txn *txn, unsigned table,
                     struct slice key) MUST_CHECK;

@@ -59,7 +59,7 @@ enum status index_get(struct store_txn *txn, uint32_t generation, const uint8_t 
 }
 
 enum status index_put(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
-                      const struct row_index *index, bool exists)
+                      const struct row_index *index, enum index_entry entry)
 {
     uint8_t key[INDEX_KEY_SIZE];
     uint8_t value[INDEX_SIZE_MAX];
@@ -77,8 +77,10 @@ enum status index_put(struct store_txn *txn, uint32_t generation, const uint8_t 
         pack_u64(&packer, index->seq[index->tiers & TIERS_FEDERATION ? 0 : 1]);
     }
     packed = slice_of(value, (size_t)(packer.at - value));
-    return exists ? table_supersede(txn, TABLE_BY_ID, index_key(key, generation, id), packed)
-                  : table_put(txn, TABLE_BY_ID, index_key(key, generation, id), packed);
+    return entry != INDEX_NEW
+               ? table_scatter(txn, TABLE_BY_ID, index_key(key, generation, id), packed,
+                               entry == INDEX_NEW_UNSORTED)
+               : table_put(txn, TABLE_BY_ID, index_key(key, generation, id), packed);
 }
 
 enum status store_next_id(struct store_txn *txn, uint32_t generation,

@@ -15,9 +15,10 @@ struct row_index {
 /* Get an entry. If there is none, return OK and an empty index. */
 enum status index_get(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
                       struct row_index *out_index) MUST_CHECK;
-/* Store an entry. An empty index deletes it. `exists` says whether the id has an entry. */
+enum index_entry { INDEX_EXISTING, INDEX_NEW, INDEX_NEW_UNSORTED };
+/* Store an entry. An empty index deletes it. */
 enum status index_put(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
-                      const struct row_index *index, bool exists) MUST_CHECK;
+                      const struct row_index *index, enum index_entry entry) MUST_CHECK;
 /* Return the tiers that are stored at that sequence number. */
 unsigned index_tiers_at(const struct row_index *index, uint64_t seq);
 

@@ -2,12 +2,14 @@
 /* pack.c - Encode and decode big-endian fields. */
 #include "daemon/io/store/pack.h"
 
+#include <endian.h>
 #include <string.h>
 
 static void pack_uint(struct packer *packer, uint64_t value, unsigned size)
 {
-    for (unsigned i = 0; i < size; i++)
-        packer->at[i] = (uint8_t)(value >> (8 * (size - 1 - i)));
+    const uint64_t big = htobe64(value << 8 * (sizeof big - size));
+
+    memcpy(packer->at, &big, size);
     packer->at += size;
 }
 

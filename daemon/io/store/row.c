@@ -231,7 +231,7 @@ static enum status row_reduce(struct store_txn *txn, uint32_t generation, uint64
     nil = tiers_nil(&row);
     row.tiers &= ~tiers;
     if (row.tiers == 0 && superseded)
-        status = table_supersede(txn, TABLE_RECORDS, key, SLICE_NONE);
+        status = table_scatter(txn, TABLE_RECORDS, key, SLICE_NONE, false);
     else if (row.tiers == 0)
         status = table_delete(txn, TABLE_RECORDS, key);
     else
@@ -254,7 +254,7 @@ enum status row_drop(struct store_txn *txn, uint32_t generation, uint64_t seq, u
     if ((status = row_reduce(txn, generation, seq, tiers, id, false)) != OK)
         return status;
     index.tiers &= ~tiers;
-    return index_put(txn, generation, id, &index, true);
+    return index_put(txn, generation, id, &index, INDEX_EXISTING);
 }
 
 enum status store_drop_row(struct store_txn *txn, uint32_t generation, unsigned tiers,
@@ -334,8 +334,8 @@ size_t store_rows_put(const struct store_txn *txn)
     return txn->handle != NULL && txn->writing ? txn->store->writer.rows : 0;
 }
 
-enum status store_put_row(struct store_txn *txn, uint32_t generation,
-                          const struct change *change)
+static enum status put_row(struct store_txn *txn, uint32_t generation,
+                           const struct change *change, enum index_entry if_new)
 {
     uint8_t buffer[ROW_KEY_SIZE];
     const struct slice key = row_key(buffer, generation, change->seq);
@@ -370,5 +370,17 @@ enum status store_put_row(struct store_txn *txn, uint32_t generation,
         index.seq[tier] = change->seq;
     indexed = index.tiers != 0;
     index.tiers |= change->tiers;
-    return index_put(txn, generation, row.id, &index, indexed);
+    return index_put(txn, generation, row.id, &index, indexed ? INDEX_EXISTING : if_new);
+}
+
+enum status store_put_row(struct store_txn *txn, uint32_t generation,
+                          const struct change *change)
+{
+    return put_row(txn, generation, change, INDEX_NEW);
+}
+
+enum status store_put_unsorted_row(struct store_txn *txn, uint32_t generation,
+                                   const struct change *change)
+{
+    return put_row(txn, generation, change, INDEX_NEW_UNSORTED);
 }

@@ -60,9 +60,12 @@ enum status table_get(struct store_txn *txn, enum table table, struct slice key,
 {
     MDB_val k = val_of(key);
     MDB_val v;
+    enum status status;
     int code;
 
     ASSERT(txn->handle != NULL);
+    if ((status = deferred_get(txn->deferred, table, key, out_value)) != AGAIN)
+        return status;
     if (txn->writing) {
         MDB_cursor **cursor = &txn->store->writer.cursors[table];
 
@@ -74,7 +77,7 @@ enum status table_get(struct store_txn *txn, enum table table, struct slice key,
     if (code != 0)
         return result(txn, code);
     *out_value = slice_of_val(&v);
-    return deferred_read(txn->deferred, table, key, out_value) ? OK : NOT_FOUND;
+    return OK;
 }
 
 enum status table_seek(struct store_txn *txn, enum table table, struct slice key,
@@ -204,13 +207,13 @@ enum status table_delete(struct store_txn *txn, enum table table, struct slice k
     return code == MDB_NOTFOUND ? OK : result(txn, code);
 }
 
-enum status table_supersede(struct store_txn *txn, enum table table, struct slice key,
-                            struct slice value)
+enum status table_scatter(struct store_txn *txn, enum table table, struct slice key,
+                          struct slice value, bool is_new)
 {
     const struct slice parts[2] = { value, SLICE_NONE };
 
     ASSERT(txn->handle != NULL && txn->writing);
-    if (!deferred_add(txn->store, table, key, value))
+    if (!deferred_add(txn->store, table, key, value, is_new))
         return value.size > 0 ? table_put(txn, table, key, value)
                               : table_delete(txn, table, key);
     note(txn, table, key, value.size > 0 ? parts : NULL);
@@ -236,7 +239,9 @@ enum status table_scan_open(struct store_txn *txn, enum table table, struct slic
     ASSERT(txn->handle != NULL);
     code = mdb_cursor_open(txn->handle, txn->store->tables[table], &cursor);
     if (code == 0)
-        *out_scan = (struct table_scan){ cursor, from, false, table, txn->deferred };
+        *out_scan = (struct table_scan){
+            .cursor = cursor, .from = from, .table = table, .deferred = txn->deferred
+        };
     return result(txn, code);
 }
 
@@ -254,12 +259,12 @@ static enum status scan_to(struct table_scan *scan, MDB_cursor_op op, struct sli
         *out_key = slice_of_val(&k);
         *out_value = slice_of_val(&v);
         op = op == MDB_LAST || op == MDB_PREV ? MDB_PREV : MDB_NEXT;
-    } while (!deferred_read(scan->deferred, scan->table, *out_key, out_value));
+    } while (deferred_get(scan->deferred, scan->table, *out_key, out_value) == NOT_FOUND);
     return OK;
 }
 
-enum status table_scan_next(struct table_scan *scan, struct slice *out_key,
-                            struct slice *out_value)
+static enum status next_stored(struct table_scan *scan, struct slice *out_key,
+                               struct slice *out_value)
 {
     MDB_cursor_op op = MDB_NEXT;
 
@@ -269,9 +274,48 @@ enum status table_scan_next(struct table_scan *scan, struct slice *out_key,
     return scan_to(scan, op, out_key, out_value);
 }
 
+/* Return LMDB's next entry, unless a deferred insertion comes before it. */
+static enum status next_merged(struct table_scan *scan, struct slice *out_key,
+                               struct slice *out_value)
+{
+    bool after = scan->started;
+    struct slice key;
+    enum status status;
+
+    if (!scan->ahead.is_read)
+        scan->ahead.status = next_stored(scan, &scan->ahead.key, &scan->ahead.value);
+    scan->ahead.is_read = true;
+    if (scan->ahead.status != OK && scan->ahead.status != NOT_FOUND)
+        return scan->ahead.status;
+    while ((status = deferred_next_new(scan->deferred, scan->from, after, &key)) == OK &&
+           (scan->ahead.status != OK || slice_compare(key, scan->ahead.key) < 0)) {
+        scan->from = key;
+        after = true;
+        if (deferred_get(scan->deferred, scan->table, key, out_value) == OK) {
+            *out_key = key;
+            return OK;
+        }
+    }
+    if (status == NO_MEMORY || (status = scan->ahead.status) != OK)
+        return status;
+    scan->ahead.is_read = false;
+    *out_key = scan->from = scan->ahead.key;
+    *out_value = scan->ahead.value;
+    return OK;
+}
+
+enum status table_scan_next(struct table_scan *scan, struct slice *out_key,
+                            struct slice *out_value)
+{
+    return scan->table == TABLE_BY_ID && scan->deferred != NULL
+               ? next_merged(scan, out_key, out_value)
+               : next_stored(scan, out_key, out_value);
+}
+
 enum status table_scan_previous(struct table_scan *scan, struct slice *out_key,
                                 struct slice *out_value)
 {
+    ASSERT(scan->table != TABLE_BY_ID);
     if (!scan->started) {
         scan->started = true;
         if (scan_to(scan, MDB_SET_RANGE, out_key, out_value) == NOT_FOUND)

@@ -30,11 +30,11 @@ enum status table_append(struct store_txn *txn, enum table table, struct slice k
                          struct slice first, struct slice second) MUST_CHECK;
 enum status table_delete(struct store_txn *txn, enum table table,
                          struct slice key) MUST_CHECK; /* OK even if the key is absent */
-/* Replace the value of a key that exists in records or by_id. An empty value deletes the key.
- * The write may be deferred (deferred.h). */
-enum status table_supersede(struct store_txn *txn, enum table table, struct slice key,
-                            struct slice value) MUST_CHECK;
-/* The count includes entries whose deletion is deferred. */
+/* Write a key of records or by_id that is far from the last one, so the write may be deferred
+ * (deferred.h). An empty value deletes the key. Only a key of by_id may be new. */
+enum status table_scatter(struct store_txn *txn, enum table table, struct slice key,
+                          struct slice value, bool is_new) MUST_CHECK;
+/* The count ignores deferred writes. */
 enum status table_count(struct store_txn *txn, enum table table,
                         uint64_t *out_count) MUST_CHECK;
 
@@ -45,7 +45,14 @@ struct table_scan {
     struct slice from; /* not copied; must stay valid until the first step */
     bool started;
     enum table table;
-    const struct deferred *deferred;
+    struct deferred *deferred;
+    /* In by_id: LMDB's next entry, while deferred insertions are returned before it. */
+    struct {
+        bool is_read;
+        enum status status;
+        struct slice key;
+        struct slice value;
+    } ahead;
 };
 enum status table_scan_open(struct store_txn *txn, enum table table, struct slice from,
                             struct table_scan *out_scan) MUST_CHECK;
