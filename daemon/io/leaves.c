@@ -86,12 +86,6 @@ void leaves_add(struct leaves *leaves, enum tier tier, const struct change *chan
     pile->count++;
 }
 
-void leaves_start_rest(struct leaves *leaves)
-{
-    if (leaves->pile[leaves->filled].count > LEAVES_FEW)
-        hand_over(leaves);
-}
-
 void leaves_done(struct leaves *leaves)
 {
     if (leaves->count <= LEAVES_FEW)

@@ -12,7 +12,7 @@
 
 #include <pthread.h>
 
-#define LEAVES_AT_ONCE 1024
+#define LEAVES_AT_ONCE 256
 #define LEAVES_VALUES_SIZE ((size_t)96 * 1024)
 
 struct leaves_pile {
@@ -43,8 +43,6 @@ void leaves_init(struct leaves *leaves, const char *origin, struct digest_sum *s
 /* Add (sign 1) or subtract (sign -1) a leaf. The change is copied. The sum's count and bytes
  * are updated at once, but its lanes are complete only after leaves_done(). */
 void leaves_add(struct leaves *leaves, enum tier tier, const struct change *change, int sign);
-/* Start summing the remaining leaves, if the caller has other work before leaves_done(). */
-void leaves_start_rest(struct leaves *leaves);
 /* Wait for the thread and complete the sums. It is safe to call this on a zeroed or finished
  * batch. */
 void leaves_done(struct leaves *leaves);

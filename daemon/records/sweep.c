@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sweep.c - Run the job that garbage-collects discarded generations. */
 #include "daemon/records/sweep.h"
+#include "daemon/records/census.h"
 #include "daemon/records/persons.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
@@ -36,7 +37,8 @@ static bool sweep_slice(struct node *node, struct job *job)
     struct sweep_context context = { node, NO_PEER };
 
     (void)job;
-    if (turn_write(node) == NULL)
+    /* Counters that were written after their generation is gone would stay for good. */
+    if (turn_write(node) == NULL || turn_check(node, census_flush(node)) != OK)
         return false;
     node->pending_work->sweep_more = false;
     (void)turn_check(node, store_sweep(&node->turn->txn, ROWS_PER_SLICE,

@@ -144,7 +144,8 @@ void events_publish(struct node *node, uint32_t peer, uint32_t index,
         return;
     writer = turn_writer(node);
     wire_write_event_begin(writer, TIERS_FEDERATION, event->since, event->head, list.count);
-    while (wire_next_change(&list, event->tiers, &change))
+    /* A larger event is published as a hint. */
+    while (writer->size <= PUSH_SIZE_MAX && wire_next_change(&list, event->tiers, &change))
         change_write(writer, &change, TIERS_FEDERATION);
     push_publish(node, index, topic, mp_writer_bytes(writer));
 }

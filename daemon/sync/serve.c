@@ -623,8 +623,9 @@ static bool is_between_steps(struct node *node, const struct peer_walks *walks)
            walks->list[next]->knows_speed;
 }
 
-/* Send each peer one chunk per turn, so that a large request does not delay the others. Steps
- * must keep up with an import, of which a turn signs several. */
+/* Send each peer one chunk per turn, so that a large request does not delay the others. A turn
+ * that stores rows may add several chunks' worth, and an answer that fell behind would not end
+ * until the writing does. Steps must keep up too. */
 bool serve_turn(struct node *node)
 {
     const int64_t now = turn_now(node);
@@ -649,7 +650,7 @@ bool serve_turn(struct node *node)
         for (int i = 0; i < TURN_STEPS_MAX && serve_peer(node, peer, now); i++) {
             chunks++;
             more |= next_walk(node, walks) != walks->count;
-            if (!is_between_steps(node, walks))
+            if (store_rows_put(&node->turn->txn) == 0 && !is_between_steps(node, walks))
                 break;
         }
         if (outflow_backlog(&walks->outflow) != 0)

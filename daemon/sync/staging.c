@@ -19,6 +19,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -26,11 +27,38 @@
 
 #include <string.h>
 
+#define ASCENDING_IDS_MIN 8
+#define MERGE_SHARE 4 /* a feed is worth copying if one row in this many has changed */
+/* To avoid copying a feed, a turn applies up to this multiple of the usual changes. The store
+ * can defer the scattered writes of that many. */
+#define LONG_TURN_FACTOR 14
+#define COMPACT_SHARE 16 /* compact after replacing one byte in this many of the store */
+
 /* --- staging chunks ----------------------------------------------------------------------- */
+
+struct id_order {
+    uint8_t last[ID_SIZE];
+    unsigned doubts; /* so many more ids must ascend before the rows count as sorted */
+};
+
+/* Updated members come in no order of their ids. Once the index is too large to rewrite in each
+ * turn, each of them would cost a page. */
+static bool is_scattered(const struct node *node, const struct store_staging *staging,
+                         struct id_order *order, const uint8_t id[ID_SIZE])
+{
+    if (memcmp(id, order->last, ID_SIZE) < 0)
+        order->doubts = ASCENDING_IDS_MIN;
+    else if (order->doubts > 0)
+        order->doubts--;
+    memcpy(order->last, id, ID_SIZE);
+    return order->doubts > 0 && staging->rows > node->self->config.delta_one_turn_max &&
+           (staging->since == 0 || staging->head.size != 0);
+}
 
 /* R12.11: Keep only the newest version of each record. */
 static enum status stage_one(struct node *node, struct store_staging *staging,
-                             struct leaves *leaves, const struct change *change)
+                             struct leaves *leaves, struct id_order *order,
+                             const struct change *change)
 {
     struct census_delta deltas[CENSUS_DELTAS_MAX];
     struct row_version old;
@@ -65,7 +93,9 @@ static enum status stage_one(struct node *node, struct store_staging *staging,
                               change->type == RECORD_MEMBER ? change->value[TIER_FEDERATION]
                                                             : SLICE_NONE,
                               deltas);
-    status = store_put_row(&node->turn->txn, staging->generation, change);
+    status = is_scattered(node, staging, order, change->id)
+                 ? store_put_unsorted_row(&node->turn->txn, staging->generation, change)
+                 : store_put_row(&node->turn->txn, staging->generation, change);
     for (size_t i = 0; i < count && status == OK; i++)
         status = census_add(node, staging->generation, &deltas[i]);
     return status;
@@ -122,6 +152,7 @@ static enum status stage_chunk(struct node *node, uint32_t peer,
 {
     struct digest_sum sums[TIERS_PUBLISHED] = { 0 };
     struct leaves leaves;
+    struct id_order order = { 0 };
     struct wire_list list = answer->changes;
     struct change change;
     enum status status;
@@ -131,12 +162,9 @@ static enum status stage_chunk(struct node *node, uint32_t peer,
         return status;
     leaves_init(&leaves, answer->origin, sums);
     while (status == OK && wire_next_change(&list, answer->tiers, &change)) {
-        status = stage_one(node, out_staging, &leaves, &change);
+        status = stage_one(node, out_staging, &leaves, &order, &change);
         out_staging->reached = change.seq;
     }
-    leaves_start_rest(&leaves);
-    if (status == OK)
-        status = census_flush(node);
     leaves_done(&leaves);
     if (status != OK)
         return status;
@@ -295,11 +323,26 @@ static enum status drop_forgotten(struct node *node, const struct store_staging 
     return status == OK ? save_sums(node, staging, validation.sum) : status;
 }
 
+/* LMDB never shrinks its file, which has held the feed twice if the staged rows replace it. */
+static bool frees_much(struct node *node, uint32_t index, unsigned tiers)
+{
+    const int tier = answer_leading_tier(tiers);
+    const uint32_t former = node->feeds->list[index]->stored.tier[tier].generation;
+    struct digest_sum sum;
+
+    return former != 0 &&
+           store_get_sum(&node->turn->txn, former, (enum tier)tier, &sum) == OK &&
+           sum.count > DELTA_ONE_TURN_MAX &&
+           sum.bytes > store_used_bytes(node->turn->store) / COMPACT_SHARE;
+}
+
 static void switch_generation(struct node *node, uint32_t index, unsigned tiers,
                               const struct store_staging *staging, const struct head *head)
 {
     const unsigned rest = staging->tiers & ~tiers;
 
+    if (frees_much(node, index, tiers))
+        pending_work_compact(node);
     if (apply_switch_generation(node, index, tiers, staging->generation, head,
                                 signed_head_bytes(&staging->head)) != OK)
         return;
@@ -310,14 +353,20 @@ static void switch_generation(struct node *node, uint32_t index, unsigned tiers,
                      store_delete_staging(&node->turn->txn, staging->origin, staging->tiers));
 }
 
-/* Check whether the delta is too long for one turn. If so, the unchanged local rows are merged
- * into the staged generation in slices. That copies whole rows, so all the staged tiers must
- * share one local generation. */
+/* Check whether to copy the unchanged local rows into the staged generation, in slices, instead
+ * of applying the delta in one turn. That keeps the node responsive, but costs as much as the
+ * whole feed. It copies whole rows, so all the staged tiers must share one local generation. */
 static bool must_merge(const struct node *node, const struct node_feed *feed,
-                       const struct store_staging *staging, unsigned tiers)
+                       const struct store_staging *staging, unsigned tiers,
+                       const struct head *head)
 {
-    return staging->rows > node->self->config.delta_one_turn_max && staging->since != 0 &&
-           tiers == staging->tiers &&
+    const uint64_t turn_max = node->self->config.delta_one_turn_max;
+    const bool is_long =
+        staging->rows > LONG_TURN_FACTOR * turn_max ||
+        (staging->rows > turn_max &&
+         staging->rows > head->count[answer_leading_tier(tiers)] / MERGE_SHARE);
+
+    return is_long && staging->since != 0 && tiers == staging->tiers &&
            (tiers != TIERS_BOTH ||
             feed->stored.tier[0].generation == feed->stored.tier[1].generation);
 }
@@ -395,7 +444,7 @@ static void finish_staging(struct node *node, uint32_t peer, uint32_t index,
             replacing |= 1u << tier;
     if (replacing != 0)
         finish_by_switch(node, peer, index, replacing, staging, &head);
-    else if (must_merge(node, feed, staging, tiers))
+    else if (must_merge(node, feed, staging, tiers, &head))
         feed->building = true; /* staging_merge_slice() continues */
     else
         finish_by_apply(node, peer, index, tiers, staging, &head);
@@ -473,6 +522,7 @@ static enum status copy_slice(struct node *node, const struct node_feed *feed,
     struct digest_sum sums[TIERS_PUBLISHED] = { 0 };
     struct leaves leaves;
     struct change change;
+    struct id_order order = { 0 };
     struct rows *own;
     struct head head;
     size_t rows = 0;
@@ -492,7 +542,7 @@ static enum status copy_slice(struct node *node, const struct node_feed *feed,
         staging->copied_to = change.seq;
         if (change.seq <= head.horizon && value_is_removal(change.value[tier]))
             continue; /* R13.9: this tombstone has expired at that head */
-        status = stage_one(node, staging, &leaves, &change);
+        status = stage_one(node, staging, &leaves, &order, &change);
     }
     leaves_done(&leaves);
     if (status == INVALID)
@@ -503,8 +553,6 @@ static enum status copy_slice(struct node *node, const struct node_feed *feed,
     rows_close(&own);
     if (status == OK)
         status = save_sums(node, staging, sums);
-    if (status == OK)
-        status = census_flush(node);
     return status == OK ? store_put_staging(&node->turn->txn, staging) : status;
 }
 
@@ -568,7 +616,7 @@ bool staging_merge_slice(struct node *node)
             continue;
         }
         status = copy_slice(node, feed, &staging, &done);
-        if (turn_check(node, status == MISMATCH ? census_flush(node) : status) != OK)
+        if (turn_check(node, status == MISMATCH ? OK : status) != OK)
             return false;
         if (done || status == MISMATCH)
             merge_ends(node, (uint32_t)i, &staging, status == OK);

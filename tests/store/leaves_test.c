@@ -10,7 +10,7 @@
 
 #include "daemon/io/leaves.h"
 
-static void compare(size_t count, size_t size_max, bool start_rest)
+static void compare(size_t count, size_t size_max)
 {
     static const char origin[CODE_SIZE] = "fr";
     static uint8_t value[RECORD_SIZE_MAX];
@@ -31,8 +31,6 @@ static void compare(size_t count, size_t size_max, bool start_rest)
         assert_int_equal(sums[tier].count, expected[tier].count);
         assert_int_equal(sums[tier].bytes, expected[tier].bytes);
     }
-    if (start_rest)
-        leaves_start_rest(&leaves);
     leaves_done(&leaves);
     leaves_done(&leaves);
     assert_memory_equal(sums, expected, sizeof sums);
@@ -44,17 +42,14 @@ static void test_any_number(void **state)
                                      257, 1056, 1057, 1280, 1281, 10000 };
 
     (void)state;
-    for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++) {
-        compare(counts[i], 80, false);
-        compare(counts[i], 80, true);
-    }
+    for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++)
+        compare(counts[i], 80);
 }
 
 static void test_large_values(void **state)
 {
     (void)state;
-    compare(1000, RECORD_SIZE_MAX, false);
-    compare(1000, RECORD_SIZE_MAX, true);
+    compare(1000, RECORD_SIZE_MAX);
 }
 
 int main(void)
