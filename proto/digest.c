@@ -25,6 +25,7 @@ static void add_keystream(struct digest_sum *sum, const uint8_t *key, int sign)
     uint16_t stream[DIGEST_LANES];
 
     crypto_stream_chacha20((uint8_t *)stream, sizeof stream, nonce, key);
+#pragma GCC unroll 8
     for (size_t i = 0; i < DIGEST_LANES; i++)
         sum->lanes[i] = (uint16_t)(sum->lanes[i] + sign * le16toh(stream[i]));
 }

@@ -33,12 +33,14 @@ bool tiers_is_fixed(struct slice field)
 static enum tier without_preset(const struct tier_config *tier_config, struct slice field,
                                 bool organization)
 {
-    const struct field_rule *rule = field_rule_of(field);
+    const struct field_rule *rule;
 
-    for (size_t i = 0; i < tier_config->count; i++)
-        if (slice_is_text(field, tier_config->choices[i].field))
+    /* This runs for every field of every row, and the first letter usually decides. */
+    for (size_t i = 0; i < tier_config->count && field.size != 0; i++)
+        if ((uint8_t)tier_config->choices[i].field[0] == field.data[0] &&
+            slice_is_text(field, tier_config->choices[i].field))
             return tier_config->choices[i].tier;
-    if (rule == NULL)
+    if ((rule = field_rule_of(field)) == NULL)
         return TIER_CHAPTER;
     return organization ? rule->organization_tier : rule->tier;
 }
