@@ -31,4 +31,10 @@ bool text_key_name(struct slice name, uint64_t *out_key) MUST_CHECK;
 bool text_key_name_under(const uint8_t key_secret[TEXT_KEY_SECRET_SIZE], struct slice name,
                          uint64_t *out_key) MUST_CHECK;
 
+/* Reduce a key to a short hash that is never 0. */
+static inline uint16_t text_key_shorten(uint64_t key)
+{
+    return (uint16_t)(1 + key % UINT16_MAX);
+}
+
 #endif

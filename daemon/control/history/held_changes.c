@@ -4,6 +4,7 @@
  * A history entry holds the version before its change.  The version after the change is in the
  * member's next entry, or is the current one. */
 #include "daemon/control/history/held.h"
+#include "daemon/control/history/history_index.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/io/store.h"
@@ -12,6 +13,7 @@
 
 struct walk {
     struct held *held;
+    struct history_skips *skips;
     struct slice after[TIERS_ALL];
     uint64_t import; /* from the mark that follows the next entry; 0: none */
     bool bulk;       /* `import` is the number of a bulk change */
@@ -118,13 +120,19 @@ static enum status visit(void *context, uint64_t number, uint64_t time_s, struct
     struct import_mark mark;
     enum status status;
 
+    if (number + 1 != progress->position) /* a mark directly follows its change */
+        walk->import = 0;
     /* A page must not end between a mark and its change. */
     walk->full = walk->import == 0 && held_page_is_full(walk->held);
     if (walk->full)
         return AGAIN;
     walk->held->visits++;
     progress->position = number;
-    if (!history_read_head(value, &entry) || memcmp(entry.id, walk->held->id, ID_SIZE) != 0) {
+    const bool readable = history_read_head(value, &entry);
+
+    if (readable)
+        history_skips_add_member(walk->skips, number, entry.id);
+    if (!readable || memcmp(entry.id, walk->held->id, ID_SIZE) != 0) {
         walk->import = 0;
         return OK;
     }
@@ -152,7 +160,8 @@ static enum status visit(void *context, uint64_t number, uint64_t time_s, struct
 enum status held_changes(struct held *held)
 {
     const struct held_progress *progress = &held->progress;
-    struct walk walk = { .held = held };
+    struct walk walk = { .held = held,
+                         .skips = history_index_skips(held->node, READER_MEMBER) };
     struct store_history_entry stored;
     struct history_entry newer;
     enum status status;
@@ -167,7 +176,8 @@ enum status held_changes(struct held *held)
             return STORE_DAMAGED;
         memcpy(walk.after, newer.before, sizeof walk.after);
     }
-    status = store_scan_history(
-        held->txn, progress->position == 0 ? UINT64_MAX : progress->position, visit, &walk);
+    status = history_skips_scan(walk.skips, held->txn, held->id,
+                                progress->position == 0 ? UINT64_MAX : progress->position,
+                                visit, &walk);
     return status == OK && walk.full ? AGAIN : status;
 }

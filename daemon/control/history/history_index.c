@@ -2,6 +2,7 @@
 /* history_index.c - Map members' ids to the numbers of their history entries. */
 #include "daemon/control/history/history_index.h"
 #include "daemon/own/history.h"
+#include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/date.h"
@@ -18,6 +19,36 @@ void history_index_done(struct history_index *index)
 {
     clear(&index->edits);
     clear(&index->versions);
+    for (int reader = 0; reader < READER_COUNT; reader++)
+        history_skips_done(&index->skips[reader]);
+}
+
+/* A dropped turn gives its entries' numbers to other entries.  A recovery removes members
+ * without an entry. */
+static struct history_index *current(struct node *node)
+{
+    struct history_index *index = node->history_index;
+    const struct node_feed *own = feeds_own(node);
+    const struct history_basis basis = {
+        .commits_failed = node->turn->counters.commits_failed,
+        .generation = own->stored.tier[TIER_FEDERATION].generation,
+        .epoch = feeds_own_mark(node)->epoch,
+        .recovered_seq = own->replica.feed.recovering ? feeds_own_mark(node)->seq : 0
+    };
+
+    if (memcmp(&index->basis, &basis, sizeof basis) != 0)
+        history_index_done(index);
+    index->basis = basis;
+    return index;
+}
+
+struct history_skips *history_index_skips(struct node *node, enum history_reader reader)
+{
+    struct history_skips *skips = &current(node)->skips[reader];
+
+    skips->by_member = reader == READER_MEMBER;
+    history_skips_cover(skips, &node->turn->txn);
+    return skips;
 }
 
 static enum status add(struct history_table *table, const uint8_t key[ID_SIZE], uint64_t number)
@@ -26,21 +57,6 @@ static enum status add(struct history_table *table, const uint8_t key[ID_SIZE], 
 
     memcpy(value, &number, sizeof number);
     return id_table_add(&table->numbers, key, value);
-}
-
-/* A dropped turn gives its entries' numbers to other entries. */
-static enum status update(struct node *node, struct history_table *table,
-                          store_history_visit *take)
-{
-    enum status status;
-
-    if (table->commits_failed != node->turn->counters.commits_failed)
-        clear(table);
-    table->commits_failed = node->turn->counters.commits_failed;
-    if ((status = store_scan_history(&node->turn->txn, UINT64_MAX, take, table)) != OK ||
-        (status = store_last_history(&node->turn->txn, &table->reached)) != OK)
-        clear(table);
-    return status;
 }
 
 static enum status visit_key(struct node *node, const struct history_table *table,
@@ -82,7 +98,7 @@ static enum status take_edit(void *context, uint64_t number, uint64_t time_s,
 enum status history_index_edits(struct node *node, const uint8_t id[ID_SIZE], uint64_t since_s,
                                 store_history_visit *visit, void *context)
 {
-    struct history_table *table = &node->history_index->edits;
+    struct history_table *table = &current(node)->edits;
     enum status status;
 
     /* Start again if the clock was set back, and once a day to forget the old edits. */
@@ -90,8 +106,11 @@ enum status history_index_edits(struct node *node, const uint8_t id[ID_SIZE], ui
         clear(table);
         table->since_s = since_s;
     }
-    if ((status = update(node, table, take_edit)) != OK)
+    if ((status = store_scan_history(&node->turn->txn, UINT64_MAX, take_edit, table)) != OK ||
+        (status = store_last_history(&node->turn->txn, &table->reached)) != OK) {
+        clear(table);
         return status;
+    }
     return visit_key(node, table, id, since_s, visit, context);
 }
 
@@ -111,13 +130,38 @@ static enum status take_version(void *context, uint64_t number, uint64_t time_s,
     return add(table, entry.id, number);
 }
 
-enum status history_index_versions(struct node *node, const uint8_t id[ID_SIZE],
+/* Index the entries with after < number < before. */
+static enum status take_versions(struct node *node, uint64_t after, uint64_t before)
+{
+    struct history_index *index = node->history_index;
+
+    index->versions.reached = after;
+    return after + 1 >= before
+               ? OK
+               : history_skips_scan(&index->skips[READER_REMOVED], &node->turn->txn, NULL,
+                                    before, take_version, &index->versions);
+}
+
+enum status history_index_versions(struct node *node, const uint8_t id[ID_SIZE], uint64_t after,
                                    store_history_visit *visit, void *context)
 {
-    struct history_table *table = &node->history_index->versions;
-    const enum status status = update(node, table, take_version);
+    struct history_index *index = current(node);
+    struct history_table *table = &index->versions;
+    uint64_t last = 0;
+    enum status status;
 
-    return status == OK ? visit_key(node, table, id, 0, visit, context) : status;
+    if (table->reached == 0)
+        table->reached = index->versions_after = after;
+    if ((status = store_last_history(&node->turn->txn, &last)) != OK ||
+        (status = take_versions(node, table->reached, last + 1)) != OK ||
+        (status = take_versions(node, after, index->versions_after + 1)) != OK) {
+        clear(table);
+        return status;
+    }
+    table->reached = last;
+    if (after < index->versions_after)
+        index->versions_after = after;
+    return visit_key(node, table, id, 0, visit, context);
 }
 
 void history_index_drop_versions(struct history_index *index)

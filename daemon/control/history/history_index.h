@@ -3,11 +3,12 @@
  *
  * A renewal looks for the member's recent edits.  The list of removed members looks for their
  * last versions.  Each has an index in memory, which is built when it is first used.  Later
- * uses read only the new entries.  The turn must have a transaction. */
+ * uses read only the new entries.  This module also owns the notes of history_skips.h.  The
+ * turn must have a transaction. */
 #ifndef CHAPTERD_CONTROL_HISTORY_HISTORY_INDEX_H
 #define CHAPTERD_CONTROL_HISTORY_HISTORY_INDEX_H
 
-#include "daemon/io/store.h"
+#include "daemon/control/history/history_skips.h"
 #include "daemon/own/id_table.h"
 
 struct node;
@@ -16,19 +17,35 @@ struct history_table {
     struct id_table numbers; /* of history entries, which may have been deleted since */
     uint64_t reached;        /* the last entry that was read */
     uint64_t since_s;        /* older entries are not indexed */
-    uint64_t commits_failed;
+};
+
+enum history_reader {
+    READER_MEMBER,
+    READER_REMOVED,
+    READER_TRANSFERS,
+    READER_EDITS,
+    READER_TOMBSTONES,
+    READER_COUNT
 };
 
 struct history_index {
     struct history_table edits;
     struct history_table versions;
+    uint64_t versions_after; /* entries up to this number are not in `versions` */
+    struct history_skips skips[READER_COUNT];
+    struct history_basis { /* everything is forgotten if one of these changes */
+        uint64_t commits_failed, generation, epoch, recovered_seq;
+    } basis;
 };
 
+/* Return a reader's notes, for use during this request. */
+struct history_skips *history_index_skips(struct node *node, enum history_reader reader);
 /* Visit the member's edits since that time, in no order. */
 enum status history_index_edits(struct node *node, const uint8_t id[ID_SIZE], uint64_t since_s,
                                 store_history_visit *visit, void *context) MUST_CHECK;
-/* Visit the entries that hold a version of the member, in no order. */
-enum status history_index_versions(struct node *node, const uint8_t id[ID_SIZE],
+/* Visit the entries that hold a version of a removed member, in no order.  Those up to `after`,
+ * and those that READER_REMOVED skips, may be left out. */
+enum status history_index_versions(struct node *node, const uint8_t id[ID_SIZE], uint64_t after,
                                    store_history_visit *visit, void *context) MUST_CHECK;
 /* Free that index, which is the largest. */
 void history_index_drop_versions(struct history_index *index);

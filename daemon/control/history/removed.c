@@ -23,6 +23,7 @@
 struct page {
     struct node *node;
     struct store_txn *txn;
+    struct history_skips *skips;
     struct search_query search;
     struct newest_first range;
     bool with_fields;
@@ -35,20 +36,6 @@ struct page {
 };
 
 /* --- finding the entries ------------------------------------------------------------------ */
-
-static enum status is_gone(struct node *node, const uint8_t id[ID_SIZE], bool *out_gone)
-{
-    enum erased_how erased = ERASED_NOT;
-    struct change member;
-    enum status status = typed_records_read(node, node->feeds->own, RECORD_MEMBER, id, &member);
-
-    *out_gone = false;
-    if (status != NOT_FOUND)
-        return status;
-    status = erased_find(node, ERASED_ID, slice_of(id, ID_SIZE), &erased);
-    *out_gone = erased == ERASED_NOT;
-    return status;
-}
 
 static bool matches(struct page *page, const struct history_entry *entry)
 {
@@ -76,8 +63,9 @@ static enum status collect(void *context, uint64_t number, uint64_t time_s, stru
 {
     struct page *page = context;
     struct history_entry entry;
-    bool gone = false;
-    enum status status;
+    enum erased_how erased = ERASED_NOT;
+    struct change member;
+    enum status status = OK;
 
     (void)time_s;
     page->more = page->count == page->range.limit || page->visits++ == CONTROL_VISITS_MAX ||
@@ -85,11 +73,20 @@ static enum status collect(void *context, uint64_t number, uint64_t time_s, stru
     if (page->more)
         return AGAIN;
     page->range.before = number;
-    if (!history_read(value, &entry) || !history_holds_member(&entry) || !matches(page, &entry))
-        return OK;
-    if ((status = is_gone(page->node, entry.id, &gone)) != OK || !gone)
+    if (history_read(value, &entry) && history_holds_member(&entry))
+        status = typed_records_read(page->node, page->node->feeds->own, RECORD_MEMBER, entry.id,
+                                    &member);
+    if (status == OK) /* if a present member is removed later, that makes a newer entry */
+        history_skips_add(page->skips, number);
+    if (status != NOT_FOUND)
         return status;
-    if ((status = history_index_versions(page->node, entry.id, check_newer, &number)) == OK) {
+    if (!matches(page, &entry))
+        return OK;
+    status = erased_find(page->node, ERASED_ID, slice_of(entry.id, ID_SIZE), &erased);
+    if (status != OK || erased != ERASED_NOT)
+        return status;
+    status = history_index_versions(page->node, entry.id, number, check_newer, &number);
+    if (status == OK) {
         page->numbers[page->count++] = number;
         page->size += page->with_fields ? value.size : 0;
     }
@@ -164,7 +161,8 @@ enum status control_members_removed(struct request *request, struct mp_writer *w
         (status = request_read(request, &page.txn)) != OK)
         return status;
     listing_init(&listing);
-    status = store_scan_history(page.txn, page.range.before, collect, &page);
+    page.skips = history_index_skips(page.node, READER_REMOVED);
+    status = history_skips_scan(page.skips, page.txn, NULL, page.range.before, collect, &page);
     for (size_t i = 0; i < page.count && status == OK; i++)
         status = list_one(&page, page.numbers[i], &listing);
     if (!page.more)

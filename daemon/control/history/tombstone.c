@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* tombstone.c - Search the history for the entry that belongs to a tombstone. */
 #include "daemon/control/history/tombstone.h"
+#include "daemon/control/history/history_index.h"
 #include "daemon/own/history.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/removal_times.h"
@@ -9,19 +10,21 @@
 /* Get the first entry with after < number <= last whose change took a new sequence number.
  * Only those are in the order of their `seq`.  An edit may repeat an old one, and a mark holds
  * an import's number instead. */
-static enum status next_ordered(struct store_txn *txn, uint64_t after, uint64_t last,
+static enum status next_ordered(struct tombstone_finder *finder, uint64_t after, uint64_t last,
                                 struct store_history_entry *out_stored,
                                 struct history_entry *out_entry)
 {
     enum status status;
 
-    while ((status = store_next_history(txn, after, out_stored)) == OK &&
+    while ((status = store_next_history(
+                finder->txn, history_skips_forward(finder->skips, after), out_stored)) == OK &&
            out_stored->number <= last) {
         if (history_read_head(out_stored->value, out_entry) &&
             !slice_is_text(out_entry->op, "edit") &&
             !slice_is_text(out_entry->op, HISTORY_OP_MARK))
             return OK;
         after = out_stored->number;
+        history_skips_add(finder->skips, after);
     }
     return status == OK ? NOT_FOUND : status;
 }
@@ -32,13 +35,13 @@ static enum status seek(struct tombstone_finder *finder, uint64_t seq)
     uint64_t high = 0;
     enum status status = store_last_history(finder->txn, &high);
 
-    finder->positioned = true;
+    finder->skips = history_index_skips(finder->node, READER_TOMBSTONES);
     while (finder->after < high && (status == OK || status == NOT_FOUND)) {
         const uint64_t middle = finder->after + (high - finder->after) / 2;
         struct store_history_entry stored;
         struct history_entry entry;
 
-        status = next_ordered(finder->txn, middle, high, &stored, &entry);
+        status = next_ordered(finder, middle, high, &stored, &entry);
         if (status == OK && entry.seq < seq)
             finder->after = stored.number;
         else
@@ -54,10 +57,10 @@ static enum status find_in_history(struct tombstone_finder *finder,
     struct store_history_entry stored;
     struct history_entry entry;
     enum erased_how erased = ERASED_NOT;
-    enum status status = finder->positioned ? OK : seek(finder, tombstone->seq);
+    enum status status = finder->skips != NULL ? OK : seek(finder, tombstone->seq);
 
     while (status == OK) {
-        status = next_ordered(finder->txn, finder->after, UINT64_MAX, &stored, &entry);
+        status = next_ordered(finder, finder->after, UINT64_MAX, &stored, &entry);
         if (status != OK || entry.seq >= tombstone->seq) {
             /* Do not read the same edits again for the next tombstone. */
             finder->after = status == OK ? stored.number - 1 : UINT64_MAX;

@@ -25,8 +25,8 @@ struct tombstone_facts {
 struct tombstone_finder {
     struct node *node;
     struct store_txn *txn;
-    bool positioned;
-    uint64_t after; /* the history up to this number precedes the next tombstone */
+    struct history_skips *skips; /* NULL until the first search */
+    uint64_t after;              /* the history up to this number precedes the next tombstone */
 };
 
 enum status tombstone_find(struct tombstone_finder *finder, const struct node_feed *feed,

@@ -5,6 +5,7 @@
  * needs the history to notice that a file is out of date.  With "added", the request lists the
  * members that imports have added instead, whom a mirror takes for its own. */
 #include "daemon/control/commands.h"
+#include "daemon/control/history/history_index.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
 #include "daemon/io/store.h"
@@ -20,6 +21,8 @@ struct walk {
     uint64_t since_s;
     uint64_t position;   /* the number of the entry that was visited last */
     uint64_t imported_s; /* the time of the newest change by an import, or 0 */
+    struct history_skips *skips;
+    uint64_t mark_s, newer_mark_s; /* the times of the last two marks of imports */
     size_t visits;
     bool marked; /* the next entry belongs to an import */
     bool full;
@@ -55,7 +58,7 @@ static enum status list_added(struct walk *walk, const struct history_entry *ent
 static enum status visit(void *context, uint64_t number, uint64_t time_s, struct slice value)
 {
     struct walk *walk = context;
-    const bool imported = walk->marked;
+    const bool imported = walk->marked && number + 1 == walk->position;
     struct history_entry entry;
     struct import_mark mark;
 
@@ -73,13 +76,22 @@ static enum status visit(void *context, uint64_t number, uint64_t time_s, struct
         if (!history_read(value, &entry) || !import_mark_read(&entry, &mark))
             return STORE_DAMAGED;
         walk->marked = !mark.bulk; /* a bulk change is an edit made here */
-        if (walk->marked && walk->imported_s == 0)
+        if (!walk->marked)
+            return OK;
+        if (walk->imported_s == 0)
             walk->imported_s = time_s;
+        walk->newer_mark_s = walk->mark_s;
+        walk->mark_s = time_s;
         return OK;
     }
     if (walk->added)
         return imported && slice_is_text(entry.op, "add") ? list_added(walk, &entry, time_s)
                                                           : OK;
+    /* One imported change of each second stays, because the result depends on its time. */
+    if (imported && time_s == walk->mark_s && time_s == walk->newer_mark_s) {
+        history_skips_add(walk->skips, number + 1);
+        history_skips_add(walk->skips, number);
+    }
     if (imported || authors_name_automatic(entry.who))
         return OK;
     if (!history_read(value, &entry))
@@ -110,7 +122,10 @@ enum status control_import_edits(struct request *request, struct mp_writer *writ
                              "\"cursor\" is not from an earlier result");
     if ((status = request_read(request, &txn)) != OK)
         return status;
-    if ((status = store_scan_history(txn, before, visit, &walk)) != OK)
+    walk.skips = history_index_skips(request->node, READER_EDITS);
+    status = walk.added ? store_scan_history(txn, before, visit, &walk)
+                        : history_skips_scan(walk.skips, txn, NULL, before, visit, &walk);
+    if (status != OK)
         return request_store_error(request, status);
     hex_format(&walk.position, sizeof walk.position, next);
     const size_t map = mp_map_begin(writer);

@@ -4,6 +4,7 @@
  * A finished transfer has no record any more.  It is found in the history, as a removal or an
  * addition by a transfer, and the member's trail names the other chapter. */
 #include "daemon/control/commands.h"
+#include "daemon/control/history/history_index.h"
 #include "daemon/control/imports/bulk.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/newest_first.h"
@@ -82,6 +83,8 @@ enum status control_transfers_count(struct request *request, struct mp_writer *w
 struct finished {
     struct node *node;
     struct newest_first page;
+    struct history_skips *skips;
+    uint64_t previous_s; /* the time of the entry that was visited last */
     size_t visits;
     bool more;
     struct listing listing;
@@ -143,6 +146,10 @@ static enum status visit(void *context, uint64_t number, uint64_t time_s, struct
     if (finished->more)
         return AGAIN;
     finished->page.before = number;
+    /* One entry of each second stays, because its age may end the walk. */
+    if (!by_transfer && time_s == finished->previous_s)
+        history_skips_add(finished->skips, number);
+    finished->previous_s = time_s;
     if (!by_transfer)
         return OK;
     return history_read(value, &entry) ? list_finished(finished, &entry, time_s)
@@ -159,7 +166,10 @@ enum status control_transfers_finished(struct request *request, struct mp_writer
         (status = request_read(request, &txn)) != OK)
         return status;
     listing_init(&finished.listing);
-    if ((status = store_scan_history(txn, finished.page.before, visit, &finished)) != OK)
+    finished.skips = history_index_skips(request->node, READER_TRANSFERS);
+    status =
+        history_skips_scan(finished.skips, txn, NULL, finished.page.before, visit, &finished);
+    if (status != OK)
         return request_store_error(request, status);
     const size_t map = mp_map_begin(writer);
     if (finished.more)
