@@ -20,6 +20,7 @@ static const char *const key_fields[MEMBER_KEYS] = { "external_id", "email", "em
 void member_index_done(struct member_index *index)
 {
     id_table_done(&index->table);
+    sketches_done(&index->sketches);
     memset(index, 0, sizeof *index);
 }
 
@@ -67,13 +68,11 @@ static enum status add_all(struct node *node, struct member_index *index, enum m
     return status;
 }
 
-static enum status update(struct node *node, enum member_key by)
+static struct member_index *current(struct node *node)
 {
     const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
     struct member_index *index = node->member_index;
 
-    if (turn_read(node) == NULL)
-        return node->turn->error;
     if (index->generation != generation || index->epoch != feeds_own_mark(node)->epoch ||
         index->commits_failed != node->turn->counters.commits_failed) {
         member_index_done(index);
@@ -81,7 +80,21 @@ static enum status update(struct node *node, enum member_key by)
         index->epoch = feeds_own_mark(node)->epoch;
         index->commits_failed = node->turn->counters.commits_failed;
     }
-    return generation == 0 || index->has[by] ? OK : add_all(node, index, by);
+    return index;
+}
+
+struct sketches *member_index_sketches(struct node *node)
+{
+    return feeds_own(node)->replica.feed.recovering ? NULL : &current(node)->sketches;
+}
+
+static enum status update(struct node *node, enum member_key by)
+{
+    struct member_index *index = current(node);
+
+    if (turn_read(node) == NULL)
+        return node->turn->error;
+    return index->generation == 0 || index->has[by] ? OK : add_all(node, index, by);
 }
 
 void member_index_search(struct node *node, enum member_key by, struct slice fields,
@@ -145,6 +158,8 @@ enum status member_index_note(struct node *node, const struct write_op *op,
     if (op->erases || op->recovered != NULL ||
         index->outdated > OUTDATED_MIN + index->table.count / 2)
         member_index_done(index);
+    if (node->batch->scratch.exists)
+        sketches_blank(&index->sketches, node->batch->scratch.old_seq);
     for (enum member_key by = 0; by < MEMBER_KEYS && status == OK; by++)
         if (index->has[by] && op->remove)
             index->outdated++;

@@ -8,6 +8,7 @@
 #define CHAPTERD_OWN_MEMBER_INDEX_H
 
 #include "daemon/own/id_table.h"
+#include "daemon/own/sketches.h"
 #include "daemon/own/write.h"
 
 enum member_key {
@@ -21,6 +22,7 @@ struct member_index {
     struct id_table table; /* key -> a member who has or had it */
     uint64_t outdated;     /* an estimate of the stale entries */
     bool has[MEMBER_KEYS];
+    struct sketches sketches;
     /* The index is built again if one of these changes. */
     uint32_t generation; /* 0: there is no index */
     uint64_t epoch, commits_failed;
@@ -47,6 +49,8 @@ void member_index_search(struct node *node, enum member_key by, struct slice fie
                          struct member_search *out_search);
 /* Go to the next member.  Return false at the end or after an error, as `status` tells. */
 bool member_index_next(struct member_search *search);
+/* Return the sketches, or NULL during a recovery, whose rows do not pass the gate. */
+struct sketches *member_index_sketches(struct node *node);
 /* Index the member in the scratch area, after the change has been stored. */
 enum status member_index_note(struct node *node, const struct write_op *op,
                               const uint8_t id[ID_SIZE]) MUST_CHECK;

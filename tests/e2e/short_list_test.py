@@ -114,6 +114,8 @@ def test_what_needs_all_members():
 def test_a_change_between_pages_is_counted_once():
     with Federation() as f:
         path = fill(f)
+        f.hq.stop()  # Only the first import after a start needs several pages.
+        f.hq.start()
         changes = [write(f, "change.csv", "external_id,name\nM-0000000,Zoé Durand-0 Changed\n")]
 
         def change(request):

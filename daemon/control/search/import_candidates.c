@@ -22,14 +22,20 @@ static const char *const sort_names[SORT_COUNT] = { "email", "external_id", "id"
                                                     "name",  "phone",       "spelling" };
 
 #define FIELD_NAMES_MAX 1024 /* names remembered; a member with any other name matches */
+#define SHAPES 1021          /* sets of such names remembered */
 #define SLOTS 16384
+#define KEY_UNSPACED SORT_COUNT /* the second key of SORT_SPELLING, in a sketch */
+_Static_assert(SKETCH_KEYS == KEY_UNSPACED + 1, "SKETCH_KEYS");
 _Static_assert(SLOTS > 2 * ((SORT_COUNT + 1) * CONTROL_LIKE_MAX + FIELD_NAMES_MAX), "SLOTS");
 
 struct import_candidates {
     bool asked[SORT_COUNT];
     size_t field_name_count;
     uint64_t others_active;
-    uint64_t slots[SLOTS]; /* hashes of keys and of field names; 0: free */
+    uint64_t slots[SLOTS];           /* hashes of keys and of field names; 0: free */
+    bool short_keys[UINT16_MAX + 1]; /* the keys, as a sketch has them */
+    uint32_t shapes[SHAPES]; /* of members who were read, so their field names are not new */
+    struct sketch sketch;
 };
 
 /* Return the slot that holds the key, or the free slot where it belongs. */
@@ -73,6 +79,12 @@ static bool key_of(enum sort sort, struct slice value, uint64_t *out_key)
 
 /* --- what is asked for -------------------------------------------------------------------- */
 
+static void ask_for(struct import_candidates *candidates, uint64_t key)
+{
+    *slot_of(candidates, key) = key;
+    candidates->short_keys[text_key_shorten(key)] |= key != 0;
+}
+
 static enum status read_keys(struct import_candidates *candidates, enum sort sort,
                              struct mp_reader *reader)
 {
@@ -88,11 +100,9 @@ static enum status read_keys(struct import_candidates *candidates, enum sort sor
             return INVALID;
         if (!key_of(sort, sort == SORT_ID ? slice_of(id, ID_SIZE) : text, &key))
             return NO_MEMORY;
-        *slot_of(candidates, key) = key;
-        if (sort == SORT_SPELLING) {
-            key = spelling_unspaced_key(text);
-            *slot_of(candidates, key) = key;
-        }
+        ask_for(candidates, key);
+        if (sort == SORT_SPELLING)
+            ask_for(candidates, spelling_unspaced_key(text));
     }
     return OK;
 }
@@ -130,19 +140,25 @@ void import_candidates_free(struct import_candidates **candidates)
 
 /* --- members ------------------------------------------------------------------------------ */
 
-static bool is_asked(struct import_candidates *candidates, enum sort sort, struct slice value)
+/* Put a member's key into the sketch, and return whether it is asked for. */
+static bool take_key(struct import_candidates *candidates, size_t place, uint64_t key)
+{
+    struct sketch *sketch = &candidates->sketch;
+
+    sketch->skippable &= sketch->keys[place] == 0; /* there is no room for a second value */
+    sketch->keys[place] = text_key_shorten(key);
+    return candidates->asked[place == KEY_UNSPACED ? SORT_SPELLING : place] &&
+           *slot_of(candidates, key) != 0;
+}
+
+static bool take_text(struct import_candidates *candidates, enum sort sort, struct slice value)
 {
     uint64_t key;
 
-    return candidates->asked[sort] &&
-           (!key_of(sort, value, &key) || *slot_of(candidates, key) != 0);
-}
-
-static bool is_respelled(struct import_candidates *candidates, struct slice name)
-{
-    return is_asked(candidates, SORT_SPELLING, name) ||
-           (candidates->asked[SORT_SPELLING] &&
-            *slot_of(candidates, spelling_unspaced_key(name)) != 0);
+    if (key_of(sort, value, &key))
+        return take_key(candidates, sort, key);
+    candidates->sketch.skippable = false;
+    return true;
 }
 
 /* An import reuses the existing spelling of custom fields, so it must see each spelling
@@ -152,6 +168,7 @@ static bool is_new_field(struct import_candidates *candidates, struct slice name
     const uint64_t key = text_key_of(name).low | 1;
     uint64_t *slot = slot_of(candidates, key);
 
+    candidates->sketch.shape += (uint32_t)(key >> 32);
     if (*slot != 0)
         return false;
     if (candidates->field_name_count < FIELD_NAMES_MAX) {
@@ -183,14 +200,20 @@ static bool takes_value(struct import_candidates *candidates, struct slice value
             continue;
         }
         text = mp_read_str(&reader, RECORD_SIZE_MAX);
-        if (sort == SORT_NAME)
-            taken |= is_asked(candidates, sort, text) || is_respelled(candidates, text);
-        else if (sort < SORT_SPELLING)
-            taken |= is_asked(candidates, sort, text);
-        else if (status->size == 0 && slice_is_text(name, "status"))
+        if (sort == SORT_NAME) {
+            taken |= take_text(candidates, SORT_SPELLING, text);
+            taken |= take_key(candidates, KEY_UNSPACED, spelling_unspaced_key(text));
+        }
+        if (sort < SORT_SPELLING) {
+            taken |= take_text(candidates, sort, text);
+        } else if (status->size == 0 && slice_is_text(name, "status")) {
             *status = text;
-        else if (field_rule_of(name) == NULL)
-            taken |= is_new_field(candidates, name) || slice_is_text(name, HQ_LINK_FIELD);
+        } else if (field_rule_of(name) == NULL) {
+            const bool linked = slice_is_text(name, HQ_LINK_FIELD);
+
+            taken |= is_new_field(candidates, name) || linked;
+            candidates->sketch.skippable &= !linked;
+        }
     }
     return taken;
 }
@@ -198,14 +221,43 @@ static bool takes_value(struct import_candidates *candidates, struct slice value
 bool import_candidates_match(struct import_candidates *candidates,
                              const struct record_view *view)
 {
-    bool taken = is_asked(candidates, SORT_ID, slice_of(view->change->id, ID_SIZE));
+    struct sketch *sketch = &candidates->sketch;
     struct slice status = SLICE_NONE;
+    bool taken;
 
+    *sketch = (struct sketch){ .seq = (uint32_t)view->change->seq, .skippable = true };
+    taken = take_text(candidates, SORT_ID, slice_of(view->change->id, ID_SIZE));
     taken |= takes_value(candidates, view->change->value[TIER_FEDERATION], &status);
     taken |= takes_value(candidates, view->hq, &status);
     taken |= takes_value(candidates, view->chapter, &status);
-    candidates->others_active += !taken && member_status_of(status) == MEMBER_ACTIVE;
+    sketch->active = member_status_of(status) == MEMBER_ACTIVE;
+    if (candidates->field_name_count < FIELD_NAMES_MAX)
+        candidates->shapes[sketch->shape % SHAPES] = sketch->shape;
+    candidates->others_active += !taken && sketch->active;
     return taken;
+}
+
+const struct sketch *import_candidates_sketch(const struct import_candidates *candidates)
+{
+    return &candidates->sketch;
+}
+
+uint64_t import_candidates_skip(struct import_candidates *candidates,
+                                const struct sketches *sketches, uint64_t seq)
+{
+    for (size_t at = sketches_after(sketches, seq); at < sketches->count; at++) {
+        const struct sketch *sketch = &sketches->list[at];
+        bool wanted =
+            !sketch->skippable || candidates->shapes[sketch->shape % SHAPES] != sketch->shape;
+
+        for (size_t i = 0; i < SKETCH_KEYS; i++)
+            wanted |= candidates->short_keys[sketch->keys[i]];
+        if (wanted)
+            break;
+        candidates->others_active += sketch->active;
+        seq = sketch->seq;
+    }
+    return seq;
 }
 
 uint64_t import_candidates_others_active(const struct import_candidates *candidates)

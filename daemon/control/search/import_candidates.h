@@ -9,6 +9,7 @@
 #define CHAPTERD_CONTROL_SEARCH_IMPORT_CANDIDATES_H
 
 #include "daemon/control/members/record.h"
+#include "daemon/own/sketches.h"
 
 struct import_candidates;
 
@@ -21,6 +22,12 @@ void import_candidates_free(struct import_candidates **candidates);
  * had.  Linked members match too, because the importer decides whether they count as absent. */
 bool import_candidates_match(struct import_candidates *candidates,
                              const struct record_view *view);
+/* Return the sketch of the member that was last passed to import_candidates_match(). */
+const struct sketch *import_candidates_sketch(const struct import_candidates *candidates);
+/* Count the members directly after `seq` whose sketches rule out a match.  Return the sequence
+ * number of the last of them, or else `seq`. */
+uint64_t import_candidates_skip(struct import_candidates *candidates,
+                                const struct sketches *sketches, uint64_t seq);
 /* Return the number of active members that did not match. */
 uint64_t import_candidates_others_active(const struct import_candidates *candidates);
 

@@ -16,6 +16,7 @@
 #include "daemon/control/search/revoked_filter.h"
 #include "daemon/control/search/search_query.h"
 #include "daemon/control/search/search_shortlist.h"
+#include "daemon/own/member_index.h"
 #include "daemon/own/tiers_preset.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -180,6 +181,31 @@ static enum status next_by_id(const struct page *page, uint32_t generation,
     return status == NOT_FOUND ? STORE_DAMAGED : status;
 }
 
+/* Return the sketches if "like" is the only filter, so that it sees each member in turn. */
+static struct sketches *sketches_for(const struct page *page, const struct node_feed *feed)
+{
+    const struct filter *filter = &page->filter;
+
+    if (page->like == NULL || !feed->replica.own || page->by_id || filter->kind != KIND_NONE ||
+        filter->status != MEMBER_NONE || filter->by_country || filter->classes.wanted ||
+        filter->expiry.wanted || ARGUMENT(page->request, search)->given)
+        return NULL;
+    return member_index_sketches(page->request->node);
+}
+
+/* Move the cursor past the members whom "like" need not read. */
+static enum status skip_rows(struct page *page, const struct sketches *sketches,
+                             uint32_t generation, struct store_cursor *cursor)
+{
+    const uint64_t seq = import_candidates_skip(page->like, sketches, page->after.seq);
+
+    if (seq == page->after.seq)
+        return OK;
+    page->after.seq = seq;
+    store_cursor_close(cursor);
+    return store_cursor_open(page->txn, generation, TIERS_BOTH, seq, cursor);
+}
+
 /* Read one feed's rows after page->after.  Sets *out_full if the page fills up first. */
 static enum status walk_feed(struct page *page, uint32_t index, bool *out_full)
 {
@@ -187,6 +213,7 @@ static enum status walk_feed(struct page *page, uint32_t index, bool *out_full)
     struct node *node = page->request->node;
     const struct node_feed *feed = node->feeds->list[index];
     const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
+    struct sketches *sketches = sketches_for(page, feed);
     struct search_shortlist shortlist;
     const bool narrowed =
         page->indexed && search_shortlist_make(node, index, &page->filter.search, page->by_id,
@@ -197,15 +224,20 @@ static enum status walk_feed(struct page *page, uint32_t index, bool *out_full)
                                                              page->after.seq, &cursor);
 
     while (status == OK && !page_full(page)) {
+        if (sketches != NULL && (status = skip_rows(page, sketches, generation, &cursor)) != OK)
+            break;
         status = narrowed || page->by_id
                      ? next_by_id(page, generation, narrowed ? &shortlist : NULL, &change)
                      : store_cursor_next(&cursor, &change);
         if (status != OK)
             break;
+        status = take_row(page, feed, &change);
+        if (status == OK && sketches != NULL)
+            sketches_add(sketches, page->after.seq, change.seq,
+                         is_member(&change) ? import_candidates_sketch(page->like) : NULL);
         page->visits++;
         page->after.seq = change.seq;
         memcpy(page->after.id, change.id, ID_SIZE);
-        status = take_row(page, feed, &change);
     }
     *out_full = status == OK;
     return status == NOT_FOUND ? OK : status;
