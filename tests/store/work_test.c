@@ -3,14 +3,18 @@
  * which follow the edits equal a recount.  Work is counted in calls of LMDB. */
 #include "tests/store/node_fixture.h"
 
+#include "daemon/control/history/history_index.h"
 #include "daemon/control/search/search_index.h"
 #include "daemon/io/store/state.h"
+#include "daemon/members/imports.h"
 #include "daemon/members/lapse.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/gate.h"
 #include "daemon/own/history.h"
 #include "daemon/own/lapse_survey.h"
+#include "daemon/own/member_index.h"
 #include "daemon/own/trail.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/records/persons.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
@@ -591,6 +595,140 @@ static void test_later_pages_of_removed_members_read_little(void **state)
     }
 }
 
+/* --- small questions ---------------------------------------------------------------------- */
+
+enum question { HISTORY, REMOVED, FINISHED, EDITS, LOG, LIKE, QUESTIONS };
+static const char *const commands[QUESTIONS] = {
+    "members.history", "members.removed", "transfers.finished", "import.edits", "log",
+    "members.list"
+};
+
+static uint64_t ask_about(struct hq *hq, enum question question, unsigned member)
+{
+    struct mp_writer writer;
+    uint8_t bytes[FIELDS_SIZE];
+    char text[UUID_TEXT_SIZE];
+
+    uuid_format(op_on(member).id, text);
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, question != REMOVED && question != FINISHED);
+    if (question == HISTORY || question == LOG)
+        mp_write_key_text(&writer, question == LOG ? "member" : "id", text);
+    if (question == EDITS)
+        mp_write_key_uint(&writer, "since", member % 2 == 0 ? 0 : clock_wall_s() - member);
+    if (question == LIKE) {
+        mp_write_text(&writer, "like");
+        mp_write_map(&writer, 1);
+        mp_write_text(&writer, member % 2 == 0 ? "email" : "external_id");
+        mp_write_array(&writer, 1);
+        (void)snprintf(text, sizeof text, "m%u@x.org", member);
+        mp_write_text(&writer, text);
+    }
+    return ask_raw(hq, commands[question], mp_writer_bytes(&writer));
+}
+
+/* Set one field of consecutive members in an import. */
+static void import_field(struct hq *hq, unsigned first, unsigned count, const char *field)
+{
+    const uint64_t number =
+        uint_of(ask_ok(hq, "import.begin", "file", "a.csv", NULL, NULL), "import");
+    struct import import;
+
+    assert_ok(imports_get(turn_write(hq->node), number, &import));
+    for (unsigned member = first; member < first + count; member++) {
+        struct write_op op = op_on(member);
+        struct write_result result;
+        struct mp_writer writer;
+        uint8_t bytes[FIELDS_SIZE];
+
+        mp_writer_init(&writer, bytes, sizeof bytes);
+        mp_write_map(&writer, 2);
+        write_numbered(&writer, field, member + draw(3));
+        mp_write_key_text(&writer, "name", "Somebody");
+        op.fields = mp_writer_bytes(&writer);
+        assert_ok(imports_apply(hq->node, &import, &op, import.who, &result));
+    }
+}
+
+static void test_questions_read_little(void **state)
+{
+    struct hq *hq = *state;
+    size_t scans = 0;
+
+    import_field(hq, 0, MEMBERS, "city");
+    import_field(hq, 0, MEMBERS, "custom");
+    for (unsigned member = 0; member < 6; member += 2) {
+        put_member(hq, member + 1, 1, 2, true);
+        remove_member(hq, member, "test");
+        settle(hq);
+        for (enum question question = 0; question < QUESTIONS; question++) {
+            work.reads = 0;
+            assert_int_equal(answer_to(hq, ask_about(hq, question, member)).code, OK);
+            if (work.reads > READS_MAX && member > 0) {
+                print_error("%s took %zu reads\n", commands[question], work.reads);
+                scans++;
+            }
+        }
+    }
+    assert_int_equal(scans, 0);
+}
+
+/* Ask a second time with the notes and the sketches put aside. */
+static void compare_with_scan(struct hq *hq, enum question question, unsigned member)
+{
+    const struct slice quick = answer_to(hq, ask_about(hq, question, member)).result;
+    const struct history_index notes = *hq->node->history_index;
+    const struct member_index sketches = *hq->node->member_index;
+
+    memset(hq->node->history_index, 0, sizeof notes);
+    memset(hq->node->member_index, 0, sizeof sketches);
+    if (!slice_equal(quick, answer_to(hq, ask_about(hq, question, member)).result))
+        fail_msg("%s differs for member %u", commands[question], member);
+    history_index_done(hq->node->history_index);
+    member_index_done(hq->node->member_index);
+    *hq->node->history_index = notes;
+    *hq->node->member_index = sketches;
+}
+
+static void test_questions_equal_a_scan(void **state)
+{
+    enum { FEW = 150 };
+    static const char *const fields[] = { "custom", "email", "external_id", "hobby" };
+    struct hq *hq = *state;
+
+    import_field(hq, 0, 2 * FEW, "email");
+    for (unsigned step = 0, member = 1; step < 200; step++) {
+        struct slice values[TIERS_ALL];
+        char id[UUID_TEXT_SIZE];
+        const unsigned action = draw(16);
+
+        member = draw(2) == 0 ? member : 1 + draw(FEW);
+        uuid_format(op_on(member).id, id);
+        const bool present = typed_records_get_member(hq->node, op_on(member).id, values);
+
+        if (action < 6)
+            import_field(hq, member - draw(2), 2, fields[draw(4)]);
+        else if (action == 6)
+            (void)answer_to(hq, ask(hq, "members.erase", "id", id, NULL, NULL));
+        else if (!present)
+            (void)answer_to(hq, ask(hq, "members.restore", "id", id, NULL, NULL));
+        else if (action == 7)
+            transfer(hq, member);
+        else if (action < 12)
+            remove_member(hq, member, "test");
+        else
+            put_member(hq, member, member, 400, draw(2) == 0);
+        if (draw(12) == 0) { /* the questions see changes that are never committed */
+            for (enum question question = 0; question < QUESTIONS; question++)
+                (void)ask_about(hq, question, member);
+            drop_next_turn(hq);
+        }
+        settle(hq);
+        for (enum question question = 0; question < QUESTIONS; question++)
+            compare_with_scan(hq, question, draw(4) == 0 ? draw(FEW) : member);
+    }
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -604,6 +742,8 @@ int main(void)
         TEST(test_persons_equal_a_recount),
         TEST(test_a_rebuild_keeps_no_removed_hash),
         TEST(test_later_pages_of_removed_members_read_little),
+        TEST(test_questions_read_little),
+        TEST(test_questions_equal_a_scan),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
