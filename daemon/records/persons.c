@@ -238,22 +238,26 @@ static bool is_for_later(const struct node *node, uint32_t index, const struct c
                              : store_rows_put(&node->turn->txn) > turn_max(node);
 }
 
-/* Check whether the member's row is deferred, and no hash is stored that may have to go. */
-static bool awaits_first_match(struct node *node, const struct node_feed *feed,
-                               const uint8_t id[ID_SIZE])
+/* Check whether the feed has a row of the member that is already matched, or that is deferred
+ * while no hash is stored that may have to go. */
+static bool has_other_row(struct node *node, const struct node_feed *feed,
+                          const uint8_t id[ID_SIZE])
 {
     const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
     struct store_membership membership;
     struct store_row row;
     bool hashed = false;
 
+    if (generation == 0 || store_get_row(&node->turn->txn, generation, id, &row) != OK ||
+        !(row.tiers & TIERS_FEDERATION) || value_is_removal(row.value[TIER_FEDERATION]))
+        return false;
+    if (!feed->persons_due)
+        return !feed->replica.own && row.tiers == TIERS_BOTH &&
+               generation == feed->stored.tier[TIER_HQ].generation;
     memcpy(membership.origin, feed->replica.feed.origin, CODE_SIZE);
     memcpy(membership.id, id, ID_SIZE);
-    return feed->persons_due && generation != 0 &&
-           store_get_membership(&node->turn->txn, &membership, &hashed) == OK && !hashed &&
-           store_get_row(&node->turn->txn, generation, id, &row) == OK &&
-           (row.tiers & TIERS_FEDERATION) && !value_is_removal(row.value[TIER_FEDERATION]) &&
-           row.seq[TIER_FEDERATION] > feed->persons_reached;
+    return row.seq[TIER_FEDERATION] > feed->persons_reached &&
+           store_get_membership(&node->turn->txn, &membership, &hashed) == OK && !hashed;
 }
 
 enum status persons_state(struct node *node, uint32_t index, const struct change *change)
@@ -263,7 +267,7 @@ enum status persons_state(struct node *node, uint32_t index, const struct change
     enum status status;
 
     /* After a long fetch, garbage collection reports each of the fetched members. */
-    if (change->tiers == 0 && awaits_first_match(node, feed, change->id))
+    if (change->tiers == 0 && has_other_row(node, feed, change->id))
         return OK;
     node->persons->run.outdated |= has_run(node, index);
     if (is_for_later(node, index, change))
