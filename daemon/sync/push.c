@@ -18,6 +18,8 @@
 
 /* XPUB cannot tell a slow subscriber from a fast one, so its limit must suit the slowest. */
 static const struct rate_limit published_events = { 16384, 512 };
+/* Each event costs the peer a signature check and a commit, which a fetch shares among many. */
+static const struct rate_limit single_events = { 1024, 200 };
 
 /* Write a hint with the feed's head into the buffer. HQ is also offered the origin's hq
  * tier. */
@@ -81,6 +83,13 @@ static bool is_backed_up(struct node *node, struct link *link)
             link->push.hints_at_ms = turn_now(node) + spacing_ms;
         note_due(node->push, link->push.hints_at_ms);
     }
+    if (link->push.hints_at_ms == 0 &&
+        !rate_take(&link->push.events, &single_events, 1, turn_now(node))) {
+        link->push.events = (struct rate){ 0 };
+        link->push.is_stream = true;
+        link->push.hints_at_ms = turn_now(node) + measure(node, link);
+        note_due(node->push, link->push.hints_at_ms);
+    }
     return link->push.hints_at_ms != 0;
 }
 
@@ -88,13 +97,15 @@ void push_send(struct node *node, struct link *link, uint32_t index, struct slic
 {
     uint8_t hint[HINT_SIZE_MAX];
 
-    if (is_backed_up(node, link))
+    if (is_backed_up(node, link)) {
         link->push.owed[index] = true;
-    else
-        send_counted(node, link,
-                     event.size == 0 || event.size > PUSH_SIZE_MAX
-                         ? write_hint(node, index, link, hint)
-                         : event);
+        link->push.left_out++;
+        return;
+    }
+    send_counted(node, link,
+                 event.size == 0 || event.size > PUSH_SIZE_MAX
+                     ? write_hint(node, index, link, hint)
+                     : event);
 }
 
 /* Events resume only after a pause without any. While a burst lasts, they would leave gaps at
@@ -116,6 +127,12 @@ static void send_owed(struct node *node, struct link *link)
         if (node->feeds->list[i]->stored.tier[TIER_FEDERATION].head.size != 0)
             send_counted(node, link, write_hint(node, i, link, hint));
     }
+    /* A writer that waits for each change to arrive would otherwise stay with hints. */
+    if (link->push.is_stream && link->push.left_out <= 1) {
+        link->push.is_stream = false;
+        link->push.hints_at_ms = 0;
+    }
+    link->push.left_out = 0;
 }
 
 void push_turn(struct node *node)

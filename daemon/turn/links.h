@@ -8,6 +8,7 @@
 #ifndef CHAPTERD_TURN_LINKS_H
 #define CHAPTERD_TURN_LINKS_H
 
+#include "daemon/core/rate.h"
 #include "daemon/io/transport.h"
 
 struct node;
@@ -32,6 +33,9 @@ struct link_push {
     uint64_t turn_bytes;    /* what that turn queued */
     int64_t hints_at_ms;    /* when the next hints are due; 0: the link gets events */
     bool owed[ORIGINS_MAX]; /* by feed: an event was left out since the last hint */
+    unsigned left_out;      /* the number of those events */
+    struct rate events;
+    bool is_stream; /* the hints began because of that rate, and not the backlog */
 };
 
 /* The state of a link whose two ends exchange summaries (R10.8). */
