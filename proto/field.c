@@ -42,7 +42,15 @@ const struct field_rule *field_rule_of(struct slice name)
 /* Only the notes may have several lines. */
 static bool has_control(const struct field_rule *rule, struct slice text)
 {
-    for (size_t i = 0; i < text.size; i++) {
+    size_t i = 0;
+
+    /* Skip eight bytes at a time while none is below 0x20.  The last eight may overlap. */
+    for (uint64_t word; text.size >= 8 && i < text.size; i += 8) {
+        memcpy(&word, text.data + (i + 8 < text.size ? i : text.size - 8), 8);
+        if (((word - 0x2020202020202020u) & ~word & 0x8080808080808080u) != 0)
+            break;
+    }
+    for (; i < text.size; i++) {
         const uint8_t byte = text.data[i];
 
         if (byte < 0x20 &&

@@ -34,6 +34,7 @@ void uuid_format(const uint8_t id[ID_SIZE], char out_text[UUID_TEXT_SIZE])
 {
     char *at = out_text;
 
+#pragma GCC unroll 16
     for (size_t i = 0; i < ID_SIZE; i++) {
         if (i == 4 || i == 6 || i == 8 || i == 10)
             *at++ = '-';
@@ -61,26 +62,23 @@ bool uuid_parse(struct slice text, uint8_t out_id[ID_SIZE])
 {
     uint8_t id[ID_SIZE];
     size_t at = 0;
-    uint8_t any = 0;
+    int any = 0; /* negative after an invalid digit */
 
     if (text.size != UUID_TEXT_SIZE - 1)
         return false;
+#pragma GCC unroll 16
     for (size_t i = 0; i < ID_SIZE; i++) {
-        int high;
-        int low;
+        int byte;
 
         if ((i == 4 || i == 6 || i == 8 || i == 10) && text.data[at++] != '-')
             return false;
-        high = hex_digit(text.data[at]);
-        low = hex_digit(text.data[at + 1]);
-        if (high < 0 || low < 0)
-            return false;
-        id[i] = (uint8_t)(high << 4 | low);
-        any |= id[i];
+        byte = hex_digit(text.data[at]) * 16 | hex_digit(text.data[at + 1]);
+        id[i] = (uint8_t)byte;
+        any |= byte;
         at += 2;
     }
-    if (any == 0)
-        return false; /* the nil UUID is not a valid id */
+    if (any <= 0)
+        return false; /* the nil UUID is not a valid id either */
     memcpy(out_id, id, ID_SIZE);
     return true;
 }

@@ -8,6 +8,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unicase.h>
 #include <unictype.h>
 #include <uninorm.h>
@@ -111,17 +112,25 @@ static uint64_t hash_of(const uint8_t *key_secret, const uint8_t *data, size_t s
 /* Lowercase an ASCII text.  Returns false if it is not ASCII or does not fit. */
 static bool lower_ascii(struct slice text, uint8_t out[SMALL_SIZE])
 {
-    uint8_t all = 0;
+    const uint64_t ones = 0x0101010101010101u;
 
     if (text.size > SMALL_SIZE)
         return false;
-    for (size_t i = 0; i < text.size; i++) {
-        const uint8_t byte = text.data[i];
+    for (size_t at = 0; at < text.size; at += 8) {
+        uint64_t word = 0;
 
-        all |= byte;
-        out[i] = byte >= 'A' && byte <= 'Z' ? (uint8_t)(byte | 0x20) : byte;
+        if (text.size < 8)
+            memcpy(&word, text.data, text.size);
+        else /* the last eight bytes may overlap those before */
+            memcpy(&word, text.data + (at = MIN(at, text.size - 8)), 8);
+        if ((word & 0x80 * ones) != 0)
+            return false;
+        /* The sums set the top bit of each byte from 'A' on, and of each beyond 'Z'. */
+        word |=
+            ((word + (0x80 - 'A') * ones) & ~(word + (0x7f - 'Z') * ones) & 0x80 * ones) >> 2;
+        memcpy(out + at, &word, 8);
     }
-    return all < 0x80;
+    return true;
 }
 
 static bool hash_normalised(const uint8_t *key_secret, struct slice text, uint64_t *out_key)
