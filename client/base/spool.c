@@ -6,12 +6,22 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "client/base/temporary.h"
 
 #define NEARBY_SIZE ((size_t)16 * 1024) /* bytes loaded for a random read */
 #define PICK_SIZE 1024 /* enough for a usual row, which is picked in several pieces */
+#define LANES_MAX 4096
+#define LANE_SPAN (SPOOL_RUN_SIZE / 2) /* so that two runs rarely compete for a lane */
+
+/* One small window for each LANE_SPAN bytes of the file.  They share `bytes` equally. */
+struct spool_lanes {
+    uint64_t begin[LANES_MAX];
+    uint64_t end[LANES_MAX];
+    uint8_t bytes[LANES_MAX * PICK_SIZE];
+};
 
 static uint64_t window_end(const struct spool *spool)
 {
@@ -121,6 +131,33 @@ enum status spool_pick(struct spool *spool, uint64_t offset, size_t size,
     return get(spool, offset, size, PICK_SIZE, out_bytes);
 }
 
+enum status spool_merge(struct spool *spool, uint64_t offset, size_t size,
+                        const uint8_t **out_bytes)
+{
+    const size_t count = (size_t)MIN(spool->size / LANE_SPAN + 1, LANES_MAX);
+    const size_t share = MIN(sizeof spool->lanes->bytes / count, NEARBY_SIZE);
+    const size_t lane = (size_t)(offset / LANE_SPAN % LANES_MAX);
+    struct spool_lanes *lanes = spool->lanes;
+    enum status status;
+
+    ASSERT(offset <= spool->size && size <= spool->size - offset);
+    if (spool->changed || size > share)
+        return spool_pick(spool, offset, size, out_bytes);
+    if (lanes == NULL && (lanes = spool->lanes = calloc(1, sizeof *lanes)) == NULL)
+        return NO_MEMORY;
+    if (offset < lanes->begin[lane] || offset + size > lanes->end[lane]) {
+        const size_t wanted = (size_t)MIN(spool->size - offset, share);
+
+        lanes->end[lane] = lanes->begin[lane] = offset;
+        status = temporary_read(spool->fd, lanes->bytes + lane * share, wanted, offset);
+        if (status != OK)
+            return status;
+        lanes->end[lane] += wanted;
+    }
+    *out_bytes = lanes->bytes + lane * share + (offset - lanes->begin[lane]);
+    return OK;
+}
+
 enum status spool_change(struct spool *spool, uint64_t offset, const void *data, size_t size)
 {
     const uint8_t *bytes;
@@ -168,6 +205,7 @@ enum status spool_finish(struct spool *spool)
 void spool_done(struct spool *spool)
 {
     free(spool->window);
+    free(spool->lanes);
     if (spool->has_file)
         (void)close(spool->fd);
     memset(spool, 0, sizeof *spool);

@@ -16,6 +16,7 @@
 
 #define SPOOL_WINDOW_SIZE (256 * 1024) /* allocated on first use */
 #define SPOOL_PIECE_MAX SPOOL_WINDOW_SIZE
+#define SPOOL_RUN_SIZE ((size_t)1024 * 1024)
 
 /* A zero-initialized spool is empty and ready for use. */
 struct spool {
@@ -25,7 +26,8 @@ struct spool {
     uint8_t *window;
     uint64_t window_at;
     size_t window_size;
-    bool changed; /* the window differs from the file */
+    bool changed;              /* the window differs from the file */
+    struct spool_lanes *lanes; /* for spool_merge() */
 };
 
 /* Append bytes.  Their offset is spool->size before the call.  The functions here can fail with
@@ -38,6 +40,10 @@ enum status spool_get(struct spool *spool, uint64_t offset, size_t size,
 /* Like spool_get(), but with little read-ahead, for random access. */
 enum status spool_pick(struct spool *spool, uint64_t offset, size_t size,
                        const uint8_t **out_bytes) MUST_CHECK;
+/* Like spool_get(), for a caller that alternates between runs of about SPOOL_RUN_SIZE bytes and
+ * reads each from start to end.  Call spool_finish() first, and write nothing afterward. */
+enum status spool_merge(struct spool *spool, uint64_t offset, size_t size,
+                        const uint8_t **out_bytes) MUST_CHECK;
 enum status spool_change(struct spool *spool, uint64_t offset, const void *data,
                          size_t size) MUST_CHECK;
 /* Append an item, which remembers its size.  Fails with TOO_LARGE above SPOOL_PIECE_MAX. */

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* requests.c - Spool members.apply operations in the encoding in which they are sent. */
+/* requests.c - Spool members.apply operations in the encoding in which they are sent.
+ *
+ * Operations that will be taken by id are spooled in sorted runs.  Otherwise taking each one
+ * would need a system call. */
 #include "client/import/plan/requests.h"
 
 #include <endian.h>
@@ -18,6 +21,81 @@ struct header {
 #define SIZE_BITS 20
 _Static_assert(SPOOL_PIECE_MAX < 1 << SIZE_BITS, "SIZE_BITS");
 
+/* Read the header at *offset and move *offset past the operation. */
+static enum status next_header(struct spool *spool, uint64_t *offset, struct header *out_header)
+{
+    const uint8_t *bytes = NULL;
+    enum status status;
+
+    if (*offset == spool->size)
+        return NOT_FOUND;
+    if ((status = spool_get(spool, *offset, sizeof *out_header, &bytes)) != OK)
+        return status;
+    memcpy(out_header, bytes, sizeof *out_header);
+    *offset += sizeof *out_header + out_header->size;
+    return OK;
+}
+
+static enum status add_place(struct sorter *sorter, const struct header *header, uint64_t end)
+{
+    const uint64_t size = sizeof *header + header->size;
+    uint64_t id[2];
+
+    memcpy(id, header->id, sizeof id);
+    return sorter_add(sorter, (struct sort_record){ be64toh(id[0]), be64toh(id[1]),
+                                                    (end - size) << SIZE_BITS | size });
+}
+
+/* Create by_id from the requests so far, as soon as sorting is known to be worthwhile. */
+static enum status begin_sorting(struct import_requests *requests)
+{
+    struct header header;
+    enum status status;
+
+    if (requests->by_id != NULL || requests->id_count <= REQUESTS_UNSORTED_MAX ||
+        !requests->unordered)
+        return OK;
+    mp_writer_init_heap(&requests->run, SPOOL_RUN_SIZE + SPOOL_PIECE_MAX);
+    status = sorter_new(SORTER_MEMORY, &requests->by_id);
+    while (status == OK &&
+           (status = next_header(&requests->spool, &requests->runs_at, &header)) == OK)
+        if (header.has_id)
+            status = add_place(requests->by_id, &header, requests->runs_at);
+    return status == NOT_FOUND ? OK : status;
+}
+
+static enum status write_run(struct import_requests *requests)
+{
+    enum status status = OK;
+    struct sort_record record;
+
+    while (status == OK && (status = sorter_next(requests->run_by_id, &record)) == OK) {
+        const uint8_t *bytes = requests->run.data + (record.value >> SIZE_BITS);
+        const size_t size = (size_t)(record.value % (1U << SIZE_BITS));
+
+        record.value = requests->spool.size << SIZE_BITS | size;
+        if ((status = sorter_add(requests->by_id, record)) == OK)
+            status = spool_add(&requests->spool, bytes, size);
+    }
+    sorter_free(&requests->run_by_id);
+    mp_writer_reset(&requests->run);
+    return status == NOT_FOUND ? OK : status;
+}
+
+static enum status add_to_run(struct import_requests *requests, const struct header *header,
+                              struct slice op)
+{
+    enum status status;
+
+    mp_write_raw(&requests->run, slice_of(header, sizeof *header));
+    mp_write_raw(&requests->run, op);
+    if ((status = requests->run.status) == OK && requests->run_by_id == NULL)
+        status = sorter_new(SPOOL_RUN_SIZE / 2, &requests->run_by_id);
+    if (status == OK)
+        status = add_place(requests->run_by_id, header, requests->run.size);
+    return status == OK && requests->run.size >= SPOOL_RUN_SIZE ? write_run(requests) : status;
+}
+
 /* Append the operation in the writer to the spool.  id is its sort key, or NULL. */
 static enum status keep(struct import_requests *requests, uint64_t line, enum request_sort sort,
                         const uint8_t *id)
@@ -28,9 +106,11 @@ static enum status keep(struct import_requests *requests, uint64_t line, enum re
 
     if (id != NULL)
         memcpy(header.id, id, ID_SIZE);
-    if (status == OK)
-        status = spool_add(&requests->spool, &header, sizeof header);
-    if (status == OK)
+    if (status != OK || (status = begin_sorting(requests)) != OK)
+        return status;
+    if (id != NULL && requests->by_id != NULL)
+        status = add_to_run(requests, &header, op);
+    else if ((status = spool_add(&requests->spool, &header, sizeof header)) == OK)
         status = spool_add(&requests->spool, op.data, op.size);
     requests->count[sort] += status == OK;
     return status;
@@ -58,7 +138,8 @@ static void end(struct mp_writer *writer, const uint8_t *id, const char *op)
 }
 
 /* Write the kept fields from *next on whose names precede `before`, or all if that is NULL. */
-static void write_kept(struct mp_writer *writer, json_t *kept, void **next, const char *before)
+static inline void write_kept(struct mp_writer *writer, json_t *kept, void **next,
+                              const char *before)
 {
     while (*next != NULL &&
            (before == NULL || strcmp(json_object_iter_key(*next), before) < 0)) {
@@ -243,41 +324,16 @@ uint64_t requests_total(const struct import_requests *requests)
     return total;
 }
 
-/* Read the header at *offset and move *offset past the operation. */
-static enum status next_header(struct spool *spool, uint64_t *offset, struct header *out_header)
-{
-    const uint8_t *bytes = NULL;
-    enum status status;
-
-    if (*offset == spool->size)
-        return NOT_FOUND;
-    if ((status = spool_get(spool, *offset, sizeof *out_header, &bytes)) != OK)
-        return status;
-    memcpy(out_header, bytes, sizeof *out_header);
-    *offset += sizeof *out_header + out_header->size;
-    return OK;
-}
-
 enum status requests_order(struct import_requests *requests)
 {
-    struct header header;
-    uint64_t offset = 0;
-    enum status status;
+    enum status status = begin_sorting(requests);
 
-    if (requests->id_count <= REQUESTS_UNSORTED_MAX || !requests->unordered)
-        return OK;
-    status = sorter_new(SORTER_MEMORY, &requests->by_id);
-    while (status == OK && (status = next_header(&requests->spool, &offset, &header)) == OK) {
-        const uint64_t size = sizeof header + header.size;
-        const uint64_t place = (offset - size) << SIZE_BITS | size;
-        uint64_t id[2];
-
-        memcpy(id, header.id, sizeof id);
-        if (header.has_id)
-            status = sorter_add(requests->by_id,
-                                (struct sort_record){ be64toh(id[0]), be64toh(id[1]), place });
-    }
-    return status == NOT_FOUND ? OK : status;
+    if (status == OK && requests->run_by_id != NULL)
+        status = write_run(requests);
+    mp_writer_done(&requests->run);
+    if (requests->by_id != NULL && sorter_count(requests->by_id) == requests_total(requests))
+        requests->taken = requests->spool.size; /* no request without an id is left to find */
+    return status == OK ? spool_finish(&requests->spool) : status;
 }
 
 static enum status next_by_id(struct import_requests *requests, struct header *header,
@@ -289,8 +345,9 @@ static enum status next_by_id(struct import_requests *requests, struct header *h
 
     if ((status = sorter_next(requests->by_id, &record)) != OK)
         return status;
-    status = spool_pick(&requests->spool, record.value >> SIZE_BITS,
-                        (size_t)(record.value % (1U << SIZE_BITS)), &bytes);
+    status = (record.value >> SIZE_BITS < requests->runs_at ? spool_pick : spool_merge)(
+        &requests->spool, record.value >> SIZE_BITS, (size_t)(record.value % (1U << SIZE_BITS)),
+        &bytes);
     if (status != OK)
         return status;
     memcpy(header, bytes, sizeof *header);
@@ -329,6 +386,8 @@ enum status requests_next(struct import_requests *requests, struct import_reques
 void requests_done(struct import_requests *requests)
 {
     sorter_free(&requests->by_id);
+    sorter_free(&requests->run_by_id);
+    mp_writer_done(&requests->run);
     spool_done(&requests->spool);
     mp_writer_done(&requests->writer);
     memset(requests, 0, sizeof *requests);

@@ -46,9 +46,12 @@ struct import_requests {
     uint64_t count[REQUEST_SORTS];
     uint64_t id_count; /* additions and changes that have an id */
     uint8_t last_id[ID_SIZE];
-    bool unordered;       /* their ids are not in ascending order */
-    struct sorter *by_id; /* NULL: requests are taken in the order they were added */
-    uint64_t taken;       /* bytes of the spool already taken */
+    bool unordered;           /* their ids are not in ascending order */
+    struct sorter *by_id;     /* NULL: requests are taken in the order they were added */
+    uint64_t runs_at;         /* from this offset on, the spool has sorted runs */
+    struct mp_writer run;     /* requests with an id that are not yet in the spool */
+    struct sorter *run_by_id; /* NULL if there are none */
+    uint64_t taken;           /* bytes of the spool already taken */
 };
 
 /* Queue a request that adds or changes a member.  plan holds the field values to write
