@@ -171,7 +171,8 @@ static enum status take_samples(struct guesser *guesser, const struct csv_source
 
 /* --- code pages --------------------------------------------------------------------------- */
 
-static bool load_page(const char *name, enum wide_set set, struct page *page)
+static bool load_page(const uint32_t seen[HIGH], const char *name, enum wide_set set,
+                      struct page *page)
 {
     page->name = name;
     page->set = set;
@@ -182,7 +183,8 @@ static bool load_page(const char *name, enum wide_set set, struct page *page)
     if (!page_load(name, page->characters))
         return false;
     for (int i = 0; i < PAGE_HIGH; i++)
-        page->glyphs[i] = glyph_of(page->characters[i]);
+        if (seen[i] > 0)
+            page->glyphs[i] = glyph_of(page->characters[i]);
     return true;
 }
 
@@ -376,13 +378,12 @@ static double judge_page(struct guesser *guesser, const struct page *page)
     double best = -HUGE_VAL;
 
     ASSERT(letters_language_count <= languages_max);
-    for (size_t l = 0; l < letters_language_count; l++)
-        for (int i = 0; i < HIGH; i++)
-            if (guesser->seen[i] > 0 && page->glyphs[i].kind == GLYPH_LETTER)
-                guesser->weights[l][i] =
-                    letters_weight(l, page->glyphs[i].lower, page->glyphs[i].script);
-            else
-                guesser->weights[l][i] = 0;
+    for (int i = 0; i < HIGH; i++)
+        for (size_t l = 0; guesser->seen[i] > 0 && l < letters_language_count; l++)
+            guesser->weights[l][i] =
+                page->glyphs[i].kind == GLYPH_LETTER
+                    ? letters_weight(l, page->glyphs[i].lower, page->glyphs[i].script)
+                    : 0;
     for (size_t s = 0; s < guesser->sample_count; s++) {
         const struct sample *sample = &guesser->samples[s];
         double own[LETTERS_LANGUAGES_MAX] = { 0 };
@@ -542,7 +543,7 @@ enum status csv_guess(const struct csv_source *source, csv_is_name *is_name,
         for (size_t p = 0; p < PAGE_COUNT; p++) {
             struct page *page = &guesser->pages[guesser->page_count];
 
-            if (!load_page(pages[p].name, pages[p].set, page))
+            if (!load_page(guesser->seen, pages[p].name, pages[p].set, page))
                 continue;
             page->score =
                 pages[p].weight + (page->set == WIDE_NONE ? judge_page(guesser, page)
