@@ -59,6 +59,19 @@ static const void *keep_text(struct batch *batch, const void *text, size_t size)
     return size == 0 ? copy : memcpy(copy, text, size);
 }
 
+/* Copy all cells at once.  The reader has them in one buffer, in their order. */
+static void keep_cells(struct batch *batch, const struct slice *cells, size_t count)
+{
+    const uint8_t *begin = cells[0].data;
+    const uint8_t *copy = keep_text(
+        batch, begin, (size_t)(cells[count - 1].data - begin) + cells[count - 1].size);
+    struct slice *kept = &batch->cells[batch->end.cell];
+
+    for (size_t i = 0; i < count; i++)
+        kept[i] = slice_of(copy + (cells[i].data - begin), cells[i].size);
+    batch->end.cell += count;
+}
+
 static void keep_row(struct batch *batch, const struct csv_row *row)
 {
     batch->rows[batch->end.row++] = (struct batch_row){
@@ -69,9 +82,8 @@ static void keep_row(struct batch *batch, const struct csv_row *row)
         .count = (uint16_t)row->count,
         .ascii = csv_reader_is_ascii(batch->reader),
     };
-    for (size_t i = 0; i < row->count; i++)
-        batch->cells[batch->end.cell++] = slice_of(
-            keep_text(batch, row->cells[i].data, row->cells[i].size), row->cells[i].size);
+    if (row->count > 0)
+        keep_cells(batch, row->cells, row->count);
 }
 
 /* Check whether the largest row would fit, along with the reason why it is broken. */

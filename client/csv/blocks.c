@@ -2,6 +2,7 @@
 /* blocks.c - Fill blocks from a source, and skip ASCII eight bytes at a time. */
 #include "client/csv/blocks.h"
 
+#include <endian.h>
 #include <string.h>
 
 enum status blocks_fill(struct blocks *blocks, bool *out_end)
@@ -33,8 +34,8 @@ size_t blocks_skip_ascii(const uint8_t *data, size_t at, size_t size)
 
     while (size - at >= sizeof word) {
         memcpy(&word, data + at, sizeof word);
-        if ((word & 0x8080808080808080u) != 0)
-            break;
+        if ((word &= 0x8080808080808080u) != 0)
+            return at + (size_t)__builtin_ctzll(le64toh(word)) / 8;
         at += sizeof word;
     }
     while (at < size && data[at] < 0x80)

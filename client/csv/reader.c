@@ -39,7 +39,7 @@ static void on_row(int end, void *context)
 
 static bool is_blank(const struct csv_reader *reader, uint8_t byte)
 {
-    return (byte == ' ' || byte == '\t') && byte != (uint8_t)reader->separator;
+    return byte <= ' ' && (byte == ' ' || byte == '\t') && byte != (uint8_t)reader->separator;
 }
 
 static bool piece_is_blank(const struct csv_reader *reader, const struct csv_piece *piece)

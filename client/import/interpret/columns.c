@@ -244,8 +244,11 @@ enum status columns_finish(struct import_columns *columns, char out_reason[COLUM
     return OK;
 }
 
-struct slice columns_text(struct slice cell)
+inline struct slice columns_text(struct slice cell)
 {
+    /* Most cells begin and end with an ASCII character that is neither a mark nor a space. */
+    if (cell.size > 0 && (int8_t)cell.data[0] > '\'' && (int8_t)cell.data[cell.size - 1] > ' ')
+        return cell;
     return text_trim(cell.size > 0 && cell.data[0] == '\'' ? csv_restore(cell) : cell);
 }
 

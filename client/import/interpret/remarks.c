@@ -129,8 +129,7 @@ static unsigned read_cell(struct remarks *remarks, size_t at, struct slice text)
     const struct survey_column *column = &remarks->reading->survey->column[at];
     const bool free_text = remarks->column[at].free_text;
 
-    /* The export for Mailchimp has the status as a tag, and must import without a question. */
-    if (text.size == 0 || (!free_text && member_status_of(text) != MEMBER_NONE))
+    if (text.size == 0)
         return 0;
     if (is_name(column->holds)) {
         size_t i = 0;
@@ -148,7 +147,10 @@ static unsigned read_cell(struct remarks *remarks, size_t at, struct slice text)
         (memchr(text.data, '@', text.size) != NULL &&
          memchr(text.data, ' ', text.size) == NULL))
         return 0;
-    return suggests(remarks, text, free_text);
+    /* The export for Mailchimp has the status as a tag, and must import without a question. */
+    return !free_text && member_status_of(text) != MEMBER_NONE
+               ? 0
+               : suggests(remarks, text, free_text);
 }
 
 static struct meaning_column kind_of(const struct reading *reading, size_t at)

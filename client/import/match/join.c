@@ -6,6 +6,7 @@
  * address. */
 #include "client/import/match/join.h"
 
+#include <endian.h>
 #include <string.h>
 
 #include "client/base/interrupt.h"
@@ -20,19 +21,13 @@
 
 /* --- keys --------------------------------------------------------------------------------- */
 
-static uint64_t big_endian(const uint8_t *bytes)
-{
-    uint64_t number = 0;
-
-    for (size_t i = 0; i < sizeof number; i++)
-        number = number << 8 | bytes[i];
-    return number;
-}
-
 static enum status add_id(struct import_join *join, const uint8_t id[ID_SIZE], uint64_t value)
 {
+    uint64_t words[2];
+
+    memcpy(words, id, sizeof words);
     return sorter_add(join->ids,
-                      (struct sort_record){ big_endian(id), big_endian(id + 8), value });
+                      (struct sort_record){ be64toh(words[0]), be64toh(words[1]), value });
 }
 
 /* Store a few bits of the name's key below a line or a member's number. */

@@ -47,8 +47,15 @@ static bool is_interrupted(const struct csv_row *row)
 {
     static const char *const signs[] = { "fatal error", "traceback", "stack trace",
                                          "<!doctype",   "<html",     NULL };
+    const struct slice cell = row->count > 0 ? columns_cell(row, row->count - 1) : SLICE_NONE;
 
-    return row->count > 0 && has_sign(columns_cell(row, row->count - 1), signs);
+    /* Every row comes here, so first look for the first and the last letter of a sign. */
+    for (size_t i = 0; signs[i] != NULL; i++)
+        for (size_t at = 0, last = strlen(signs[i]) - 1; at + last < cell.size; at++)
+            if ((cell.data[at] | 0x20) == signs[i][0] &&
+                (cell.data[at + last] | 0x20) == signs[i][last])
+                return has_sign(cell, signs);
+    return false;
 }
 
 /* A line of a stack trace can have as many commas as a row, but it begins with a sentence. */
