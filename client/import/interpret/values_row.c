@@ -257,6 +257,7 @@ static struct slice read_cell(struct values *values, const struct csv_row *row, 
     struct slice rest;
     const struct slice cell = layout_cell(&values->survey, known, row, &rest);
     struct kept *kept;
+    uint8_t *unchanged;
     const uint64_t notice_count = values->notices->count;
     struct slice value;
 
@@ -266,12 +267,18 @@ static struct slice read_cell(struct values *values, const struct csv_row *row, 
                     READING_TEXT(heading_of(values, column)), READING_TEXT(rest));
     if (values->all_seen && !values->telling && !values->converted[column])
         return cell;
+    if (*(unchanged = memo_of(&values->unchanged, column, cell)))
+        return cell;
     kept = kept_of(values, column, cell);
     if (kept != NULL && kept->column == column &&
         slice_equal(cell, slice_of(kept->cell, kept->cell_size)))
         return store(values, slice_of(kept->value, kept->value_size));
     value = convert(values, column, cell);
-    values->converted[column] |= value.data != cell.data || value.size != cell.size;
+    if (value.data == cell.data && value.size == cell.size) {
+        *unchanged = values->telling;
+        return cell;
+    }
+    values->converted[column] = true;
     if (kept != NULL && value.size > 0 && value.size <= KEPT_SIZE && values->telling &&
         values->notices->count == notice_count) {
         kept->column = (uint16_t)column;
@@ -466,7 +473,15 @@ const struct csv_row *values_row(struct values *values, const struct csv_row *ro
                     "this row repeats the header row and was skipped");
     read_row_status(values, row);
     for (size_t i = 0; i < out->count; i++) {
-        out->cells[i] = make_cell(values, row, i);
+        const size_t from = values->layout.column[i].from;
+        const struct slice cell = from < row->count ? row->cells[from] : SLICE_NONE;
+
+        out->cells[i] = cell;
+        if (!values->all_seen || values->telling || values->rewritten[i]) {
+            out->cells[i] = make_cell(values, row, i);
+            values->rewritten[i] |=
+                out->cells[i].data != cell.data || out->cells[i].size != cell.size;
+        }
         size += out->cells[i].size;
     }
     /* Pass on the cells beyond the header, so that the import can validate them. */

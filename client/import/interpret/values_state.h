@@ -9,8 +9,9 @@
 #include "client/import/interpret/remarks.h"
 #include "client/import/interpret/row_status.h"
 #include "client/import/interpret/values.h"
+#include "client/import/memo.h"
 
-/* A cache for cells that repeat, such as countries and end dates. */
+/* A cache for converted cells that repeat, such as countries and end dates. */
 #define KEPT_SIZE 24
 #define KEPT_BITS 10
 struct kept {
@@ -44,8 +45,10 @@ struct values {
     bool said[26][26]; /* country codes that already have a notice */
     /* A column in which no cell needed converting is passed through in later passes. */
     bool converted[CSV_COLUMNS_MAX];
+    bool rewritten[CSV_COLUMNS_MAX]; /* converted, or made from other cells */
     bool wants_status;
-    bool all_seen; /* `converted` covers every row */
+    bool all_seen; /* `converted` and `rewritten` cover every row */
+    struct memo unchanged;
     struct kept kept[1 << KEPT_BITS];
     struct distinct distinct[CSV_COLUMNS_MAX];
     struct csv_row canonical_header;

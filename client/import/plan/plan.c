@@ -212,6 +212,23 @@ static bool plan_cell(const struct import_columns *columns, enum plan_mode mode,
     return true;
 }
 
+/* Do the same for a new member, where the result depends only on the cell. */
+static bool plan_new_cell(const struct import_columns *columns, size_t at, struct slice cell,
+                          struct plan *plan)
+{
+    uint8_t *valid = memo_of(&plan->valid, at, cell);
+    const size_t count = plan->change_count;
+
+    if (*valid && count < PLAN_FIELDS_MAX) {
+        plan->changes[plan->change_count++] = (struct plan_change){ at, SLICE_NONE, cell };
+        return true;
+    }
+    if (!plan_cell(columns, PLAN_UPDATE, at, cell, SLICE_NONE, plan))
+        return false;
+    *valid = plan->change_count > count && slice_equal(plan->changes[count].text, cell);
+    return true;
+}
+
 /* Return change_count if the column does not change. */
 static size_t place_of_change(const struct plan *plan, size_t column)
 {
@@ -359,16 +376,14 @@ void plan_row(const struct import_columns *columns, enum plan_mode mode,
         return;
     }
     for (size_t i = 0; i < columns->count && i < row->count; i++) {
-        const struct slice value = old == NULL ? SLICE_NONE : old[i];
-
         if (columns->column[i].role == COLUMN_NAMELESS && columns_cell(row, i).size > 0) {
             reject(plan, "", N_("the row has a value in a column that has no name"));
             return;
         }
         if (columns->column[i].role == COLUMN_FIELD &&
             (old == NULL || plan->mirrors || !columns->column[i].for_new) &&
-            !plan_cell(columns, old == NULL ? PLAN_UPDATE : mode, i, row->cells[i], value,
-                       plan))
+            !(old == NULL ? plan_new_cell(columns, i, row->cells[i], plan)
+                          : plan_cell(columns, mode, i, row->cells[i], old[i], plan)))
             return;
     }
     if (old != NULL && plan->status_as_new)

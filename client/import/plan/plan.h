@@ -7,6 +7,7 @@
 #define CHAPTERCTL_PLAN_H
 
 #include "client/import/interpret/columns.h"
+#include "client/import/memo.h"
 #include "client/import/plan/statuses.h"
 #include "proto/paid_time.h"
 
@@ -59,6 +60,7 @@ struct plan {
      * instead, where they are not empty. */
     struct slice status;
     struct slice expires; /* even if it is unchanged */
+    struct memo valid;    /* cells that can be stored as they are, in the columns of one file */
     size_t texts_size;
     uint8_t texts[CSV_ROW_SIZE_MAX]; /* values that differ from their cells */
 };

@@ -95,6 +95,7 @@ struct column {
 struct preview_columns {
     size_t mail;
     bool any_counted;
+    struct memo places; /* of the cells in `values`, counted from 1 */
     size_t count;
     struct column column[];
 };
@@ -191,14 +192,15 @@ static struct value *find_value(struct column *column, struct slice cell)
 }
 
 static void count_value(struct column *column, struct slice cell, const struct csv_row *row,
-                        unsigned effects)
+                        unsigned effects, uint8_t *place)
 {
-    struct value *value = find_value(column, cell);
+    struct value *value = *place != 0 ? &column->values[*place - 1] : find_value(column, cell);
 
     /* The last place is reserved for the empty cell, which must not hide among the others. */
     if (value == &column->values[VALUES_MAX] && cell.size <= TEXT_SIZE &&
         column->value_count < VALUES_MAX - (cell.size == 0 ? 0U : 1U))
         value = &column->values[column->value_count++];
+    *place = (uint8_t)(value - column->values + 1);
     if (value->rows++ == 0) {
         keep_text(&value->cell, cell);
         keep_text(&value->stored, columns_cell(row, column->place));
@@ -258,7 +260,7 @@ void preview_columns_add(struct preview_columns *columns, const struct import *i
 
         column->filled += cell.size > 0;
         if (column->values != NULL)
-            count_value(column, cell, row, effects);
+            count_value(column, cell, row, effects, memo_of(&columns->places, i, cell));
         else if (!column->settled && cell.size > 0)
             keep_example(column, i, import, row, known);
     }

@@ -235,13 +235,16 @@ const struct csv_row *garbled_repair(struct garbled *garbled, const struct csv_r
     for (size_t i = 0; i < row->count; i++) {
         const struct slice cell = row->cells[i];
         struct slice text;
+        uint8_t *intact;
 
         if (cell.size == 0 || blocks_skip_ascii(cell.data, 0, cell.size) == cell.size)
             continue;
-        text = repair(garbled, cell, garbled->texts + size);
+        intact = memo_of(&garbled->intact, i, cell);
+        text = *intact ? cell : repair(garbled, cell, garbled->texts + size);
         if (text.data == cell.data) {
-            const bool suspect = seems_garbled(cell);
+            const bool suspect = !*intact && seems_garbled(cell);
 
+            *intact = !suspect;
             garbled->whole++;
             garbled->any |= suspect;
             if (telling && suspect)

@@ -7,6 +7,7 @@
 #define CHAPTERCTL_GARBLED_H
 
 #include "client/csv/row.h"
+#include "client/import/memo.h"
 #include "client/import/notices.h"
 
 /* A zeroed struct is ready to use. */
@@ -15,6 +16,7 @@ struct garbled {
     bool any;       /* a cell was repaired, or seems garbled */
     bool off;       /* do not repair anything */
     uint64_t told;  /* notices were added up to this line */
+    struct memo intact;
     struct csv_row row;
     uint8_t texts[CSV_ROW_SIZE_MAX];
     uint8_t again[CSV_ROW_SIZE_MAX];
