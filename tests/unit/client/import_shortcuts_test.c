@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* import_shortcuts_test.c - Compare the quick paths of an import with the general ones. */
+#include <ctype.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -15,6 +16,8 @@
 #include "client/base/sorter.h"
 #include "client/import/interpret/date_parts.h"
 #include "client/import/interpret/plain.h"
+#include "client/import/memo.h"
+#include "client/import/plan/requests.h"
 #include "proto/text_key.h"
 
 static void check_plain(struct slice text)
@@ -41,6 +44,8 @@ static void test_every_character(void **state)
         check_plain(slice_of(text, (size_t)size + 9));
         check_plain(slice_of(text + 1, (size_t)size + 1));
         check_plain(slice_of(text, (size_t)size + 1));
+        assert_int_equal(columns_text(slice_of(text, (size_t)size + 1)).size == 1, space);
+        assert_int_equal(columns_text(slice_of(text + 1, (size_t)size + 1)).size == 1, space);
         assert_int_equal(text_trim(slice_of(text, (size_t)size + 1)).size == 1, space);
         assert_int_equal(text_trim(slice_of(text + 1, (size_t)size + 1)).size == 1, space);
     }
@@ -101,12 +106,138 @@ static void test_sort_by_every_bit(void **state)
     sorter_free(&sorter);
 }
 
+static uint64_t key_of(struct slice text)
+{
+    uint64_t key = 0;
+
+    assert_true(text_key_normalised(text, &key));
+    return key;
+}
+
+static void test_every_byte_in_every_place(void **state)
+{
+    (void)state;
+    for (size_t size = 1; size <= 26; size++)
+        for (size_t n = 0; n < size * 256; n++) {
+            const uint8_t byte = (uint8_t)n;
+            const char *reason;
+            uint8_t text[26];
+
+            memset(text, 'x', sizeof text);
+            text[n / 256] = byte;
+            assert_int_equal(field_check(NULL, slice_of(text, size), &reason) == OK,
+                             byte >= ' ');
+            if (byte < 0x80) {
+                const uint64_t key = key_of(slice_of(text, size));
+
+                text[n / 256] ^= 0x20;
+                assert_int_equal(key_of(slice_of(text, size)) == key, isalpha(byte) != 0);
+            }
+        }
+    for (size_t n = 0; n < 36 * 256; n++) {
+        uint8_t text[] = "01234567-89ab-cdef-0123-456789ABCDEF";
+        const bool valid = text[n / 256] == '-' ? n % 256 == '-' : isxdigit((uint8_t)n) != 0;
+        uint8_t id[ID_SIZE];
+
+        text[n / 256] = (uint8_t)n;
+        assert_int_equal(uuid_parse(slice_of(text, 36), id), valid);
+    }
+}
+
+static void test_memo_confuses_no_texts(void **state)
+{
+    static struct memo memo;
+    uint8_t text[32];
+
+    (void)state;
+    for (size_t size = 1; size <= sizeof text; size++) {
+        memset(text, 'x', sizeof text);
+        assert_int_equal(*memo_of(&memo, 0, slice_of(text, size)), 0);
+        for (size_t at = 0; at < size; text[at++] = 'x') {
+            *memo_of(&memo, 0, slice_of(text, size)) = 1;
+            assert_int_equal(*memo_of(&memo, 0, slice_of(text, size)), size <= 24);
+            assert_int_equal(*memo_of(&memo, 256, slice_of(text, size)), 0);
+            text[at] = 'y';
+            assert_int_equal(*memo_of(&memo, 0, slice_of(text, size)), 0);
+        }
+    }
+}
+
+/* Return the number of system calls that have read, or 0 if the kernel does not count them. */
+static uint64_t read_count(void)
+{
+    FILE *file = fopen("/proc/self/io", "r");
+    uint64_t count = 0;
+    char line[64];
+
+    while (file != NULL && fgets(line, sizeof line, file) != NULL)
+        if (strncmp(line, "syscr:", 6) == 0)
+            count = strtoull(line + 6, NULL, 10);
+    assert_true(file == NULL || fclose(file) == 0);
+    return count;
+}
+
+/* Many lines share an id.  Every 100th has none, and gets the highest rank. */
+static uint32_t rank_of(uint64_t line)
+{
+    return line % 100 == 0 ? 0x10000 : (uint32_t)(line * 40503 % 0x10000);
+}
+
+static size_t name_size_of(uint64_t line)
+{
+    return line % 9973 == 0 ? 20000 : 1 + line % 60;
+}
+
+static void test_requests_in_order_of_id(void **state)
+{
+    enum { LINES = 6 * REQUESTS_UNSORTED_MAX };
+    static struct import_columns columns = {
+        .count = 1, .field_count = 1, .status = COLUMN_NONE, .column[0].name = "name"
+    };
+    static struct plan plan = { .change_count = 1 };
+    static struct import_requests requests;
+    static char name[20000];
+    const uint64_t reads = read_count();
+    struct import_request request;
+    uint64_t last = 0;
+
+    (void)state;
+    memset(name, 'x', sizeof name);
+    for (uint64_t line = 1; line <= LINES; line++) {
+        const uint8_t id[ID_SIZE] = { (uint8_t)(rank_of(line) >> 8), [15] = (uint8_t)rank_of(
+                                                                         line) };
+
+        plan.changes[0].text = slice_of(name, name_size_of(line));
+        assert_int_equal(requests_add(&requests, line, REQUEST_ADD, line % 100 == 0 ? NULL : id,
+                                      &columns, &plan),
+                         OK);
+    }
+    assert_int_equal(requests_order(&requests), OK);
+    for (size_t i = 0; i < LINES; i++) {
+        struct slice text;
+        uint64_t place;
+
+        assert_int_equal(requests_next(&requests, &request), OK);
+        place = (uint64_t)rank_of(request.line) << 32 | request.line;
+        assert_true(place > last);
+        last = place;
+        assert_true(mp_map_get_text(mp_map_get(request.op, "fields"), "name", &text));
+        assert_true(slice_equal(text, slice_of(name, name_size_of(request.line))));
+    }
+    assert_int_equal(requests_next(&requests, &request), NOT_FOUND);
+    assert_in_range(read_count() - reads, 0, LINES / 4);
+    requests_done(&requests);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_every_character),
         cmocka_unit_test(test_dates_of_three_numbers),
         cmocka_unit_test(test_sort_by_every_bit),
+        cmocka_unit_test(test_every_byte_in_every_place),
+        cmocka_unit_test(test_memo_confuses_no_texts),
+        cmocka_unit_test(test_requests_in_order_of_id),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
