@@ -3,6 +3,14 @@
 # it with replay.c, which replays the corpus and mutates it with a fixed seed.
 # To regenerate corpus/NAME/ from proto/vectors, run unit_vectors with CHAPTERD_UPDATE_VECTORS=1.
 add_custom_target(fuzzers)
+if(CHAPTERD_FUZZ)
+    # Tracing the comparisons in these inner loops takes longer than the loops themselves.
+    set(loops csv/guess.c csv/letters.c csv/page.c
+        import/languages/key.c import/languages/vocabulary.c)
+    list(TRANSFORM loops PREPEND ${PROJECT_SOURCE_DIR}/client/)
+    set_source_files_properties(${loops} TARGET_DIRECTORY client
+        PROPERTIES COMPILE_OPTIONS -fno-sanitize-coverage=trace-cmp)
+endif()
 file(GLOB sources CONFIGURE_DEPENDS *_fuzz.c)
 foreach(source IN LISTS sources)
     get_filename_component(name ${source} NAME_WE)
@@ -42,8 +50,11 @@ foreach(source IN LISTS sources)
     # Some fuzzers need more than the protocol library.
     if(name STREQUAL backup)
         target_link_libraries(fuzz_${name} PRIVATE io PkgConfig::SODIUM)
-    elseif(name MATCHES "^(csv|json|likeness|list|map|sheet|vcard)$")
+    elseif(name MATCHES "^(csv|json|likeness|map|sheet|vcard)$")
         target_link_libraries(fuzz_${name} PRIVATE client)
+    elseif(name STREQUAL list)
+        target_link_libraries(fuzz_${name} PRIVATE client)
+        target_link_options(fuzz_${name} PRIVATE -Wl,--wrap=iconv_open)
     elseif(name STREQUAL reply) # chapterctl with fake sockets
         target_link_libraries(fuzz_${name} PRIVATE client)
         foreach(function connect nanosleep recv send)

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/csv/encoding.h"
 #include "client/csv/guess.h"
 #include "client/csv/reader.h"
 #include "client/import/interpret/row_status.h"
@@ -18,6 +19,23 @@
 #include "tests/unit/client/bytes_source.h"
 
 #define ROUNDS 3
+#define GUESS_STEP 8
+#define DECODERS_MAX 128
+
+iconv_t __real_iconv_open(const char *to, const char *from);
+iconv_t __wrap_iconv_open(const char *to, const char *from);
+
+/* Keep a copy of the first decoders open, which include all that csv_guess() tries.  Otherwise
+ * glibc loads and unloads a shared library for each code page and each input. */
+iconv_t __wrap_iconv_open(const char *to, const char *from)
+{
+    static volatile iconv_t kept[DECODERS_MAX];
+    static size_t count;
+
+    if (count < sizeof kept / sizeof kept[0])
+        kept[count++] = __real_iconv_open(to, from);
+    return __real_iconv_open(to, from);
+}
 
 static enum csv_name is_name(const void *context, struct slice cell)
 {
@@ -105,6 +123,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct slice bytes = slice_of(data, size);
     const struct csv_source source = { read_bytes, &bytes };
     char reason[MAP_REASON_SIZE];
+    struct csv_found found;
     struct csv_guess guess;
     bool again = true;
 
@@ -113,7 +132,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         bytes.size = (size_t)(feed - data);
     else
         memset(&map, 0, sizeof map);
-    ASSERT(csv_guess(&source, is_name, NULL, &guess) == OK);
+    /* Like the import, guess the encoding only of a text that is not Unicode.  A guess takes
+     * longer than all the rest, and most mutations spoil the UTF-8, so few sizes qualify. */
+    ASSERT(csv_encoding_find(&source, &found) == OK);
+    ASSERT(found.name != NULL || size % GUESS_STEP != 0 ||
+           csv_guess(&source, is_name, NULL, &guess) == OK);
     for (int round = 0; round < ROUNDS && again; round++) {
         struct questions questions = { 0 };
 

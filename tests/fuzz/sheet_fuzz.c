@@ -46,8 +46,11 @@ enum { WHOLE_FILE = PART_COUNT, FORMAT_CODE, CHOICE_COUNT };
 static void add(zip_t *archive, const char *name, const void *data, size_t size)
 {
     zip_source_t *source = zip_source_buffer(archive, data, size, 0);
+    zip_int64_t index;
 
-    ASSERT(source != NULL && zip_file_add(archive, name, source, 0) >= 0);
+    ASSERT(source != NULL && (index = zip_file_add(archive, name, source, 0)) >= 0);
+    /* Compressing would take longer than the test. */
+    ASSERT(zip_set_file_compression(archive, (zip_uint64_t)index, ZIP_CM_STORE, 0) == 0);
 }
 
 /* The archive in a file of memory. */
