@@ -112,7 +112,7 @@
     X(MOVER_FORGOTTEN, "a transfer ends before the member has arrived")                        \
     X(OLD_ANSWER_RELEASES, "one answer releases the rest of a batch, however old it is")       \
     X(WITHOUT_FORGOTTEN, "a box that is sealed again has the fields that were left out")       \
-    X(PURGE_AWAITS_ANSWERS, "boxes are not purged while another offer has no answer")          \
+    X(TRANSFER_MOVES_HORIZON, "a transfer makes every node compact its store")                 \
     X(LEFT_OUT_NOT_KEPT, "a member who is taken back lacks the fields that were left out")     \
     X(ENDED_TAKEN, "heads past the end of a feed are accepted")                                \
     X(REVOKED_KEPT, "a feed that is past its revocation is not rolled back")                   \

@@ -115,7 +115,7 @@ static enum status withdraw(struct node *node, const struct transfer *offer,
     const enum status status = typed_records_remove(node, RECORD_TRANSFER, offer->id);
 
     *out_state = HANDOVER_OVER;
-    return status == OK ? transfers_wipe_later(node) : status;
+    return status == OK ? transfers_box_removed(node, offer) : status;
 }
 
 /* --- following answers -------------------------------------------------------------------- */
@@ -204,7 +204,7 @@ enum status handover_follow(struct node *node, const struct roster_entry *chapte
         (feed_end_is_final(node, offer->to) && !BUG(REVOKED_RECEIVER_AWAITED))) {
         *out_state = HANDOVER_REFUSED;
         status = put(node, *offer, TRANSFER_REFUSED, answer.why);
-        return status == OK ? transfers_wipe_later(node) : status;
+        return status == OK ? transfers_box_removed(node, offer) : status;
     }
     return receiver != NULL && !BUG(OFFER_NOT_SEALED_AGAIN) &&
                    memcmp(receiver->entry.curve_key, offer->key, KEY_SIZE) != 0

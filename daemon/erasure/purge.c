@@ -10,6 +10,7 @@
 #include "daemon/erasure/databases.h"
 #include "daemon/io/store/compact.h"
 #include "daemon/own/horizon.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/horizon_age.h"
 #include "daemon/recovery/retained_offers.h"
@@ -26,6 +27,7 @@
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
 
+#include <sodium.h>
 #include <string.h>
 
 #define COMPACT_BUSY_MS 500     /* retry when other work must finish first */
@@ -78,6 +80,35 @@ static enum status is_news(struct store_txn *txn, const struct store_purged *now
 
     *out_news = status == NOT_FOUND || (status == OK && rises(now, &before));
     return status == NOT_FOUND ? OK : status;
+}
+
+/* R24.9: hash the versions of all transfer records and their tombstones.  If the result differs
+ * from that of the last compaction, a free page may hold a box, by whichever route it came. */
+static uint64_t hash_transfers(struct node *node, struct store_txn *txn)
+{
+    uint64_t sum = 0;
+
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
+        const uint32_t generation =
+            node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
+        struct typed_records records = typed_records_of(node, feed, RECORD_TRANSFER);
+        uint8_t id[ID_SIZE];
+
+        while (generation != 0 && store_next_id(txn, generation, records.after, id) == OK &&
+               memcmp(id, records.after, TYPED_RECORDS_PREFIX_SIZE) == 0) {
+            uint64_t version[2] = { generation, 0 };
+            struct store_row row;
+            uint64_t hash;
+
+            if (store_get_row(txn, generation, id, &row) == OK)
+                version[1] = row.seq[TIER_FEDERATION];
+            (void)crypto_shorthash((uint8_t *)&hash, (const uint8_t *)version, sizeof version,
+                                   id);
+            sum ^= hash;
+            memcpy(records.after, id, ID_SIZE);
+        }
+    }
+    return sum;
 }
 
 void purge_compact_now(struct node *node)
@@ -485,6 +516,7 @@ enum status purge_daily(struct node *node, int32_t today)
 {
     struct store_txn *txn = turn_read(node);
     uint64_t day = 0;
+    uint64_t transfers = 0;
     enum status status;
 
     if (txn == NULL)
@@ -500,6 +532,10 @@ enum status purge_daily(struct node *node, int32_t today)
         if (!purge_is_pending(node) && next_confirmation(node, txn, feed, &next) == OK)
             pending_work_compact(node);
     }
+    if ((status = store_get_meta_uint(txn, META_PURGED_TRANSFERS, &transfers)) != OK)
+        return turn_check(node, status);
+    if (day != 0 && transfers != hash_transfers(node, txn)) /* not on the node's first day */
+        pending_work_compact(node);
     if ((status = horizon_age_mark_day(node)) == OK)
         status = store_put_meta_uint(txn, META_PURGE_DAY, (uint64_t)today);
     return turn_check(node, status);
@@ -520,6 +556,8 @@ static enum status list_covered(struct node *node)
 
     compaction->backdated = node->erased->backdated;
     compaction->covered_count = 0;
+    if (status == OK)
+        compaction->transfers = hash_transfers(node, &txn);
     for (uint32_t feed = 0; feed < node->feeds->replica.feed_count && status == OK; feed++) {
         status = next_confirmation(node, &txn, feed,
                                    &compaction->covered[compaction->covered_count]);
@@ -550,6 +588,8 @@ static enum status confirm_covered(struct node *node)
         else if (status == OK && now.epoch == covered->epoch && now.seq >= covered->seq)
             status = store_put_purged(&txn, covered);
     }
+    if (status == OK)
+        status = store_put_meta_uint(&txn, META_PURGED_TRANSFERS, compaction->transfers);
     return status == OK ? store_commit_turn(&txn) : status;
 }
 

@@ -32,6 +32,7 @@ struct compaction {
     struct store_purged covered[ORIGINS_MAX]; /* what it can confirm, as of its beginning */
     size_t covered_count;
     uint64_t backdated; /* the counter of struct erased at its beginning */
+    uint64_t transfers; /* the hash of the transfer records at its beginning */
 
     int64_t say_at_ms;           /* when a chapter next repeats its confirmations */
     uint64_t said;               /* how often it has sent them since they last changed */
@@ -49,7 +50,7 @@ void purge_prepare(struct node *node);
 enum status purge_turn(struct node *node) MUST_CHECK;
 /* Call this instead of purge_turn() after a turn was rolled back. */
 enum status purge_turn_dropped(struct node *node) MUST_CHECK;
-/* Schedule one compaction a day for the horizons that have moved only by age. */
+/* Schedule one compaction a day for transfers, and for horizons that have moved only by age. */
 enum status purge_daily(struct node *node, int32_t today) MUST_CHECK;
 /* Check whether a compaction is scheduled or running. */
 bool purge_is_pending(const struct node *node);

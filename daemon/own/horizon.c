@@ -134,14 +134,6 @@ static void ask_hq(struct node *node)
     hello_send(node, link);
 }
 
-bool horizon_hq_holds(struct node *node, uint64_t seq)
-{
-    if (horizon_hq_stated(node) >= seq)
-        return true;
-    ask_hq(node);
-    return false;
-}
-
 /* --- moving it ---------------------------------------------------------------------------- */
 
 static enum status forget_row(struct node *node, uint32_t generation, const uint8_t id[ID_SIZE])

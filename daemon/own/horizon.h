@@ -37,7 +37,5 @@ int64_t horizon_next_ms(const struct node *node);
 /* Return the sequence number up to which HQ has confirmed this node's feed in the current
  * epoch. */
 uint64_t horizon_hq_stated(const struct node *node);
-/* Check whether HQ has confirmed this node's feed up to `seq`.  If not, ask HQ. */
-bool horizon_hq_holds(struct node *node, uint64_t seq);
 
 #endif

@@ -144,7 +144,6 @@ static void begin_pass(struct node *node, struct schedule *schedule)
     schedule->news = schedule->found = false;
     schedule->ids = 0;
     schedule->own_seq = feeds_own_mark(node)->seq;
-    boxes_begin_pass(&schedule->boxes);
 }
 
 static void pass_slice(struct node *node, struct schedule *schedule)
@@ -154,12 +153,10 @@ static void pass_slice(struct node *node, struct schedule *schedule)
             schedule->is_passing = false;
             schedule->any = schedule->found;
             schedule->passed_ms = turn_now(node);
-            boxes_end_pass(node, &schedule->boxes);
             return;
         }
         schedule->ids++;
         schedule->found |= visit(node, schedule->after);
-        boxes_note(node, &schedule->boxes, schedule->after);
     }
     schedule->more = true;
 }
@@ -169,7 +166,6 @@ static void pass_slice(struct node *node, struct schedule *schedule)
 int64_t transfers_next_ms(const struct node *node)
 {
     const struct schedule *schedule = &node->transfers->schedule;
-    const int64_t purge_ms = boxes_next_ms(&schedule->boxes);
     const int64_t look_ms = schedule->looked_ms + LOOK_SPACING_MS;
     int64_t due_ms = pass_due_ms(schedule);
 
@@ -182,7 +178,7 @@ int64_t transfers_next_ms(const struct node *node)
          lost_fields_pending(node)) &&
         look_ms < due_ms)
         due_ms = look_ms;
-    return purge_ms < due_ms ? purge_ms : due_ms;
+    return due_ms;
 }
 
 /* Without a transfer, only a change of this node's own feed calls for a pass, and only if
@@ -227,5 +223,4 @@ void transfers_turn(struct node *node)
         begin_pass(node, schedule);
     if (schedule->is_passing)
         pass_slice(node, schedule);
-    boxes_turn(node, &schedule->boxes);
 }

@@ -6,7 +6,6 @@
 #define CHAPTERD_TRANSFERS_STATE_H
 
 #include "daemon/core/transfer.h"
-#include "daemon/transfers/boxes.h"
 #include "daemon/transfers/by_member.h"
 #include "daemon/transfers/lost_fields.h"
 
@@ -27,10 +26,9 @@ struct schedule {
     /* The pass. */
     bool is_passing, found;
     uint8_t after[ID_SIZE];
-    size_t ids;        /* how many it has examined */
-    int64_t passed_ms; /* when the last one ended */
-    uint64_t own_seq;  /* of this node's feed when it began */
-    struct boxes boxes;
+    size_t ids;                           /* how many it has examined */
+    int64_t passed_ms;                    /* when the last one ended */
+    uint64_t own_seq;                     /* of this node's feed when it began */
     struct partner partners[ORIGINS_MAX]; /* by feed */
 };
 

@@ -199,9 +199,14 @@ enum status transfers_resend(struct node *node, const struct transfer *transfer,
     return put_box(node, *transfer, fields, TRANSFER_RELEASED, &result);
 }
 
-enum status transfers_wipe_later(struct node *node)
+enum status transfers_box_removed(struct node *node, const struct transfer *transfer)
 {
-    wake(node); /* boxes.c finds the removal in the next pass */
+    struct slice value;
+
+    wake(node);
+    if (erased_record(node, node->feeds->own, transfer->member, &value) == OK ||
+        BUG(TRANSFER_MOVES_HORIZON))
+        return typed_records_wipe(node);
     return node->turn->failed ? node->turn->error : OK;
 }
 
@@ -216,7 +221,7 @@ static enum status put_unsealed(struct node *node, const struct transfer *transf
     if (status != OK || transfer->sealed.size == 0)
         return status;
     status = turn_check(node, store_put_private(&node->turn->txn, transfer->id, SLICE_NONE));
-    return status == OK ? transfers_wipe_later(node) : status;
+    return status == OK ? transfers_box_removed(node, transfer) : status;
 }
 
 static bool was_released(const struct transfer_view *view)

@@ -29,8 +29,10 @@ struct transfer_acceptance {
 
 void transfers_done(struct transfers *transfers);
 
-/* Purge the box that was just removed from every node's files, once its batch is over. */
-enum status transfers_wipe_later(struct node *node) MUST_CHECK;
+/* Call this after removing a transfer's box.  Its bytes wait for each node's daily purge,
+ * unless a recovery had brought back the box of an erased person (R24.9). */
+enum status transfers_box_removed(struct node *node,
+                                  const struct transfer *transfer) MUST_CHECK;
 
 /* Check whether any member of this chapter has been transferred, or a transfer is under way. */
 bool transfers_ever(struct node *node);

@@ -24,8 +24,9 @@
 #define META_CUSTODY "custody."    /* + code: records/reminders.c */
 #define META_LINKED "linked."      /* + code: control/federation/dissolve.c */
 
-#define META_PURGE_DAY "purge_day"  /* last day (since 1970) on which purge_daily() ran */
-#define META_HORIZON_AGE "reached." /* + origin: records/horizon_age.c */
+#define META_PURGE_DAY "purge_day" /* last day (since 1970) on which purge_daily() ran */
+#define META_PURGED_TRANSFERS "purged_transfers" /* their hash at the last compaction */
+#define META_HORIZON_AGE "reached."              /* + origin: records/horizon_age.c */
 
 #define META_FORMER_RULE "former_rule" /* erasure/former_rule.c */
 #define META_PRUNED_EDIT "pruned_edit" /* time of the newest edit whose history was deleted */

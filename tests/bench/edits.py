@@ -26,11 +26,6 @@ def used(node):
     return task_seconds(node.process.pid)
 
 
-def written(node):
-    with open("/proc/%d/io" % node.process.pid) as file:
-        return next(int(line.split()[1]) for line in file if line.startswith("wchar:"))
-
-
 def load(f, chapter, members, random_ids):
     path = os.path.join(f.dir, "members.csv")
     write_rows(path, members, random_ids)
@@ -38,13 +33,13 @@ def load(f, chapter, members, random_ids):
     seq = chapter.feeds()["fr"][1]
     wait_until(lambda: any(x["chapter"] == "fr" and x["hq_seq"] == seq
                            for x in f.hq.ask("status", LONG)["feeds"]), LONG, "HQ follows", 0.05)
-    begun, seconds, size = time.monotonic(), used(f.hq), written(f.hq)
+    begun, seconds, size = time.monotonic(), used(f.hq), f.hq.written()
     persons = wait_until(lambda: f.hq.ask("counts", LONG)["persons"], LONG, "HQ has counted")
     check(persons == active_of(members), "HQ counts %d persons" % persons)
     print("%d members\nHQ during the import: %.2f s of processor time, %d bytes written per member"
           % (members, seconds, size / members))
     print("HQ counting persons: %.2f s of processor time, %d bytes written per member, %.2f s"
-          % (used(f.hq) - seconds, (written(f.hq) - size) / members, time.monotonic() - begun))
+          % (used(f.hq) - seconds, (f.hq.written() - size) / members, time.monotonic() - begun))
 
 
 def kinds_of_edit(chapter, count):

@@ -11,6 +11,7 @@ from clocks import clock_environment, clock_prefix, set_clock
 from federation import BIN, HEARD, SLOW, Federation, check, wait_until
 
 ROUND_S = 30
+DAY_S = 86400
 
 
 def seconds_of(moment):
@@ -65,6 +66,16 @@ class Dated(Federation):
         self.passed += step
         for code in reversed(self.nodes):  # HQ last: it opens the day
             self.write_clock(code)
+
+    def pass_a_day(self):
+        """A day passes on machines that stay awake, so that their daily work is due."""
+        self.hurry_to(self.now() + 6)  # a new node begins today's work after up to 5 s
+        self.ahead += DAY_S
+        self.passed += DAY_S
+        self.skipped += DAY_S
+        for code in reversed(self.nodes):
+            self.write_clock(code)
+        self.ask_all("version", self.running())
 
     def set_wrong(self, code, seconds):
         """That node's wall clock jumps."""

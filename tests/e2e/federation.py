@@ -234,6 +234,11 @@ class Node:
     def counters(self):
         return self.status()["counters"]
 
+    def written(self):
+        """Return the bytes that the daemon has written since it started."""
+        with open("/proc/%d/io" % self.process.pid) as file:
+            return next(int(line.split()[1]) for line in file if line.startswith("wchar:"))
+
     def private_memory(self):
         """RssAnon in bytes."""
         with open("/proc/%d/status" % self.process.pid) as status:

@@ -7,7 +7,7 @@ from dated import Dated
 from federation import CLEARED, MENDED, check, main, wait_until
 from seats_test import NO_ID, refused
 
-MANY = 2100  # more than one page, one answer and one head of the horizon can hold
+MANY = 2100  # more than one page and one answer can hold
 KEPT = {"joined": "2001-02-03", "expires": "2091-12-31", "shoe": "44"}
 
 
@@ -86,7 +86,10 @@ def test_a_merger():
         check(outcome(lu, 0, "transfers", "refuse", "all", "--from", "be")["answered"] == 1, "rest")
         wait_until(lambda: [x["state"] for x in be.ask("transfers.list", limit=2)["transfers"]] ==
                    ["refused"], CLEARED, "only the refusal is left", 0.1)
-        wait_until(lambda: all(map(compactions, f.nodes.values())), CLEARED, "the purge", 0.1)
+        all_end(lu)
+        f.agree()
+        f.pass_a_day()
+        f.hurry_until(lambda: all(map(compactions, f.nodes.values())), CLEARED, "the purge")
         for node in f.nodes.values():
             check(not f.files_contain(node.code, "sealed") and compactions(node) == 1,
                   "%s compacted %d times" % (node.code, compactions(node)))

@@ -11,6 +11,7 @@ import time
 
 from dated import Dated
 from federation import BIN, CLEARED, HEARD, check, main, wait_until
+from merger_test import compactions
 from seats_test import NO_ID, add, holders, notices, refused
 
 FIELDS = {"name": "Quillebeuf", "email": "q@example.org", "joined": "2001-02-03",
@@ -49,9 +50,9 @@ def ends_at(node, other):
     return member
 
 
-def no_box_is_left(f):
-    wait_until(lambda: not any(f.files_contain(code, "sealed") for code in f.nodes), CLEARED,
-               "the box is in no file", 0.2)
+def no_box_is_left(f, codes):
+    f.hurry_until(lambda: not any(f.files_contain(code, "sealed") for code in codes), CLEARED,
+                  "the box is in no file")
 
 
 class FormerHq(Dated):
@@ -80,7 +81,9 @@ def test_there_and_back_through_former_nodes():
         offer(lu, fr, moved["id"])
         answer(fr, "accept", moved["id"])
         member = ends_at(fr, lu)["id"]
-        no_box_is_left(f)
+        f.agree()
+        f.pass_a_day()
+        no_box_is_left(f, [node.code for node in f.running() if node.bin == BIN])
 
         # What each has carried, it finds once it is updated.
         fr.ctl("members", "transfer", member, "--to", "qc")
@@ -98,6 +101,63 @@ def test_there_and_back_through_former_nodes():
         answer(qc, "accept", member)
         ends_at(qc, fr)
         f.check_logs()
+
+
+def test_a_transfer_costs_the_others_little():
+    def settle():
+        f.agree()
+        f.hurry_to(f.now() + 5)  # a compaction would begin within this time
+
+    def compacted(times):
+        settle()
+        counts = [compactions(node) for node in f.running()]
+        check(set(counts) == {times}, "compactions: %s instead of %d" % (counts, times))
+
+    with Dated() as f:
+        fr, lu, online, away = (f.join(code, listen=False) for code in ("fr", "lu", "be", "qc"))
+        ids = [x["id"] for x in fr.apply([{"op": "put", "fields": {"name": "Member %d" % i}}
+                                          for i in range(4000)])]
+        member = fr.add(**FIELDS)["id"]
+        settle()
+        before = online.written()
+        transfer = offer(fr, lu, ids[0])
+        f.agree()
+        away.stop()
+        answer(lu, "accept", transfer)
+        sees(fr)
+        sees(lu)
+        away.start()
+        settle()
+        written = online.written() - before
+        check(written <= 300000, "be has written %d bytes" % written)
+        check(away.counters()["snapshots_applied"] == 0, "qc has copied a whole feed")
+
+        answer(fr, "withdraw", offer(fr, lu, ids[1]))
+        sees(lu)
+        answer(lu, "refuse", offer(fr, lu, ids[2]))
+        sees(lu)
+        compacted(0)
+        online.kill()
+        online.start()
+        for _ in range(2):  # the second day has nothing to purge
+            f.agree()
+            f.pass_a_day()
+            no_box_is_left(f, f.nodes)
+            f.hurry_until(lambda: all(map(compactions, f.running())), CLEARED, "the daily purge")
+            compacted(1)
+
+        # An erasure does not wait for the next day.
+        transfer = offer(fr, lu, member)
+        f.agree()
+        away.stop()
+        answer(lu, "accept", transfer)
+        sees(lu)
+        moved, = lu.json("members", "list", "--chapter", "lu", "--search", FIELDS["name"])
+        lu.ask("members.erase", id=moved["id"])
+        away.start()
+        no_box_is_left(f, f.nodes)
+        f.hurry_until(lambda: not any(f.files_contain(code, FIELDS["name"]) for code in f.nodes),
+                      CLEARED, "the name is in no file")
 
 
 def test_each_order_of_being_away():
@@ -388,4 +448,5 @@ if __name__ == "__main__":
          test_back_from_a_chapter_that_became_full, test_nowhere_and_twice_are_said,
          test_a_day_counts_a_mover_once, test_known_email_taken_id_and_last_place,
          test_an_erasure_covers_the_box, test_restored_and_then_refused,
-         test_lost_fields_are_sent_again, test_a_member_whom_two_revocations_lose_is_reported)
+         test_lost_fields_are_sent_again, test_a_member_whom_two_revocations_lose_is_reported,
+         test_a_transfer_costs_the_others_little)

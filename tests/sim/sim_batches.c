@@ -4,6 +4,7 @@
  * is recognized by an expiry date that no other member has. */
 #include "tests/sim/sim_batches.h"
 
+#include "daemon/records/erased.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/turn/feeds.h"
 #include "tests/sim/sim_residents.h"
@@ -12,8 +13,7 @@
 #define MEMBERS 5
 #define ASK_AGAIN_MS 300
 #define AWAY_MS_MAX 9000
-#define PURGED_MS (6 * 60000) /* R24.9, with a minute to spare */
-#define BORN_MS 1500          /* by then, the members have usually been entered */
+#define BORN_MS 1500 /* by then, the members have usually been entered */
 
 enum side { OLD, NEW, SIDES };
 /* UNHEARD: the new chapter accepts only while the old one is paused. */
@@ -34,9 +34,8 @@ static struct batch {
     enum course course;
     struct traveler members[MEMBERS];
     bool born, offered, taken_back;
-    bool shared;      /* a node other than the old chapter has held the first member */
-    int64_t ended_ms; /* when the old chapter removed the first member's transfer */
-    uint64_t starts;  /* of the old chapter, when it was last looked at */
+    bool shared;     /* a node other than the old chapter has held the first member */
+    uint64_t starts; /* of the old chapter, when it was last looked at */
     const struct sim_request *request;
     transport_link link;
     int64_t asked_ms;
@@ -300,15 +299,12 @@ static void check_fields(const struct batch *batch, enum side side, struct store
         sim_fail("a member of a batch has lost a private field");
 }
 
-/* The horizon drops the tombstone, even if other offers are never answered.  Only a run without
- * other faults has a deadline for that. */
-static void check_tombstone(struct batch *batch)
+/* R24.9 */
+static void check_horizon(const struct node *node)
 {
-    if (batch->ended_ms == 0)
-        batch->ended_ms = world.now_ms;
-    if (world.plan.faults == 1ull << FAULT_TRANSFER &&
-        world.now_ms > batch->ended_ms + PURGED_MS)
-        sim_fail("the box of a finished transfer is not purged");
+    if (world.plan.faults == 1ull << FAULT_TRANSFER && !node->erased->any &&
+        feeds_own_mark(node)->horizon != 0)
+        sim_fail("a transfer has moved the horizon");
 }
 
 static void look_at_row(struct batch *batch, enum side side, struct store_txn *txn,
@@ -318,9 +314,7 @@ static void look_at_row(struct batch *batch, enum side side, struct store_txn *t
     const bool is_transfer = row->type == RECORD_TRANSFER &&
                              transfer_read(row, world.nodes[batch->node[side]].code, &transfer);
 
-    if (side == OLD && row->type == RECORD_TRANSFER && !is_transfer &&
-        memcmp(row->id, batch->members[0].transfer, ID_SIZE) == 0)
-        check_tombstone(batch);
+    check_horizon(world.nodes[batch->node[side]].node);
     for (struct traveler *member = batch->members; member < batch->members + MEMBERS;
          member++) {
         if (row->type == RECORD_MEMBER && is_row_of(member, txn, row)) {
