@@ -168,8 +168,7 @@ NOT_TIMED = {
 HOLDS_ITS_FILE = "hq: feeds import fr.feeds"  # checks the whole file before it sends anything
 # A compaction begins up to a second after these commands, so wait longer for them.
 COMPACTS = ("fr: offices remove {office}", "hq: funding remove {income}", "fr: compact",
-            "hq: members transfers withdraw all", "fr: members erase {new}",
-            "hq: chapters dissolve fr")
+            "fr: members erase {new}", "hq: chapters dissolve fr")
 
 
 class Cost(NamedTuple):
