@@ -126,6 +126,9 @@ bool store_merge_is_due(const struct store *store);
 /* Free the page buffers that LMDB has kept since its largest transaction. No other thread may
  * use the store. Return AGAIN if this is not possible now. IO is fatal. */
 enum status store_give_memory_back(struct store *store) MUST_CHECK;
+/* Take the data file's pages out of this process's resident memory, after a task that has read
+ * them all. They stay in the kernel's cache, and pointers into the store stay valid. */
+void store_unmap_pages(struct store *store);
 /* Return the number of puts and deletes in this transaction, or 0 if it is not a write. */
 size_t store_writes(const struct store_txn *txn);
 void store_abort(struct store_txn *txn); /* also ends a read; safe on an ended transaction */

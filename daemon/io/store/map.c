@@ -15,6 +15,7 @@
 
 #include "daemon/io/store.h"
 #include "daemon/io/store/check.h"
+#include "daemon/io/store/state.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -109,6 +110,23 @@ void *map_file(void *address, size_t size, int protection, int flags, int fd, lo
 void *map_file_64(void *address, size_t size, int protection, int flags, int fd, int64_t offset)
 {
     return map_any(address, size, protection, flags, fd, offset);
+}
+
+void store_unmap_pages(struct store *store)
+{
+    int fd;
+
+    if (store->env == NULL || mdb_env_get_fd(store->env, &fd) != 0)
+        return;
+    /* Only the newest map with this descriptor is still open. */
+    for (size_t age = 1; age <= MAPS_KEPT; age++) {
+        const size_t i = (data_next + MAPS_KEPT - age) % MAPS_KEPT;
+
+        if (data[i].fd == fd) {
+            (void)madvise((void *)data[i].begin, data[i].size, MADV_DONTNEED);
+            return;
+        }
+    }
 }
 
 /* --- faults ------------------------------------------------------------------------------- */
