@@ -606,6 +606,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, applications_next_ms(node));
     due = earliest(due, files_next_ms(node));
     due = earliest(due, purge_next_ms(node));
+    due = earliest(due, search_index_next_ms(node));
     due = earliest(due, serve_next_ms(node));
     due = earliest(due, push_next_ms(node));
     due = earliest(due, reach_probe_next_ms(node));

@@ -345,11 +345,15 @@ def measure_memory():
     print_memory("after the imports")
     time.sleep(60)
     print_memory("idle")
+    begun = time.monotonic()
     for name in names:
         wait_until(lambda: request(name, "/api/members.find", {"search": "an"},
                                    Cookie=secrets[name]["cookie"]).status == 200)
         run("systemctl", "start", "chapterd-backup@" + name)
+    print(f"the searches and backups took {time.monotonic() - begun:.0f} s")
     print_memory("after a search and a backup at each chapter")
+    time.sleep(15)
+    print_memory("15 s later")
     print(run("du", "-sm", NODES, BACKUPS), end="")
     run("systemctl", "restart", "chapterd@*")
     wait_until(lambda: {row["state"] for row in listed().values()} == {"ok"})

@@ -7,6 +7,7 @@
 #include "daemon/control/request.h"
 #include "daemon/own/history.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
@@ -202,6 +203,8 @@ enum status search_index_update(struct node *node, uint32_t only)
     bool behind = false;
 
     node->search_index->asked_ms = turn_now(node);
+    if (only != node->feeds->own && !node->self->is_hq)
+        node->search_index->others_until_ms = turn_now(node) + SEARCH_INDEX_OTHERS_IDLE_MS;
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
         const enum status status = only == NO_PEER || only == i ? update(&reading, i) : OK;
 
@@ -258,17 +261,41 @@ static bool is_kept_for_lookups(const struct node *node, uint32_t index)
            feed_index->version - feed_index->lookup_version < feed_index->table.count / 2;
 }
 
-static void drop_idle(struct node *node)
+/* Spare the index of the feed `kept`, unless that is NO_PEER. */
+static void drop_idle(struct node *node, uint32_t kept)
 {
     bool dropped = false;
 
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
-        if (node->search_index->feed_indexes[i] != NULL && !is_kept_for_lookups(node, i)) {
+        if (i != kept && node->search_index->feed_indexes[i] != NULL &&
+            !is_kept_for_lookups(node, i)) {
             drop(node->search_index, i);
             dropped = true;
         }
-    if (dropped)
+    if (dropped) {
         (void)malloc_trim(0);
+        store_unmap_pages(node->turn->store);
+    }
+}
+
+static void drop_others_if_small(struct node *node)
+{
+    struct search_index *search_index = node->search_index;
+    size_t members = 0;
+
+    search_index->others_until_ms = 0;
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
+        if (i != node->feeds->own && search_index->feed_indexes[i] != NULL)
+            members += search_index->feed_indexes[i]->table.count;
+    if (members <= SEARCH_INDEX_OTHERS_MEMBERS_MAX)
+        drop_idle(node, node->feeds->own);
+}
+
+int64_t search_index_next_ms(const struct node *node)
+{
+    const int64_t until_ms = node->search_index->others_until_ms;
+
+    return until_ms == 0 ? INT64_MAX : until_ms;
 }
 
 bool search_index_turn(struct node *node)
@@ -279,7 +306,9 @@ bool search_index_turn(struct node *node)
 
     if (search_index->asked_ms != 0 &&
         turn_now(node) - search_index->asked_ms > SEARCH_INDEX_IDLE_MS)
-        drop_idle(node);
+        drop_idle(node, NO_PEER);
+    if (turn_now(node) >= search_index_next_ms(node))
+        drop_others_if_small(node);
     for (uint32_t i = 0; i < node->feeds->replica.feed_count && !node->turn->failed; i++) {
         if (search_index->feed_indexes[i] == NULL)
             continue;

@@ -14,6 +14,11 @@ struct node;
 struct request;
 
 #define SEARCH_INDEX_IDLE_MS 3600000 /* the index is freed this long after the last search */
+/* A chapter seldom searches the other chapters, and a host would hold that index once for each
+ * of its nodes.  So it is freed early if it takes only a moment to build.  An open table in the
+ * web UI asks often enough to keep it. */
+#define SEARCH_INDEX_OTHERS_IDLE_MS 10000
+#define SEARCH_INDEX_OTHERS_MEMBERS_MAX 50000
 
 /* The index of one feed, and the state of the feed that it reflects. */
 struct feed_index {
@@ -35,6 +40,7 @@ struct feed_index {
 struct search_index {
     struct feed_index *feed_indexes[ORIGINS_MAX]; /* by feed index; NULL if not indexed */
     int64_t asked_ms;                             /* time of the last search; 0: none yet */
+    int64_t others_until_ms; /* when to free other chapters' indexes early; 0: never */
 };
 
 /* Update the index of one feed, or of all feeds if `only` is NO_PEER.  Returns AGAIN if the
@@ -49,6 +55,7 @@ enum status search_index_await(struct request *request, uint32_t only,
 const struct search_table *search_index_for_lookup(struct node *node, uint32_t feed);
 /* Continue pending updates and free unused indexes.  Returns true if more work is ready. */
 bool search_index_turn(struct node *node);
+int64_t search_index_next_ms(const struct node *node);
 void search_index_drop_all(struct node *node);
 
 #endif
