@@ -76,10 +76,26 @@ static void test_chunks_are_filled_up_to_192_kib(void **state)
     assert_int_equal(SERVE_FILL_SIZE, 196608); /* as PROTOCOL.md, section 17, says */
 }
 
+static void test_an_answer_keeps_up_with_writes(void **state)
+{
+    struct hq *hq = *state;
+    struct link link = { .handle = NODE_LINK };
+
+    monotonic_ms += SIGN_WAIT_MS;
+    fill_roster(hq);
+    link.peer = feeds_make_peer(hq->node, "c1");
+    want_all(hq, &link);
+    assert_int_equal(hq->node->walks->count, 1);
+    (void)ask_put(hq, &(struct member){ .name = "Ada" }, 1);
+    turns(hq, 1);
+    assert_int_equal(hq->node->walks->count, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_chunks_are_filled_up_to_192_kib, hq_new, hq_free),
+        cmocka_unit_test_setup_teardown(test_an_answer_keeps_up_with_writes, hq_new, hq_free),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
