@@ -6,8 +6,8 @@
  *
  *   1. Its chunks are stored in a new generation, so the fetch can resume after a crash.
  *   2. A delta is validated against the local rows and then applied to them.
- *   3. A snapshot replaces the local rows.  So does a delta that is too long for one
- *      transaction, after the unchanged local rows have been copied into it. */
+ *   3. A snapshot replaces the local rows.  So does a delta that changes a large part of
+ *      them, after the unchanged local rows have been copied into it. */
 #include "daemon/sync/pull.h"
 #include "daemon/sync/answer.h"
 #include "daemon/sync/events.h"

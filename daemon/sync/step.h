@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* step.h - Send a long delta in steps that each end at a head (R12.20).
  *
- * A requester can neither use nor pass on staged rows before the last chunk, and many of them
- * make it copy the whole feed. On a fast link, sync/serve.c therefore sends a large import in
+ * A requester can neither use nor pass on staged rows before the last chunk, and it must
+ * store them twice. On a fast link, sync/serve.c therefore sends a large import in
  * about the pieces in which the origin signed it. */
 #ifndef CHAPTERD_SYNC_STEP_H
 #define CHAPTERD_SYNC_STEP_H
