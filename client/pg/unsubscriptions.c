@@ -28,11 +28,14 @@ bool unsubscriptions_keep(struct pg *pg, const char *chapter)
                   WITH(chapter));
 }
 
+/* Citus joins two tables only by chapter, so each step is materialized. */
 bool unsubscriptions_prune(struct pg *pg)
 {
     return pg->schema < SCHEMA_WITH_REGIONS ||
-           sql_script(pg, "DELETE FROM chapterd.kept_unsubscription WHERE mailbox IN"
-                          " (SELECT mailbox FROM chapterd.kept_unsubscription"
-                          "  LEFT JOIN chapterd.member USING (mailbox) GROUP BY mailbox"
-                          "  HAVING bool_or(unsubscribed) IS NOT FALSE)");
+           sql_script(pg, "WITH kept AS MATERIALIZED (TABLE chapterd.kept_unsubscription),"
+                          " needed AS MATERIALIZED (SELECT mailbox FROM chapterd.member"
+                          "  JOIN kept USING (mailbox) GROUP BY mailbox"
+                          "  HAVING NOT bool_or(unsubscribed))"
+                          " DELETE FROM chapterd.kept_unsubscription"
+                          " WHERE mailbox NOT IN (TABLE needed)");
 }
