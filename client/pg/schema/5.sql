@@ -25,6 +25,16 @@ ALTER TABLE chapterd.kept_unsubscription ALTER mailbox SET STATISTICS 0;
 COMMENT ON TABLE chapterd.kept_unsubscription IS 'Addresses of members that had unsubscribed only in a revoked chapter, whose record was purged. They stay out of recipients';
 COMMENT ON COLUMN chapterd.kept_unsubscription.chapter IS 'A chapter that had a member with this address at that time. Ask it to set mail=no';
 
+-- On Citus, a view of distributed tables cannot be changed to read a local table.
+DO $$
+BEGIN
+    IF EXISTS (SELECT FROM pg_extension WHERE extname = 'citus') THEN
+        PERFORM create_distributed_table('chapterd.kept_unsubscription', 'chapter')
+        FROM pg_dist_partition WHERE logicalrelid = 'chapterd.member'::regclass;
+    END IF;
+END
+$$;
+
 -- Every view of today's members builds on this one, and gets the check of version 4 from it.
 CREATE VIEW chapterd.active_members AS
 SELECT chapter, member.id, kind, member.name, mailbox, member.country, language,
