@@ -118,6 +118,21 @@ static bool may_soon_ask_for_both(const struct replica_feed *feed, int64_t now_m
            can_ask_for_both(feed, TIER_FEDERATION, !feed->own);
 }
 
+/* The origin is asked for the hq tier whatever it has last claimed. It has the other tier too,
+ * and tiers that part during a stream of changes cost twice the work until the stream ends. */
+static bool takes_federation_tier_along(const struct replica *replica, uint32_t index,
+                                        uint32_t origin, int64_t now_ms)
+{
+    const struct replica_feed *feed = replica->feeds[index];
+    const struct replica_tier *state = &feed->tier[TIER_FEDERATION];
+
+    return replica_lacks(feed, TIER_FEDERATION) && !feed->pull[TIER_FEDERATION].active &&
+           !state->fetch_peer.keeps && !feed->tier[TIER_HQ].fetch_peer.keeps &&
+           now_ms >= later(state->retry_at_ms,
+                           replica->peers[origin]->pause[index][TIER_FEDERATION].until_ms) &&
+           can_ask_for_both(feed, TIER_FEDERATION, !feed->own);
+}
+
 /* R12.17: Choose the peer of an interrupted fetch, or wait for it. Otherwise choose again. */
 static bool choose_fetch_peer(struct replica *replica, uint32_t index, int tier, int64_t now_ms,
                               uint32_t *out_peer, int64_t *out_at_ms)
@@ -161,6 +176,10 @@ static void start_if_due(struct replica *replica, uint32_t index, int tier, int6
     }
     if (choice_has_room(replica, replica->peers[peer],
                         choice_rows_from(replica, index, tier, peer))) {
+        if (tier == TIER_HQ && takes_federation_tier_along(replica, index, peer, now_ms)) {
+            tier = TIER_FEDERATION;
+            note_time(effects, now_ms); /* planner_run() has passed that tier's deadlines */
+        }
         start_pull(replica, index, tier, peer, now_ms, effects);
         return;
     }
