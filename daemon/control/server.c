@@ -11,6 +11,7 @@
 #include "daemon/members/lapse.h"
 #include "daemon/records/day_start.h"
 #include "daemon/sync/beats.h"
+#include "daemon/sync/serve.h"
 #include "daemon/trust/standing.h"
 #include "daemon/turn/full.h"
 #include "daemon/turn/self.h"
@@ -21,6 +22,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#define BULK_OPS_MIN 64
+#define BULK_WAIT_MS 500
+#define BULK_RETRY_MS 5
 
 /* --- the list ----------------------------------------------------------------------------- */
 
@@ -206,6 +211,11 @@ void server_on_message(struct node *node, const struct transport_message *messag
 
     if ((request = request_new(node, message)) == NULL)
         return; /* the client times out and retries */
+    /* Waiting for HQ must never cause a refusal. */
+    if (turn_now(node) >= node->server->crowded_until_ms && !room_to_park(node, request)) {
+        node->server->crowded_until_ms = turn_now(node) + BULK_WAIT_MS;
+        server_turn(node);
+    }
     if ((status = parse_request(request)) != OK || (status = check_asker(request)) != OK)
         answer(node, request, status, NULL);
     else
@@ -354,6 +364,18 @@ static struct refusal why_not_signing(struct node *node, enum status status)
         return REFUSAL("revoked");
     return standing_of(node) == STANDING_SUSPENDED ? REFUSAL("suspended")
                                                    : REFUSAL("recovering");
+}
+
+enum status server_pace(struct request *request, size_t ops)
+{
+    struct node *node = request->node;
+    const int64_t now = turn_now(node);
+
+    if (ops < BULK_OPS_MIN || now >= request->arrived_ms + BULK_WAIT_MS ||
+        now < node->server->crowded_until_ms || !serve_hq_falls_behind(node, authors_seq(node)))
+        return OK;
+    request->due_ms = now + BULK_RETRY_MS;
+    return AGAIN;
 }
 
 enum status server_may_write(struct request *request)

@@ -23,6 +23,7 @@ struct transport_message;
 #define CONTROL_PARKED_BYTES_MAX (64u * 1024 * 1024) /* limit on their total size */
 
 struct server {
+    int64_t crowded_until_ms; /* server_pace() parks nothing until then */
     struct request *first;
     size_t count;
 };
@@ -46,5 +47,8 @@ enum status server_may_write(struct request *request) MUST_CHECK;
 /* Do the same for a write that a suspended or revoked chapter may be allowed to make. */
 enum status server_may_write_for(struct request *request,
                                  enum signing_purpose purpose) MUST_CHECK;
+/* Return AGAIN if a request with so many changes should wait briefly for HQ.  The further HQ
+ * falls behind, the more it must stage, which makes it slower still. */
+enum status server_pace(struct request *request, size_t ops) MUST_CHECK;
 
 #endif

@@ -33,7 +33,9 @@
 #define QUEUED_BYTES_MAX ((size_t)2 * 1024 * 1024)
 #define STALLED_MS 1000 /* look this rarely at a queue that has been full for this long */
 #define TURN_CHUNKS_MAX 64
-#define TURN_STEPS_MAX 8 /* to one peer */
+#define TURN_STEPS_MAX 8   /* to one peer */
+#define HQ_FOLLOWS_MS 2000 /* HQ counts as following for this long after it got a head */
+#define HQ_BEHIND_ROWS 4096
 
 struct walk {
     transport_link link;
@@ -276,6 +278,12 @@ void serve_defer_own(struct node *node, uint64_t below_seq, int64_t until_ms)
     node->walks->deferred_until_ms = until_ms;
 }
 
+bool serve_hq_falls_behind(const struct node *node, uint64_t seq)
+{
+    return turn_now(node) < node->walks->hq_follows_until_ms &&
+           seq >= node->walks->hq_seq + HQ_BEHIND_ROWS;
+}
+
 static bool is_deferred(const struct node *node, const struct link *link, uint32_t index,
                         const struct wire_want *want)
 {
@@ -481,6 +489,12 @@ static bool walk_step(struct node *node, struct walk *walk)
     rate_charge(&node->peer_limits->peers[walk->peer].bytes, &all_chunks, writer->size,
                 walk->active_ms);
     walk->credit--;
+    /* A last chunk and a step both carry a head. */
+    if ((!more || walk->index == 0) && walk->feed == node->feeds->own && link != NULL &&
+        links_is_to_hq(node, link)) {
+        node->walks->hq_seq = walk->reached;
+        node->walks->hq_follows_until_ms = walk->active_ms + HQ_FOLLOWS_MS;
+    }
     return more;
 }
 

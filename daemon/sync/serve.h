@@ -39,6 +39,8 @@ struct peer_walks {
 struct walks {
     uint64_t deferred_below_seq; /* see serve_defer_own() */
     int64_t deferred_until_ms;
+    uint64_t hq_seq; /* the last head of this node's feed that an answer to HQ has reached */
+    int64_t hq_follows_until_ms;
     struct peer_walks peers[ORIGINS_MAX]; /* indexed by peer */
     size_t count;                         /* over all peers */
     uint32_t next_peer;                   /* is served first in the next turn */
@@ -56,6 +58,8 @@ void serve_on_credit(struct node *node, struct link *link, struct slice message)
 /* Until that time, answer "busy" to chapters that ask for this node's feed from a position
  * below that sequence number. HQ is still served. */
 void serve_defer_own(struct node *node, uint64_t below_seq, int64_t until_ms);
+/* Check whether HQ keeps fetching this node's changes, but falls behind at `seq`. */
+bool serve_hq_falls_behind(const struct node *node, uint64_t seq);
 /* Write the next chunk of the whole feed, in the format of an answer to a fetch request (R12.5,
  * R12.6). Return NOT_FOUND if this node cannot serve the feed. Return AGAIN if the feed has
  * changed so much that the caller must start over. */

@@ -372,7 +372,8 @@ enum status control_members_apply(struct request *request, struct mp_writer *wri
     size_t count;
     enum status status;
 
-    if ((status = open_ops(request, &ops, &count)) != OK)
+    if ((status = open_ops(request, &ops, &count)) != OK ||
+        (status = server_pace(request, count)) != OK)
         return status;
     if (undoable && (ARGUMENT(request, import)->given || ARGUMENT(request, brief)->flag))
         return request_error(request, USAGE, "leave it out",
