@@ -70,6 +70,7 @@
 #include "daemon/io/store.h"
 #include "daemon/io/store/boundary.h"
 #include "daemon/io/store/deferred.h"
+#include "daemon/io/store/gaps.h"
 #include "daemon/io/store/range.h"
 #include "daemon/io/store/redo.h"
 
@@ -131,6 +132,7 @@ struct store {
         uint64_t space;     /* the approximate number of pages that it may use */
         enum status status; /* the first failure, after which LMDB's transaction is unusable */
         MDB_cursor *cursors[TABLE_COUNT];
+        struct gaps gaps;
         MDB_cursor *tail;
         bool tail_is_inside; /* `tail` has written a row that was not the last */
         struct range range;  /* the newest history entries, which are not in the table yet */

@@ -70,7 +70,8 @@ enum status table_get(struct store_txn *txn, enum table table, struct slice key,
         MDB_cursor **cursor = &txn->store->writer.cursors[table];
 
         if ((code = keep_cursor(txn, table, cursor)) == 0)
-            code = mdb_cursor_get(*cursor, &k, &v, MDB_SET_KEY);
+            code = table == TABLE_BY_ID ? gaps_get(&txn->store->writer.gaps, *cursor, key, &v)
+                                        : mdb_cursor_get(*cursor, &k, &v, MDB_SET_KEY);
     } else {
         code = mdb_get(txn->handle, txn->store->tables[table], &k, &v);
     }
@@ -147,6 +148,8 @@ static enum status put(struct store_txn *txn, enum table table, struct slice key
     MDB_val v = val_of(value);
     int code = keep_cursor(txn, table, cursor);
 
+    if (table == TABLE_BY_ID)
+        gaps_note_put(&txn->store->writer.gaps, key);
     if (code == 0)
         code = deferred_settle(txn->store, txn->handle, table, key);
     if (code == 0)

@@ -28,6 +28,7 @@ static MDB_txn *release(struct store *store)
     ASSERT(store->writer.readers == 0);
     store->writer.handle = NULL;
     memset(store->writer.cursors, 0, sizeof store->writer.cursors);
+    memset(&store->writer.gaps, 0, sizeof store->writer.gaps);
     store->writer.tail = NULL;
     store->writer.tail_is_inside = false;
     return handle;
