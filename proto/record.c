@@ -157,12 +157,15 @@ void member_facts_of(struct slice value, struct member_facts *out_facts)
 
     memset(&facts, 0, sizeof facts);
     memset(out_facts, 0, sizeof *out_facts);
-    mp_reader_init(&reader, value);
+    mp_reader_init_validated(&reader, value); /* the text was checked when it arrived */
     count = mp_read_map(&reader, RECORD_FIELDS_MAX);
     for (size_t i = 0; i < count && reader.status == OK; i++) {
+        const struct slice previous = last;
         const struct slice key = mp_read_key(&reader, &last);
         struct slice text;
 
+        if (i != 0 && slice_compare(previous, key) >= 0)
+            return;
         if (mp_peek(&reader) != MP_STR) {
             (void)mp_read_raw(&reader, RECORD_SIZE_MAX);
             continue;
