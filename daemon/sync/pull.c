@@ -135,7 +135,9 @@ static void finish_direct(struct node *node, uint32_t peer, uint32_t index,
         return;
     }
     if (tiers == 0) {
-        answer_fails(node, answer->request);
+        /* A short step may have arrived as an event already. */
+        if (!more || !feed_remembers(&node->feeds->list[index]->replica.feed, &head))
+            answer_fails(node, answer->request);
         return;
     }
     if (!more)

@@ -36,6 +36,7 @@
 #define TURN_STEPS_MAX 8   /* to one peer */
 #define HQ_FOLLOWS_MS 2000 /* HQ counts as following for this long after it got a head */
 #define HQ_BEHIND_ROWS 4096
+#define HQ_BEHIND_ROWS_IN_STEPS 24576 /* steps stay cheap as long as their heads are kept */
 
 struct walk {
     transport_link link;
@@ -281,7 +282,7 @@ void serve_defer_own(struct node *node, uint64_t below_seq, int64_t until_ms)
 bool serve_hq_falls_behind(const struct node *node, uint64_t seq)
 {
     return turn_now(node) < node->walks->hq_follows_until_ms &&
-           seq >= node->walks->hq_seq + HQ_BEHIND_ROWS;
+           seq >= node->walks->hq_behind_seq;
 }
 
 static bool is_deferred(const struct node *node, const struct link *link, uint32_t index,
@@ -492,7 +493,8 @@ static bool walk_step(struct node *node, struct walk *walk)
     /* A last chunk and a step both carry a head. */
     if ((!more || walk->index == 0) && walk->feed == node->feeds->own && link != NULL &&
         links_is_to_hq(node, link)) {
-        node->walks->hq_seq = walk->reached;
+        node->walks->hq_behind_seq =
+            walk->reached + (more ? HQ_BEHIND_ROWS_IN_STEPS : HQ_BEHIND_ROWS);
         node->walks->hq_follows_until_ms = walk->active_ms + HQ_FOLLOWS_MS;
     }
     return more;

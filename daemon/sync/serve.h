@@ -39,7 +39,7 @@ struct peer_walks {
 struct walks {
     uint64_t deferred_below_seq; /* see serve_defer_own() */
     int64_t deferred_until_ms;
-    uint64_t hq_seq; /* the last head of this node's feed that an answer to HQ has reached */
+    uint64_t hq_behind_seq; /* see serve_hq_falls_behind() */
     int64_t hq_follows_until_ms;
     struct peer_walks peers[ORIGINS_MAX]; /* indexed by peer */
     size_t count;                         /* over all peers */

@@ -22,7 +22,7 @@
 #define NODE_LINK 77
 #define NODE_UID 1000
 #define INBOX_MAX 8
-#define OUTBOX_MAX 160 /* an answer to each command */
+#define OUTBOX_MAX 512 /* an answer to each command, or to each parked request */
 
 static int64_t monotonic_ms;
 static int64_t wall_ms;

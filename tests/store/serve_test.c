@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* serve_test.c - how large the chunks of an answer are (R12.5): each is filled up to 192 KiB,
  * and no further, so that a node sends much without holding others up. */
+#include "daemon/control/server.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/write.h"
 #include "daemon/sync/serve.h"
@@ -91,11 +92,42 @@ static void test_an_answer_keeps_up_with_writes(void **state)
     assert_int_equal(hq->node->walks->count, 0);
 }
 
+static uint64_t ask_bulk(struct hq *hq)
+{
+    struct member members[64];
+
+    for (size_t i = 0; i < 64; i++)
+        members[i] = (struct member){ .name = "Ada" };
+    return ask_put(hq, members, 64);
+}
+
+static void test_bulk_changes_wait_briefly_for_hq(void **state)
+{
+    struct hq *hq = *state;
+    struct reply reply;
+    uint64_t id;
+
+    monotonic_ms += SIGN_WAIT_MS;
+    hq->node->walks->hq_follows_until_ms = INT64_MAX; /* as at a chapter whose HQ is behind */
+    put_members(hq, &(struct member){ .name = "Single" }, 1);
+    id = ask_bulk(hq);
+    turns(hq, 3);
+    assert_false(reply_to(id, &reply));
+    monotonic_ms += 500;
+    assert_ok(answer_to(hq, id).code);
+    for (int i = 0; i <= CONTROL_PARKED_MAX; i++) {
+        id = ask_bulk(hq);
+        turns(hq, 1);
+    }
+    assert_ok(answer_to(hq, id).code);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_chunks_are_filled_up_to_192_kib, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_an_answer_keeps_up_with_writes, hq_new, hq_free),
+        cmocka_unit_test_setup_teardown(test_bulk_changes_wait_briefly_for_hq, hq_new, hq_free),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -207,6 +207,27 @@ static void test_hq_tier_comes_from_the_origin_alone(void **state)
                      TIERS_BOTH); /* both stand at the same, empty, head */
 }
 
+static void test_an_outdated_claim_does_not_part_the_tiers(void **state)
+{
+    struct fixture *f = *state;
+    struct replica_input input = { .kind = INPUT_CLAIM,
+                                   .peer = PEER_FR,
+                                   .feed = FR,
+                                   .tiers = TIERS_BOTH,
+                                   .epoch = 1,
+                                   .seq = 9 };
+    struct replica_effects effects;
+
+    f->replica.is_hq = true;
+    f->feeds[FR].followed[TIER_HQ] = true;
+    step(f, input, 1000);
+    input.epoch = input.seq = 0;
+    step(f, input, 1000);
+    effects = tick(f, 1000);
+    assert_int_equal(effects.count, 1);
+    assert_int_equal(effects.list[0].tiers, TIERS_BOTH);
+}
+
 static void test_frozen_and_revoked_feeds_are_not_fetched(void **state)
 {
     struct fixture *f = *state;
@@ -473,6 +494,7 @@ int main(void)
         TEST(test_damage_is_mended_at_the_same_head),
         TEST(test_a_lost_peer_is_replaced_at_once),
         TEST(test_hq_tier_comes_from_the_origin_alone),
+        TEST(test_an_outdated_claim_does_not_part_the_tiers),
         TEST(test_frozen_and_revoked_feeds_are_not_fetched),
         TEST(test_a_liar_is_forgotten),
         TEST(test_an_ended_feed_is_fetched_up_to_its_end),
