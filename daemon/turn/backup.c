@@ -106,7 +106,7 @@ void backup_end(struct node *node)
         return;
     if (node->jobs->backup->has_thread)
         (void)pthread_join(node->jobs->backup->thread, NULL);
-    store_unmap_pages(node->jobs->backup->store);
+    store_unmap_pages(node->turn->store);
     file_close_deleted(node->jobs->backup->fd);
     free(node->jobs->backup);
     node->jobs->backup = NULL;

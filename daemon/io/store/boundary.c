@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* boundary.c - Find entries that follow many new keys, and split their page in front of them. */
+/* boundary.c - Find entries that follow many new keys, and begin a page with each. */
 #include "daemon/io/store/boundary.h"
 
 #include <errno.h>
