@@ -212,12 +212,14 @@ void server_on_message(struct node *node, const struct transport_message *messag
     if ((request = request_new(node, message)) == NULL)
         return; /* the client times out and retries */
     /* Waiting for HQ must never cause a refusal. */
-    if (turn_now(node) >= node->server->crowded_until_ms && !room_to_park(node, request)) {
-        node->server->crowded_until_ms = turn_now(node) + BULK_WAIT_MS;
+    if (node->server->crowded_turn != node->turn->number && !room_to_park(node, request)) {
+        node->server->crowded_turn = node->turn->number;
         server_turn(node);
     }
     if ((status = parse_request(request)) != OK || (status = check_asker(request)) != OK)
         answer(node, request, status, NULL);
+    else if (node->turn->failed)
+        answer(node, request, node->turn->error, NULL);
     else
         run(node, request);
 }
@@ -372,7 +374,8 @@ enum status server_pace(struct request *request, size_t ops)
     const int64_t now = turn_now(node);
 
     if (ops < BULK_OPS_MIN || now >= request->arrived_ms + BULK_WAIT_MS ||
-        now < node->server->crowded_until_ms || !serve_hq_falls_behind(node, authors_seq(node)))
+        node->server->crowded_turn == node->turn->number ||
+        !serve_hq_falls_behind(node, authors_seq(node)))
         return OK;
     request->due_ms = now + BULK_RETRY_MS;
     return AGAIN;

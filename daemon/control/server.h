@@ -23,7 +23,7 @@ struct transport_message;
 #define CONTROL_PARKED_BYTES_MAX (64u * 1024 * 1024) /* limit on their total size */
 
 struct server {
-    int64_t crowded_until_ms; /* server_pace() parks nothing until then */
+    uint64_t crowded_turn; /* server_pace() parks nothing in this turn */
     struct request *first;
     size_t count;
 };

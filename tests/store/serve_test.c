@@ -119,6 +119,8 @@ static void test_bulk_changes_wait_briefly_for_hq(void **state)
         id = ask_bulk(hq);
         turns(hq, 1);
     }
+    assert_ok(answer_to(hq, id - 1).code); /* the full queue ran, to make room for the last */
+    monotonic_ms += 500;
     assert_ok(answer_to(hq, id).code);
 }
 
