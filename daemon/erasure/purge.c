@@ -30,6 +30,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#define TRANSFERS_DUE 1         /* stored in place of their hash until the compaction ends */
 #define COMPACT_BUSY_MS 500     /* retry when other work must finish first */
 #define COMPACT_FAILED_MS 60000 /* retry after a failure, such as a full disk */
 #define SAY_AGAIN_MS 60000      /* repeat confirmations, which may have been lost */
@@ -134,6 +135,11 @@ static bool may_wait(const struct node *node, struct store_txn *txn,
 
 enum status purge_load(struct node *node, struct store_txn *txn)
 {
+    uint64_t transfers = 0;
+
+    if (store_get_meta_uint(txn, META_PURGED_TRANSFERS, &transfers) == OK &&
+        transfers == TRANSFERS_DUE)
+        pending_work_compact(node);
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
         struct store_purged now;
         bool news = false;
@@ -372,7 +378,8 @@ static bool is_fetching(const struct node *node, const struct store_staging *sta
     if (retained_offers_fetch_under(node, staging->generation))
         return true;
     return feed != NULL &&
-           (feed->building || feed->replica.pull[0].active || feed->replica.pull[1].active);
+           (feed->building || feed->replica.pull[0].active || feed->replica.pull[1].active ||
+            turn_now(node) < feed->file_until_ms);
 }
 
 /* Check whether the rows belong to a fetch that waits for its peer to return, and this purge
@@ -534,9 +541,11 @@ enum status purge_daily(struct node *node, int32_t today)
     }
     if ((status = store_get_meta_uint(txn, META_PURGED_TRANSFERS, &transfers)) != OK)
         return turn_check(node, status);
-    if (day != 0 && transfers != hash_transfers(node, txn)) /* not on the node's first day */
+    if (day != 0 && transfers != hash_transfers(node, txn)) { /* not on the node's first day */
         pending_work_compact(node);
-    if ((status = horizon_age_mark_day(node)) == OK)
+        status = store_put_meta_uint(txn, META_PURGED_TRANSFERS, TRANSFERS_DUE);
+    }
+    if (status == OK && (status = horizon_age_mark_day(node)) == OK)
         status = store_put_meta_uint(txn, META_PURGE_DAY, (uint64_t)today);
     return turn_check(node, status);
 }

@@ -15,6 +15,7 @@
 #include <string.h>
 
 #define NO_REQUEST UINT64_MAX /* no fetch request has this number */
+#define NEXT_CHUNK_MS 5000
 
 const char *file_outcome_name(enum file_outcome outcome)
 {
@@ -66,6 +67,7 @@ enum file_outcome file_take(struct node *node, struct wire_changes *chunk)
     node->turn->counters.chunks_received++;
     node->turn->counters.changes_received += chunk->changes.count;
     staging_add_chunk(node, NO_PEER, index, chunk, chunk->index == 0);
+    feed->file_until_ms = chunk->head.size == 0 ? turn_now(node) + NEXT_CHUNK_MS : 0;
     if (chunk->head.size == 0)
         return FILE_MORE;
     if (memcmp(before.hash, feed->replica.feed.tier[tier].hash, HASH_SIZE) != 0)

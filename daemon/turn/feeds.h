@@ -30,7 +30,8 @@ struct node_feed {
     struct parked_event *parked;
     size_t parked_count;
     size_t parked_bytes;
-    bool building; /* a long delta is being merged, and nothing else may be applied */
+    int64_t file_until_ms; /* the next chunk of a file is expected until then */
+    bool building;         /* a long delta is being merged, and nothing else may be applied */
     bool unparking;
     uint64_t staging_bytes;      /* bytes received of the answer that is being staged */
     struct signed_head unproven; /* the last head that no known key had signed */

@@ -5,8 +5,10 @@
 
 #include <sodium.h>
 
+#include "daemon/erasure/purge.h"
 #include "daemon/messages.h"
 #include "daemon/own/write.h"
+#include "daemon/sync/file.h"
 #include "daemon/sync/staging.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -74,7 +76,10 @@ static void send_chunk(struct hq *hq, struct sender *sender, size_t count)
     }
     wire_write_changes_end(&writer, SLICE_NONE);
     assert_ok(wire_read_changes(mp_writer_bytes(&writer), &chunk));
-    staging_add_chunk(hq->node, sender->peer, sender->feed, &chunk, sender->index == 0);
+    if (sender->peer == NO_PEER)
+        assert_int_equal(file_take(hq->node, &chunk), FILE_MORE);
+    else
+        staging_add_chunk(hq->node, sender->peer, sender->feed, &chunk, sender->index == 0);
     sender->index++;
     turns(hq, 1);
 }
@@ -122,6 +127,22 @@ static void test_bytes(void **state)
     assert_false(is_kept(hq, &rows));
 }
 
+static void test_a_compaction_waits_for_a_file(void **state)
+{
+    struct hq *hq = *state;
+    struct sender sender = sender_new(hq);
+    uint64_t rows;
+
+    sender.peer = NO_PEER;
+    send_chunk(hq, &sender, 1);
+    purge_compact_now(hq->node);
+    turns(hq, 3);
+    assert_true(is_kept(hq, &rows));
+    monotonic_ms += 5000; /* the rest never comes */
+    turns(hq, 3);
+    assert_false(is_kept(hq, &rows));
+}
+
 /* The ids that a peer chooses are kept under a key of each node's own. */
 static void test_the_key_of_ids(void **state)
 {
@@ -142,6 +163,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_records, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_bytes, hq_new, hq_free),
+        cmocka_unit_test_setup_teardown(test_a_compaction_waits_for_a_file, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_the_key_of_ids, hq_new, hq_free),
     };
 
