@@ -37,7 +37,7 @@ static bool sweep_slice(struct node *node, struct job *job)
     struct sweep_context context = { node, NO_PEER };
 
     (void)job;
-    /* Counters that were written after their generation is gone would stay for good. */
+    /* Flush the counters first, so that the sweep deletes them with their generation. */
     if (turn_write(node) == NULL || turn_check(node, census_flush(node)) != OK)
         return false;
     node->pending_work->sweep_more = false;

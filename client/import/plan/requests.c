@@ -46,7 +46,7 @@ static enum status add_place(struct sorter *sorter, const struct header *header,
                                                     (end - size) << SIZE_BITS | size });
 }
 
-/* Create by_id from the requests so far, as soon as sorting is known to be worthwhile. */
+/* Create by_id from the spooled requests, once sorting is known to be worthwhile. */
 static enum status begin_sorting(struct import_requests *requests)
 {
     struct header header;
