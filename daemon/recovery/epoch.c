@@ -285,8 +285,7 @@ static bool tier_hq_is_here(struct node *node)
     const struct link *link = link_to_hq(node);
 
     if (node->self->is_hq) /* no other node holds any of it (R21.33) */
-        return node->signing->hello_done ||
-               turn_now(node) >= node->self->started_ms + SIGN_WAIT_MS;
+        return !signing_awaits_peers(node);
     return link != NULL && !own->pull[TIER_FEDERATION].active && !own->pull[TIER_HQ].active &&
            !replica_claim_newer(
                &node->feeds->peers[link->peer]->claim[node->feeds->own][TIER_HQ],

@@ -263,17 +263,6 @@ void hello_on_vector(struct node *node, struct link *link, struct slice message)
 
 /* --- receiving hellos --------------------------------------------------------------------- */
 
-/* Check whether the peer claims a newer head of this node's feed. If so, this node signs
- * nothing until the proof arrives or SIGN_WAIT_MS has passed. */
-static bool claims_more_of_me(const struct node *node, const struct link *link)
-{
-    const struct replica_claim *claim =
-        &node->feeds->peers[link->peer]->claim[node->feeds->own][TIER_FEDERATION];
-    const struct feed_mark *mine = feeds_own_mark(node);
-
-    return feed_compare(claim->epoch, claim->seq, mine->epoch, mine->seq) > 0;
-}
-
 static bool read_hello(struct node *node, const struct link *link, struct slice message,
                        struct wire_hello *out_hello)
 {
@@ -381,8 +370,7 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
     /* An older peer has had only a brief hello on a link that this node dialled. */
     if (!hello.reply || (*out_first && !link->summaries) || BUG(HELLO_ANSWERED_ALWAYS))
         send_hello(node, link, HELLO_REPLY | (brief ? HELLO_BRIEF : 0));
-    if (!claims_more_of_me(node, link))
-        node->signing->hello_done = true;
+    node->signing->hello_done = true;
     evidence_show(node, link);
     evidence_show_lone_heads(node, link);
     if (node->self->is_hq && !hello.reply)
@@ -493,8 +481,7 @@ int64_t hello_next_ms(const struct node *node)
     for (size_t i = 0; i < node->links->count; i++)
         if (node->links->list[i].hello_due_ms != 0 && node->links->list[i].hello_due_ms < due)
             due = node->links->list[i].hello_due_ms;
-    if (!node->signing->hello_done && node->self->started_ms + SIGN_WAIT_MS < due &&
-        turn_now(node) < node->self->started_ms + SIGN_WAIT_MS)
+    if (signing_awaits_peers(node) && node->self->started_ms + SIGN_WAIT_MS < due)
         due = node->self->started_ms + SIGN_WAIT_MS;
     return due;
 }

@@ -105,6 +105,8 @@ static void on_own_entry(struct node *node, const struct link *link,
         (struct replica_claim){ entry->epoch, entry->seq };
     node->feeds->peers[link->peer]->claim[node->feeds->own][TIER_HQ] =
         (struct replica_claim){ entry->hq_epoch, entry->hq_seq };
+    signing_note_claim(node, entry->epoch, entry->seq);
+    signing_note_claim(node, entry->hq_epoch, entry->hq_seq);
     if (other != NULL)
         evidence_show_head(node, link, node->feeds->own, other);
     if (!node->signing->recovering)

@@ -35,6 +35,27 @@ static bool standing_allows(enum standing standing, enum signing_purpose purpose
     return standing != STANDING_SUSPENDED || purpose != SIGNING_ANYTHING;
 }
 
+void signing_note_claim(struct node *node, uint64_t epoch, uint64_t seq)
+{
+    struct signing *signing = node->signing;
+
+    if (feed_compare(epoch, seq, signing->claimed_epoch, signing->claimed_seq) <= 0)
+        return;
+    signing->claimed_epoch = epoch;
+    signing->claimed_seq = seq;
+}
+
+bool signing_awaits_peers(const struct node *node)
+{
+    const struct signing *signing = node->signing;
+    const struct feed_mark *mine = feeds_own_mark(node);
+    const bool behind =
+        feed_compare(signing->claimed_epoch, signing->claimed_seq, mine->epoch, mine->seq) > 0;
+
+    return (!signing->hello_done || behind) &&
+           turn_now(node) < node->self->started_ms + SIGN_WAIT_MS;
+}
+
 enum status signing_ready(struct node *node, const char **out_error, const char **out_remedy)
 {
     return signing_ready_for(node, SIGNING_ANYTHING, out_error, out_remedy);
@@ -80,8 +101,7 @@ enum status signing_ready_for(struct node *node, enum signing_purpose purpose,
         *out_remedy = "check that HQ is reachable, then try again";
         return AGAIN;
     }
-    if (!node->signing->hello_done && has_others(node) && !BUG(SIGNS_AT_ONCE) &&
-        turn_now(node) < node->self->started_ms + SIGN_WAIT_MS) {
+    if (signing_awaits_peers(node) && has_others(node) && !BUG(SIGNS_AT_ONCE)) {
         *out_error = "the daemon has just started and is checking with its peers that its data "
                      "is up to date";
         *out_remedy = "try again in three seconds";

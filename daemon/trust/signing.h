@@ -22,7 +22,8 @@ struct void_key {
 #define VOID_KEYS_MAX 8
 
 struct signing {
-    bool hello_done; /* a hello has been exchanged since startup */
+    bool hello_done;                     /* a hello has been exchanged since startup */
+    uint64_t claimed_epoch, claimed_seq; /* the latest position given to signing_note_claim() */
     struct epoch_own own_epoch;
     enum epoch_phase phase;
     bool recovering; /* the phase is not EPOCH_SIGNING */
@@ -52,6 +53,11 @@ bool signing_waits(const struct node *node);
 /* Get the error and the remedy for a node whose signing key is outdated. */
 void signing_explain_former(const struct node *node, const char **out_error,
                             const char **out_remedy);
+/* Record a position in this node's feed that a peer claims to hold, without proof. */
+void signing_note_claim(struct node *node, uint64_t epoch, uint64_t seq);
+/* Check whether the node has just started and may be an old copy: it has had no hello, or some
+ * peer has claimed a newer head.  The wait ends after SIGN_WAIT_MS, because a peer can lie. */
+bool signing_awaits_peers(const struct node *node);
 /* Check whether this node may sign now. Return OK, AGAIN if it may sign soon, or REFUSED.
  * Unless the result is OK, set an error and a remedy for the user. */
 enum status signing_ready(struct node *node, const char **out_error, const char **out_remedy);

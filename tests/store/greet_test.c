@@ -1,28 +1,37 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* greet_test.c - HQ's beat reaches whoever has just dialled on the link itself, because it has
- * perhaps not subscribed yet. */
+/* greet_test.c - Test what follows from a hello: HQ sends its heartbeat on the link, because
+ * the peer may not have subscribed yet, and a node that has just started may sign. */
 #include "daemon/messages.h"
 #include "daemon/sync/beats.h"
+#include "daemon/trust/signing.h"
 #include "daemon/turn/self.h"
 #include "tests/store/peer_fixture.h"
 
-static void hello(struct hq *hq, const struct enrolled_peer *peer, bool reply)
+static void hello_with(struct hq *hq, const struct enrolled_peer *peer, bool reply,
+                       const struct wire_hello_entry *entry)
 {
     struct transport_message message = { .kind = TRANSPORT_PEER, .link = NODE_LINK };
     struct wire_hello hello = { .version = PROTOCOL_VERSION,
                                 .capabilities = WIRE_HINTS,
                                 .reply = reply };
-    uint8_t bytes[128];
+    uint8_t bytes[256];
     struct mp_writer writer;
 
     memcpy(hello.federation, hq->node->self->federation, HASH_SIZE);
     (void)snprintf(hello.code, sizeof hello.code, "%s", peer->code);
     mp_writer_init(&writer, bytes, sizeof bytes);
-    wire_write_hello_begin(&writer, &hello, 0);
+    wire_write_hello_begin(&writer, &hello, entry != NULL);
+    if (entry != NULL)
+        wire_write_entry(&writer, entry);
     assert_ok(writer.status);
     message.data = mp_writer_bytes(&writer);
     memcpy(message.key, peer->curve_key, KEY_SIZE);
     messages_on_peer(hq->node, &message);
+}
+
+static void hello(struct hq *hq, const struct enrolled_peer *peer, bool reply)
+{
+    hello_with(hq, peer, reply, NULL);
 }
 
 /* How many beats went to the link; the last one's counter in *out_counter. */
@@ -100,12 +109,52 @@ static void test_a_beat_goes_to_the_other_links_of_its_origin(void **state)
     assert_int_equal(counter, beat.counter);
 }
 
+static enum status may_sign(struct hq *hq)
+{
+    const char *error;
+    const char *remedy;
+
+    return signing_ready(hq->node, &error, &remedy);
+}
+
+static void test_a_newer_claim_delays_signing_in_any_order(void **state)
+{
+    struct hq *hq = *state;
+    const struct enrolled_peer fr = enrol(hq, "fr");
+    const struct enrolled_peer lu = enrol(hq, "lu");
+    const struct wire_hello_entry claims[] = {
+        { .origin = "hq", .epoch = 1, .seq = 99 },
+        { .origin = "hq", .epoch = 1, .seq = 1, .hq_epoch = 1, .hq_seq = 99 },
+    };
+
+    for (size_t i = 0; i < 4; i++) {
+        const bool claim_first = i % 2 == 0;
+
+        node_close(&hq->node);
+        hq_start(hq);
+        assert_int_equal(may_sign(hq), AGAIN);
+        if (!claim_first) {
+            hello(hq, &fr, true);
+            assert_ok(may_sign(hq));
+        }
+        hello_with(hq, &lu, true, &claims[i / 2]);
+        if (claim_first)
+            hello(hq, &fr, true);
+        assert_int_equal(may_sign(hq), AGAIN);
+        monotonic_ms += SIGN_WAIT_MS;
+        assert_ok(may_sign(hq));
+        turns(hq, 1);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_a_new_link_gets_the_beat, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_a_beat_goes_to_the_other_links_of_its_origin,
                                         hq_new, hq_free),
+        cmocka_unit_test_setup_teardown(test_a_newer_claim_delays_signing_in_any_order, hq_new,
+                                        hq_free),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

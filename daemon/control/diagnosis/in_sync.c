@@ -74,7 +74,7 @@ const char *in_sync_explain_command(const char *code, char out[EXPLAIN_COMMAND_S
 
 bool in_sync_met_anybody(const struct node *node)
 {
-    return node->signing->hello_done || node->turn->counters.hellos != 0;
+    return node->signing->hello_done;
 }
 
 int64_t in_sync_heard_ms(const struct node *node, const struct node_feed *feed)
