@@ -3,7 +3,7 @@
 #include "daemon/messages.h"
 #include "daemon/applications/intake.h"
 #include "daemon/applications/routing.h"
-#include "daemon/erasure/purge.h"
+#include "daemon/erasure/confirmations.h"
 #include "daemon/hq/chapters.h"
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/epochs.h"
@@ -45,7 +45,7 @@ static void on_hello(struct node *node, struct link *link, struct slice message)
         return;
     surplus_offer(node, link);
     if (first)
-        purge_greet(node, link);
+        confirmations_greet(node, link);
 }
 
 static void on_changes(struct node *node, struct link *link, struct slice message)
@@ -114,8 +114,8 @@ static const struct {
     { WIRE_KEY, keys_on_message, PUBLISHED | RARE },
     { WIRE_KEY_NOTICE, hq_connection_on_message, RARE },
     { WIRE_CLOSURE, closure_on_message, PUBLISHED | RARE },
-    { WIRE_CLEARED, purge_on_message, RARE },
-    { WIRE_AWAITED, purge_on_awaited, LINK_ONLY },
+    { WIRE_CLEARED, confirmations_on_message, RARE },
+    { WIRE_AWAITED, confirmations_on_awaited, LINK_ONLY },
     { WIRE_EPOCH_REQUEST, epochs_on_request, RARE },
     { WIRE_EPOCH_REPLY, epoch_on_reply, LINK_ONLY },
     { WIRE_OFFER, retained_offers_on_message, RARE },

@@ -14,6 +14,7 @@
 #include "daemon/daily.h"
 #include "daemon/days/days.h"
 #include "daemon/dissolution/dissolution.h"
+#include "daemon/erasure/confirmations.h"
 #include "daemon/erasure/erase.h"
 #include "daemon/erasure/files.h"
 #include "daemon/erasure/follow_up.h"
@@ -311,7 +312,7 @@ static void set_limits(struct node_config *config)
     X(dissolution) X(list_source) X(downloads) X(lapse_survey) X(history_index) X(year)        \
     X(member_index) X(import_lock) X(remind) X(tag_example) X(transfers) X(list_exchange)   \
     X(linked) X(hq_links) X(answers) X(routing) X(intake) X(endings) X(applications)   \
-    X(hq_connection)
+    X(hq_connection) X(confirmations)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;

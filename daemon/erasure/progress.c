@@ -3,6 +3,7 @@
  * needs. */
 #include "daemon/erasure/progress.h"
 #include "daemon/dissolution/dissolution.h"
+#include "daemon/erasure/confirmations.h"
 #include "daemon/erasure/purge.h"
 #include "daemon/own/horizon.h"
 #include "daemon/records/erased.h"
@@ -92,7 +93,7 @@ static void add_database(struct erase_report *report, const char *code,
 static enum status find_databases(const struct node *node, struct store_txn *txn,
                                   struct erase_report *report)
 {
-    const struct wire_awaited *at_hq = &node->compaction->awaited;
+    const struct wire_awaited *at_hq = &node->confirmations->awaited;
     struct database database = { .name = "" };
     enum status status = OK;
 

@@ -1,24 +1,20 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* purge.c - Compact the store once a feed's horizon has passed tombstones, and confirm the
- * purge.
+/* purge.c - Compact the store once a feed's horizon has passed tombstones, and record what that
+ * has purged (R13.18).
  *
  * Compacting copies the store without its free pages, one slice after each turn.  It covers the
- * erasures that were complete when it began.  All later ones share the next compaction.  Each
- * node confirms to HQ, and HQ passes the confirmations on to the feed's origin (R13.18,
- * R13.19). */
+ * erasures that were complete when it began.  All later ones share the next compaction. */
 #include "daemon/erasure/purge.h"
-#include "daemon/erasure/databases.h"
+#include "daemon/erasure/confirmations.h"
 #include "daemon/io/store/compact.h"
 #include "daemon/own/horizon.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/horizon_age.h"
 #include "daemon/recovery/retained_offers.h"
-#include "daemon/trust/roster.h"
 #include "daemon/turn/backup.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
-#include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/pending_work.h"
@@ -33,9 +29,6 @@
 #define TRANSFERS_DUE 1         /* stored in place of their hash until the compaction ends */
 #define COMPACT_BUSY_MS 500     /* retry when other work must finish first */
 #define COMPACT_FAILED_MS 60000 /* retry after a failure, such as a full disk */
-#define SAY_AGAIN_MS 60000      /* repeat confirmations, which may have been lost */
-#define SAY_OFTEN_TIMES 10      /* after that many repeats without news, repeat seldom */
-#define SAY_SELDOM_MS 3600000
 #define COMPACT_SLICE_BYTES ((size_t)512 * 1024)
 /* To spare the disk, compact for at most a twentieth of the time after a burst of a minute. */
 #define COMPACT_SHARE 20
@@ -68,18 +61,13 @@ static bool state_of_feed(const struct node *node, const struct node_feed *feed,
     return held && out->seq != 0;
 }
 
-static bool rises(const struct store_purged *now, const struct store_purged *before)
-{
-    return before->seq < now->seq || before->epoch < now->epoch;
-}
-
 static enum status is_news(struct store_txn *txn, const struct store_purged *now,
                            bool *out_news)
 {
     struct store_purged before;
     const enum status status = store_get_purged(txn, now->node, now->origin, &before);
 
-    *out_news = status == NOT_FOUND || (status == OK && rises(now, &before));
+    *out_news = status == NOT_FOUND || (status == OK && confirmation_rises(now, &before));
     return status == NOT_FOUND ? OK : status;
 }
 
@@ -153,219 +141,6 @@ enum status purge_load(struct node *node, struct store_txn *txn)
             pending_work_compact(node);
     }
     return OK;
-}
-
-/* --- confirming --------------------------------------------------------------------------- */
-
-struct statement {
-    struct mp_writer writer;
-    size_t count;
-    struct wire_awaited awaited; /* the database that limited this node's last entry */
-};
-
-static void state(struct statement *statement, const struct store_purged *purged)
-{
-    struct wire_cleared_entry entry = { .epoch = purged->epoch, .seq = purged->seq };
-
-    memcpy(entry.node, purged->node, CODE_SIZE);
-    memcpy(entry.origin, purged->origin, CODE_SIZE);
-    if (statement->count == CLEARED_ENTRIES_MAX)
-        return;
-    wire_write_cleared_entry(&statement->writer, &entry);
-    statement->count++;
-}
-
-/* R13.21: a node confirms no more than its external databases have confirmed. */
-static void state_own(struct statement *statement, struct store_txn *txn,
-                      struct store_purged purged)
-{
-    if (databases_slowest(txn, purged.origin, purged.seq, &statement->awaited) != OK)
-        return;
-    purged.seq = statement->awaited.seq;
-    state(statement, &purged);
-}
-
-static void statement_done(struct statement *statement)
-{
-    mp_writer_done(&statement->writer);
-}
-
-static void gather_of(const char *of, struct store_txn *txn, struct statement *statement)
-{
-    struct store_purged purged;
-    enum status status;
-
-    for (status = store_next_purged(txn, NULL, &purged); status == OK;
-         status = store_next_purged(txn, &purged, &purged))
-        if (strcmp(of, purged.node) == 0)
-            state_own(statement, txn, purged);
-}
-
-static void gather_about(const struct node *node, const char *about, struct store_txn *txn,
-                         struct statement *statement)
-{
-    struct store_purged purged;
-
-    for (size_t i = 0; i < node->roster->count; i++) { /* in ascending order, as required */
-        if (store_get_purged(txn, node->roster->list[i]->entry.code, about, &purged) != OK)
-            continue;
-        if (strcmp(purged.node, node->self->code) == 0)
-            state_own(statement, txn, purged);
-        else
-            state(statement, &purged);
-    }
-}
-
-/* Send the confirmations made by node `of`.  If `of` is empty, send those about the feed
- * `about`. */
-static void tell(struct node *node, const struct link *link, const char *of, const char *about)
-{
-    CLEANUP(statement_done) struct statement statement = { 0 };
-    struct store_txn *txn = turn_read(node);
-    struct mp_writer *writer;
-
-    if (txn == NULL)
-        return;
-    mp_writer_init_heap(&statement.writer, MESSAGE_SIZE_MAX);
-    if (of[0] != '\0')
-        gather_of(of, txn, &statement);
-    else
-        gather_about(node, about, txn, &statement);
-    if (statement.count == 0 || statement.writer.status != OK)
-        return;
-    writer = turn_writer(node);
-    wire_write_cleared_begin(writer, statement.count);
-    mp_write_part(writer, &statement.writer);
-    turn_send(node, link->handle, mp_writer_bytes(writer));
-    if (!node->self->is_hq || statement.awaited.name[0] == '\0')
-        return;
-    writer = turn_writer(node);
-    wire_write_awaited(writer, &statement.awaited);
-    turn_send(node, link->handle, mp_writer_bytes(writer));
-}
-
-/* R13.19: a chapter sends HQ its own confirmations.  HQ sends a chapter all confirmations about
- * that chapter's feed. */
-void purge_greet(struct node *node, struct link *link)
-{
-    const char *code = link->peer == NO_PEER ? "" : node->feeds->peers[link->peer]->code;
-
-    if (node->self->is_hq)
-        tell(node, link, "", code);
-    else if (strcmp(code, "hq") == 0)
-        tell(node, link, node->self->code, "");
-}
-
-static void tell_hq(struct node *node)
-{
-    const uint32_t hq = feeds_find_peer(node, "hq");
-    struct link *link = hq == NO_PEER ? NULL : links_to_peer(node, hq);
-
-    node->compaction->say_at_ms =
-        turn_now(node) +
-        (node->compaction->said++ < SAY_OFTEN_TIMES ? SAY_AGAIN_MS : SAY_SELDOM_MS);
-    if (link != NULL)
-        tell(node, link, node->self->code, "");
-}
-
-static void tell_origin(struct node *node, const char *origin)
-{
-    const uint32_t peer = feeds_find_peer(node, origin);
-    struct link *link = peer == NO_PEER ? NULL : links_to_peer(node, peer);
-
-    if (link != NULL)
-        tell(node, link, "", origin);
-}
-
-void purge_tell_all(struct node *node)
-{
-    node->compaction->said = 0;
-    if (!node->self->is_hq)
-        tell_hq(node);
-    for (size_t i = 0; node->self->is_hq && i < node->feeds->replica.feed_count; i++)
-        tell_origin(node, node->feeds->list[i]->replica.feed.origin);
-}
-
-/* R13.19: a confirmation only rises, unless HQ withdraws its own, or the stored one names an
- * epoch that has not been opened. */
-static bool replaces(const struct node *node, const struct store_purged *now,
-                     const struct store_purged *before)
-{
-    struct feed_term term;
-
-    roster_term_of(node, now->origin, &term);
-    if (now->epoch == before->epoch && now->seq == before->seq)
-        return false;
-    return rises(now, before) || (term.epoch != 0 && before->epoch > term.epoch) ||
-           (now->epoch == 0 && strcmp(now->node, "hq") == 0);
-}
-
-static enum status keep(struct node *node, const struct store_purged *purged, bool *out_news)
-{
-    struct store_txn *txn = turn_read(node);
-    struct store_purged before;
-    enum status status;
-
-    if (txn == NULL)
-        return node->turn->error;
-    status = store_get_purged(txn, purged->node, purged->origin, &before);
-    if (status != OK && status != NOT_FOUND)
-        return status;
-    *out_news = status == NOT_FOUND || replaces(node, purged, &before);
-    if (!*out_news)
-        return OK;
-    return turn_write(node) == NULL ? node->turn->error
-                                    : store_put_purged(&node->turn->txn, purged);
-}
-
-/* R13.19: HQ accepts a node's own confirmations.  A chapter accepts those that HQ passes on
- * about the chapter's feed. */
-static bool may_say(const struct node *node, const char *sender,
-                    const struct wire_cleared_entry *entry)
-{
-    if (node->self->is_hq)
-        return strcmp(entry->node, sender) == 0 && feeds_find(node, entry->origin) != NO_PEER;
-    return strcmp(sender, "hq") == 0 && strcmp(entry->origin, node->self->code) == 0 &&
-           roster_find(node, entry->node) != NULL && strcmp(entry->node, node->self->code) != 0;
-}
-
-void purge_on_message(struct node *node, struct link *link, struct slice message)
-{
-    const char *sender = node->feeds->peers[link->peer]->code;
-    struct wire_cleared_entry entry;
-    struct wire_cleared said;
-
-    if (wire_read_cleared(message, &said) != OK) {
-        node->turn->counters.messages_malformed++;
-        return;
-    }
-    if (strcmp(sender, "hq") == 0)
-        node->compaction->awaited.name[0] = '\0';
-    while (wire_next_cleared(&said.entries, &entry)) {
-        struct store_purged purged = { .epoch = entry.epoch, .seq = entry.seq };
-        bool news = false;
-
-        if (!may_say(node, sender, &entry)) {
-            node->turn->counters.peers_refused++;
-            continue;
-        }
-        memcpy(purged.node, entry.node, CODE_SIZE);
-        memcpy(purged.origin, entry.origin, CODE_SIZE);
-        if (turn_check(node, keep(node, &purged, &news)) != OK)
-            return;
-        if (news && node->self->is_hq)
-            tell_origin(node, entry.origin);
-    }
-    if (node->self->is_hq)
-        tell(node, link, "", sender); /* an earlier answer may have been lost */
-}
-
-void purge_on_awaited(struct node *node, struct link *link, struct slice message)
-{
-    if (strcmp(node->feeds->peers[link->peer]->code, "hq") != 0)
-        node->turn->counters.peers_refused++;
-    else if (wire_read_awaited(message, &node->compaction->awaited) != OK)
-        node->turn->counters.messages_malformed++;
 }
 
 /* --- scheduling --------------------------------------------------------------------------- */
@@ -505,11 +280,7 @@ void purge_prepare(struct node *node)
     struct compaction *compaction = node->compaction;
     struct pending_work *pending_work = node->pending_work;
 
-    if (node->self->is_hq && node->retained_offers->withdrew)
-        purge_tell_all(node);
-    node->retained_offers->withdrew = false;
-    if (!node->self->is_hq && turn_now(node) >= compaction->say_at_ms)
-        tell_hq(node);
+    confirmations_turn(node);
     if (compaction->copy != NULL || pending_work->compact_at_ms == 0 ||
         turn_now(node) < pending_work->compact_at_ms)
         return;
@@ -657,7 +428,7 @@ static void end_compaction(struct node *node, enum status status)
                   (unsigned long long)compaction->bytes_before,
                   (unsigned long long)store_file_bytes(node->turn->store),
                   (long long)compaction->worked_ms);
-        purge_tell_all(node);
+        confirmations_tell_all(node);
         return;
     }
     if (!compaction->asked) {
@@ -709,9 +480,9 @@ enum status purge_turn_dropped(struct node *node)
 int64_t purge_next_ms(const struct node *node)
 {
     const struct compaction *compaction = node->compaction;
-    const int64_t say_at_ms = node->self->is_hq ? INT64_MAX : compaction->say_at_ms;
+    const int64_t repeat_at_ms = confirmations_next_ms(node);
     const int64_t at_ms =
         compaction->copy != NULL ? compaction->step_at_ms : node->pending_work->compact_at_ms;
 
-    return purge_is_pending(node) && at_ms < say_at_ms ? at_ms : say_at_ms;
+    return purge_is_pending(node) && at_ms < repeat_at_ms ? at_ms : repeat_at_ms;
 }

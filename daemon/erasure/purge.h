@@ -2,16 +2,13 @@
 /* purge.h - Remove erased people from the store's free pages.
  *
  * Deleting a row leaves its bytes in LMDB's free pages.  After an erasure, this module compacts
- * the store and then confirms to the peers that the data is gone.  node_turn() calls it in
- * every iteration of the event loop.  On the wire, a confirmation is the message called
- * "cleared". */
+ * the store, and then has confirmations.h tell the peers that the data is gone.  node_turn()
+ * calls it in every iteration of the event loop. */
 #ifndef CHAPTERD_ERASURE_PURGE_H
 #define CHAPTERD_ERASURE_PURGE_H
 
 #include "daemon/io/store.h"
-#include "proto/wire.h"
 
-struct link;
 struct node;
 struct store_copy;
 
@@ -33,10 +30,6 @@ struct compaction {
     size_t covered_count;
     uint64_t backdated; /* the counter of struct erased at its beginning */
     uint64_t transfers; /* the hash of the transfer records at its beginning */
-
-    int64_t say_at_ms;           /* when a chapter next repeats its confirmations */
-    uint64_t said;               /* how often it has sent them since they last changed */
-    struct wire_awaited awaited; /* the database that HQ waits for; no name if none */
 };
 
 /* Schedule a compaction for the current turn, or for the end of the running one. */
@@ -55,11 +48,5 @@ enum status purge_daily(struct node *node, int32_t today) MUST_CHECK;
 /* Check whether a compaction is scheduled or running. */
 bool purge_is_pending(const struct node *node);
 int64_t purge_next_ms(const struct node *node);
-/* Send the peer the confirmations that concern it.  Call this after a link's first hello. */
-void purge_greet(struct node *node, struct link *link);
-void purge_on_message(struct node *node, struct link *link, struct slice message);
-void purge_on_awaited(struct node *node, struct link *link, struct slice message);
-/* Send the known confirmations to every peer that they concern. */
-void purge_tell_all(struct node *node);
 
 #endif

@@ -51,7 +51,7 @@ struct offerer {
 
 struct retained_offers {
     bool swept;    /* the remains of an interrupted fetch have been removed */
-    bool withdrew; /* a fetch has withdrawn a purge confirmation, which purge.c must announce */
+    bool withdrew; /* a fetch has withdrawn a purge confirmation, which must be announced */
     int64_t offer_at_ms;
     struct {
         uint8_t hash[HASH_SIZE];

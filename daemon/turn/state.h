@@ -15,6 +15,7 @@ struct beats;
 struct calendar;
 struct census;
 struct compaction;
+struct confirmations;
 struct daily;
 struct days;
 struct delivery;
@@ -146,6 +147,7 @@ struct node {
     struct applications *applications;
     struct new_backup *new_backup;
     struct compaction *compaction;
+    struct confirmations *confirmations;
     struct daily *daily;
     struct audit *audit;
     struct server *server;

@@ -4,6 +4,7 @@
 #include "tests/store/node_fixture.h"
 
 #include "daemon/days/rolls.h"
+#include "daemon/erasure/confirmations.h"
 #include "daemon/erasure/erase.h"
 #include "daemon/erasure/purge.h"
 #include "daemon/members/reviews.h"
@@ -309,7 +310,7 @@ static void say(struct hq *hq, const char *sender, const char *node, const char 
     mp_writer_init(&writer, bytes, sizeof bytes);
     wire_write_cleared_begin(&writer, 1);
     wire_write_cleared_entry(&writer, &entry);
-    purge_on_message(hq->node, &link, mp_writer_bytes(&writer));
+    confirmations_on_message(hq->node, &link, mp_writer_bytes(&writer));
     turns(hq, 1);
 }
 

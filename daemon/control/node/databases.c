@@ -6,7 +6,7 @@
 #include "daemon/erasure/databases.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
-#include "daemon/erasure/purge.h"
+#include "daemon/erasure/confirmations.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -94,7 +94,7 @@ enum status control_databases_confirm(struct request *request, struct mp_writer 
     if (!known.found)
         log_database(request, "database_follows", said.name);
     if (awaited) /* otherwise this node's pending compaction notifies the peers */
-        purge_tell_all(node);
+        confirmations_tell_all(node);
     return OK;
 }
 
@@ -118,7 +118,7 @@ enum status control_databases_leave(struct request *request, struct mp_writer *w
         OK)
         return status;
     log_database(request, "database_left", known.database.name);
-    purge_tell_all(node);
+    confirmations_tell_all(node);
     mp_write_map(writer, 0);
     return OK;
 }
