@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "client/base/language.h"
+#include "proto/fnv.h"
 
 #define ANCESTORS_MAX 16
 #define RULES_MAX 4 /* further rules of a style are not looked at */
@@ -21,17 +22,14 @@ struct ods_style {
     unsigned looks;
 };
 
-/* Continue an FNV-1a hash. */
 static uint64_t hash_on(uint64_t hash, const char *text)
 {
-    for (; text != NULL && *text != '\0'; text++)
-        hash = (hash ^ (uint8_t)*text) * 0x100000001b3;
-    return hash * 0x100000001b3;
+    return text == NULL ? fnv_add_byte(hash, 0) : fnv_add(hash, text, strlen(text) + 1);
 }
 
 static uint64_t hash_family(const char *family)
 {
-    return hash_on(0xcbf29ce484222325, family);
+    return hash_on(FNV_START, family);
 }
 
 static enum status add_style(struct ods_styles *styles, struct package *package,

@@ -5,6 +5,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/fnv.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -47,13 +48,12 @@ enum status census_flush(struct node *node)
 enum status census_add(struct node *node, uint32_t generation, const struct census_delta *delta)
 {
     struct census *census = node->census;
-    uint32_t hash = generation * 2654435761u;
+    const uint32_t hash =
+        fnv_fold(fnv_add(FNV_START * generation, delta->key, CENSUS_KEY_SIZE));
     enum status status;
 
     if (census->used == CENSUS_SLOTS && (status = census_flush(node)) != OK)
         return status;
-    for (size_t i = 0; i < CENSUS_KEY_SIZE; i++)
-        hash = (hash ^ delta->key[i]) * 16777619u;
     for (uint16_t place = hash % CENSUS_PLACES;; place = (place + 1) % CENSUS_PLACES) {
         struct census_slot *slot;
 

@@ -6,6 +6,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/fnv.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -38,12 +39,10 @@ struct recount {
 static struct group *group_at(struct group *groups, size_t capacity,
                               const uint8_t key[CENSUS_KEY_SIZE])
 {
-    uint64_t hash = 14695981039346656037ull;
+    const uint32_t hash = fnv_fold(fnv_add(FNV_START, key, CENSUS_KEY_SIZE));
     size_t i;
 
-    for (size_t k = 0; k < CENSUS_KEY_SIZE; k++)
-        hash = (hash ^ key[k]) * 1099511628211ull;
-    for (i = hash >> 20 & (capacity - 1);
+    for (i = hash & (capacity - 1);
          groups[i].count != 0 && memcmp(groups[i].key, key, CENSUS_KEY_SIZE) != 0;
          i = (i + 1) & (capacity - 1))
         ;

@@ -11,6 +11,7 @@
 #include "client/import/interpret/dates.h"
 #include "client/import/languages/choices.h"
 #include "client/import/languages/vocabulary.h"
+#include "proto/fnv.h"
 
 #define FEW 12
 #define GENERATION 25 /* years */
@@ -125,13 +126,12 @@ static void add_shapes(uint32_t shapes[SHAPE_COUNT], struct slice text)
 
 void profile_add(struct profile *profile, struct slice text)
 {
-    uint32_t hash = 2166136261u;
+    uint32_t hash;
 
     if (profile->values == PROFILE_VALUES)
         return;
     profile->cells++;
-    for (size_t i = 0; i < text.size; i++)
-        hash = (hash ^ text.data[i]) * 16777619u;
+    hash = fnv_fold(fnv_add(FNV_START, text.data, text.size));
     for (size_t i = 0; i < profile->values; i++)
         if (profile->hashes[i] == hash) {
             if (++profile->repeats[i] >= profile->commonest)

@@ -11,6 +11,7 @@
 #include "client/import/interpret/full_name.h"
 #include "client/import/interpret/sections.h"
 #include "client/import/text.h"
+#include "proto/fnv.h"
 
 #define REMARK_BITS ((uint64_t)(REMARK_LEFT | REMARK_NO_MAIL))
 #define PIECE_SIZE 90 /* so that the words fit into a key (key.h) */
@@ -71,13 +72,12 @@ static unsigned search(struct slice text, bool free_text)
 /* Texts that differ only in their numbers share an entry of the cache. */
 static unsigned suggests(struct remarks *remarks, struct slice text, bool free_text)
 {
-    uint64_t hash = UINT64_C(14695981039346656037) + free_text;
+    uint64_t hash = FNV_START + free_text;
     uint64_t *entry;
 
     for (size_t i = 0; i < text.size; i++)
-        hash = (hash ^ (text_is_digit(text.data[i]) ? '0' : text.data[i])) *
-               UINT64_C(1099511628211);
-    entry = &remarks->cache[(hash ^ hash >> 32) % REMARKS_CACHE_SIZE];
+        hash = fnv_add_byte(hash, text_is_digit(text.data[i]) ? '0' : text.data[i]);
+    entry = &remarks->cache[fnv_fold(hash) % REMARKS_CACHE_SIZE];
     if ((*entry | REMARK_BITS) != (hash | REMARK_BITS))
         *entry = (hash & ~REMARK_BITS) | search(text, free_text);
     return (unsigned)(*entry & REMARK_BITS);

@@ -8,17 +8,18 @@
 #include "client/import/languages/choices.h"
 #include "client/import/settings.h"
 #include "client/import/text.h"
+#include "proto/fnv.h"
 
 #define CODE "same-value"
 
 static uint32_t hash_of(struct slice text, bool with_digits)
 {
-    uint32_t hash = 2166136261u; /* FNV-1a */
+    uint64_t hash = FNV_START;
 
     for (size_t i = 0; i < text.size; i++)
         if (with_digits || !text_is_digit(text.data[i]))
-            hash = (hash ^ text.data[i]) * 16777619u;
-    return hash;
+            hash = fnv_add_byte(hash, text.data[i]);
+    return fnv_fold(hash);
 }
 
 /* Recognize what changes for everyone at once: a renewal with its fee, year and "paid", or a

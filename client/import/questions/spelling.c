@@ -13,9 +13,9 @@
 #include <unistr.h>
 
 #include "client/import/text.h"
+#include "proto/fnv.h"
 #include "proto/words.h"
 
-#define HASH_START UINT64_C(0xcbf29ce484222325)
 #define CUT_MARK "...#"
 #define KEY_DIGITS 16
 #define CUT_SIZE (sizeof CUT_MARK - 1 + KEY_DIGITS)
@@ -28,8 +28,8 @@
 static uint64_t mix(uint64_t hash, ucs4_t character)
 {
     for (; character != 0; character >>= 8)
-        hash = (hash ^ (character & 0xff)) * UINT64_C(0x100000001b3);
-    return hash * UINT64_C(0x100000001b3);
+        hash = fnv_add_byte(hash, (uint8_t)character);
+    return fnv_add_byte(hash, 0);
 }
 
 /* Take a character.  As in words_show(), each invalid byte is one U+FFFD. */
@@ -45,7 +45,7 @@ static ucs4_t take_character(struct slice *rest)
 
 static uint64_t hash_exact(struct slice rest, bool *out_combines)
 {
-    uint64_t hash = HASH_START;
+    uint64_t hash = FNV_START;
     bool space = false;
 
     while (rest.size > 0) {
@@ -54,7 +54,7 @@ static uint64_t hash_exact(struct slice rest, bool *out_combines)
         if (character > ' ' && character < 'A' && !space) {
             hash = mix(hash, character); /* the usual characters of a date */
         } else if (uc_is_property_white_space(character)) {
-            space = hash != HASH_START;
+            space = hash != FNV_START;
         } else if (!uc_is_property_default_ignorable_code_point(character)) {
             hash = mix(space ? mix(hash, ' ') : hash, uc_tolower(character));
             space = false;
@@ -85,7 +85,7 @@ uint64_t spelling_exact_key(struct slice text)
 static uint64_t hash_letters(struct slice rest)
 {
     const uint32_t kept = UC_CATEGORY_MASK_L | UC_CATEGORY_MASK_N | UC_CATEGORY_MASK_M;
-    uint64_t hash = HASH_START;
+    uint64_t hash = FNV_START;
 
     while (rest.size > 0) {
         const ucs4_t character = take_character(&rest);
@@ -113,7 +113,7 @@ uint64_t spelling_loose_key(struct slice text)
     hash = hash_letters(folded == NULL ? text : slice_of(folded, size));
     if (folded != small)
         free(folded);
-    return hash == HASH_START ? spelling_exact_key(text) : hash;
+    return hash == FNV_START ? spelling_exact_key(text) : hash;
 }
 
 /* --- reading ------------------------------------------------------------------------------ */

@@ -14,6 +14,7 @@
 #include "client/import/text.h"
 #include "client/output/report.h"
 #include "client/sheet/book.h"
+#include "proto/fnv.h"
 
 /* What the first rows of a sheet reveal. */
 struct glance {
@@ -137,8 +138,7 @@ static struct book_sheet *find_named(struct workbook *workbook, struct slice wan
 
         if (sheet->hidden)
             continue;
-        for (size_t at = 0; at <= strlen(sheet->name); at++)
-            *hash = (*hash ^ (uint8_t)sheet->name[at]) * 0x100000001b3;
+        *hash = fnv_add(*hash, sheet->name, strlen(sheet->name) + 1);
         if (named == NULL && wanted.size > 0 && has_name(sheet, wanted))
             named = sheet;
         last = sheet;

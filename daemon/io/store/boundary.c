@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* boundary.c - Find entries that follow many new keys, and begin a page with each. */
 #include "daemon/io/store/boundary.h"
+#include "proto/fnv.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -9,15 +10,6 @@
 #define PUTS_PER_SAMPLE 16
 #define SAMPLES_MIN 8 /* a boundary may waste a page, so wait for about a page of small keys */
 #define SPACERS 2
-
-static uint32_t hash_of(const MDB_val *key)
-{
-    uint32_t hash = 2166136261u; /* FNV-1a */
-
-    for (size_t i = 0; i < key->mv_size; i++)
-        hash = (hash ^ ((const uint8_t *)key->mv_data)[i]) * 16777619u;
-    return hash;
-}
 
 /* Subtract one from a big-endian number. */
 static void decrement(uint8_t *number, size_t size)
@@ -67,7 +59,7 @@ int boundary_note_put(struct boundaries *boundaries, MDB_cursor *cursor)
         return 0;
     if ((code = mdb_cursor_get(cursor, &key, &value, MDB_NEXT)) != 0)
         return code == MDB_NOTFOUND ? 0 : code;
-    const uint32_t hash = hash_of(&key);
+    const uint32_t hash = fnv_fold(fnv_add(FNV_START, key.mv_data, key.mv_size));
     struct boundary_candidate *candidate = &boundaries->candidates[hash % BOUNDARY_CANDIDATES];
 
     if (candidate->hash != hash >> 16)

@@ -5,6 +5,7 @@
 #include "daemon/io/transport/peers.h"
 
 #include "daemon/io/transport/state.h"
+#include "proto/fnv.h"
 
 #include <string.h>
 
@@ -12,11 +13,7 @@
  * id, but a lookup still visits at most LINKS_MAX entries. */
 static uint16_t *bucket_of(struct peers *peers, const uint8_t *routing_id, size_t size)
 {
-    uint32_t hash = 2166136261u; /* FNV-1a */
-
-    for (size_t i = 0; i < size; i++)
-        hash = (hash ^ routing_id[i]) * 16777619u;
-    return &peers->bucket[(hash ^ (hash >> 16)) % PEER_BUCKETS];
+    return &peers->bucket[fnv_fold(fnv_add(FNV_START, routing_id, size)) % PEER_BUCKETS];
 }
 
 static struct peer *longest_unused(struct peers *peers)
