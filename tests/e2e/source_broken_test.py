@@ -26,6 +26,7 @@ def test_a_broken_end():
         path = os.path.join(f.dir, "list.csv")
         for code, body in (("cut-off", whole[:-3]), ("cut-off", whole[:-12]),
                            ("error-text", whole + b"<br />\n<b>Fatal error</b>: no memory\n"),
+                           ("error-text", whole + b"ErrorHandler: database error\n"),
                            ("error-text", whole + b"Traceback:\n#0 /a.php(3): f(1, 2, 3, 4)\n")):
             server.serve(body)
             asks(node, code)

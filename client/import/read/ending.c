@@ -7,25 +7,31 @@
 #include <ctype.h>
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "client/csv/reader.h"
 #include "client/import/settings.h"
 
 #define CUT_OFF "cut-off"
 #define ERROR_TEXT "error-text"
+#define SEARCHED_SIZE 255 /* the bytes of a cell in which a sign counts */
 
 /* A sign does not count as the beginning of a longer word, as in the name Fatale. */
 static bool has_sign(struct slice cell, const char *const *signs)
 {
-    char text[256];
+    const size_t size = MIN(cell.size, SEARCHED_SIZE);
 
-    (void)snprintf(text, sizeof text, "%.*s", (int)cell.size,
-                   cell.size == 0 ? "" : (const char *)cell.data);
     for (; *signs != NULL; signs++) {
-        const char *found = strcasestr(text, *signs);
+        const char *sign = *signs;
+        const size_t length = strlen(sign);
 
-        if (found != NULL && ((*signs)[0] == '<' || !isalpha((uint8_t)found[strlen(*signs)])))
-            return true;
+        /* Every row comes here, so compare the first letter before calling a function. */
+        for (size_t at = 0; at + length <= size; at++)
+            if ((cell.data[at] | 0x20) == sign[0] &&
+                strncasecmp((const char *)cell.data + at, sign, length) == 0 &&
+                (sign[0] == '<' || at + length == cell.size ||
+                 !isalpha(cell.data[at + length])))
+                return true;
     }
     return false;
 }
@@ -47,15 +53,8 @@ static bool is_interrupted(const struct csv_row *row)
 {
     static const char *const signs[] = { "fatal error", "traceback", "stack trace",
                                          "<!doctype",   "<html",     NULL };
-    const struct slice cell = row->count > 0 ? columns_cell(row, row->count - 1) : SLICE_NONE;
 
-    /* Every row comes here, so first look for the first and the last letter of a sign. */
-    for (size_t i = 0; signs[i] != NULL; i++)
-        for (size_t at = 0, last = strlen(signs[i]) - 1; at + last < cell.size; at++)
-            if ((cell.data[at] | 0x20) == signs[i][0] &&
-                (cell.data[at + last] | 0x20) == signs[i][last])
-                return has_sign(cell, signs);
-    return false;
+    return row->count > 0 && has_sign(columns_cell(row, row->count - 1), signs);
 }
 
 /* A line of a stack trace can have as many commas as a row, but it begins with a sentence. */
