@@ -5,6 +5,7 @@
  * Whenever there are SORTER_RUNS_MAX runs, they are merged into one. */
 #include "client/base/sorter.h"
 
+#include <endian.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -323,6 +324,15 @@ enum status sorter_add(struct sorter *sorter, struct sort_record record)
     sorter->records[sorter->count++] = record;
     sorter->total++;
     return OK;
+}
+
+enum status sorter_add_id(struct sorter *sorter, const uint8_t id[ID_SIZE], uint64_t value)
+{
+    uint64_t halves[2];
+
+    memcpy(halves, id, sizeof halves);
+    return sorter_add(sorter,
+                      (struct sort_record){ be64toh(halves[0]), be64toh(halves[1]), value });
 }
 
 static enum status begin_reading(struct sorter *sorter)

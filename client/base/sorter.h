@@ -10,6 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "chapterd/limits.h"
 #include "chapterd/status.h"
 
 /* Ordered by high, then low, then value. */
@@ -32,6 +33,9 @@ uint64_t sorter_count(const struct sorter *sorter);
 /* Add a record.  This function and sorter_next() can fail with NO_MEMORY, NO_SPACE or IO, and
  * set errno. */
 enum status sorter_add(struct sorter *sorter, struct sort_record record) MUST_CHECK;
+/* Add a record that is ordered by the bytes of an id. */
+enum status sorter_add_id(struct sorter *sorter, const uint8_t id[ID_SIZE],
+                          uint64_t value) MUST_CHECK;
 /* Return the next record in ascending order, or NOT_FOUND after the last.  Do not add records
  * after the first call. */
 enum status sorter_next(struct sorter *sorter, struct sort_record *out_record) MUST_CHECK;

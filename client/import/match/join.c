@@ -6,7 +6,6 @@
  * address. */
 #include "client/import/match/join.h"
 
-#include <endian.h>
 #include <string.h>
 
 #include "client/base/interrupt.h"
@@ -20,15 +19,6 @@
 #define NAME_MASK ((1u << NAME_BITS) - 1)
 
 /* --- keys --------------------------------------------------------------------------------- */
-
-static enum status add_id(struct import_join *join, const uint8_t id[ID_SIZE], uint64_t value)
-{
-    uint64_t words[2];
-
-    memcpy(words, id, sizeof words);
-    return sorter_add(join->ids,
-                      (struct sort_record){ be64toh(words[0]), be64toh(words[1]), value });
-}
 
 /* Store a few bits of the name's key below a line or a member's number. */
 static uint64_t with_name(uint64_t value, uint64_t name)
@@ -144,7 +134,7 @@ enum status join_add_member(struct import_join *join, const struct member_texts 
 {
     const struct slice external_id = text_trim(texts->external_id);
     const struct slice email = text_trim(texts->email);
-    enum status status = add_id(join, texts->id, number);
+    enum status status = sorter_add_id(join->ids, texts->id, number);
     uint64_t name;
 
     join->has_members = true;
@@ -195,7 +185,7 @@ enum status join_add_row(struct import_join *join, const struct row_keys *keys, 
         return NO_MEMORY;
     join->counts_rows |= keys->counts_rows;
     if (keys->has_id || keys->number_is_id)
-        status = add_id(join, keys->id, line | ROW_BIT);
+        status = sorter_add_id(join->ids, keys->id, line | ROW_BIT);
     if (status == OK && keys->has_external_id)
         status = add_external_id(join, keys->external_id, name, line | ROW_BIT);
     if (status == OK && keys->name.size == 0 && keys->has_email)

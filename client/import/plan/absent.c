@@ -5,7 +5,6 @@
  * the like, and the tool has not heard of them yet. */
 #include "client/import/plan/absent.h"
 
-#include <endian.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -116,15 +115,6 @@ static void mirror_done(struct mirror *mirror)
     json_decref(mirror->offered);
 }
 
-static enum status add_id(struct mirror *mirror, const uint8_t id[ID_SIZE], uint64_t number)
-{
-    uint64_t halves[2];
-
-    memcpy(halves, id, sizeof halves);
-    return sorter_add(mirror->unmarked,
-                      (struct sort_record){ be64toh(halves[0]), be64toh(halves[1]), number });
-}
-
 /* A secretary may delete a member in the tool before the other chapter has taken them. */
 static enum exit_code fetch_offered(struct mirror *mirror)
 {
@@ -191,8 +181,9 @@ static enum status settle_marked(struct mirror *mirror)
            (status = existing_next(&mirror->import->members, &number, &member)) == OK)
         if (is_absent(&member) && !is_offered(mirror, &member) &&
             !skip_if_sent(mirror->import, &member))
-            status = existing_is_mirrored(&member) ? settle(mirror, &member, true)
-                                                   : add_id(mirror, member.id, number);
+            status = existing_is_mirrored(&member)
+                         ? settle(mirror, &member, true)
+                         : sorter_add_id(mirror->unmarked, member.id, number);
     return status == NOT_FOUND ? OK : status;
 }
 
@@ -212,7 +203,7 @@ static enum exit_code add_imported(struct mirror *mirror)
 
             if (!uuid_parse(slice_of_text(json_text(json_array_get(edits, i), "id")), id))
                 return own_malformed(import->session);
-            if ((status = add_id(mirror, id, 0)) != OK)
+            if ((status = sorter_add_id(mirror->unmarked, id, 0)) != OK)
                 return state_spool_failed(import, status);
         }
     }

@@ -5,7 +5,6 @@
  * would need a system call. */
 #include "client/import/plan/requests.h"
 
-#include <endian.h>
 #include <string.h>
 
 /* Precedes each operation in the spool. */
@@ -39,11 +38,8 @@ static enum status next_header(struct spool *spool, uint64_t *offset, struct hea
 static enum status add_place(struct sorter *sorter, const struct header *header, uint64_t end)
 {
     const uint64_t size = sizeof *header + header->size;
-    uint64_t id[2];
 
-    memcpy(id, header->id, sizeof id);
-    return sorter_add(sorter, (struct sort_record){ be64toh(id[0]), be64toh(id[1]),
-                                                    (end - size) << SIZE_BITS | size });
+    return sorter_add_id(sorter, header->id, (end - size) << SIZE_BITS | size);
 }
 
 /* Create by_id from the spooled requests, once sorting is known to be worthwhile. */
