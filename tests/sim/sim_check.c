@@ -187,14 +187,14 @@ static bool is_where_it_ended(const struct feed_term *term, const struct feed_ma
     return term->revoked && mark->epoch == term->until_epoch && mark->seq == term->until_seq;
 }
 
-/* R4.23, R4.24: After a replacement of HQ's keys, a chapter drops what the thief signed.  An
- * epoch or a chapter's key that a restored HQ has forgotten looks the same. */
+/* R4.23, R4.24: After a replacement of HQ's keys, a chapter drops what the thief signed.  A
+ * frozen feed looks the same, as does an epoch or a key that a restored HQ has forgotten. */
 static bool may_drop(const struct sim_node *sim, int origin, const struct feed_mark *held)
 {
     if (sim->node->hq_connection->stated.serial == 0 || held->seq == 0)
         return false;
     if (origin != 0)
-        return world.restored[0] && world.rekeyed[origin];
+        return sim->seen[origin].frozen || (world.restored[0] && world.rekeyed[origin]);
     return sim_is_forged(held) || held->epoch <= world.hq_epoch_given_up;
 }
 

@@ -29,13 +29,16 @@ static void add(struct drawing *drawing, int64_t after_ms, enum sim_action_kind 
         plan->load_ms = at_ms + 1;
 }
 
-/* It starts with a wrong clock, and is used before it hears HQ. */
+/* A chapter starts with a wrong clock, and is used before it hears HQ.  Large errors differ by
+ * chapter, because nodes that agree on a wrong time cannot know better. */
 static void draw_wrong_clock(struct drawing *drawing)
 {
     static const int32_t seconds[] = { -86400, -20, 5, 40, 3600, 12 * 86400, 50 * 86400 };
+    int32_t error = seconds[below(drawing, 7)];
 
-    add(drawing, -2500, ACTION_CLOCK, drawing->chapter, 0,
-        (1u << 31) + (uint32_t)seconds[below(drawing, 7)]);
+    if (error <= -86400 || error >= 86400)
+        error += (error < 0 ? -1 : 1) * (drawing->chapter - 1) * 4 * 3600;
+    add(drawing, -2500, ACTION_CLOCK, drawing->chapter, 0, (1u << 31) + (uint32_t)error);
     add(drawing, -2500, ACTION_STOP, drawing->chapter, 0, 50);
     add(drawing, -2440, ACTION_WRITE, drawing->chapter, 0, below(drawing, UINT32_MAX));
 }
