@@ -227,7 +227,7 @@ void sim_copy_directory(const char *from, const char *to)
 {
     static const char *const files[] = { "keys/sign", "keys/curve", "db/data.mdb" };
     static const char *const perhaps[] = { "keys/sign.next", "keys/curve.next",
-                                           "keys/curve.former", "db/" STORE_REDO_NAME };
+                                           "keys/curve.former", ("db/" STORE_REDO_NAME) };
     char source[512];
     char target[512];
 
