@@ -3,6 +3,7 @@
  * it did not wait for.  Real processes: tests/e2e. */
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/server.h"
+#include "daemon/trust/signing.h"
 #include "tests/store/known_fixture.h"
 
 /* Asks with {"timeout_ms": 60000}, and lag if it is not 0. */
@@ -56,7 +57,7 @@ static struct node_feed *both_well(struct hq *hq)
         lu->replica.feed.tier[tier] = (struct feed_mark){ .epoch = 1, .seq = 5 };
     lu->replica.beat = fr->replica.beat;
     lu->replica.beat_at_ms = fr->replica.beat_at_ms;
-    hq->node->turn->counters.hellos = 1;
+    hq->node->signing->hello_done = true;
     return fr;
 }
 
