@@ -252,6 +252,9 @@ typedef enum status store_census_visit(void *context, const uint8_t key[CENSUS_K
 enum status store_census_scan(struct store_txn *txn, uint32_t generation, const uint8_t *prefix,
                               size_t prefix_size, store_census_visit *visit,
                               void *context) MUST_CHECK;
+/* Advance *generation to the next one that has counters. Return NOT_FOUND after the last. */
+enum status store_census_next_generation(struct store_txn *txn,
+                                         uint32_t *generation) MUST_CHECK;
 /* Add all counters of the generation to the totals (sign 1) or subtract them (sign -1). This is
  * part of switching generations. */
 enum status store_census_merge(struct store_txn *txn, uint32_t generation, int sign) MUST_CHECK;

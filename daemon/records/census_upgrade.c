@@ -20,7 +20,6 @@ struct upgrade {
     struct node *node;
     uint32_t generation;
     uint32_t feed; /* NO_PEER if the generation is not in the totals */
-    bool has_counters;
     uint64_t moves;
 };
 
@@ -43,10 +42,7 @@ static enum status move(struct upgrade *upgrade, const uint8_t key[CENSUS_KEY_SI
 /* After a downgrade, there are linked counters that the older version has not kept right. */
 static enum status move_back(void *context, const uint8_t key[CENSUS_KEY_SIZE], uint64_t count)
 {
-    struct upgrade *upgrade = context;
-
-    upgrade->has_counters = true;
-    return key[CENSUS_LINKED_AT] != 0 ? move(upgrade, key, -(int)count) : OK;
+    return key[CENSUS_LINKED_AT] != 0 ? move(context, key, -(int)count) : OK;
 }
 
 /* Advance *row to the next linked member.  Return NOT_FOUND after the last. */
@@ -71,8 +67,7 @@ static enum status upgrade_generation(struct upgrade *upgrade)
     enum status status =
         store_census_scan(&node->turn->txn, upgrade->generation, NULL, 0, move_back, upgrade);
 
-    while (status == OK && upgrade->has_counters &&
-           (status = next_linked(upgrade, &row)) == OK) {
+    while (status == OK && (status = next_linked(upgrade, &row)) == OK) {
         struct census_delta deltas[CENSUS_DELTAS_MAX];
         const size_t count = census_deltas(SLICE_NONE, row.value[TIER_FEDERATION], deltas);
 
@@ -98,18 +93,15 @@ static uint32_t feed_of(const struct node *node, uint32_t generation)
 static enum status upgrade_all(struct upgrade *upgrade, uint64_t boot)
 {
     struct store_txn *txn = &upgrade->node->turn->txn;
-    uint32_t end = 0;
     enum status status = store_begin_write(upgrade->node->turn->store, txn);
 
-    if (status == OK)
-        status = store_new_generation(txn, &end);
-    for (upgrade->generation = 1; upgrade->generation < end && status == OK;
-         upgrade->generation++) {
+    while (status == OK &&
+           (status = store_census_next_generation(txn, &upgrade->generation)) == OK) {
         upgrade->feed = feed_of(upgrade->node, upgrade->generation);
-        upgrade->has_counters = false;
         status = upgrade_generation(upgrade);
     }
-    if (status == OK && (status = store_put_meta_uint(txn, META_CENSUS_BOOT, boot)) == OK)
+    if (status == NOT_FOUND &&
+        (status = store_put_meta_uint(txn, META_CENSUS_BOOT, boot)) == OK)
         status = store_commit_turn(txn);
     store_abort(txn);
     return status;

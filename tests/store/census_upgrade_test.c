@@ -2,6 +2,7 @@
 /* census_upgrade_test.c - a node corrects the counters of linked members that an older version
  * has stored. */
 #include "daemon/core/census.h"
+#include "daemon/io/store/meta.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "tests/store/node_fixture.h"
@@ -84,6 +85,8 @@ static void test_every_generation_is_corrected(void **state)
 
     assert_ok(store_begin_write(hq->node->turn->store, &txn));
     assert_ok(store_new_generation(&txn, &uncounted));
+    /* The upgrade must not count its way through the unused numbers. */
+    assert_ok(meta_put_own(&txn, META_GENERATION, UINT32_MAX - 1));
     assert_ok(store_new_generation(&txn, &staged));
     put_as_before(&txn, totals[0], 1, "home", totals, 2);
     put_as_before(&txn, totals[0], 2, "ended", totals, 2);

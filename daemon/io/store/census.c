@@ -86,6 +86,29 @@ enum status store_census_scan(struct store_txn *txn, uint32_t generation, const 
     return status == NOT_FOUND ? OK : status;
 }
 
+enum status store_census_next_generation(struct store_txn *txn, uint32_t *generation)
+{
+    static const uint8_t first[CENSUS_KEY_SIZE];
+    uint8_t buffer[COUNTER_KEY_SIZE];
+    struct slice key;
+    struct slice value;
+    enum status status;
+
+    if (*generation == UINT32_MAX)
+        return NOT_FOUND;
+    status =
+        table_seek(txn, TABLE_CENSUS, counter_key(buffer, *generation + 1, first, sizeof first),
+                   &key, &value);
+    if (status != OK)
+        return status;
+    if (key.size != COUNTER_KEY_SIZE)
+        return STORE_DAMAGED;
+    struct unpacker unpacker = unpacker_of(key);
+
+    *generation = unpack_u32(&unpacker);
+    return OK;
+}
+
 /* Get the generation's first counter at or after `from`. */
 static enum status next_counter(struct store_txn *txn, uint32_t generation,
                                 const uint8_t from[CENSUS_KEY_SIZE],
