@@ -3,7 +3,7 @@
  *
  * Programs such as chapterd-pg copy member records into their own databases.  The node confirms
  * an erasure only after all of those have deleted the person too (R13.21).  The control
- * commands record each database's progress here, and confirmations.c reads it. */
+ * commands record each database's progress here, for confirmations.c and progress.c. */
 #ifndef CHAPTERD_ERASURE_DATABASES_H
 #define CHAPTERD_ERASURE_DATABASES_H
 
