@@ -43,10 +43,31 @@ static void test_a_malformed_list_declares_nothing(void **state)
         assert_int_equal(count_of((const char *const[]){ "b", after_b[i] }, 2), 0);
 }
 
+static void test_a_dropped_class_makes_room(void **state)
+{
+    const struct slice member = slice_of_text("\x81\xacmember_class\xa2xb");
+    struct classes classes = { .count = 0 };
+
+    (void)state;
+    for (int i = 0; i < CLASSES_MAX; i++)
+        assert_true(
+            classes_set(&classes, slice_of_text((char[]){ 'x', (char)('a' + i), 0 }), true));
+    classes_drop(&classes, slice_of_text("student"));
+    assert_false(classes_set(&classes, slice_of_text("student"), true));
+    assert_true(classes_set(&classes, slice_of_text("xb"), false));
+    assert_false(classes_of_member(&classes, member)->votes);
+    classes_drop(&classes, slice_of_text("xb"));
+    assert_null(classes_of_member(&classes, member));
+    assert_true(classes_set(&classes, slice_of_text("student"), true));
+    assert_string_equal(classes.list[0].name, "student");
+    assert_string_equal(classes.list[2].name, "xc");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_malformed_list_declares_nothing),
+        cmocka_unit_test(test_a_dropped_class_makes_room),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

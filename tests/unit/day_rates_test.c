@@ -138,6 +138,22 @@ static void test_older_nodes_ignore_a_withdrawn_date(void **state)
     assert_false(read_back.withdrawn);
 }
 
+static void test_a_supplement_belongs_to_one_result(void **state)
+{
+    (void)state;
+    sample_day_init(&made);
+    made.day.result.has_supplement = true;
+    assert_int_equal(day_read(write_day(&made.day), &read_back), OK);
+    const struct slice supplement = read_back.supplement;
+    struct day_result result = read_back.result;
+
+    assert_int_equal(day_supplement_read(supplement, read_back.envelope, &result), OK);
+    assert_int_equal(day_supplement_read(supplement, slice_of_text("another"), &result),
+                     INVALID);
+    memcpy(result.terms.currency, "XOF", sizeof "XOF");
+    assert_int_equal(day_supplement_read(supplement, read_back.envelope, &result), INVALID);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -148,6 +164,7 @@ int main(void)
         cmocka_unit_test(test_dues_never_overflow),
         cmocka_unit_test(test_the_first_and_the_latest_rates_are_kept),
         cmocka_unit_test(test_older_nodes_ignore_a_withdrawn_date),
+        cmocka_unit_test(test_a_supplement_belongs_to_one_result),
     };
 
     return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);

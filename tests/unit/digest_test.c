@@ -225,6 +225,21 @@ static void test_stored_form(void **state)
     assert_true(sums_equal(&sum, &loaded));
 }
 
+static void test_a_redacted_record_needs_its_salt_and_its_form(void **state)
+{
+    uint8_t value[DIGEST_REDACTED_SIZE];
+    struct change change = first();
+
+    (void)state;
+    digest_redact(fr, &change, value);
+    assert_true(digest_is_redacted(&change));
+    change.salt[0] ^= 1;
+    assert_false(digest_is_redacted(&change));
+    change.salt[0] ^= 1;
+    value[2] ^= 1;
+    assert_false(digest_is_redacted(&change));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -235,6 +250,7 @@ int main(void)
         cmocka_unit_test(test_tiers_are_apart),
         cmocka_unit_test(test_bytes),
         cmocka_unit_test(test_stored_form),
+        cmocka_unit_test(test_a_redacted_record_needs_its_salt_and_its_form),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -301,6 +301,7 @@ static void test_outage(void **state)
     assert_int_equal(freshness_state(&signing, &beats, false, NOW + 437999), STATE_CURRENT);
     assert_int_equal(freshness_state(&signing, &beats, false, NOW + 438000), STATE_STALE);
     assert_int_equal(freshness_due_ms(&signing, &beats, NOW + 1000), NOW + 438000);
+    assert_int_equal(freshness_due_ms(&hq, &beats, NOW + 1000), NOW + BEAT_INTERVAL_MS);
     assert_int_equal(freshness_state(&hq, &beats, false, NOW + BEAT_FRESH_MS), STATE_STALE);
 
     /* Only a confirmation that was still valid lasts longer. */
@@ -336,6 +337,23 @@ static void test_names(void **state)
     assert_string_equal(freshness_state_name(STATE_REVOKED), "revoked");
 }
 
+static void test_the_latest_news_counts_as_heard(void **state)
+{
+    struct replica_feed feed = feed_of("fr");
+
+    (void)state;
+    assert_int_equal(freshness_heard_ms(&feed), NOW);
+    feed.confirmed = (struct confirmation){ .head = { 1, 5 }, .at_ms = NOW - 1 };
+    assert_int_equal(freshness_heard_ms(&feed), NOW);
+    feed.confirmed.at_ms = NOW + 1;
+    assert_int_equal(freshness_heard_ms(&feed), NOW + 1);
+    feed.beat.boot = 0;
+    feed.confirmed.at_ms = -5;
+    assert_int_equal(freshness_heard_ms(&feed), -5);
+    feed.confirmed.head.seq = 0;
+    assert_int_equal(freshness_heard_ms(&feed), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -351,6 +369,7 @@ int main(void)
         cmocka_unit_test(test_echo_of_an_unseen_heartbeat),
         cmocka_unit_test(test_outage),
         cmocka_unit_test(test_names),
+        cmocka_unit_test(test_the_latest_news_counts_as_heard),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -523,6 +523,21 @@ static void test_a_failed_part_fails_the_whole(void **state)
     assert_int_equal(whole.status, TOO_LARGE);
 }
 
+static void test_lookup_in_a_truncated_map(void **state)
+{
+    const struct slice map = slice_of_text("\x83\xa0\xa1x\xa2id\xa2yy\xa4name\xa1Z");
+
+    (void)state;
+    assert_true(slice_is_text(mp_map_get(map, ""), "\xa1x"));
+    assert_true(slice_is_text(mp_map_get(map, "name"), "\xa1Z"));
+    for (size_t size = 1; size < map.size; size++) {
+        uint8_t *copy = exact_copy(map.data, size);
+
+        assert_int_equal(mp_map_get(slice_of(copy, size), "name").size, 0);
+        free_bytes(&copy);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -535,6 +550,7 @@ int main(void)
         cmocka_unit_test(test_typed_reads),
         cmocka_unit_test(test_refusals),
         cmocka_unit_test(test_a_failed_part_fails_the_whole),
+        cmocka_unit_test(test_lookup_in_a_truncated_map),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

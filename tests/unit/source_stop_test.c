@@ -20,9 +20,23 @@ static void test_names(void **state)
     assert_false(source_stop_find(SLICE_NONE, &found));
 }
 
+/* A question is first answered, so its remedy does not name the option. */
+static void test_remedies_offer_what_can_be_accepted(void **state)
+{
+    (void)state;
+    for (enum source_stop stop = STOP_NONE; stop < STOP_COUNT; stop++) {
+        const bool offered = strstr(source_stop_words(stop)->remedy, "--accept") != NULL;
+
+        assert_int_equal(source_stop_is_acceptable(stop), offered || stop == STOP_QUESTION);
+    }
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = { cmocka_unit_test(test_names) };
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_names),
+        cmocka_unit_test(test_remedies_offer_what_can_be_accepted),
+    };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -392,6 +392,15 @@ static void test_address_size(void **state)
     assert_int_equal(address_parse(text, host, sizeof host, &port), TOO_LARGE);
 }
 
+static void test_announced_addresses(void **state)
+{
+    (void)state;
+    assert_true(address_announceable(""));
+    assert_true(address_announceable("hq.example.org:7440"));
+    assert_false(address_announceable("hq.example.org"));
+    assert_false(address_announceable("hq\xe2\x80\xae.example.org:7440"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -401,7 +410,7 @@ int main(void)
         cmocka_unit_test(test_content),      cmocka_unit_test(test_too_large),
         cmocka_unit_test(test_secret_hash),  cmocka_unit_test(test_genesis),
         cmocka_unit_test(test_genesis_size), cmocka_unit_test(test_addresses),
-        cmocka_unit_test(test_address_size),
+        cmocka_unit_test(test_address_size), cmocka_unit_test(test_announced_addresses),
     };
 
     return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);

@@ -328,6 +328,46 @@ static void test_hq_leaves_a_dissolution_alone(void **state)
     assert_int_equal(transfer_next_at_old(&view), STEP_WAIT);
 }
 
+static void test_a_merge_names_the_member(void **state)
+{
+    struct transfer transfer = { .from = "fr",
+                                 .to = "lu",
+                                 .state = TRANSFER_TAKEN,
+                                 .answers = 1,
+                                 .merges = true,
+                                 .into = { 0x90, 7 } };
+    uint8_t bytes[RECORD_SIZE_MAX];
+    struct change change = { .seq = 1 };
+    struct mp_writer writer;
+    struct transfer read;
+
+    (void)state;
+    transfer_mark_id(&transfer);
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    transfer_write(&writer, &transfer, "lu");
+    change.value[TIER_FEDERATION] = mp_writer_bytes(&writer);
+    memcpy(change.id, transfer.id, ID_SIZE);
+    assert_true(transfer_read(&change, "lu", &read));
+    assert_true(read.merges);
+    assert_memory_equal(read.into, transfer.into, ID_SIZE);
+}
+
+/* Without "hq_version" or "hq_link", the same names are custom fields. */
+static void test_fields_of_a_link(void **state)
+{
+    struct slice values[TIERS_ALL] = { SLICE_NONE };
+
+    (void)state;
+    assert_false(transfer_is_link_field(values, slice_of_text("hq_id")));
+    assert_false(transfer_is_link_field(values, slice_of_text("home")));
+    values[TIER_HQ] = slice_of_text("\x81\xaahq_version\xa1"
+                                    "7");
+    assert_true(transfer_is_link_field(values, slice_of_text("home")));
+    values[TIER_FEDERATION] = slice_of_text("\x81\xa7hq_link\xa4home");
+    assert_true(transfer_is_link_field(values, slice_of_text("hq_id")));
+    assert_false(transfer_is_link_field(values, slice_of_text("home")));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -340,6 +380,8 @@ int main(void)
         cmocka_unit_test(test_one_answer_serves_many),
         cmocka_unit_test(test_a_slow_link_gets_more_time),
         cmocka_unit_test(test_hq_leaves_a_dissolution_alone),
+        cmocka_unit_test(test_a_merge_names_the_member),
+        cmocka_unit_test(test_fields_of_a_link),
     };
 
     return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);

@@ -480,6 +480,32 @@ static void test_wrong_type(void **state)
     assert_int_equal(vector.hash[31], 0x55);
 }
 
+static void test_a_request_for_beats_has_one_limit_per_bit(void **state)
+{
+    static const struct {
+        uint8_t bits[2], limits[2];
+        enum status status;
+    } rows[] = {
+        { { 1, 1 }, { 5, 6 }, OK },      { { 3, 1 }, { 5, 6 }, INVALID },
+        { { 0, 1 }, { 5, 6 }, INVALID }, { { 1, 1 }, { 5, 0 }, INVALID },
+        { { 3, 0 }, { 5, 6 }, INVALID },
+    };
+    struct wire_beats_request request;
+    struct mp_writer writer;
+    uint8_t message[16];
+
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        mp_writer_init(&writer, message, sizeof message);
+        mp_write_array(&writer, 3);
+        mp_write_uint(&writer, WIRE_BEATS_REQUEST);
+        mp_write_bin(&writer, rows[i].bits, sizeof rows[i].bits);
+        mp_write_bin(&writer, rows[i].limits, sizeof rows[i].limits);
+        assert_int_equal(wire_read_beats_request(mp_writer_bytes(&writer), &request),
+                         rows[i].status);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -500,6 +526,7 @@ int main(void)
         cmocka_unit_test(test_random_damage),
         cmocka_unit_test(test_type),
         cmocka_unit_test(test_wrong_type),
+        cmocka_unit_test(test_a_request_for_beats_has_one_limit_per_bit),
     };
 
     return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
