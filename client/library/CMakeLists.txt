@@ -38,7 +38,7 @@ set(package ${CMAKE_INSTALL_LIBDIR}/cmake/chapterd)
 file(RELATIVE_PATH CHAPTERD_PREFIX /${CMAKE_INSTALL_LIBDIR}/pkgconfig /)
 configure_file(chapterd-client.pc.in chapterd-client.pc @ONLY)
 write_basic_package_version_file(${CMAKE_CURRENT_BINARY_DIR}/chapterd-config-version.cmake
-    COMPATIBILITY SameMajorVersion)
+    COMPATIBILITY AnyNewerVersion) # programs for an earlier version keep working
 install(TARGETS chapterd-client EXPORT chapterd-targets
     ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT dev)
 install(FILES ${PROJECT_SOURCE_DIR}/include/chapterd/client.h
