@@ -12,6 +12,7 @@ from dated import Dated
 from federation import MENDED, Federation, Node, check, main, wait_until
 from list_server import ListServer, runs
 from page_server import page_of
+from sanitizers import limit_quarantine
 
 AGE = b"age-encryption.org/v1\n"
 
@@ -81,6 +82,7 @@ def test_slow_and_repeated_downloads():
         folder = "/proc/%d/fd/" % hq.process.pid
         return sum("/download" in os.path.realpath(folder + x) for x in os.listdir(folder))
 
+    limit_quarantine(0)  # this would affect later cases, so this one is the last
     with Federation() as f, page_of(f.hq) as page:
         hq = f.hq
         member = hq.apply([{"op": "put", "fields": {"name": "Member %d" % i, "notes": "x" * 1000}}
@@ -215,5 +217,5 @@ def test_a_move_needs_only_the_file_and_the_paper():
 
 
 if __name__ == "__main__":
-    main(test_who_may_download, test_slow_and_repeated_downloads, test_the_reminder,
-         test_a_move_needs_only_the_file_and_the_paper)
+    main(test_who_may_download, test_the_reminder, test_a_move_needs_only_the_file_and_the_paper,
+         test_slow_and_repeated_downloads)

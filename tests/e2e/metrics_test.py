@@ -11,6 +11,7 @@ import shutil
 import subprocess
 
 from federation import BIN, Federation, check, die_with_parent, free_port_pair, main, wait_until
+from sanitizers import options_with
 from skips import skip
 
 MONITORING = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "client",
@@ -35,7 +36,7 @@ def samples(text):
 def served(node):
     port = free_port_pair()
     # It may open no file, and so the sanitizers' search for leaks at its end would fail.
-    environment = {**os.environ, "ASAN_OPTIONS": "detect_leaks=0"}
+    environment = {**os.environ, "ASAN_OPTIONS": options_with("detect_leaks=0")}
     process = subprocess.Popen(
         [os.path.join(BIN, "chapterctl"), "-s", node.socket, "metrics", "--listen",
          "127.0.0.1:%d" % port], stderr=subprocess.PIPE, text=True, env=environment,

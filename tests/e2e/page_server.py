@@ -8,6 +8,7 @@ import os
 import subprocess
 
 from federation import BIN, SLOW, check, die_with_parent, free_port_pair
+from sanitizers import options_with
 
 # Other sites of a domain set cookies like these, and browsers send them unchanged.
 FOREIGN_COOKIES = ("consent=necessary:yes,analytics:no", 'json={"a":"b c"}', "path=a\\b", "nameless")
@@ -77,7 +78,7 @@ def page_of(node, *options, port=None, exit_code=0):
     # It may open few files, and so the sanitizers' search for leaks at its end would fail.
     working = os.path.join(node.federation.dir, "working")
     os.makedirs(working, exist_ok=True)
-    environment = {**os.environ, "ASAN_OPTIONS": "detect_leaks=0", "TMPDIR": working}
+    environment = {**os.environ, "ASAN_OPTIONS": options_with("detect_leaks=0"), "TMPDIR": working}
     port = port or free_port_pair()
     process = subprocess.Popen(
         [os.path.join(BIN, "chapterctl"), "-s", node.socket, "web", "--listen",

@@ -18,10 +18,10 @@ def preload_options():
     return options_with("verify_asan_link_order=0")
 
 
-def limit_quarantine():
+def limit_quarantine(megabytes=QUARANTINE_MB):
     """Call this before starting daemons whose memory the test measures.
 
     By default the sanitizer keeps 256 MB of freed memory, with an overhead that depends on the
     sizes of the blocks.  That is more than the limits under test, and a faster machine fills more
     of it."""
-    os.environ["ASAN_OPTIONS"] = options_with("quarantine_size_mb=%d" % QUARANTINE_MB)
+    os.environ["ASAN_OPTIONS"] = options_with("quarantine_size_mb=%d" % megabytes)

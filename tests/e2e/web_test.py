@@ -14,6 +14,7 @@ import zipfile
 
 from federation import BIN, SLOW, Federation, check, free_port_pair, main, wait_until
 from page_server import page_of
+from sanitizers import options_with
 
 NAME = "<script>alert(1)</script>"
 
@@ -195,7 +196,8 @@ def test_menu_entry():
         os.symlink("/bin/false", os.path.join(f.dir, "pkexec"))
         address = "127.0.0.1:%d" % free_port_pair()
         environment = {**os.environ, "PATH": f.dir + ":" + os.environ["PATH"], "XDG_RUNTIME_DIR": f.dir,
-                       "CHAPTERD_SOCKET": f.hq.socket, "ASAN_OPTIONS": "detect_leaks=0"}
+                       "CHAPTERD_SOCKET": f.hq.socket,
+                       "ASAN_OPTIONS": options_with("detect_leaks=0")}
         runs = []
 
         def choose():
