@@ -188,11 +188,18 @@ static bool is_where_it_ended(const struct feed_term *term, const struct feed_ma
 }
 
 /* R4.23, R4.24: After a replacement of HQ's keys, a chapter drops what the thief signed.  A
- * frozen feed looks the same, as does an epoch or a key that a restored HQ has forgotten. */
+ * frozen feed looks the same, as does an epoch or a key that a restored HQ has forgotten, and a
+ * head that a chapter signed beyond the end at which HQ took custody (R25.2). */
 static bool may_drop(const struct sim_node *sim, int origin, const struct feed_mark *held)
 {
+    const struct roster_node *place = roster_find(sim->node, world.nodes[origin].code);
+
     if (sim->node->hq_connection->stated.serial == 0 || held->seq == 0)
         return false;
+    if (place != NULL && place->entry.custody && held->epoch < place->entry.epoch &&
+        feed_compare(held->epoch, held->seq, place->entry.former_epoch,
+                     place->entry.former_seq) > 0)
+        return true;
     if (origin != 0)
         return sim->seen[origin].frozen || (world.restored[0] && world.rekeyed[origin]);
     return sim_is_forged(held) || held->epoch <= world.hq_epoch_given_up;
