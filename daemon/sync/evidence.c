@@ -95,13 +95,19 @@ void evidence_on_fork(struct node *node, uint32_t index, struct slice envelope,
         freeze(node, index, signed_head_bytes(&mine), envelope, other->epoch);
 }
 
+static const struct link *link_to(struct node *node, const char *code)
+{
+    const uint32_t peer = feeds_find_peer(node, code);
+
+    return peer != NO_PEER ? links_to_peer(node, peer) : NULL;
+}
+
 static void pass_to_origin(struct node *node, uint32_t peer, const char *origin,
                            struct slice message)
 {
-    const uint32_t to = feeds_find_peer(node, origin);
-    const struct link *link = to != NO_PEER ? links_to_peer(node, to) : NULL;
+    const struct link *link = link_to(node, origin);
 
-    if (link != NULL && to != peer && peer_limits_allow_relay(node, peer))
+    if (link != NULL && link->peer != peer && peer_limits_allow_relay(node, peer))
         turn_send(node, link->handle, message);
 }
 
@@ -219,17 +225,22 @@ void evidence_on_message(struct node *node, struct link *link, struct slice mess
         freeze(node, index, evidence.head[0], evidence.head[1], heads[0].epoch);
 }
 
+static void send_head(struct node *node, const struct link *link,
+                      const struct signed_head *head)
+{
+    struct mp_writer *writer = turn_writer(node);
+
+    wire_write_evidence(writer, signed_head_bytes(head), SLICE_NONE);
+    turn_send(node, link->handle, mp_writer_bytes(writer));
+}
+
 void evidence_show_head(struct node *node, const struct link *link, uint32_t index,
                         const struct feed_mark *mark)
 {
     struct signed_head mine;
-    struct mp_writer *writer;
 
-    if (find_head(node, node->feeds->list[index], mark->hash, &mine) != OK)
-        return;
-    writer = turn_writer(node);
-    wire_write_evidence(writer, signed_head_bytes(&mine), SLICE_NONE);
-    turn_send(node, link->handle, mp_writer_bytes(writer));
+    if (find_head(node, node->feeds->list[index], mark->hash, &mine) == OK)
+        send_head(node, link, &mine);
 }
 
 static bool find_evidence(struct store_txn *txn, const struct node_feed *feed,
@@ -274,16 +285,32 @@ void evidence_show_lone_heads(struct node *node, const struct link *link)
 
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
         const struct node_feed *feed = node->feeds->list[i];
-        struct mp_writer *writer;
+        struct signed_head pair[2];
+        struct store_txn *txn;
 
         if ((strcmp(code, "hq") != 0 && strcmp(code, feed->stored.origin) != 0) ||
             !stands_alone(node, feed))
             continue;
-        writer = turn_writer(node);
-        wire_write_evidence(writer, signed_head_bytes(&feed->stored.tier[TIER_FEDERATION].head),
-                            SLICE_NONE);
-        turn_send(node, link->handle, mp_writer_bytes(writer));
+        send_head(node, link, &feed->stored.tier[TIER_FEDERATION].head);
+        /* The origin may share this node's history, and have lost the other one. */
+        if (feed->replica.feed.freeze == FREEZE_DIVERGED && (txn = turn_read(node)) != NULL &&
+            find_evidence(txn, feed, pair))
+            send_head(node, link, &pair[1]);
     }
+}
+
+void evidence_on_divergence(struct node *node, uint32_t index, struct slice envelope)
+{
+    const struct store_feed *feed = &node->feeds->list[index]->stored;
+    const enum status status =
+        store_put_evidence(&node->turn->txn, feed->origin,
+                           signed_head_bytes(&feed->tier[TIER_FEDERATION].head), envelope);
+    const struct link *link = link_to(node, feed->origin);
+
+    if (status != EXISTS && turn_check(node, status) != OK)
+        return;
+    if (link != NULL || (link = link_to(node, "hq")) != NULL)
+        evidence_show_lone_heads(node, link);
 }
 
 void evidence_show(struct node *node, const struct link *link)

@@ -24,6 +24,8 @@ void evidence_show_head(struct node *node, const struct link *link, uint32_t ind
 void evidence_show(struct node *node, const struct link *link);
 /* Send HQ, or their origin, the heads from which this node cannot continue (R14.8). */
 void evidence_show_lone_heads(struct node *node, const struct link *link);
+/* Store the head that a diverged feed does not lead to, and show it (R14.8). */
+void evidence_on_divergence(struct node *node, uint32_t index, struct slice envelope);
 /* HQ: Check a head that no key verifies. HQ may have opened the head's epoch, lost that in a
  * restore, and opened the same epoch number for another instance. If so, HQ will open a later
  * epoch (R21.13). */

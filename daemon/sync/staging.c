@@ -15,6 +15,7 @@
 #include "daemon/records/rows.h"
 #include "daemon/sync/answer.h"
 #include "daemon/sync/events.h"
+#include "daemon/sync/evidence.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -262,7 +263,7 @@ static bool may_replace(const struct node_feed *feed, int tier, const struct hea
  * itself, but applying it does not give its head. A collision with rows of another history
  * proves nothing. */
 static void prove_divergence(struct node *node, uint32_t index, unsigned tiers,
-                             const struct head *head)
+                             const struct head *head, struct slice envelope)
 {
     struct node_feed *feed = node->feeds->list[index];
     bool proven = false;
@@ -282,7 +283,8 @@ static void prove_divergence(struct node *node, uint32_t index, unsigned tiers,
     feed->replica.feed.freeze_epoch = head->epoch;
     feed->stored.hold = FEED_DIVERGED;
     feed->stored.hold_epoch = head->epoch;
-    (void)turn_check(node, store_put_feed(&node->turn->txn, &feed->stored));
+    if (turn_check(node, store_put_feed(&node->turn->txn, &feed->stored)) == OK)
+        evidence_on_divergence(node, index, envelope);
     log_event(LOG_ERROR,
               "event=diverged feed=%s seq=%llu remedy=\"Contact that chapter and HQ. The "
               "chapter signed data that does not follow from its earlier data, so this node "
@@ -404,7 +406,7 @@ static void finish_by_apply(struct node *node, uint32_t peer, uint32_t index, un
     if (wrong != 0) {
         answer_mismatched(node, peer, index, wrong);
         if (staging->since == 0 && (staging_verdict(node, staging, head) & wrong))
-            prove_divergence(node, index, wrong, head);
+            prove_divergence(node, index, wrong, head, signed_head_bytes(&staging->head));
     }
     (void)answer_drop_staging(node, staging);
     events_unpark(node, index);
