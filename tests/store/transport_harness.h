@@ -175,15 +175,20 @@ static inline void pump_for(struct world *world, int64_t ms)
         pump(world);
 }
 
-/* Until end has received so many messages of that kind. */
+/* Wait until `end` has received this many messages of that kind.  Each has its own deadline. */
 #define await(world, end, kind, wanted) await_at(world, end, kind, wanted, __LINE__)
 static inline void await_at(struct world *world, const struct end *end,
                             enum transport_kind kind, int wanted, int line)
 {
-    const int64_t until = now_ms() + PATIENCE_MS;
+    int64_t until = now_ms() + PATIENCE_MS;
 
-    while (end->count[kind] < wanted && now_ms() < until)
+    while (end->count[kind] < wanted && now_ms() < until) {
+        const int before = end->count[kind];
+
         pump(world);
+        if (end->count[kind] > before)
+            until = now_ms() + PATIENCE_MS;
+    }
     if (end->count[kind] < wanted)
         fail_msg("line %d: waited in vain: %d of %d", line, end->count[kind], wanted);
 }

@@ -120,7 +120,10 @@ static void put_member(struct hq *hq, unsigned member, unsigned address, int day
     mp_write_key_text(&writer, "status", active ? "active" : "lapsed");
     op.fields = mp_writer_bytes(&writer);
     assert_ok(gate_apply(hq->node, &op, "test", &result));
-    assert_ok(result.status);
+    /* A random import may have given this number or address to a member who was then erased. */
+    if (result.status != OK &&
+        (result.refusal.cause == NULL || strcmp(result.refusal.cause, "matches-erased") != 0))
+        fail_msg("member %u is refused: %s", member, result.error);
 }
 
 static void remove_member(struct hq *hq, unsigned member, const char *who)
@@ -395,8 +398,12 @@ static void edit_dates(struct hq *hq, int count)
 {
     static const int days_left[] = { -9, -3, -3, 1, 2, 2, 2, 400 };
 
-    for (int i = 0; i < count; i++)
-        put_member(hq, draw(300), 0, days_left[draw(8)], draw(8) != 0);
+    for (int i = 0; i < count; i++) {
+        const unsigned member = draw(300);
+        const int days = days_left[draw(8)];
+
+        put_member(hq, member, 0, days, draw(8) != 0);
+    }
     remove_member(hq, draw(300), "test");
 }
 
@@ -706,9 +713,11 @@ static void test_questions_equal_a_scan(void **state)
         uuid_format(op_on(member).id, id);
         const bool present = typed_records_get_member(hq->node, op_on(member).id, values);
 
-        if (action < 6)
-            import_field(hq, member - draw(2), 2, fields[draw(4)]);
-        else if (action == 6)
+        if (action < 6) {
+            const unsigned first = member - draw(2);
+
+            import_field(hq, first, 2, fields[draw(4)]);
+        } else if (action == 6)
             (void)answer_to(hq, ask(hq, "members.erase", "id", id, NULL, NULL));
         else if (!present)
             (void)answer_to(hq, ask(hq, "members.restore", "id", id, NULL, NULL));
