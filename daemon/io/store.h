@@ -314,8 +314,8 @@ enum status store_put_head(struct store_txn *txn, const struct head *head,
 enum status store_list_heads(struct store_txn *txn, const char *origin, struct signed_head *out,
                              size_t max, size_t *out_count) MUST_CHECK;
 enum status store_delete_heads(struct store_txn *txn, const char *origin) MUST_CHECK;
-/* Store two conflicting signed heads. Return EXISTS if the pair is known, or if the origin
- * already has EVIDENCE_MAX pairs. */
+/* Store two signed heads of different histories. Return EXISTS if the pair is known, or if the
+ * origin already has EVIDENCE_MAX pairs. */
 enum status store_put_evidence(struct store_txn *txn, const char *origin, struct slice a,
                                struct slice b) MUST_CHECK;
 enum status store_list_evidence(struct store_txn *txn, const char *origin,
