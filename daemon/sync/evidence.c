@@ -95,17 +95,10 @@ void evidence_on_fork(struct node *node, uint32_t index, struct slice envelope,
         freeze(node, index, signed_head_bytes(&mine), envelope, other->epoch);
 }
 
-static const struct link *link_to(struct node *node, const char *code)
-{
-    const uint32_t peer = feeds_find_peer(node, code);
-
-    return peer != NO_PEER ? links_to_peer(node, peer) : NULL;
-}
-
 static void pass_to_origin(struct node *node, uint32_t peer, const char *origin,
                            struct slice message)
 {
-    const struct link *link = link_to(node, origin);
+    const struct link *link = links_to_chapter(node, origin);
 
     if (link != NULL && link->peer != peer && peer_limits_allow_relay(node, peer))
         turn_send(node, link->handle, message);
@@ -305,11 +298,11 @@ void evidence_on_divergence(struct node *node, uint32_t index, struct slice enve
     const enum status status =
         store_put_evidence(&node->turn->txn, feed->origin,
                            signed_head_bytes(&feed->tier[TIER_FEDERATION].head), envelope);
-    const struct link *link = link_to(node, feed->origin);
+    const struct link *link = links_to_chapter(node, feed->origin);
 
     if (status != EXISTS && turn_check(node, status) != OK)
         return;
-    if (link != NULL || (link = link_to(node, "hq")) != NULL)
+    if (link != NULL || (link = links_to_chapter(node, "hq")) != NULL)
         evidence_show_lone_heads(node, link);
 }
 

@@ -189,6 +189,13 @@ struct link *links_to_peer(struct node *node, uint32_t peer)
     return best;
 }
 
+struct link *links_to_chapter(struct node *node, const char *code)
+{
+    const uint32_t peer = feeds_find_peer(node, code);
+
+    return peer != NO_PEER ? links_to_peer(node, peer) : NULL;
+}
+
 bool links_is_to_hq(const struct node *node, const struct link *link)
 {
     return link->peer != NO_PEER && strcmp(node->feeds->peers[link->peer]->code, "hq") == 0;

@@ -117,6 +117,8 @@ struct links {
 /* Return the link for sending to a peer. Prefer a dialled link that is up, then the most
  * recently active other link. Return NULL if there is none. */
 struct link *links_to_peer(struct node *node, uint32_t peer);
+/* Do the same for the peer with this code. */
+struct link *links_to_chapter(struct node *node, const char *code);
 /* Mark the peer as down if it has no working link left. Call this after a link is lost. */
 void links_peer_maybe_down(struct node *node, uint32_t peer, enum links_reason reason);
 const char *links_reason_name(enum links_reason reason);

@@ -38,13 +38,6 @@ struct plan {
 
 /* --- checking ----------------------------------------------------------------------------- */
 
-static const struct link *link_to(struct node *node, const char *code)
-{
-    const uint32_t peer = feeds_find_peer(node, code);
-
-    return peer == NO_PEER ? NULL : links_to_peer(node, peer);
-}
-
 static enum status check_receiver(struct request *request, const struct plan *plan)
 {
     const struct roster_node *place = roster_find(request->node, plan->into);
@@ -136,7 +129,8 @@ static bool is_still_sending(struct node *node, const struct plan *plan)
            !quota_is_exceeded(&node->feeds->list[plan->feed]->quota) &&
            (replica_lacks(feed, TIER_FEDERATION) ||
             replica_claim_newer(&signed_last, &feed->feed.tier[TIER_FEDERATION]) ||
-            (link_to(node, plan->chapter->code) != NULL && replica_lacks(feed, TIER_HQ)));
+            (links_to_chapter(node, plan->chapter->code) != NULL &&
+             replica_lacks(feed, TIER_HQ)));
 }
 
 static enum status make_plan(struct request *request, struct plan *plan)
@@ -218,7 +212,7 @@ static void write_preview(struct mp_writer *writer, struct node *node, const str
     mp_write_key_uint(writer, "active", census_members(node, feed, MEMBER_ACTIVE));
     mp_write_key_text(writer, "chapter", plan->chapter->code);
     mp_write_key_bool(writer, "current",
-                      link_to(node, plan->chapter->code) != NULL &&
+                      links_to_chapter(node, plan->chapter->code) != NULL &&
                           freshness_state(&feed->replica, &node->feeds->hq_beats, true,
                                           turn_now(node)) == STATE_CURRENT);
     value_write_key_time(writer, "dissolved", plan->chapter->dissolved);
