@@ -29,6 +29,7 @@ sys.path.insert(0, os.path.join(HERE, "..", "e2e"))
 from dated import Dated  # noqa: E402
 from federation import Node, check, task_seconds  # noqa: E402
 from rows import write_rows  # noqa: E402
+from usage import settle  # noqa: E402
 
 PATIENCE = 900
 NOISE_MS = 40  # shorter times are too uncertain to compare
@@ -198,22 +199,6 @@ def daemon_ms(node: Node) -> float:
 def children_ms() -> float:
     usage = resource.getrusage(resource.RUSAGE_CHILDREN)
     return 1000 * (usage.ru_utime + usage.ru_stime)
-
-
-def is_waiting(node: Node) -> bool:
-    with open("/proc/%d/stat" % node.process.pid) as file:
-        return file.read().split()[2] == "S"
-
-
-def settle(f: Dated, quiet_s: float = 0.05) -> None:
-    """Wait until no daemon has worked for that long."""
-    for _ in range(int(PATIENCE / quiet_s)):
-        before = sum(map(daemon_ms, f.running()))
-        time.sleep(quiet_s)
-        used_ms = sum(map(daemon_ms, f.running())) - before
-        if used_ms < 20 * quiet_s and all(map(is_waiting, f.running())):
-            return
-    check(False, "the daemons keep working")
 
 
 def compactions(node: Node) -> int:

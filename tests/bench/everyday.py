@@ -17,9 +17,10 @@ import sys
 from typing import Callable
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "e2e"))
-from commands import PATIENCE, daemon_ms, settle  # noqa: E402
+from commands import PATIENCE, daemon_ms  # noqa: E402
 from federation import Federation, Node  # noqa: E402
 from rows import write_rows  # noqa: E402
+from usage import settle  # noqa: E402
 
 ROUNDS = 4
 

@@ -17,7 +17,7 @@ sys.path.insert(0, os.path.join(HERE, "..", "e2e"))
 from dated import Dated  # noqa: E402
 from federation import BIN, SLOW, check, die_with_parent, task_seconds, wait_until  # noqa: E402
 from rows import COLUMNS, active_of, batches  # noqa: E402
-from usage import Usage  # noqa: E402
+from usage import Usage, settle  # noqa: E402
 from wire import received_bytes  # noqa: E402
 
 PROGRAMS = os.path.join(BIN, "..", "tests", "bench")
@@ -26,6 +26,7 @@ ID_SIZE = 16
 # The daemons' date.  In the last week of a month, they also track who will lapse by its end.
 DATE = "2031-06-26 12:00"
 SHORT_SECONDS = 10  # the limit for idling and pipelined updates, which PostgreSQL does not run
+QUIET_SECONDS = 2  # the audit of all members begins within this time after a start
 
 
 def new_federation():
@@ -167,6 +168,7 @@ class Loaded:
     def counts(self):
         """What HQ's processor does for a request (all its threads), and how fast they go through."""
         pid = self.hq.process.pid
+        settle(self.federation, QUIET_SECONDS)
         for key, by in (("counts", []), ("counts_country", ["country"])):
             before = task_seconds(pid)
             result = program("probe", "counts", self.hq.socket, 4000, 32, *by)
@@ -266,6 +268,7 @@ class Loaded:
         """The time runs until both other nodes have every update, and all three have stopped.  A
         stop is a full checkpoint: it leaves no work on the store for later."""
         nodes = (self.hq, self.fr, self.lu)
+        settle(self.federation, QUIET_SECONDS)
         first = self.standing(self.fr)[1]
         with Usage() as used:
             result = program("probe", "update", self.fr.socket, "fr", *load, self.hq.socket, ids)

@@ -7,7 +7,10 @@ import glob
 import os
 import time
 
+from federation import Federation, Node, check, task_seconds
+
 TICKS = os.sysconf("SC_CLK_TCK")
+SETTLE_MAX_S = 900
 
 
 def totals():
@@ -48,6 +51,24 @@ class Usage:
         """Call add() with the processor time and the bytes for each of `count` items."""
         add(key + "_cpu", 1e6 * self.cpu / count)
         add(key + "_written", self.written / count)
+
+
+def is_waiting(node: Node) -> bool:
+    with open("/proc/%d/stat" % node.process.pid) as file:
+        return file.read().split()[2] == "S"
+
+
+def settle(f: Federation, quiet_s: float = 0.05) -> None:
+    """Wait until no daemon has worked for that long."""
+    def seconds() -> float:
+        return sum(task_seconds(node.process.pid) for node in f.running())
+
+    for _ in range(int(SETTLE_MAX_S / quiet_s)):
+        before = seconds()
+        time.sleep(quiet_s)
+        if seconds() - before < 0.02 * quiet_s and all(map(is_waiting, f.running())):
+            return
+    check(False, "the daemons keep working")
 
 
 def busy_seconds():
