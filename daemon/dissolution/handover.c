@@ -216,9 +216,8 @@ enum status handover_follow(struct node *node, const struct roster_entry *chapte
  * written. */
 static bool is_heard(struct node *node, const char *code)
 {
-    const uint32_t peer = feeds_find_peer(node, code);
     const uint32_t feed = feeds_find(node, code);
-    const struct link *link = peer == NO_PEER ? NULL : links_to_peer(node, peer);
+    const struct link *link = links_to_chapter(node, code);
 
     return feed == NO_PEER || feed == node->feeds->own ||
            (link != NULL && link->greeted &&

@@ -122,8 +122,7 @@ void confirmations_greet(struct node *node, struct link *link)
 
 static void tell_hq(struct node *node)
 {
-    const uint32_t hq = feeds_find_peer(node, "hq");
-    struct link *link = hq == NO_PEER ? NULL : links_to_peer(node, hq);
+    struct link *link = links_to_chapter(node, "hq");
 
     node->confirmations->repeat_at_ms =
         turn_now(node) +
@@ -134,8 +133,7 @@ static void tell_hq(struct node *node)
 
 static void tell_origin(struct node *node, const char *origin)
 {
-    const uint32_t peer = feeds_find_peer(node, origin);
-    struct link *link = peer == NO_PEER ? NULL : links_to_peer(node, peer);
+    struct link *link = links_to_chapter(node, origin);
 
     if (link != NULL)
         tell(node, link, "", origin);

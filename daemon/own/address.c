@@ -4,7 +4,6 @@
 #include "daemon/own/write.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
@@ -99,8 +98,7 @@ static void put(struct node *node, const struct roster_entry *old)
 
 static bool ask(struct node *node)
 {
-    const uint32_t hq = feeds_find_peer(node, "hq");
-    const struct link *link = hq == NO_PEER ? NULL : links_to_peer(node, hq);
+    const struct link *link = links_to_chapter(node, "hq");
     struct mp_writer *writer;
 
     if (link == NULL || !link->greeted)

@@ -125,8 +125,7 @@ uint64_t horizon_hq_stated(const struct node *node)
 static void ask_hq(struct node *node)
 {
     const int64_t now = turn_now(node);
-    const uint32_t hq = feeds_find_peer(node, "hq");
-    struct link *link = hq == NO_PEER ? NULL : links_to_peer(node, hq);
+    struct link *link = links_to_chapter(node, "hq");
 
     if (link == NULL || now < node->horizon->greet_at_ms)
         return;

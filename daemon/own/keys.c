@@ -310,8 +310,7 @@ enum status keys_rotate(struct node *node, const struct sign_key *recovery,
 
 static void ask_hq(struct node *node)
 {
-    const uint32_t hq = feeds_find_peer(node, "hq");
-    const struct link *link = hq == NO_PEER ? NULL : links_to_peer(node, hq);
+    const struct link *link = links_to_chapter(node, "hq");
     struct succession succession = { .until_seq = 0 };
     struct signed_succession envelope;
 

@@ -100,8 +100,7 @@ static enum status recover(struct node *node, enum epoch_reason reason)
 
 static struct link *link_to_hq(struct node *node)
 {
-    const uint32_t peer = feeds_find_peer(node, "hq");
-    struct link *link = peer != NO_PEER ? links_to_peer(node, peer) : NULL;
+    struct link *link = links_to_chapter(node, "hq");
 
     return link != NULL && link->greeted ? link : NULL;
 }

@@ -52,14 +52,13 @@ static void drop_void(struct node *node, const struct store_retained *retained)
  * online, but has no link with this node. */
 static bool takes_states(struct node *node, const char *peer, const char *origin)
 {
-    const uint32_t index = feeds_find_peer(node, origin);
     const uint32_t feed = feeds_find(node, origin);
 
     if (strcmp(peer, origin) == 0)
         return true;
     if (strcmp(peer, "hq") != 0 || feed == NO_PEER || feed == node->feeds->own)
         return false;
-    const struct link *link = index == NO_PEER ? NULL : links_to_peer(node, index);
+    const struct link *link = links_to_chapter(node, origin);
 
     return (link == NULL || !link->greeted) &&
            freshness_state(&node->feeds->list[feed]->replica, &node->feeds->hq_beats, false,
