@@ -71,8 +71,8 @@ def populate(f: Networked, chapters: int, members: int, at_hq: bool = False) -> 
     if at_hq:
         route(f, sampled, members)
     for code in [] if at_hq else sampled:
-        f.nodes[code].ctl("import", os.path.join(f.dir, "samples", code + ".csv"), "--apply",
-                          timeout=300)
+        path = os.path.join(f.dir, "samples", code + ".csv")
+        f.nodes[code].ctl("-t", str(PATIENCE_S), "import", path, "--apply", timeout=PATIENCE_S)
     wait_all_current(f)
     f.hq_has_all(PATIENCE_S)
 
