@@ -170,6 +170,8 @@ HOLDS_ITS_FILE = "hq: feeds import fr.feeds"  # checks the whole file before it 
 # A compaction begins up to a second after these commands, so wait longer for them.
 COMPACTS = ("fr: offices remove {office}", "hq: funding remove {income}", "fr: compact",
             "fr: members erase {new}", "hq: chapters dissolve fr")
+# The background work after a revocation can also begin late.
+WORKS_LATER = (*COMPACTS, "hq: chapters revoke fr")
 
 
 class Cost(NamedTuple):
@@ -229,7 +231,7 @@ def run(f: Dated, line: str, values: dict[str, str]) -> tuple[str, Cost]:
             input='{"op": "put", "fields": {"name": "Bo"}}\n', stdout=file, stderr=subprocess.PIPE,
             text=True, cwd=f.dir, timeout=PATIENCE)
     check(done.returncode in (0, int(allowed or 0)), f"{label}: {done.returncode} {done.stderr}")
-    settle(f, 2 if label in COMPACTS else 0.05)
+    settle(f, 2 if label in WORKS_LATER else 0.05)
     check(label in COMPACTS or compactions(node) == compacted,
           f"the time of '{label}' includes a compaction; add the command that began it to COMPACTS")
     if name:
