@@ -21,7 +21,6 @@ import resource
 import shlex
 import subprocess
 import sys
-import time
 from typing import NamedTuple
 
 HERE = os.path.dirname(os.path.abspath(__file__))
