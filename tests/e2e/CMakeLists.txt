@@ -50,7 +50,8 @@ set(quick_privacy test_preset)
 set(quick_strangers test_more_strangers_than_descriptors)
 set(quick_terminal test_tables_align_and_fit test_colours test_watch)
 set(quick_tiers test_narrowed_and_widened test_who_sees)
-set(quick_transfers test_there_and_back_through_former_nodes test_refused_withdrawn_erased)
+set(quick_transfers test_there_and_back test_there_and_back_through_former_nodes
+    test_to_a_former_node_and_back test_refused_withdrawn_erased)
 set(quick_trust test_revoked test_who_was_away_goes_back test_suspended test_approved
     test_invitation_revoked test_quotas test_size_alarm_outlasts_further_changes
     test_size_alarm_outlasts_changes_at_hq test_edited)

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: MPL-2.0
 """Days between real daemons: midnight in and out of touch, wrong clocks, closing, the certificate,
-dues, growth and rolls.  CHAPTERD_FORMER names the programs of a version that knows no days."""
+dues, growth and rolls.
+
+CHAPTERD_BEFORE_DAYS names the programs of a version that knows no days."""
 
 import hashlib
 import json
@@ -325,9 +327,9 @@ def test_a_roll():
 
 
 def test_with_a_version_that_knows_no_days():
-    former = os.environ.get("CHAPTERD_FORMER")
+    former = os.environ.get("CHAPTERD_BEFORE_DAYS")
     if not former:
-        not_applicable("CHAPTERD_FORMER does not name an older version to test against")
+        not_applicable("CHAPTERD_BEFORE_DAYS does not name an older version to test against")
         return
     with Dated() as f:
         fr = f.join("fr")

@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""HQ dissolves chapters and erases the members of revoked ones, without losing anybody.
-
-CHAPTERD_FORMER names the directory with older programs, which one bystander then runs."""
+"""HQ dissolves chapters and erases the members of revoked ones, without losing anybody."""
 
 import json
 import os
@@ -9,9 +7,9 @@ import os
 from erase_reach_test import holders, remains, transfer, when_done
 from erase_test import files_hold
 from federation import BIN, CLEARED, MENDED, Federation, check, main, wait_until
+from former import former_programs
 from hq_restore_test import back_up, recover, restore
 
-FORMER = os.environ.get("CHAPTERD_FORMER", BIN)
 KEPT = {"joined": "2019-03-04", "expires": "2099-05-06", "country": "BE"}
 
 
@@ -67,10 +65,11 @@ def check_accepted_count_once(f):
     check("not included: 2 memberships" in f.hq.ctl("counts")[1], "the text of counts")
 
 
-def test_members_are_passed_on():
+def pass_members_on(bystander):
+    """fr, which neither gives nor gets a member, runs the programs in that directory."""
     with Federation() as f:
         hq, be, lu = f.hq, f.join("be"), f.join("lu")
-        f.bin = FORMER
+        f.bin = bystander
         fr = f.join("fr")
         fill(be, "Quennevat", "Ysebaert", "Zwaenepoel")
         be.ctl("offices", "add", "seat=chair", "holder=Xhignesse")
@@ -135,6 +134,15 @@ def test_members_are_passed_on():
         check(not files_hold(hq, b"Xhignesse"), "the officer is purged")
         check(not hq.status()["alarms"], hq.status()["alarms"])
         check("no members left" in refused(hq, "be", "--into", "lu"), "nobody is left to offer")
+
+
+def test_members_are_passed_on():
+    pass_members_on(BIN)
+
+
+def test_with_a_former_bystander():
+    if former := former_programs():
+        pass_members_on(former)
 
 
 def test_a_closure_purges_every_node():
@@ -269,7 +277,7 @@ def test_direct_members_survive_a_restore():
 
 
 if __name__ == "__main__":
-    main(test_members_are_passed_on, test_a_closure_purges_every_node,
+    main(test_members_are_passed_on, test_with_a_former_bystander, test_a_closure_purges_every_node,
          test_hq_erases_from_a_revoked_chapter, test_an_erasure_during_an_offer,
          test_an_imported_member_is_not_offered, test_hq_does_not_sign_damaged_rows,
          test_direct_members_survive_a_restore)

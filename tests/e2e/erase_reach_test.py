@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """An erasure survives a restore, follows transfers, and names what it leaves.
 
-CHAPTERD_FORMER names the directory with programs that write no arrivals and departures."""
+CHAPTERD_BEFORE_ARRIVALS names the programs of a version that writes no arrivals and departures."""
 
 import os
 import shutil
@@ -327,9 +327,9 @@ def test_the_former_history_has_expired():
 
 
 def test_a_former_chapter_of_an_older_version():
-    former = os.environ.get("CHAPTERD_FORMER")
+    former = os.environ.get("CHAPTERD_BEFORE_ARRIVALS")
     if not former:
-        skips.not_applicable("CHAPTERD_FORMER is not set")
+        skips.not_applicable("CHAPTERD_BEFORE_ARRIVALS is not set")
         return
     with Dated() as f:
         hq = f.hq
@@ -355,9 +355,9 @@ def test_a_former_chapter_of_an_older_version():
 
 def test_an_erasure_by_an_older_version():
     """The upgraded node cannot know whether the person was transferred, and must say so."""
-    former = os.environ.get("CHAPTERD_FORMER")
+    former = os.environ.get("CHAPTERD_BEFORE_ARRIVALS")
     if not former:
-        skips.not_applicable("CHAPTERD_FORMER is not set")
+        skips.not_applicable("CHAPTERD_BEFORE_ARRIVALS is not set")
         return
     with Dated() as f:
         f.bin = former

@@ -306,6 +306,11 @@ class Federation:
         self.nodes = {}
         self.hq = None
 
+    def using(self, programs):
+        """Found the federation, and join its chapters, with the programs in that directory."""
+        self.bin = programs
+        return self
+
     def __enter__(self):
         try:
             self.found()

@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """Members who move to another chapter: none is lost, none counted twice.
 
-CHAPTERD_FORMER names the directory with programs that know nothing of it, and carry it all the
-same; without it this version does.  Clocks are the test's own: around some midnights nobody moves."""
+Clocks are the test's own: around some midnights nobody moves."""
 
 import itertools
 import os
@@ -11,6 +10,7 @@ import time
 
 from dated import Dated
 from federation import BIN, CLEARED, HEARD, check, main, wait_until
+from former import former_programs
 from merger_test import compactions
 from seats_test import NO_ID, add, holders, notices, refused
 
@@ -55,12 +55,9 @@ def no_box_is_left(f, codes):
                   "the box is in no file")
 
 
-class FormerHq(Dated):
-    bin = os.environ.get("CHAPTERD_FORMER", BIN)
-
-
-def test_there_and_back_through_former_nodes():
-    with FormerHq() as f:
+def there_and_back(carriers):
+    """HQ and qc, which only carry the transfers, begin with the programs in that directory."""
+    with Dated().using(carriers) as f:
         qc = f.join("qc", listen=False)
         f.bin = BIN
         fr, lu = f.join("fr", listen=False), f.join("lu", listen=False)
@@ -100,6 +97,33 @@ def test_there_and_back_through_former_nodes():
         check(holders(f.hq) == ["Ana"] and qc.json("funding", "list"), "offices and income")
         answer(qc, "accept", member)
         ends_at(qc, fr)
+        f.check_logs()
+
+
+def test_there_and_back():
+    there_and_back(BIN)
+
+
+def test_there_and_back_through_former_nodes():
+    if former := former_programs():
+        there_and_back(former)
+
+
+def test_to_a_former_node_and_back():
+    """Each version opens the box that the other has sealed."""
+    if not (former := former_programs()):
+        return
+    with Dated() as f:
+        fr = f.join("fr")
+        f.bin = former
+        lu = f.join("lu")
+        member = fr.add(**FIELDS)["id"]
+        f.agree()
+        for old, new in ((fr, lu), (lu, fr)):
+            answer(new, "accept", offer(old, new, member))
+            member = ends_at(new, old)["id"]
+        f.agree()
+        f.verify_all()
         f.check_logs()
 
 
@@ -443,7 +467,8 @@ def test_a_day_counts_a_mover_once():
 
 
 if __name__ == "__main__":
-    main(test_there_and_back_through_former_nodes, test_each_order_of_being_away,
+    main(test_there_and_back, test_there_and_back_through_former_nodes,
+         test_to_a_former_node_and_back, test_each_order_of_being_away,
          test_nobody_is_let_go_to_who_has_just_left, test_refused_withdrawn_erased,
          test_back_from_a_chapter_that_became_full, test_nowhere_and_twice_are_said,
          test_a_day_counts_a_mover_once, test_known_email_taken_id_and_last_place,

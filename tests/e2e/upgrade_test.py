@@ -2,18 +2,17 @@
 """Twelve nodes get this version one by one while all of them write: nothing that was acknowledged
 is lost, and nobody waits longer than for the restart of the own node.
 
-CHAPTERD_FORMER names the directory with the former version's chapterd and chapterctl; without it
-this version follows itself."""
+They begin with the last release (former.py)."""
 
-import os
 import threading
 import time
 
-from federation import BIN, MENDED, SLOW, Federation, check, main, wait_until
+from federation import BIN, HEARD, MENDED, SLOW, Federation, check, main, wait_until
+from former import former_programs
 
-FORMER = os.environ.get("CHAPTERD_FORMER", BIN)
 LISTENING = ("fr", "lu", "qc", "be", "ch")
 DIAL_ONLY = ("sn", "ml", "ci", "jp", "br", "nz")
+NOTHING = (0, 0)  # the epoch and seq of an empty feed
 PAUSE_S = 0.2
 WAIT_S = 10  # a start may wait 3 s before it signs; the rest is for busy machines
 
@@ -48,12 +47,22 @@ class Writer(threading.Thread):
         self.restart_s = time.monotonic() - begun
 
 
-class Mixed(Federation):
-    bin = FORMER
+def wait_for_all_writes(f):
+    """The versions must understand each other now, and not only catch up after the last upgrade."""
+    wanted = {node.code: node.feeds().get(node.code, NOTHING)[:2] for node in f.running()}
+
+    def arrived():
+        views = f.views()
+        return all(views.get(code, {}).get(origin, NOTHING)[:2] >= position
+                   for code in wanted for origin, position in wanted.items())
+
+    wait_until(arrived, HEARD, "both versions have each other's changes", 0.1)
 
 
 def test_one_by_one():
-    with Mixed() as f:
+    if not (former := former_programs()):
+        return
+    with Federation().using(former) as f:
         f.join_all(LISTENING, DIAL_ONLY)
         f.all_have_roster(f.running())
         writers = [Writer(node) for node in f.nodes.values()]
@@ -65,6 +74,7 @@ def test_one_by_one():
                 writer.upgrade()
                 wait_until(lambda: len(writer.done) > written + 1, WAIT_S,
                            writer.node.code + " writes again")
+                wait_for_all_writes(f)
         finally:
             for writer in writers:
                 writer.ending = True
