@@ -16,8 +16,11 @@ set(test_environment LC_ALL=C.UTF-8 PYTHONDONTWRITEBYTECODE=1
 include(schedule.cmake)
 
 # chapterd_register_test(name labels command...): register a command with ctest.
-function(chapterd_register_test name labels)
-    add_test(NAME ${name} COMMAND ${ARGN})
+function(chapterd_register_test name labels program)
+    if(TARGET ${program}) # add_test() does this only for the first word of a command
+        set(program ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:${program}>)
+    endif()
+    add_test(NAME ${name} COMMAND ${PROJECT_SOURCE_DIR}/tests/timed ${program} ${ARGN})
     set_tests_properties(${name} PROPERTIES ENVIRONMENT "${test_environment}" SKIP_RETURN_CODE 77)
     schedule_test(${name} "${labels}")
 endfunction()

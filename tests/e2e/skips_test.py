@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Check that ctest reports a skip with its reason, and that a skip fails with CI=true."""
+"""Check that ctest reports a skip with its reason, that a skip fails with CI=true, and that
+tests/timed measures a test without changing its result."""
 
 import json
 import os
 import re
+import signal
 import subprocess
 import sys
 import tempfile
@@ -11,6 +13,7 @@ import tempfile
 from federation import BIN, check, main
 
 HERE = os.path.dirname(os.path.abspath(__file__))
+TIMED = os.path.join(HERE, "..", "timed")
 REASON = "the example tool is not installed"
 PYTHON_EXAMPLE = """
 from federation import check, main
@@ -21,6 +24,14 @@ def skips_also_in_ci(): skip("%s", fails_ci=False)
 def fails(): check(False, "on purpose")
 main(passes, skips, skips_also_in_ci, fails)
 """ % (REASON, REASON)
+# A process works for 0.3 s after its parent has ended.  The test waits until it is gone.
+ORPHAN_EXAMPLE = """
+import os, subprocess, sys, time
+work = "import os, time\\nif os.fork() == 0:\\n print(os.getpid())\\n" \
+    " while time.process_time() < 0.3: pass"
+orphan = int(subprocess.check_output([sys.executable, "-c", work]))
+while os.path.exists("/proc/%d" % orphan): time.sleep(0.01)
+"""
 EXAMPLES = {
     "c_passes": [os.path.abspath(os.path.join(BIN, "skip_example")), "passes"],
     "c_skips": [os.path.abspath(os.path.join(BIN, "skip_example")), "skips"],
@@ -43,7 +54,7 @@ def run_examples(ci):
     with tempfile.TemporaryDirectory() as directory:
         with open(os.path.join(directory, "CTestTestfile.cmake"), "w") as file:
             for name, command in EXAMPLES.items():
-                file.write("add_test(%s [[%s]])\n" % (name, "]] [[".join(command)))
+                file.write("add_test(%s [[%s]])\n" % (name, "]] [[".join([TIMED, *command])))
                 file.write("set_tests_properties(%s PROPERTIES SKIP_RETURN_CODE 77)\n" % name)
         output = output_of("ctest", cwd=directory, env={**os.environ, "CI": ci, "PYTHONPATH": HERE})
         summary = output_of(os.path.join(HERE, "..", "summary"),
@@ -57,10 +68,10 @@ def check_examples(ci, verdict_on_skip):
                 "Skipped" if name.endswith("also_in_ci") else
                 verdict_on_skip if name.endswith("skips") else "Failed" for name in EXAMPLES}
     check(verdicts == expected, verdicts)
-    reasons, slowest = summary.split("Slowest tests:")
+    reasons, slowest = summary.split("Most expensive tests:")
     for name in EXAMPLES:
         check(("%s: %s" % (name, REASON) in reasons) == ("skips" in name), summary)
-        check(" s  %s\n" % name in slowest, summary)
+        check(re.search(r"\d s +[\d.]+ s  %s\n" % name, slowest), summary)
 
 
 def test_a_skip_is_reported():
@@ -82,5 +93,17 @@ def test_every_test_can_report_a_skip():
         check({"name": "SKIP_RETURN_CODE", "value": 77} in test["properties"], test["name"])
 
 
+def test_the_time_includes_orphans():
+    output = output_of(TIMED, sys.executable, "-c", ORPHAN_EXAMPLE, timeout=60)
+    check(float(output.split()[-2]) >= 0.3, output)
+
+
+def test_a_signal_is_passed_on():
+    for number in (signal.SIGKILL, signal.SIGPIPE, signal.SIGINT):
+        ended = subprocess.run([TIMED, "sh", "-c", "kill -%d $$" % number], capture_output=True)
+        check(ended.returncode == -number, ended)
+
+
 if __name__ == "__main__":
-    main(test_a_skip_is_reported, test_a_skip_fails_in_ci, test_every_test_can_report_a_skip)
+    main(test_a_skip_is_reported, test_a_skip_fails_in_ci, test_every_test_can_report_a_skip,
+         test_the_time_includes_orphans, test_a_signal_is_passed_on)
