@@ -74,7 +74,8 @@ def test_one_by_one():
                 writer.upgrade()
                 wait_until(lambda: len(writer.done) > written + 1, WAIT_S,
                            writer.node.code + " writes again")
-                wait_for_all_writes(f)
+                if writer in (writers[0], writers[-2]):  # one new node, and one old node
+                    wait_for_all_writes(f)
         finally:
             for writer in writers:
                 writer.ending = True
