@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Today's daemon opens a federation that commit 4e92554 wrote, and gives the same answers."""
+"""Today's daemon opens federations that two earlier commits wrote, and gives the same answers."""
 
 import json
 import os
@@ -15,11 +15,12 @@ VARYING = {"as_of", "chapters_current"}
 
 
 class History(Dated):
-    def __init__(self):
-        super().__init__(begins="2027-03-15 09:05")
+    def __init__(self, folder, begins="2027-03-15 09:05"):
+        super().__init__(begins=begins)
+        self.folder = folder
 
     def found(self):
-        with tarfile.open(os.path.join(HERE, "history", "federation.tar.xz")) as archive:
+        with tarfile.open(os.path.join(HERE, self.folder, "federation.tar.xz")) as archive:
             archive.extractall(self.dir)
         with open(os.path.join(self.dir, "answers.json")) as file:
             self.recorded = json.load(file)
@@ -43,17 +44,23 @@ def differences(old, new, path=""):
     return [] if old == new else [(path, old, new)]
 
 
-def test_same_answers_and_undo():
+def answer_to(node, words):
+    text = node.ctl("--json", *words)[1]
+    return json.loads("[%s]" % ",".join(text.splitlines()) if words[0] == "log" else text)
+
+
+def check_answers(f, answers):
+    for code, words, old in answers:
+        found = differences(old, answer_to(f.nodes[code], words))
+        check(not found, "%s at %s: %s" % (words, code, found[:5]))
+
+
+def same_answers_and_undo(folder, **clock):
     if not WIDE:
         not_applicable("the stores need a machine with 64-bit addresses")
         return
-    with History() as f:
-        for code, words, old in f.recorded["answers"]:
-            text = f.nodes[code].ctl("--json", *words)[1]
-            if words[0] == "log":
-                text = "[%s]" % ",".join(text.splitlines())
-            found = differences(old, json.loads(text))
-            check(not found, "%s at %s: %s" % (words, code, found[:5]))
+    with History(folder, **clock) as f:
+        check_answers(f, f.recorded["answers"])
         check(f.hq.json("certificate", os.path.join(f.dir, "day.cert"))["valid"], "certificate")
 
         fr, removed = f.nodes["fr"], f.recorded["removed"]
@@ -70,7 +77,15 @@ def test_same_answers_and_undo():
         f.check_logs()
 
 
+def test_4e92554():
+    same_answers_and_undo("history")
+
+
+def test_e81728c():
+    same_answers_and_undo("e81728c", begins="2027-03-15 00:15")  # before lu's source is overdue
+
+
 if __name__ == "__main__":
     if not own_network():
         skip_all("this system does not allow creating a network namespace")
-    main(test_same_answers_and_undo)
+    main(test_4e92554, test_e81728c)
