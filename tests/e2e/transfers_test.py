@@ -110,7 +110,7 @@ def test_there_and_back_through_former_nodes():
 
 
 def test_to_a_former_node_and_back():
-    """Each version opens the box that the other has sealed."""
+    """Each version opens the box that the other has sealed, and passes an erasure on."""
     if not (former := former_programs()):
         return
     with Dated() as f:
@@ -123,6 +123,9 @@ def test_to_a_former_node_and_back():
             answer(new, "accept", offer(old, new, member))
             member = ends_at(new, old)["id"]
         f.agree()
+        f.hurry_until(lambda: fr.ask("members.erase", id=member)["clean"], CLEARED, "the erasure")
+        f.hurry_until(lambda: not any(f.files_contain(code, FIELDS["name"]) for code in f.nodes),
+                      CLEARED, "the name is in no file")
         f.verify_all()
         f.check_logs()
 
