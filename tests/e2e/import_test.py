@@ -2,6 +2,7 @@
 """Lists of members in and out: what an import promises to whoever runs it, with real files, a real
 daemon and a real terminal."""
 
+import contextlib
 import csv
 import fcntl
 import io
@@ -217,7 +218,7 @@ def test_ctrl_c_before_it_writes():
 # --- a terminal -----------------------------------------------------------------------------
 
 
-def on_a_terminal(node, *args, code=OK):
+def on_a_terminal(node, *args, code=OK, pace=contextlib.nullcontext):
     """What chapterctl writes to a terminal of 80 columns and 24 lines."""
     pid, terminal = pty.fork()
     if pid == 0:
@@ -225,29 +226,33 @@ def on_a_terminal(node, *args, code=OK):
         os.execv(CHAPTERCTL, [CHAPTERCTL, "-s", node.socket, "-t", "60", *args])
     fcntl.ioctl(terminal, termios.TIOCSWINSZ, struct.pack("HHHH", 24, 80, 0, 0))
     seen = b""
-    while True:
-        select.select([terminal], [], [])
-        try:
-            block = os.read(terminal, 65536)
-        except OSError:
-            break
-        if not block:
-            break
-        seen += block
+    with pace(pid):
+        while True:
+            select.select([terminal], [], [])
+            try:
+                block = os.read(terminal, 65536)
+            except OSError:
+                break
+            if not block:
+                break
+            seen += block
     check(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]) == code, seen[-2000:])
     return seen.decode()
 
 
 def test_progress():
+    def pace(pid):  # a bar needs half a second, and pauses cost less than more rows
+        return Slowed(pid, run_ms=10) if SLOW == 1 else contextlib.nullcontext()
+
     with Federation() as f:
         make_room(f.hq)
         path = write_people(f, "m.csv", 40000 if SLOW == 1 else 10000)
         with Slowed(f.hq.process.pid):
             shown = on_a_terminal(f.hq, "import", path, "--apply")
-        path = write_people(f, "n.csv", 400000 if SLOW == 1 else 60000)
+        path = write_people(f, "n.csv", 60000)
         with open(path, "a") as file:  # rows that are shown while a bar stands there
             file.write("M-0000001,Twice,,,,\n" * 5)
-        shown += on_a_terminal(f.hq, "import", path, code=REJECTS)
+        shown += on_a_terminal(f.hq, "import", path, code=REJECTS, pace=pace)
         bars = re.findall(r"\r([a-z ]+ \[[#.]+\] [^\r\n]*?)\x1b\[K", shown)
         labels = {re.match(r"[a-z ]+", bar)[0].strip() for bar in bars}
         # those that are over in half a second are not shown
@@ -266,7 +271,9 @@ def test_progress():
         parts = [int(bar.split("]")[1].split("%")[0]) for bar in bars if "importing" in bar]
         check(parts == sorted(parts) and parts[-1] <= 100, parts)
         # and nothing of it elsewhere
-        code, out, err = f.hq.ctl("import", path, check=False)
+        with start_import(f.hq, path) as run, pace(run.pid):
+            out, err = run.stdout.read(), run.stderr.read()
+        check(run.returncode == REJECTS, err)
         check("%  " not in out + err and "\x1b" not in out + err, err)
 
 
