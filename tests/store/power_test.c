@@ -16,6 +16,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <malloc.h>
 #include <signal.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
@@ -170,14 +171,16 @@ ssize_t writev(int fd, const struct iovec *parts, int count)
     return all;
 }
 
-static int sync_by(long number, int fd)
+/* A real sync would show nothing: the kernel keeps the writes of a killed process, and the
+ * images are built from the recorded calls. */
+static int pretend_sync(int fd)
 {
     bool half;
     int code;
 
     if (struck(fd, &half))
         return -1;
-    code = (int)syscall(number, fd);
+    code = fcntl(fd, F_GETFD) < 0 ? -1 : 0;
     struck_after(fd);
     if (strike.mode == RECORD)
         record((struct call){ .kind = CALL_SYNC, .of_log = is_log(fd) }, NULL);
@@ -186,12 +189,12 @@ static int sync_by(long number, int fd)
 
 int fdatasync(int fd)
 {
-    return sync_by(SYS_fdatasync, fd);
+    return pretend_sync(fd);
 }
 
 int fsync(int fd)
 {
-    return sync_by(SYS_fsync, fd);
+    return pretend_sync(fd);
 }
 
 int rename(const char *from, const char *to)
@@ -466,12 +469,14 @@ static void load_image(const char *path, struct image *image)
     fclose(file);
 }
 
+/* Overwrite in place, because ext4 flushes a file that was emptied and written again. */
 static void save_image(const char *path, const struct image *image)
 {
-    FILE *file = fopen(path, "wb");
+    FILE *file = fopen(path, "r+b");
 
     assert_non_null(file);
     assert_int_equal(fwrite(image->bytes, 1, image->size, file), image->size);
+    assert_int_equal(ftruncate(fileno(file), (off_t)image->size), 0);
     assert_int_equal(fclose(file), 0);
 }
 
@@ -573,6 +578,9 @@ int main(int argc, char **argv)
         EMPTY(every_image_opens_and_holds_what_was_acknowledged),
     };
 
+    /* LMDB calls calloc() for 2 MB at each opening.  A new mapping needs no clearing. */
+    (void)mallopt(M_MMAP_THRESHOLD, 1 << 20);
+    (void)mallopt(M_TRIM_THRESHOLD, 64 << 20);
     if (argc == 3) {
         kills_wanted = strtol(argv[1], NULL, 10);
         images_wanted = strtol(argv[2], NULL, 10);
