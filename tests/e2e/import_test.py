@@ -87,18 +87,19 @@ def measured(node, *args, ceiling):
                            stderr=subprocess.STDOUT, text=True)
     peak = 0
     try:
-        while run.poll() is None:
-            with open("/proc/%d/status" % run.pid) as status:
-                for line in status:
-                    if line.startswith("VmHWM:"):  # the most so far, whenever it is looked at
-                        peak = max(peak, int(line.split()[1]) * 1024)
-            time.sleep(0.005)
+        with open("/proc/%d/status" % run.pid, "rb") as status:
+            while run.poll() is None:
+                # the most so far, whenever it is looked at
+                if found := re.search(rb"VmHWM:\s*(\d+)", os.pread(status.fileno(), 8192, 0)):
+                    peak = max(peak, int(found[1]) * 1024)
+                time.sleep(0.005)
     finally:
         if run.poll() is None:
             run.kill()
     out = run.stdout.read()
     run.wait()
     check(run.returncode == OK, "%s: exit %d: %s" % (args, run.returncode, out[-2000:]))
+    check(peak > 0 or SLOW != 1, "no memory was measured")
     return peak, out
 
 
