@@ -26,6 +26,9 @@ DRIVER = shutil.which("chromedriver")
 # The same engine as chromium, which is used otherwise, at a lower cost.  Debian's script in /usr/bin
 # would leave the browser running when the driver ends it.
 HEADLESS_SHELL = "/usr/lib/chromium/chromium-headless-shell"
+# Fewer processes exchange fewer messages, and no script runs long enough to repay optimizing it.
+ECONOMY = ("--in-process-gpu", "--enable-features=NetworkServiceInProcess2",
+           "--js-flags=--no-opt --no-maglev --single-threaded")
 MISSING = webdriver is None or DRIVER is None
 PICTURES = os.environ.get("CHAPTERD_PICTURES")
 AXE = os.path.join(os.path.dirname(__file__), "../../build/axe/node_modules/axe-core/axe.min.js")
@@ -102,8 +105,7 @@ class Browser:
 
     def type(self, selector, text):
         field = self.sees(selector)
-        field.send_keys(Keys.CONTROL + "a")
-        field.send_keys(text)
+        field.send_keys(Keys.CONTROL + "a" + Keys.NULL, text)  # NULL releases Ctrl
 
     def drop(self, name, data):
         self.sees(".drop")
@@ -197,7 +199,8 @@ def start_driver():
     if os.path.exists(HEADLESS_SHELL):
         wishes.binary_location = HEADLESS_SHELL
     for wish in ("--headless=new", "--disable-gpu", "--disable-dev-shm-usage", "--lang=en",
-                 "--hide-scrollbars", "--disable-background-networking", "--disable-component-update"):
+                 "--hide-scrollbars", "--disable-background-networking", "--disable-component-update",
+                 *ECONOMY):
         wishes.add_argument(wish)
     if os.geteuid() == 0:  # as root Chromium does not start with its sandbox
         wishes.add_argument("--no-sandbox")
