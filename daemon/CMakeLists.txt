@@ -4,7 +4,7 @@ add_subdirectory(io)
 
 # The layers, from top to bottom.  A layer calls only the layers below it.
 set(layers control audit applications erasure dissolution transfers governance recovery hq days
-    members own sync records trust turn)
+    members gate own sync records trust turn)
 list(TRANSFORM layers APPEND /*.c OUTPUT_VARIABLE patterns)
 
 # `node` calls transport.h but links no transport: the final program chooses one.

@@ -2,7 +2,7 @@
 /* mirrored.h - Define the field that records what a member has from a mirrored list.
  *
  * A mirror must tell its own facts from those that were entered at the node.  The daemon writes
- * the field (daemon/own/gate.c), and the importer reads it. */
+ * the field (daemon/gate/gate.c), and the importer reads it. */
 #ifndef CHAPTERD_PROTO_MIRRORED_H
 #define CHAPTERD_PROTO_MIRRORED_H
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* link_write.c - Encode a few fields, and pass them to the gate as the daemon's own change. */
 #include "daemon/applications/link_write.h"
+#include "daemon/gate/gate.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
-#include "daemon/own/gate.h"
 #include "daemon/own/history.h"
 #include "daemon/records/day_start.h"
 #include "daemon/trust/signing.h"

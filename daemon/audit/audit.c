@@ -5,7 +5,7 @@
 #include "daemon/audit/member_checks.h"
 #include "daemon/audit/relisted.h"
 #include "daemon/audit/trail_checks.h"
-#include "daemon/own/trail.h"
+#include "daemon/gate/trail.h"
 #include "daemon/records/today.h"
 #include "daemon/transfers/departures.h"
 #include "daemon/trust/signing.h"

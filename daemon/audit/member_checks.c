@@ -2,9 +2,9 @@
 /* member_checks.c - Find repeated numbers, missing names and wrong lapses. */
 #include "daemon/audit/member_checks.h"
 #include "daemon/audit/items.h"
+#include "daemon/gate/member_index.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
-#include "daemon/own/member_index.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"

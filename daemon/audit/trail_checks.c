@@ -3,7 +3,7 @@
 #include "daemon/audit/trail_checks.h"
 #include "daemon/audit/items.h"
 #include "daemon/audit/member_checks.h"
-#include "daemon/own/merges.h"
+#include "daemon/gate/merges.h"
 #include "daemon/records/erased.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/turn/feeds.h"

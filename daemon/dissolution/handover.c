@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* handover.c - Write HQ's offers of a dissolved chapter's members, and act on the answers. */
 #include "daemon/dissolution/handover.h"
+#include "daemon/gate/gate.h"
 #include "daemon/hq/custody.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/lapse.h"
 #include "daemon/members/merge.h"
 #include "daemon/own/fields.h"
-#include "daemon/own/gate.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/day_start.h"

@@ -7,7 +7,7 @@
 #ifndef CHAPTERD_DISSOLUTION_WHEREABOUTS_H
 #define CHAPTERD_DISSOLUTION_WHEREABOUTS_H
 
-#include "daemon/own/trail.h"
+#include "daemon/gate/trail.h"
 #include "proto/transfer.h"
 
 /* The feeds that have received a member from any other chapter. */

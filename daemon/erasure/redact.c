@@ -2,7 +2,7 @@
 /* redact.c - Replace a row of tier hq with its hash. */
 #include "daemon/erasure/redact.h"
 #include "daemon/dissolution/whereabouts.h"
-#include "daemon/own/erased_trail.h"
+#include "daemon/gate/erased_trail.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"

@@ -2,8 +2,8 @@
 /* remains_chapters.c - Follow an erased person's trail, and say what each chapter has done. */
 #include "daemon/erasure/remains_chapters.h"
 #include "daemon/dissolution/whereabouts.h"
-#include "daemon/own/erased_trail.h"
-#include "daemon/own/merges.h"
+#include "daemon/gate/erased_trail.h"
+#include "daemon/gate/merges.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/trust/roster.h"

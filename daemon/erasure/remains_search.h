@@ -6,7 +6,7 @@
 #define CHAPTERD_ERASURE_REMAINS_SEARCH_H
 
 #include "daemon/erasure/erase.h"
-#include "daemon/own/trail.h"
+#include "daemon/gate/trail.h"
 
 #define REMAINS_COMMAND_SIZE 256
 

@@ -4,7 +4,7 @@
 #include "daemon/dissolution/dissolution.h"
 #include "daemon/erasure/erase.h"
 #include "daemon/erasure/redact.h"
-#include "daemon/own/erased_trail.h"
+#include "daemon/gate/erased_trail.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/day_start.h"

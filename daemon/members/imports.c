@@ -15,9 +15,9 @@
  * A bulk change's marks hold its number plus BULK_MARK_BASE.  The mark of an offer has an empty
  * map of fields, followed by the id of the transfer. */
 #include "daemon/members/imports.h"
+#include "daemon/gate/gate.h"
+#include "daemon/gate/membership.h"
 #include "daemon/own/batch.h"
-#include "daemon/own/gate.h"
-#include "daemon/own/membership.h"
 #include "daemon/records/expiry.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"

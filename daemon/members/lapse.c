@@ -5,13 +5,13 @@
  * second lapses those that the rule or the operator allows.  Between jobs, the figures for
  * `status` come from a survey (own/lapse_survey.h). */
 #include "daemon/members/lapse.h"
+#include "daemon/gate/gate.h"
+#include "daemon/gate/membership.h"
 #include "daemon/members/imports.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
-#include "daemon/own/gate.h"
 #include "daemon/own/history.h"
 #include "daemon/own/lapse_survey.h"
-#include "daemon/own/membership.h"
 #include "daemon/own/provisional.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/day_start.h"

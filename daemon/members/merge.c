@@ -3,10 +3,10 @@
  *
  * Part of a turn cannot be taken back, so a merge is validated before anything is written. */
 #include "daemon/members/merge.h"
+#include "daemon/gate/gate.h"
+#include "daemon/gate/merges.h"
 #include "daemon/members/merge_fields.h"
 #include "daemon/own/batch.h"
-#include "daemon/own/gate.h"
-#include "daemon/own/merges.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/removals.h"

@@ -3,7 +3,7 @@
  *
  * The command "members.merge" calls this module, and so does the arrival of someone whom the
  * chapter already has.  A merge is a bulk change (imports.h) that removes one record and edits
- * the other.  merge_fields.h chooses the values, and own/merges.h keeps the link.
+ * the other.  merge_fields.h chooses the values, and gate/merges.h keeps the link.
  *
  * The functions that take a struct write_result return OK after a refusal, as gate_apply()
  * does.  No member has then been changed. */

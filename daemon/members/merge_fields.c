@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* merge_fields.c - Choose the value of each field when two records become one. */
 #include "daemon/members/merge_fields.h"
-#include "daemon/own/gate.h"
+#include "daemon/gate/gate.h"
 #include "proto/application.h"
 #include "proto/date.h"
 

@@ -7,7 +7,7 @@
 #ifndef CHAPTERD_MEMBERS_MERGE_FIELDS_H
 #define CHAPTERD_MEMBERS_MERGE_FIELDS_H
 
-#include "daemon/own/membership.h"
+#include "daemon/gate/membership.h"
 
 /* Write the map of all fields of the result, with nil for one that must be deleted.  Both
  * arguments are valid maps of fields.  If the preferred one is a row of a list, the map has

@@ -3,12 +3,12 @@
  *
  * Undoing is idempotent.  Whatever an earlier run has already reverted is left alone. */
 #include "daemon/members/undo.h"
+#include "daemon/gate/gate.h"
+#include "daemon/gate/membership.h"
+#include "daemon/gate/merges.h"
+#include "daemon/gate/numbers.h"
 #include "daemon/members/tagging.h"
 #include "daemon/own/batch.h"
-#include "daemon/own/gate.h"
-#include "daemon/own/membership.h"
-#include "daemon/own/merges.h"
-#include "daemon/own/numbers.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/expiry.h"
 #include "daemon/turn/state.h"

@@ -7,10 +7,10 @@
 #ifndef CHAPTERD_MEMBERS_UNDO_H
 #define CHAPTERD_MEMBERS_UNDO_H
 
+#include "daemon/gate/returns.h"
 #include "daemon/members/imports.h"
 #include "daemon/members/later_removals.h"
 #include "daemon/members/reverted.h"
-#include "daemon/own/returns.h"
 
 /* A change that is not reverted.  Values are raw MessagePack, with size 0 for none. */
 struct undo_left {

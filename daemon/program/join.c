@@ -9,7 +9,7 @@
 #include "daemon/io/directory.h"
 #include "daemon/io/identity.h"
 #include "daemon/io/transport.h"
-#include "daemon/own/tiers_preset.h"
+#include "daemon/members/tiers_preset.h"
 #include "daemon/program/addresses.h"
 #include "daemon/program/command.h"
 #include "daemon/program/enrol.h"

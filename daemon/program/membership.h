@@ -23,7 +23,7 @@ struct membership {
      * out of date (R16.6). */
     uint64_t floor_epoch;
     uint64_t floor_seq;
-    bool minimal; /* the preset of own/tiers_preset.h applies */
+    bool minimal; /* the preset of members/tiers_preset.h applies */
 };
 
 /* Read the membership.  Returns NOT_FOUND if `dir` does not belong to a federation. */

@@ -5,11 +5,11 @@
 #include "daemon/program/restore.h"
 
 #include "daemon/io/directory.h"
-#include "daemon/own/last_backup.h"
 #include "daemon/program/command.h"
 #include "daemon/program/explain.h"
 #include "daemon/program/key_file.h"
 #include "daemon/program/service.h"
+#include "daemon/recovery/last_backup.h"
 #include "proto/words.h"
 
 #include <sodium.h>

@@ -5,14 +5,14 @@
  * Changes that this node's feed lacks are written again.  The operator decides the unclear
  * cases. */
 #include "daemon/recovery/reissue.h"
+#include "daemon/gate/gate.h"
+#include "daemon/gate/trail.h"
 #include "daemon/members/lapse.h"
 #include "daemon/members/merge.h"
+#include "daemon/members/tiers_follow.h"
 #include "daemon/own/batch.h"
-#include "daemon/own/gate.h"
 #include "daemon/own/history.h"
 #include "daemon/own/tiers.h"
-#include "daemon/own/tiers_follow.h"
-#include "daemon/own/trail.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/gone.h"

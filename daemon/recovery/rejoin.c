@@ -6,10 +6,10 @@
  * records/apply.c. */
 #include "daemon/recovery/rejoin.h"
 #include "daemon/core/census.h"
+#include "daemon/gate/gate.h"
 #include "daemon/members/lapse.h"
+#include "daemon/members/tiers_follow.h"
 #include "daemon/own/batch.h"
-#include "daemon/own/gate.h"
-#include "daemon/own/tiers_follow.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/retained.h"

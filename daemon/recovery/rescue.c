@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* rescue.c - Move members from beyond the end of a revoked feed into HQ's own feed. */
 #include "daemon/recovery/rescue.h"
+#include "daemon/gate/gate.h"
+#include "daemon/gate/trail.h"
 #include "daemon/own/fields.h"
-#include "daemon/own/gate.h"
 #include "daemon/own/history.h"
-#include "daemon/own/trail.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* addresses.c - Search the index of members, and skip those who came with the offered one. */
 #include "daemon/transfers/addresses.h"
-#include "daemon/own/trail.h"
+#include "daemon/gate/trail.h"
 
 #include <string.h>
 

@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_TRANSFERS_ADDRESSES_H
 #define CHAPTERD_TRANSFERS_ADDRESSES_H
 
-#include "daemon/own/member_index.h"
+#include "daemon/gate/member_index.h"
 
 /* Members who move together.  A zeroed struct is nobody. */
 struct companions {

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* departures.c - Compare a departure with both feeds, and put the member where they belong. */
 #include "daemon/transfers/departures.h"
+#include "daemon/gate/gate.h"
+#include "daemon/gate/trail.h"
 #include "daemon/members/lapse.h"
 #include "daemon/members/undo.h"
-#include "daemon/own/gate.h"
 #include "daemon/own/history.h"
-#include "daemon/own/trail.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/erased.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* lost_fields.c - Find members who have lost their fields, and send such fields again. */
 #include "daemon/transfers/lost_fields.h"
+#include "daemon/gate/trail.h"
 #include "daemon/own/history.h"
-#include "daemon/own/trail.h"
 #include "daemon/records/erased.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/transfers/transfers.h"

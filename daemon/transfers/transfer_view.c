@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* transfer_view.c - Assemble the state of a transfer from the two chapters' feeds. */
 #include "daemon/transfers/transfer_view.h"
+#include "daemon/gate/trail.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/history.h"
-#include "daemon/own/trail.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/feed_end.h"

@@ -4,15 +4,15 @@
  * Between release and arrival, the member is in no feed.  The box leaves some fields out, so
  * during that time the old chapter keeps them all in tier chapter, under the transfer's id. */
 #include "daemon/transfers/transfers.h"
+#include "daemon/gate/erased_trail.h"
+#include "daemon/gate/gate.h"
+#include "daemon/gate/trail.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/merge.h"
 #include "daemon/own/batch.h"
-#include "daemon/own/erased_trail.h"
 #include "daemon/own/fields.h"
-#include "daemon/own/gate.h"
 #include "daemon/own/history.h"
 #include "daemon/own/tiers.h"
-#include "daemon/own/trail.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/removals.h"
 #include "daemon/transfers/transfer_view.h"

@@ -5,7 +5,7 @@
 
 #include "daemon/applications/applications.h"
 #include "daemon/erasure/erase.h"
-#include "daemon/own/linked.h"
+#include "daemon/gate/linked.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "tests/sim/sim_applicants.h"

@@ -3,8 +3,8 @@
  * now. */
 #include "tests/store/node_fixture.h"
 
+#include "daemon/members/tiers_follow.h"
 #include "daemon/own/tiers.h"
-#include "daemon/own/tiers_follow.h"
 
 struct pair {
     const char *name;

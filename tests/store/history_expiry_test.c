@@ -4,9 +4,9 @@
 #include "tests/store/node_fixture.h"
 
 #include "daemon/days/draft.h"
+#include "daemon/gate/gate.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
-#include "daemon/own/gate.h"
 #include "daemon/records/day_start.h"
 #include "daemon/turn/turn.h"
 #include "proto/tally.h"

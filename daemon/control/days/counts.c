@@ -14,7 +14,7 @@
 #include "daemon/core/freshness.h"
 #include "daemon/dissolution/moved.h"
 #include "daemon/io/clock.h"
-#include "daemon/own/tiers_preset.h"
+#include "daemon/members/tiers_preset.h"
 #include "daemon/records/census.h"
 #include "daemon/records/persons.h"
 #include "daemon/trust/counted.h"

@@ -17,7 +17,7 @@
 #include "daemon/days/payment.h"
 #include "daemon/days/roll_custody.h"
 #include "daemon/io/clock.h"
-#include "daemon/own/tiers_preset.h"
+#include "daemon/members/tiers_preset.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/today.h"

@@ -10,7 +10,7 @@
 #include "daemon/control/values.h"
 #include "daemon/days/joined.h"
 #include "daemon/days/ledger.h"
-#include "daemon/own/tiers_preset.h"
+#include "daemon/members/tiers_preset.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/counted.h"

@@ -4,7 +4,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/days/class_changes.h"
 #include "daemon/control/form.h"
-#include "daemon/own/member_class.h"
+#include "daemon/gate/member_class.h"
 
 enum status control_classes(struct request *request, struct mp_writer *writer)
 {

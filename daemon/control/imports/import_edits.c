@@ -8,10 +8,10 @@
 #include "daemon/control/history/history_index.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
+#include "daemon/gate/trail.h"
 #include "daemon/io/store.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
-#include "daemon/own/trail.h"
 
 #include <sodium.h>
 

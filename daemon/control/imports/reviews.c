@@ -9,7 +9,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
-#include "daemon/own/merges.h"
+#include "daemon/gate/merges.h"
 #include "daemon/own/write.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* status_rule.c - Handle "members.status_rule", which lists what the rule in own/membership.h
+/* status_rule.c - Handle "members.status_rule", which lists what the rule in gate/membership.h
  * does to the rows of an import.  A preview looks its rows up in this list, so the client needs
  * neither a copy of the rule nor a request for each row. */
 #include "daemon/control/commands.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
-#include "daemon/own/membership.h"
+#include "daemon/gate/membership.h"
 #include "proto/date.h"
 
 #define DATE_MIN (-25567) /* 1900-01-01 */

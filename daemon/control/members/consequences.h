@@ -2,12 +2,12 @@
 /* consequences.h - Tell a client what else happened when it wrote a member.
  *
  * Every handler that adds or edits members uses this module for the reply's keys
- * "status_change" and "warnings".  own/membership.h decides what there is to report. */
+ * "status_change" and "warnings".  gate/membership.h decides what there is to report. */
 #ifndef CHAPTERD_CONTROL_MEMBERS_CONSEQUENCES_H
 #define CHAPTERD_CONTROL_MEMBERS_CONSEQUENCES_H
 
+#include "daemon/gate/membership.h"
 #include "daemon/own/fields.h"
-#include "daemon/own/membership.h"
 
 /* The consequences of many writes.  A zeroed struct is empty. */
 struct consequence_counts {

@@ -5,7 +5,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
-#include "daemon/own/numbers.h"
+#include "daemon/gate/numbers.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 

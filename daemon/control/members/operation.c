@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* operation.c - Check one change against the guard on removals, then pass it to the gate. */
 #include "daemon/control/members/operation.h"
+#include "daemon/gate/gate.h"
+#include "daemon/gate/membership.h"
 #include "daemon/members/reviews.h"
-#include "daemon/own/gate.h"
-#include "daemon/own/membership.h"
 #include "daemon/records/removals.h"
 #include "daemon/trust/standing.h"
 #include "daemon/turn/state.h"

@@ -7,8 +7,8 @@
 #define CHAPTERD_CONTROL_MEMBERS_OPERATION_H
 
 #include "daemon/control/request.h"
+#include "daemon/gate/returns.h"
 #include "daemon/own/fields.h"
-#include "daemon/own/returns.h"
 #include "daemon/own/write.h"
 
 /* The outcome of one change.  error is empty on success. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* renew.c - Handle "members.renew".  own/membership.h computes the new expiry date and the
+/* renew.c - Handle "members.renew".  gate/membership.h computes the new expiry date and the
  * status.  This file looks the members up, and recognizes a repeated renewal in the history. */
 #include "daemon/control/commands.h"
 #include "daemon/control/history/history_index.h"

@@ -19,7 +19,7 @@
 #include "daemon/hq/region.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/tags.h"
-#include "daemon/own/tiers_preset.h"
+#include "daemon/members/tiers_preset.h"
 #include "daemon/trust/counted.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* known_person.c - Choose the member to merge a transfer with, or say how the two differ. */
 #include "daemon/control/transfers/known_person.h"
+#include "daemon/gate/gate.h"
 #include "daemon/members/merge.h"
-#include "daemon/own/gate.h"
 
 #include <stdio.h>
 

@@ -1,0 +1,212 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* adoption.c - Look up an id among all feeds' members, erasures, departures and transfers. */
+#include "daemon/gate/adoption.h"
+#include "daemon/gate/trail.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/own/write.h"
+#include "daemon/records/erased.h"
+#include "daemon/records/reminders.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/transfer.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define ARRIVAL_BYTES_MAX 128 /* of a feed's size limit, in either tier */
+
+struct adoption_offer {
+    uint8_t member[ID_SIZE];
+    char to[CODE_SIZE];
+};
+
+/* --- the feeds ---------------------------------------------------------------------------- */
+
+void adoption_done(struct adoption *adoption)
+{
+    free(adoption->offers);
+}
+
+static int compare_ids(const void *a, const void *b)
+{
+    return memcmp(a, b, ID_SIZE);
+}
+
+static enum status add_offer(struct adoption *adoption, const struct transfer *transfer)
+{
+    if (adoption->offer_count == adoption->offer_capacity) {
+        const size_t capacity = 2 * adoption->offer_capacity + 64;
+        struct adoption_offer *offers = realloc(adoption->offers, capacity * sizeof *offers);
+
+        if (offers == NULL)
+            return NO_MEMORY;
+        adoption->offers = offers;
+        adoption->offer_capacity = capacity;
+    }
+    memcpy(adoption->offers[adoption->offer_count].member, transfer->member, ID_SIZE);
+    memcpy(adoption->offers[adoption->offer_count++].to, transfer->to, CODE_SIZE);
+    return OK;
+}
+
+static bool has_any(struct node *node, uint32_t feed, enum record_type type)
+{
+    struct typed_records records = typed_records_of(node, feed, type);
+    struct change record;
+
+    return typed_records_next(&records, &record);
+}
+
+static enum status load_feed(struct node *node, struct adoption *adoption, uint32_t feed)
+{
+    const char *code = node->feeds->list[feed]->replica.feed.origin;
+    struct typed_records records = typed_records_of(node, feed, RECORD_TRANSFER);
+    struct transfer transfer;
+    struct change record;
+    enum status status = OK;
+
+    adoption->has_endings[feed] =
+        has_any(node, feed, RECORD_ERASURE) || has_any(node, feed, RECORD_DEPARTURE);
+    while (status == OK && typed_records_next(&records, &record))
+        if (transfer_read(&record, code, &transfer) && transfer.state == TRANSFER_RELEASED &&
+            strcmp(transfer.from, code) == 0)
+            status = add_offer(adoption, &transfer);
+    return status;
+}
+
+static enum status load(struct node *node, struct adoption *adoption)
+{
+    const size_t count = node->feeds->replica.feed_count;
+    enum status status = OK;
+
+    adoption->loaded = true;
+    for (size_t i = 0; i < count; i++)
+        adoption->any_revoked |= node->feeds->list[i]->replica.revoked;
+    for (uint32_t i = 0; adoption->any_revoked && i < count && status == OK; i++)
+        status = load_feed(node, adoption, i);
+    if (adoption->offer_count != 0)
+        qsort(adoption->offers, adoption->offer_count, sizeof *adoption->offers, compare_ids);
+    return status;
+}
+
+/* --- one id ------------------------------------------------------------------------------- */
+
+static enum status check_ending(struct node *node, uint32_t feed, const struct trail_stop *stop,
+                                struct adoption_verdict *verdict)
+{
+    struct trail_stop later;
+    struct slice value;
+    enum status status = reminders_find(node, stop->chapter, stop->member) == REMINDER_PROVEN
+                             ? OK
+                             : erased_record(node, feed, stop->member, &value);
+
+    if (status == OK)
+        (void)snprintf(
+            verdict->refusal, sizeof verdict->refusal,
+            "this member was erased and is not added again. Delete the row. A person "
+            "who rejoins gets a new id");
+    else if (status == NOT_FOUND &&
+             (status = trail_follow(node, RECORD_DEPARTURE, stop, &later)) == OK &&
+             (strcmp(later.chapter, node->self->code) != 0 ||
+              memcmp(later.member, stop->member, ID_SIZE) != 0))
+        (void)snprintf(verdict->refusal, sizeof verdict->refusal,
+                       "this member was already transferred to chapter %s. Delete the row, or "
+                       "ask that chapter to transfer them to you",
+                       later.chapter);
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* Count the chapters that had the member before this one. */
+static size_t count_arrivals(struct node *node, struct trail_stop stop)
+{
+    size_t count = 0;
+
+    while (count < TRAIL_STOPS_MAX && trail_follow(node, RECORD_ARRIVAL, &stop, &stop) == OK)
+        count++;
+    return count;
+}
+
+/* If several revoked chapters have the member, the one that took the member in last is chosen.
+ * Its arrival leads to the others. */
+static enum status check_feed(struct node *node, const struct adoption *adoption, uint32_t feed,
+                              const uint8_t id[ID_SIZE], struct adoption_verdict *verdict)
+{
+    const struct replica_feed *replica = &node->feeds->list[feed]->replica;
+    struct trail_stop stop = trail_here(node, id);
+    struct trail_stop chosen = stop;
+    struct change member;
+    const enum status status = replica->revoked
+                                   ? typed_records_read(node, feed, RECORD_MEMBER, id, &member)
+                                   : NOT_FOUND;
+
+    memcpy(stop.chapter, replica->feed.origin, CODE_SIZE);
+    memcpy(chosen.chapter, verdict->from, CODE_SIZE);
+    if (status == OK &&
+        (verdict->from[0] == '\0' || count_arrivals(node, stop) > count_arrivals(node, chosen)))
+        memcpy(verdict->from, stop.chapter, CODE_SIZE);
+    if (status != OK && status != NOT_FOUND)
+        return status;
+    return adoption->has_endings[feed] ? check_ending(node, feed, &stop, verdict) : OK;
+}
+
+static void check_offers(const struct adoption *adoption, const uint8_t id[ID_SIZE],
+                         struct adoption_verdict *verdict)
+{
+    const struct adoption_offer *offer =
+        adoption->offer_count == 0 ? NULL
+                                   : bsearch(id, adoption->offers, adoption->offer_count,
+                                             sizeof *adoption->offers, compare_ids);
+
+    if (offer != NULL)
+        (void)snprintf(verdict->refusal, sizeof verdict->refusal,
+                       "this member is being transferred to chapter %s, which has yet to "
+                       "accept them. Delete the row",
+                       offer->to);
+}
+
+enum status adoption_check(struct node *node, struct adoption *adoption,
+                           const uint8_t id[ID_SIZE], bool imported,
+                           struct adoption_verdict *out_verdict)
+{
+    const struct trail_stop here = trail_here(node, id);
+    struct adoption_verdict verdict = { .from = "" };
+    bool is_member = false;
+    enum status status = adoption->loaded ? OK : load(node, adoption);
+
+    if (status == OK && adoption->any_revoked)
+        status = trail_is_member(node, &here, &is_member);
+    if (status == OK && adoption->any_revoked && !is_member) {
+        check_offers(adoption, id, &verdict);
+        for (uint32_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++)
+            if (i != node->feeds->own)
+                status = check_feed(node, adoption, i, id, &verdict);
+    }
+    if (status != OK)
+        return turn_check(node, status);
+    if (!imported && verdict.from[0] != '\0' && verdict.refusal[0] == '\0' &&
+        !write_held_by_current(node, id))
+        (void)snprintf(
+            verdict.refusal, sizeof verdict.refusal,
+            "that member belongs to another chapter, %s, which HQ has revoked. To take "
+            "its members in, import its export",
+            verdict.from);
+    *out_verdict = verdict;
+    return OK;
+}
+
+enum status adoption_record(struct node *node, const uint8_t id[ID_SIZE], const char *from,
+                            struct write_usage *trial)
+{
+    struct trail_stop former = trail_here(node, id);
+
+    if (trial != NULL) {
+        trial->records++;
+        for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
+            trial->bytes[tier] += ARRIVAL_BYTES_MAX;
+        return OK;
+    }
+    (void)snprintf(former.chapter, sizeof former.chapter, "%s", from);
+    return turn_check(node, trail_put(node, RECORD_ARRIVAL, id, &former));
+}

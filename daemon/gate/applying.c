@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* applying.c - Validate "applies_to", and number the versions of a record that has it. */
+#include "daemon/gate/applying.h"
+#include "daemon/gate/linked.h"
+#include "daemon/own/batch.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/state.h"
+
+#include <stdio.h>
+
+static bool refuse(struct write_result *result, struct refusal refusal, const char *error)
+{
+    return fields_refuse(result, refusal, INVALID, slice_of_text(APPLIES_TO_FIELD), error);
+}
+
+static bool read_list(struct node *node, struct slice text, struct applies_to *out,
+                      struct write_result *result)
+{
+    const enum status status = text.size == 0 ? OK : applies_to_parse(text, out);
+
+    if (status == TOO_LARGE)
+        return refuse(result, REFUSAL("too-many-chapters", .limit = APPLIES_TO_MAX),
+                      "names more than 8 chapters");
+    if (status != OK)
+        return refuse(result, REFUSAL("invalid"),
+                      "must be the codes of chapters, such as \"de fr\", or \"none\"");
+    for (size_t i = 0; i < out->count; i++) {
+        if (roster_find(node, out->codes[i]) != NULL && strcmp(out->codes[i], "hq") != 0)
+            continue;
+        memcpy(node->batch->refusal_chapter, out->codes[i], CODE_SIZE);
+        (void)snprintf(node->batch->refusal, sizeof node->batch->refusal,
+                       "names \"%s\", which is not the code of a chapter", out->codes[i]);
+        return refuse(result,
+                      REFUSAL("unknown-chapter", .chapter = node->batch->refusal_chapter),
+                      node->batch->refusal);
+    }
+    return true;
+}
+
+static void set_text(struct write_scratch *scratch, struct mp_writer *room, const char *name,
+                     const char *text)
+{
+    const size_t start = room->size;
+
+    mp_write_text(room, text);
+    ASSERT(room->status == OK);
+    fields_set(scratch, name, slice_of(room->data + start, room->size - start));
+}
+
+static void place(struct write_scratch *scratch)
+{
+    for (size_t i = 0; i < scratch->field_count; i++)
+        if (application_has_field(scratch->fields[i].name))
+            scratch->fields[i].tier = TIER_HQ;
+}
+
+/* The daemon must not overwrite a custom field that has the name of one of its own. */
+static bool may_take_part(struct write_scratch *scratch, const struct write_op *op,
+                          struct write_result *result)
+{
+    static const char *const names[] = { ANSWERS_FIELD, HOME_FIELD, APPLIES_TO_FIELD };
+    const bool from_export = op->links || fields_edit(scratch, HQ_VERSION_FIELD).given;
+
+    for (size_t i = 0; i < (op->links ? 3u : 2u); i++) {
+        const struct field_edit custom = fields_edit(scratch, names[i]);
+
+        if (custom.old.size != 0 ? custom.text.size != 0 || op->links
+                                 : custom.text.size != 0 && !from_export)
+            return fields_refuse(result, REFUSAL("automatic"), INVALID, slice_of_text(names[i]),
+                                 "is set automatically for a person who applies to chapters. "
+                                 "Give your own field another name first");
+    }
+    return true;
+}
+
+/* Check whether the change gives "applies_to" to a record that takes no part yet.  A stored
+ * value without a version was a custom field. */
+static bool begins(struct write_scratch *scratch, const struct write_op *op)
+{
+    const struct field_edit named = fields_edit(scratch, APPLIES_TO_FIELD);
+    struct applies_to list;
+
+    if (!named.given || named.text.size == 0)
+        return false;
+    if (op->exact || op->shares_number || op->transfers)
+        return fields_edit(scratch, HQ_VERSION_FIELD).text.size != 0;
+    return !slice_equal(named.text, named.old) || applies_to_parse(named.text, &list) == OK;
+}
+
+bool applying_check(struct node *node, const struct write_op *op, struct write_result *result)
+{
+    struct write_scratch *scratch = &node->batch->scratch;
+    const struct field_edit named = fields_edit(scratch, APPLIES_TO_FIELD);
+    const bool takes_part = application_takes_part(scratch->old);
+    struct applies_to list = { .count = 0 };
+    char text[APPLIES_TO_TEXT_SIZE];
+    struct mp_writer room;
+
+    if (!takes_part && !op->links && !begins(scratch, op)) {
+        fields_place(scratch, HQ_VERSION_FIELD, TIER_CHAPTER);
+        fields_place(scratch, HQ_LINK_FIELD, TIER_CHAPTER);
+        return true;
+    }
+    if (!takes_part && !may_take_part(scratch, op, result))
+        return false;
+    mp_writer_init(&room, scratch->routing, sizeof scratch->routing);
+    if (op->links) {
+        if (!takes_part)
+            set_text(scratch, &room, HQ_VERSION_FIELD, "0");
+        place(scratch);
+        return true;
+    }
+    /* Fields that come back from the history after a restore (R24.15) keep their version. */
+    const bool refills = op->transfers && fields_edit(scratch, HQ_VERSION_FIELD).given;
+
+    if (takes_part && (!linked_keep_field(scratch, op, ANSWERS_FIELD, result) ||
+                       !linked_keep_field(scratch, op, HOME_FIELD, result) ||
+                       !(refills || linked_keep_field(scratch, op, HQ_VERSION_FIELD, result))))
+        return false;
+    if (!takes_part) {
+        fields_drop(scratch, ANSWERS_FIELD);
+        fields_drop(scratch, HOME_FIELD);
+    }
+    if (!takes_part || !slice_equal(named.text, named.old)) {
+        if (!read_list(node, named.text, &list, result))
+            return false;
+        set_text(scratch, &room, APPLIES_TO_FIELD, applies_to_format(&list, text));
+        node->linked->changed |= list.count != 0 && !op->trial;
+    }
+    place(scratch);
+    const struct field_edit number = fields_edit(scratch, "external_id");
+
+    if (!refills && (!takes_part || fields_change_published(scratch) ||
+                     !slice_equal(number.text, number.old))) {
+        (void)snprintf(text, sizeof text, "%llu", (unsigned long long)node->batch->seq + 1);
+        set_text(scratch, &room, HQ_VERSION_FIELD, text);
+        place(scratch);
+    }
+    return true;
+}

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* expected.c - Compare expected values with a member's fields in all tiers.  A missing field
+ * equals an empty one. */
+#include "daemon/gate/expected.h"
+#include "daemon/own/history.h"
+
+/* Read a value that is text, nil or missing.  Return false for any other type. */
+static bool read_text(struct slice raw, struct slice *out_text)
+{
+    struct mp_reader reader;
+
+    mp_reader_init_validated(&reader, raw);
+    *out_text = SLICE_NONE;
+    if (raw.size == 0 || mp_peek(&reader) == MP_NIL)
+        return true;
+    if (mp_peek(&reader) != MP_STR)
+        return false;
+    *out_text = mp_read_str(&reader, RECORD_SIZE_MAX);
+    return true;
+}
+
+static bool field_holds(const struct write_scratch *scratch, struct slice name,
+                        struct slice raw, struct write_result *result)
+{
+    struct slice text;
+
+    if (fields_is_supplied(name) || slice_is_text(name, "updated"))
+        return fields_fail(result, INVALID, name,
+                           "is set automatically and cannot be expected");
+    if (!read_text(raw, &text))
+        return fields_fail(result, INVALID, name, "the expected value must be text or null");
+    (void)read_text(history_field(scratch->old, name), &result->found);
+    result->conflict = !slice_equal(result->found, text);
+    return !result->conflict || fields_refuse(result, REFUSAL("conflict"), REFUSED, name,
+                                              "does not have the expected value");
+}
+
+bool expected_holds(const struct write_scratch *scratch, struct slice expected,
+                    struct write_result *out_result)
+{
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+    size_t count;
+
+    if (!scratch->exists || scratch->removed || scratch->type != RECORD_MEMBER)
+        return fields_refuse(out_result, REFUSAL("no-member"), NOT_FOUND, SLICE_NONE,
+                             "this chapter has no member with that id");
+    mp_reader_init(&reader, expected);
+    if ((count = mp_read_map(&reader, SIZE_MAX)) > RECORD_FIELDS_MAX)
+        return fields_refuse(out_result, REFUSAL("too-many-fields"), TOO_LARGE, SLICE_NONE,
+                             "\"expect\" has too many fields for one member");
+    for (size_t i = 0; i < count; i++) {
+        const struct slice name = mp_read_key(&reader, &last);
+        const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
+
+        if (reader.status != OK)
+            break;
+        if (!field_holds(scratch, name, raw, out_result))
+            return false;
+    }
+    return mp_reader_finish(&reader) == OK ||
+           fields_fail(out_result, INVALID, SLICE_NONE,
+                       "\"expect\" must be a map of text values");
+}

@@ -1,0 +1,262 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* gate.c - Run the rules in order, and store the change that passes them. */
+#include "daemon/gate/gate.h"
+#include "daemon/gate/applying.h"
+#include "daemon/gate/expected.h"
+#include "daemon/gate/import_lock.h"
+#include "daemon/gate/linked.h"
+#include "daemon/gate/member_class.h"
+#include "daemon/gate/member_index.h"
+#include "daemon/gate/membership.h"
+#include "daemon/gate/movers.h"
+#include "daemon/gate/numbers.h"
+#include "daemon/gate/returns.h"
+#include "daemon/io/clock.h"
+#include "daemon/own/batch.h"
+#include "daemon/own/horizon.h"
+#include "daemon/records/erased.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/mirrored.h"
+
+#include <string.h>
+#include <strings.h>
+
+static enum status refuse(struct write_result *result, struct refusal refusal,
+                          enum status status, const char *error)
+{
+    (void)fields_refuse(result, refusal, status, SLICE_NONE, error);
+    return OK;
+}
+
+/* --- older facts -------------------------------------------------------------------------- */
+
+bool gate_refuses_mail(struct slice mail)
+{
+    return mail.size == 2 && strncasecmp((const char *)mail.data, "no", 2) == 0;
+}
+
+static bool list_refuses_mail(struct write_scratch *scratch)
+{
+    return slice_is_text(fields_edit(scratch, MIRRORED_FIELD).old, MIRRORED_NO_MAIL);
+}
+
+/* Record what the member has from a mirrored list.  Nobody else can claim that, so a member who
+ * is transferred or merged does not bring the mark along. */
+static void mark_mirrored(struct write_scratch *scratch, const struct write_op *op)
+{
+    static const char yes[] = "\xa3" MIRRORED_YES;
+    static const char no_mail[] = "\xb1" MIRRORED_NO_MAIL;
+    const struct field_edit mark = fields_edit(scratch, MIRRORED_FIELD);
+
+    _Static_assert(sizeof yes == 3 + 2 && sizeof no_mail == 0x11 + 2, "MessagePack sizes");
+    if (!op->mirrors && mark.text.size == 0)
+        return;
+    const struct field_edit mail = fields_edit(scratch, "mail");
+    /* A list gives the mark only to a returning member who had unsubscribed here. */
+    const bool made_here = fields_is_present(scratch)
+                               ? gate_refuses_mail(mail.old) && !list_refuses_mail(scratch)
+                               : mark.given;
+
+    if (op->mirrors)
+        fields_set(scratch, MIRRORED_FIELD,
+                   slice_of_text(gate_refuses_mail(mail.text) && !made_here ? no_mail : yes));
+    else if (list_refuses_mail(scratch) && mail.given && !op->whole_row)
+        fields_set(scratch, MIRRORED_FIELD, slice_of_text(yes));
+    else
+        fields_revert(scratch, MIRRORED_FIELD);
+}
+
+/* Another program may not know that the member has unsubscribed or lapsed. */
+static void keep_local_facts(struct write_scratch *scratch, const struct write_op *op,
+                             struct write_result *result)
+{
+    const struct field_edit mail = fields_edit(scratch, "mail");
+
+    if (value_is_removal(mp_map_get(op->fields, "status")))
+        fields_revert(scratch, "status");
+    if (!mail.given || !gate_refuses_mail(mail.old) ||
+        (list_refuses_mail(scratch) && (op->mirrors || gate_refuses_mail(mail.text))))
+        return;
+    fields_revert(scratch, "mail");
+    if (!gate_refuses_mail(mail.text))
+        result->warnings |= 1u << WARNING_MAIL_KEPT;
+}
+
+static void keep_paid_time(struct node *node, const struct write_op *op,
+                           struct write_result *result)
+{
+    struct write_scratch *scratch = &node->batch->scratch;
+    const struct field_edit status = fields_edit(scratch, "status");
+    const struct field_edit expires = fields_edit(scratch, "expires");
+    const struct paid_term stored = { status.old, expires.old };
+    const struct paid_term given = { status.given ? status.text : SLICE_NONE, expires.text };
+
+    if (slice_equal(status.old, status.text) && slice_equal(expires.old, expires.text))
+        return;
+    const int32_t today = membership_dates(node).today;
+    /* The exception for resignations does not apply to a status that an undo restores. */
+    const enum paid_time_loss loss = op->exact && paid_time_runs(stored, today)
+                                         ? PAID_TIME_LAPSED
+                                         : paid_time_loss(stored, given, today);
+
+    if (paid_time_stays(loss, op->age)) {
+        fields_revert(scratch, "status");
+        fields_revert(scratch, "expires");
+        result->warnings |= 1u << WARNING_RENEWAL_KEPT;
+    } else if (loss != PAID_TIME_SAFE) {
+        result->warnings |=
+            1u << (loss == PAID_TIME_LAPSED ? WARNING_LAPSES_PAID : WARNING_ENDS_EARLIER);
+    }
+}
+
+/* --- one change --------------------------------------------------------------------------- */
+
+static enum status store(struct node *node, const struct write_op *op, const char *who,
+                         bool published, struct write_result *result)
+{
+    enum status status = write_admitted(node, op, who, published, result);
+
+    if (status != OK || (status = member_index_note(node, op, result->id)) != OK)
+        return status;
+    if (!op->links || !node->self->is_hq) /* the chapters' answers cannot spoil a plan */
+        import_lock_note(node, op, result->id);
+    return movers_note(node, op);
+}
+
+static enum status put(struct node *node, const struct write_op *op, const char *who,
+                       struct write_result *result)
+{
+    struct write_scratch *scratch = &node->batch->scratch;
+    const bool present = fields_is_present(scratch);
+    /* A member released for a transfer must always fit, so transfers may use the reserve
+     * too. */
+    const bool may_use_reserve = present || (op->transfers && !op->trial);
+    bool published = false;
+    bool any = false;
+    enum status status;
+
+    if (!fields_merge(scratch, op->fields, result))
+        return OK;
+    if ((status = returns_check_person(node, op, result)) != OK || result->status != OK ||
+        (status = member_class_check(node, op, result)) != OK || result->status != OK ||
+        (status = numbers_check(node, op, result)) != OK || result->status != OK)
+        return status;
+    if (present && op->listed)
+        keep_local_facts(scratch, op, result);
+    if (present && !op->mirrors && (op->listed || op->age != AGE_CURRENT))
+        keep_paid_time(node, op, result);
+    if (!op->exact)
+        mark_mirrored(scratch, op);
+    if (!op->exact)
+        membership_apply(
+            node, scratch,
+            (struct membership_source){
+                .listed = op->listed,
+                .whole_row = op->whole_row,
+                .renews = op->renews,
+                .leaves_start_open = op->entered && mp_map_get(op->fields, "joined").size == 0,
+                .leaves_end_open = op->entered && mp_map_get(op->fields, "expires").size == 0 },
+            result);
+    if (!(node->self->is_hq ? applying_check : linked_check)(node, op, result) ||
+        !fields_pack(scratch, op->updated_s != 0 ? op->updated_s : clock_wall_s(), &published,
+                     &any, result))
+        return OK;
+    result->seq = scratch->old_seq;
+    if (published && write_is_over_quota(node, !may_use_reserve, op->usage))
+        return refuse(
+            result, REFUSAL("chapter-full"), TOO_LARGE,
+            "this chapter has reached the size limit that HQ set; ask HQ to raise it with "
+            "chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE");
+    if (!any || op->trial)
+        return OK;
+    /* This comes last, so that nobody loses a number to a change that is refused. */
+    if (result->warnings & 1u << WARNING_NUMBER_MOVED)
+        return refuse(result, REFUSAL("number-taken"), AGAIN,
+                      "another member has this member number");
+    return store(node, op, who, published, result);
+}
+
+static enum status apply(struct node *node, const struct write_op *op, const char *who,
+                         struct write_result *result)
+{
+    const struct write_scratch *scratch = &node->batch->scratch;
+    enum status status;
+
+    if (op->screen)
+        return returns_check_person(node, op, result);
+    if (op->has_id)
+        memcpy(result->id, op->id, ID_SIZE);
+    else if (op->remove)
+        return refuse(result, REFUSAL("no-member"), USAGE,
+                      "an id is needed to remove a member");
+    else
+        write_make_id(node, result->id);
+    if (import_lock_is_stale(node, op))
+        return refuse(
+            result, REFUSAL("plan-stale"), REFUSED,
+            "someone else changed this person during the import. Import the row again");
+    if ((status = write_load_assumed(node, result->id, op->assumed)) != OK ||
+        (status = returns_check_id(node, op, result)) != OK || result->status != OK)
+        return status;
+    if (op->recovered != NULL) /* its fields passed the gate when they were first written */
+        return store(node, op, who, true, result);
+    if (op->expect.size != 0 && !expected_holds(scratch, op->expect, result))
+        return OK;
+    if (op->remove && !fields_is_present(scratch))
+        return refuse(result, REFUSAL("no-member"), NOT_FOUND,
+                      "this chapter has no member with that id");
+    if (scratch->exists && scratch->type != op->type)
+        return refuse(result, REFUSAL("no-member"), REFUSED,
+                      "that id does not belong to a member");
+    if (!op->remove)
+        return put(node, op, who, result);
+    return op->trial ? OK : store(node, op, who, true, result);
+}
+
+static enum status apply_alone(struct node *node, struct write_op op, const char *who,
+                               struct write_result *result)
+{
+    CLEANUP(returns_cache_done) struct returns_cache cache = { 0 };
+
+    op.cache = &cache;
+    return apply(node, &op, who, result);
+}
+
+enum status gate_apply(struct node *node, const struct write_op *op, const char *who,
+                       struct write_result *out_result)
+{
+    enum status status = batch_open(node);
+
+    memset(out_result, 0, sizeof *out_result);
+    if (status == OK)
+        status = op->cache != NULL ? apply(node, op, who, out_result)
+                                   : apply_alone(node, *op, who, out_result);
+    return turn_check(node, status);
+}
+
+enum status gate_reissue(struct node *node, const struct change *change, uint64_t *out_seq)
+{
+    uint8_t buffer[RECORD_SIZE_MAX];
+    struct change again = *change;
+    struct write_op op = { .remove = value_is_removal(change->value[TIER_FEDERATION]),
+                           .has_id = true,
+                           .type = RECORD_MEMBER,
+                           .recovered = &again };
+    struct write_result result;
+    enum status status;
+
+    if (change->type != RECORD_MEMBER)
+        return write_again(node, change, out_seq);
+    memcpy(op.id, change->id, ID_SIZE);
+    again.value[TIER_FEDERATION] = linked_reissue(node, change->value[TIER_FEDERATION], buffer);
+    if ((status = gate_apply(node, &op, "", &result)) != OK)
+        return status;
+    *out_seq = result.seq;
+    /* A tombstone holds the id, so an erasure is not over before the horizon has passed it. */
+    status = op.remove ? erased_renumber(node, op.id, result.seq) : NOT_FOUND;
+    if (status == OK)
+        status = horizon_withdraw(node, result.seq);
+    return status == NOT_FOUND ? OK : status;
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* linked.h - Protect the link between a chapter's member and a record at headquarters (R29.3).
+ *
+ * This is the gate's rule at a chapter for the fields in proto/application.h.  Only
+ * daemon/applications/ makes a chapter the home, so a link that comes back in any other way is
+ * "extra" until headquarters (HQ) has been asked again. */
+#ifndef CHAPTERD_GATE_LINKED_H
+#define CHAPTERD_GATE_LINKED_H
+
+#include "daemon/own/fields.h"
+#include "daemon/own/write.h"
+#include "proto/application.h"
+
+/* What the gate tells daemon/applications/. */
+struct linked {
+    bool changed;   /* a linked member has changed or, at HQ, a record has named chapters */
+    bool ask_again; /* a link has changed without HQ's word */
+};
+
+/* What this node's copy of HQ's feed says about a person. */
+struct linked_person {
+    bool erased;
+    enum member_status status; /* NONE: there is no record */
+    bool removed;              /* the record's tombstone is there */
+    struct slice published;    /* the record's value in tier federation */
+};
+
+struct linked_person linked_person_of(struct node *node, const uint8_t hq_id[ID_SIZE]);
+/* Call this last before the fields are packed.  Return false after a refusal. */
+bool linked_check(struct node *node, const struct write_op *op, struct write_result *result);
+/* Undo an edit of one of the daemon's fields.  Refuse it if the writer has singled it out. */
+bool linked_keep_field(struct write_scratch *scratch, const struct write_op *op,
+                       const char *name, struct write_result *result);
+/* Return the value in tier federation with which a recovery writes a member again. */
+struct slice linked_reissue(struct node *node, struct slice value,
+                            uint8_t buffer[RECORD_SIZE_MAX]);
+
+#endif

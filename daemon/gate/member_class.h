@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* member_class.h - Check a member's class against the classes that HQ has declared.
+ *
+ * A class is always in tier hq.  Earlier versions stored member_class as a custom field, with
+ * any text and usually in tier chapter.  Such a value stays private unless it is the name of a
+ * declared class.  retier.h looks at all members again when the classes change. */
+#ifndef CHAPTERD_GATE_MEMBER_CLASS_H
+#define CHAPTERD_GATE_MEMBER_CLASS_H
+
+#include "daemon/own/write.h"
+#include "proto/classes.h"
+
+/* Refuse a change to a class that is not declared, unless it brings back or carries over a
+ * stored value.  The gate calls this after fields_merge(). */
+enum status member_class_check(struct node *node, const struct write_op *op,
+                               struct write_result *result) MUST_CHECK;
+/* HQ: Write the record of type classes.  Return TOO_LARGE if the feed is full. */
+enum status member_class_publish(struct node *node, const struct classes *classes) MUST_CHECK;
+
+#endif

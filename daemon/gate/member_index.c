@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* member_index.c - Build, update and search the hash table of this chapter's members. */
+#include "daemon/gate/member_index.h"
+#include "daemon/own/batch.h"
+#include "daemon/own/history.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/text_key.h"
+
+#include <string.h>
+
+#define OUTDATED_MIN 4096 /* fewer outdated entries are not worth a new index */
+
+_Static_assert(sizeof(struct text_key) == ID_SIZE, "a hash is a key of the table");
+
+static const char *const key_fields[MEMBER_KEYS] = { "external_id", "email", "email" };
+
+void member_index_done(struct member_index *index)
+{
+    id_table_done(&index->table);
+    sketches_done(&index->sketches);
+    memset(index, 0, sizeof *index);
+}
+
+static bool key_of(enum member_key by, struct slice text, struct slice name,
+                   uint8_t out_key[ID_SIZE])
+{
+    struct text_key key = { 0, 0 };
+
+    if (text.size == 0 || (text = text_trim(text)).size == 0)
+        return false;
+    if (by == BY_NUMBER)
+        key = text_key_of(text);
+    else if (!text_key_normalised(text, &key.low) ||
+             (by == BY_PERSON && (name.size == 0 || !text_key_name(name, &key.high))))
+        return false;
+    memcpy(out_key, &key, ID_SIZE);
+    return true;
+}
+
+bool member_index_key(enum member_key by, const struct slice values[TIERS_ALL],
+                      uint8_t out_key[ID_SIZE])
+{
+    return key_of(by, history_text(values, key_fields[by]),
+                  by == BY_PERSON ? history_text(values, "name") : SLICE_NONE, out_key);
+}
+
+static enum status add_all(struct node *node, struct member_index *index, enum member_key by)
+{
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    struct slice values[TIERS_ALL];
+    uint8_t key[ID_SIZE];
+    struct change row;
+    enum status status =
+        store_cursor_open(&node->turn->txn, index->generation, TIERS_BOTH, 0, &cursor);
+
+    while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK)
+        if (row.type == RECORD_MEMBER &&
+            (status = store_get_values(&node->turn->txn, &row, values)) == OK &&
+            member_index_key(by, values, key))
+            status = id_table_add(&index->table, key, row.id);
+    index->has[by] = true;
+    if (status == NOT_FOUND)
+        return OK;
+    member_index_done(index);
+    return status;
+}
+
+static struct member_index *current(struct node *node)
+{
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+    struct member_index *index = node->member_index;
+
+    if (index->generation != generation || index->epoch != feeds_own_mark(node)->epoch ||
+        index->commits_failed != node->turn->counters.commits_failed) {
+        member_index_done(index);
+        index->generation = generation;
+        index->epoch = feeds_own_mark(node)->epoch;
+        index->commits_failed = node->turn->counters.commits_failed;
+    }
+    return index;
+}
+
+struct sketches *member_index_sketches(struct node *node)
+{
+    return feeds_own(node)->replica.feed.recovering ? NULL : &current(node)->sketches;
+}
+
+static enum status update(struct node *node, enum member_key by)
+{
+    struct member_index *index = current(node);
+
+    if (turn_read(node) == NULL)
+        return node->turn->error;
+    return index->generation == 0 || index->has[by] ? OK : add_all(node, index, by);
+}
+
+void member_index_search(struct node *node, enum member_key by, struct slice fields,
+                         struct member_search *out_search)
+{
+    const struct slice values[TIERS_ALL] = { fields };
+
+    out_search->node = node;
+    out_search->by = by;
+    out_search->entry = NULL;
+    out_search->status =
+        member_index_key(by, values, out_search->key) ? update(node, by) : NOT_FOUND;
+}
+
+bool member_index_next(struct member_search *search)
+{
+    struct node *node = search->node;
+    uint8_t key[ID_SIZE];
+
+    while (search->status == OK &&
+           (search->entry = id_table_next(&node->member_index->table, search->key,
+                                          search->entry)) != NULL) {
+        enum status status = typed_records_read(node, node->feeds->own, RECORD_MEMBER,
+                                                search->entry->id, &search->member);
+
+        if (status == OK &&
+            (status = store_get_values(&node->turn->txn, &search->member, search->values)) ==
+                OK &&
+            member_index_key(search->by, search->values, key) &&
+            memcmp(key, search->key, ID_SIZE) == 0)
+            return true;
+        if (status != NOT_FOUND)
+            search->status = status;
+    }
+    if (search->status == OK)
+        search->status = NOT_FOUND;
+    return false;
+}
+
+static enum status note_key(struct member_index *index, enum member_key by,
+                            struct write_scratch *scratch, const uint8_t id[ID_SIZE])
+{
+    const struct field_edit text = fields_edit(scratch, key_fields[by]);
+    const struct field_edit name =
+        by == BY_PERSON ? fields_edit(scratch, "name") : (struct field_edit){ .given = false };
+    const bool present = fields_is_present(scratch);
+    uint8_t key[ID_SIZE];
+
+    if (present && slice_equal(text.old, text.text) && slice_equal(name.old, name.text))
+        return OK;
+    index->outdated += present;
+    return key_of(by, text.text, name.text, key) ? id_table_add(&index->table, key, id) : OK;
+}
+
+enum status member_index_note(struct node *node, const struct write_op *op,
+                              const uint8_t id[ID_SIZE])
+{
+    struct member_index *index = node->member_index;
+    enum status status = OK;
+
+    if (op->erases || op->recovered != NULL ||
+        index->outdated > OUTDATED_MIN + index->table.count / 2)
+        member_index_done(index);
+    if (node->batch->scratch.exists)
+        sketches_blank(&index->sketches, node->batch->scratch.old_seq);
+    for (enum member_key by = 0; by < MEMBER_KEYS && status == OK; by++)
+        if (index->has[by] && op->remove)
+            index->outdated++;
+        else if (index->has[by])
+            status = note_key(index, by, &node->batch->scratch, id);
+    return status;
+}

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* member_index.h - Find this chapter's present members by number, e-mail address or name.
+ *
+ * The gate keeps the index current.  It is in memory, and gets each kind of key at the first
+ * search for one, so a chapter does not pay for what it does not use.  Entries are only added,
+ * and each is compared with the store when it is found. */
+#ifndef CHAPTERD_GATE_MEMBER_INDEX_H
+#define CHAPTERD_GATE_MEMBER_INDEX_H
+
+#include "daemon/own/id_table.h"
+#include "daemon/own/sketches.h"
+#include "daemon/own/write.h"
+
+enum member_key {
+    BY_NUMBER,
+    BY_ADDRESS,
+    BY_PERSON, /* the name together with the e-mail address */
+    MEMBER_KEYS
+};
+
+struct member_index {
+    struct id_table table; /* key -> a member who has or had it */
+    uint64_t outdated;     /* an estimate of the stale entries */
+    bool has[MEMBER_KEYS];
+    struct sketches sketches;
+    /* The index is built again if one of these changes. */
+    uint32_t generation; /* 0: there is no index */
+    uint64_t epoch, commits_failed;
+};
+
+/* A search ends with the next write or the next search.  It may find a member more than
+ * once. */
+struct member_search {
+    struct node *node;
+    enum member_key by;
+    uint8_t key[ID_SIZE];
+    const struct id_entry *entry;
+    enum status status; /* NOT_FOUND after the last member */
+    struct change member;
+    struct slice values[TIERS_ALL];
+};
+
+void member_index_done(struct member_index *index);
+/* Compute a key of a record.  Return false if the record lacks one of its fields. */
+bool member_index_key(enum member_key by, const struct slice values[TIERS_ALL],
+                      uint8_t out_key[ID_SIZE]);
+/* Begin a search for the members who have the same key as this map of fields. */
+void member_index_search(struct node *node, enum member_key by, struct slice fields,
+                         struct member_search *out_search);
+/* Go to the next member.  Return false at the end or after an error, as `status` tells. */
+bool member_index_next(struct member_search *search);
+/* Return the sketches, or NULL during a recovery, whose rows do not pass the gate. */
+struct sketches *member_index_sketches(struct node *node);
+/* Index the member in the scratch area, after the change has been stored. */
+enum status member_index_note(struct node *node, const struct write_op *op,
+                              const uint8_t id[ID_SIZE]) MUST_CHECK;
+
+#endif

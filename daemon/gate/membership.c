@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* membership.c - Derive a member's status from a write, and compute the end of a renewal. */
+#include "daemon/gate/membership.h"
+#include "daemon/own/fields.h"
+#include "daemon/own/year.h"
+#include "daemon/records/today.h"
+#include "proto/application.h"
+#include "proto/date.h"
+
+#define LAST_MONTHS 2 /* a membership that begins in these also covers the next year */
+
+struct membership_dates membership_dates(struct node *node)
+{
+    const int32_t begun = today_begun(node);
+    const struct year year = year_of(node);
+
+    return (struct membership_dates){ .today = begun,
+                                      .ended_before = begun - year_grace(year),
+                                      .by_clock = today_by_clock(),
+                                      .year_ends = year.ends,
+                                      .certain = today_trusted(node) != 0 };
+}
+
+static bool is_paid_up(int32_t expires, const struct membership_dates *dates)
+{
+    return expires != MEMBERSHIP_NO_DATE && expires >= dates->today;
+}
+
+static bool has_ended(int32_t expires, const struct membership_dates *dates)
+{
+    return expires != MEMBERSHIP_NO_DATE && expires < dates->ended_before;
+}
+
+/* --- the status --------------------------------------------------------------------------- */
+
+enum member_status membership_status(const struct membership_change *change,
+                                     const struct membership_dates *dates)
+{
+    const enum member_status chosen = change->given == MEMBER_NONE && change->was == MEMBER_NONE
+                                          ? MEMBER_ACTIVE
+                                          : change->given;
+    const enum member_status status = chosen != MEMBER_NONE ? chosen : change->was;
+
+    /* Lists from other programs call everybody who ever joined "active" or "current", so that
+     * word does not outweigh the date beside it.  An import repeats a member's own status only
+     * in order to keep it. */
+    if (chosen != MEMBER_NONE &&
+        !(change->listed && chosen == MEMBER_ACTIVE && change->was != MEMBER_ACTIVE))
+        return chosen;
+    if (!change->date_changed && status == change->was)
+        return status;
+    if (status == MEMBER_ACTIVE && has_ended(change->expires, dates))
+        return MEMBER_LAPSED;
+    if (status == MEMBER_LAPSED && is_paid_up(change->expires, dates))
+        return MEMBER_ACTIVE;
+    return status;
+}
+
+static int32_t date_of(struct slice text)
+{
+    int32_t date;
+
+    return date_parse(text, &date) ? date : MEMBERSHIP_NO_DATE;
+}
+
+/* `expires` is the member's expiry date, whether or not the write names it. */
+static unsigned expiry_warnings(const struct membership_change *change, bool date_given,
+                                int32_t expires, enum member_status status,
+                                const struct membership_dates *dates)
+{
+    if (status == MEMBER_ACTIVE)
+        return has_ended(expires, dates) && (date_given || status != change->was)
+                   ? 1u << WARNING_OVERDUE
+                   : 0;
+    if (!date_given || status != change->was)
+        return 0;
+    if (status == MEMBER_LAPSED)
+        return change->date_changed || is_paid_up(expires, dates) ? 1u << WARNING_STILL_LAPSED
+                                                                  : 0;
+    return change->date_changed && is_paid_up(expires, dates) ? 1u << WARNING_STATUS_KEPT : 0;
+}
+
+/* Let the first term of a new member, or of an applicant who is accepted, end with the
+ * membership year. */
+static void fill_in_end(struct node *node, struct write_scratch *scratch)
+{
+    char text[DATE_TEXT_SIZE];
+    struct mp_writer writer;
+    const struct field_edit status = fields_edit(scratch, "status");
+    const bool begins =
+        !fields_is_present(scratch) || member_status_of(status.old) == MEMBER_PENDING;
+
+    if (!begins || member_status_of(status.text) != MEMBER_ACTIVE || year_of(node).ends == 0 ||
+        fields_edit(scratch, "expires").text.size != 0)
+        return;
+    const struct membership_dates dates = membership_dates(node);
+
+    if (dates.today == 0)
+        return;
+    mp_writer_init(&writer, scratch->expires, sizeof scratch->expires);
+    mp_write_text(&writer,
+                  date_format(membership_extended(MEMBERSHIP_NO_DATE, 1, &dates), text));
+    fields_set(scratch, "expires", mp_writer_bytes(&writer));
+}
+
+/* Let the membership of an applicant from HQ who is accepted begin today. */
+static void fill_in_start(struct node *node, struct write_scratch *scratch)
+{
+    char text[DATE_TEXT_SIZE];
+    struct mp_writer writer;
+    const struct field_edit status = fields_edit(scratch, "status");
+
+    if (!hq_link_is_linked(hq_link_of(fields_edit(scratch, HQ_LINK_FIELD).old)) ||
+        member_status_of(status.old) != MEMBER_PENDING ||
+        member_status_of(status.text) != MEMBER_ACTIVE ||
+        fields_edit(scratch, "joined").text.size != 0 || today_stamp_s(node) < TODAY_FIRST_S)
+        return;
+    mp_writer_init(&writer, scratch->joined, sizeof scratch->joined);
+    mp_write_text(&writer, date_format(today_stamp_date(node), text));
+    fields_set(scratch, "joined", mp_writer_bytes(&writer));
+}
+
+void membership_apply(struct node *node, struct write_scratch *scratch,
+                      struct membership_source source, struct write_result *result)
+{
+    if (source.leaves_start_open)
+        fill_in_start(node, scratch);
+    if (source.leaves_end_open)
+        fill_in_end(node, scratch);
+    const struct field_edit status = fields_edit(scratch, "status");
+    const struct field_edit expires = fields_edit(scratch, "expires");
+    const struct field_edit joined = fields_edit(scratch, "joined");
+    const int32_t expiry = date_of(expires.text);
+    /* Judging the clock takes time, and only an expiry date needs it. */
+    const struct membership_dates dates =
+        expiry != MEMBERSHIP_NO_DATE
+            ? membership_dates(node)
+            : (struct membership_dates){ .by_clock = today_by_clock() };
+    const bool repeats = source.whole_row && slice_equal(status.text, status.old);
+    const struct membership_change change = {
+        .was = member_status_of(status.old),
+        .given = status.given && !repeats ? member_status_of(status.text) : MEMBER_NONE,
+        .expires = expires.given ? expiry : MEMBERSHIP_NO_DATE,
+        .date_changed = source.renews || !slice_equal(expires.text, expires.old),
+        .listed = source.listed
+    };
+
+    result->status_before = change.was;
+    result->status_after = membership_status(&change, &dates);
+    /* A status from a later version is unknown here, and stays as it is. */
+    if (status.old.size != 0 && change.was == MEMBER_NONE && !status.given)
+        result->status_after = MEMBER_NONE;
+    result->status_followed = result->status_after != member_status_of(status.text);
+    if (result->status_followed)
+        fields_set_status(scratch, result->status_after);
+    /* own/lapse_rule.h needs the day on which a past date was entered, in any tier. */
+    scratch->sets_updated = change.date_changed && result->status_after == MEMBER_ACTIVE &&
+                            has_ended(expiry, &dates);
+    result->warnings |=
+        expiry_warnings(&change, expires.given, expiry, result->status_after, &dates);
+    if (joined.given && dates.by_clock != 0 && date_of(joined.text) > dates.by_clock)
+        result->warnings |= 1u << WARNING_JOINS_LATER;
+}
+
+/* --- renewals ----------------------------------------------------------------------------- */
+
+int32_t membership_extended(int32_t expires, unsigned years,
+                            const struct membership_dates *dates)
+{
+    const int32_t months = 12 * (int32_t)years;
+
+    if (dates->year_ends == 0)
+        return year_add_months(
+            expires == MEMBERSHIP_NO_DATE || has_ended(expires, dates) ? dates->today : expires,
+            months);
+    /* Neither the status nor the grace period matters, so a late payer gets the same date on
+     * any day before the last months. */
+    const int32_t start = is_paid_up(expires, dates) ? expires + 1 : dates->today;
+
+    return year_day_next(dates->year_ends, year_add_months(start, months - 12 + LAST_MONTHS));
+}
+
+bool membership_is_endless(enum member_status status, int32_t expires)
+{
+    return expires == MEMBERSHIP_NO_DATE &&
+           (status == MEMBER_ACTIVE || status == MEMBER_SUSPENDED);
+}

@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* merges.c - Write and follow the links between merged records (R24.22).
+ *
+ * Only the departure counts.  The numbered arrivals of the kept member are an index, which
+ * saves reading all departures. */
+#include "daemon/gate/merges.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/records/erased.h"
+#include "daemon/turn/feeds.h"
+
+#include <sodium.h>
+#include <string.h>
+
+static struct trail_stop slot_of(const struct trail_stop *keep, uint8_t number)
+{
+    uint8_t input[16 + 1 + ID_SIZE] = "chapterd same 1";
+    struct trail_stop slot = *keep;
+
+    input[16] = number;
+    memcpy(input + 17, keep->member, ID_SIZE);
+    crypto_generichash(slot.member, ID_SIZE, input, sizeof input, NULL, 0);
+    return slot;
+}
+
+static enum status add_to_index(struct node *node, const struct trail_stop *keep,
+                                const struct trail_stop *other)
+{
+    for (uint8_t number = 0; number < TRAIL_STOPS_MAX; number++) {
+        const struct trail_stop slot = slot_of(keep, number);
+        struct trail_stop found;
+        const enum status status = trail_follow(node, RECORD_ARRIVAL, &slot, &found);
+
+        if (status == NOT_FOUND)
+            return trail_put(node, RECORD_ARRIVAL, slot.member, other);
+        if (status != OK || memcmp(found.member, other->member, ID_SIZE) == 0)
+            return status;
+    }
+    return OK;
+}
+
+enum status merges_link(struct node *node, const uint8_t keep[ID_SIZE],
+                        const uint8_t other[ID_SIZE])
+{
+    const struct trail_stop later = trail_here(node, keep);
+    const struct trail_stop former = trail_here(node, other);
+    struct trail_stop written;
+    enum status status;
+
+    if ((status = add_to_index(node, &later, &former)) != OK ||
+        (status = trail_put(node, RECORD_DEPARTURE, other, &later)) != OK)
+        return status;
+    status = trail_follow(node, RECORD_DEPARTURE, &former, &written);
+    return status == NOT_FOUND ? TOO_LARGE : status;
+}
+
+/* A recovery would bring back a departure that was removed, so it is emptied instead. */
+enum status merges_unlink(struct node *node, const uint8_t other[ID_SIZE])
+{
+    uint8_t id[ID_SIZE];
+
+    erased_record_id(RECORD_DEPARTURE, other, id);
+    return typed_records_put(node, RECORD_DEPARTURE, id, slice_of_text("\x80"), SLICE_NONE);
+}
+
+static enum status follow(struct node *node, const struct trail_stop *other,
+                          uint8_t out_keep[ID_SIZE])
+{
+    struct trail_stop later;
+    bool is_member = false;
+    enum status status;
+
+    if ((status = trail_follow(node, RECORD_DEPARTURE, other, &later)) != OK ||
+        (status = trail_is_member(node, other, &is_member)) != OK)
+        return status;
+    if (is_member || strcmp(later.chapter, other->chapter) != 0)
+        return NOT_FOUND;
+    memcpy(out_keep, later.member, ID_SIZE);
+    return OK;
+}
+
+enum status merges_kept(struct node *node, const uint8_t other[ID_SIZE],
+                        uint8_t out_keep[ID_SIZE])
+{
+    const struct trail_stop here = trail_here(node, other);
+
+    return follow(node, &here, out_keep);
+}
+
+enum status merges_resolve(struct node *node, uint8_t id[ID_SIZE])
+{
+    enum status status = OK;
+
+    for (size_t i = 0; i < TRAIL_STOPS_MAX && status == OK; i++)
+        status = merges_kept(node, id, id);
+    return status == NOT_FOUND ? OK : status;
+}
+
+static enum status collect_direct(struct node *node, const struct trail_stop *keep,
+                                  struct merged_records *records)
+{
+    for (uint8_t number = 0; number < TRAIL_STOPS_MAX && records->count < TRAIL_STOPS_MAX;
+         number++) {
+        const struct trail_stop slot = slot_of(keep, number);
+        struct trail_stop other;
+        uint8_t kept[ID_SIZE];
+        enum status status = trail_follow(node, RECORD_ARRIVAL, &slot, &other);
+
+        if (status != OK)
+            return status == NOT_FOUND ? OK : status;
+        if ((status = follow(node, &other, kept)) != OK && status != NOT_FOUND)
+            return status;
+        if (status == OK && memcmp(kept, keep->member, ID_SIZE) == 0)
+            records->list[records->count++] = other;
+    }
+    return OK;
+}
+
+enum status merges_latest(struct node *node, const uint8_t keep[ID_SIZE],
+                          uint8_t out_other[ID_SIZE])
+{
+    const struct trail_stop here = trail_here(node, keep);
+    struct merged_records merged = { .count = 0 };
+    const enum status status = collect_direct(node, &here, &merged);
+    uint64_t latest = 0;
+
+    for (size_t i = 0; i < merged.count && status == OK; i++) {
+        uint8_t id[ID_SIZE];
+        struct change link;
+
+        erased_record_id(RECORD_DEPARTURE, merged.list[i].member, id);
+        if (typed_records_get(node, node->feeds->own, RECORD_DEPARTURE, id, &link) &&
+            link.seq > latest) {
+            latest = link.seq;
+            memcpy(out_other, merged.list[i].member, ID_SIZE);
+        }
+    }
+    return status == OK && latest == 0 ? NOT_FOUND : status;
+}
+
+/* `stops` is the number of memberships to examine on the trail back from each record. */
+static enum status collect(struct node *node, struct trail_stop stop, size_t stops,
+                           struct merged_records *records)
+{
+    for (size_t next = records->count;; stop = records->list[next++]) {
+        enum status status = OK;
+
+        for (size_t i = 0; i < stops && status == OK; i++)
+            if ((status = collect_direct(node, &stop, records)) == OK)
+                status = trail_follow(node, RECORD_ARRIVAL, &stop, &stop);
+        if (status != OK && status != NOT_FOUND)
+            return status;
+        if (next == records->count)
+            return OK;
+    }
+}
+
+enum status merges_collect(struct node *node, const struct trail_stop *keep,
+                           struct merged_records *records)
+{
+    return collect(node, *keep, 1, records);
+}
+
+enum status merges_collect_earlier(struct node *node, const struct trail_stop *keep,
+                                   struct merged_records *records)
+{
+    return collect(node, *keep, TRAIL_STOPS_MAX, records);
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* merges.h - Record which member a merged record became part of.
+ *
+ * The link is a departure that names this chapter itself (R24.22).  It therefore survives a
+ * restore, and an erasure follows it as it follows a transfer.  members/merge.c writes the
+ * links. */
+#ifndef CHAPTERD_GATE_MERGES_H
+#define CHAPTERD_GATE_MERGES_H
+
+#include "daemon/gate/trail.h"
+
+/* Returns TOO_LARGE, without failing the turn, if the feed is full. */
+enum status merges_link(struct node *node, const uint8_t keep[ID_SIZE],
+                        const uint8_t other[ID_SIZE]) MUST_CHECK;
+enum status merges_unlink(struct node *node, const uint8_t other[ID_SIZE]) MUST_CHECK;
+/* Get the member into whom `other` was merged.  Returns NOT_FOUND if it was not merged away. */
+enum status merges_kept(struct node *node, const uint8_t other[ID_SIZE],
+                        uint8_t out_keep[ID_SIZE]) MUST_CHECK;
+/* Replace the id by the last one of its chain of merges, if it was merged away. */
+enum status merges_resolve(struct node *node, uint8_t id[ID_SIZE]) MUST_CHECK;
+/* Get the record that was last merged into `keep`.  Returns NOT_FOUND if there is none. */
+enum status merges_latest(struct node *node, const uint8_t keep[ID_SIZE],
+                          uint8_t out_other[ID_SIZE]) MUST_CHECK;
+
+/* Records that were merged away.  Any beyond the limit are left out. */
+struct merged_records {
+    size_t count;
+    struct trail_stop list[TRAIL_STOPS_MAX];
+};
+
+/* Append the records that were merged into `keep`, directly or through other merges. */
+enum status merges_collect(struct node *node, const struct trail_stop *keep,
+                           struct merged_records *records) MUST_CHECK;
+/* Do the same for all earlier memberships of the person too, in whichever chapter. */
+enum status merges_collect_earlier(struct node *node, const struct trail_stop *keep,
+                                   struct merged_records *records) MUST_CHECK;
+
+#endif

@@ -1,0 +1,358 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* returns.c - Look up a change's id and details among those of people who have gone. */
+#include "daemon/gate/returns.h"
+#include "daemon/gate/merges.h"
+#include "daemon/gate/movers.h"
+#include "daemon/gate/trail.h"
+#include "daemon/own/batch.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/records/erased.h"
+#include "daemon/records/gone.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/bug.h"
+#include "proto/transfer.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define ADD_BY_HAND                                                                            \
+    "If they have rejoined or this is someone else, use chapterctl members add --again"
+#define MATCHES_ERASED                                                                         \
+    "matches a person who was erased from this chapter; if they have rejoined or "             \
+    "this is someone else, use chapterctl members add --again"
+
+void returns_cache_done(struct returns_cache *cache)
+{
+    adoption_done(&cache->adoption);
+    id_table_done(&cache->released);
+}
+
+static enum status refuse(struct write_result *result, struct refusal refusal,
+                          const char *error)
+{
+    (void)fields_refuse(result, refusal, REFUSED, SLICE_NONE, error);
+    return OK;
+}
+
+/* --- where a former member is ------------------------------------------------------------- */
+
+struct search {
+    struct node *node;
+    const struct write_op *op;
+    struct write_result *result;
+};
+
+/* The departure is written only once the member has arrived. */
+static enum status load_released(struct node *node, struct returns_cache *cache)
+{
+    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
+    struct transfer transfer;
+    struct change record;
+    enum status status = OK;
+
+    _Static_assert(CODE_SIZE == ID_SIZE, "load_released");
+    if (cache->knows_feed)
+        return OK;
+    cache->knows_feed = true;
+    cache->any_departures = !typed_records_none(node, node->feeds->own, RECORD_DEPARTURE);
+    while (status == OK && typed_records_next(&records, &record)) {
+        uint8_t departure[ID_SIZE];
+
+        if (!transfer_read(&record, node->self->code, &transfer) ||
+            transfer.state != TRANSFER_RELEASED || transfer.dissolved[0] != '\0')
+            continue;
+        erased_record_id(RECORD_DEPARTURE, transfer.member, departure);
+        status = id_table_add(&cache->released, departure, (const uint8_t *)transfer.to);
+    }
+    return status;
+}
+
+static enum status find_destination(const struct search *search,
+                                    const uint8_t departure[ID_SIZE], char out[CODE_SIZE])
+{
+    struct node *node = search->node;
+    const struct id_entry *entry;
+    struct change record;
+    struct slice code;
+    enum status status =
+        typed_records_read(node, node->feeds->own, RECORD_DEPARTURE, departure, &record);
+
+    if (status == OK && mp_map_get_text(record.value[TIER_FEDERATION], "chapter", &code) &&
+        slice_copy_text(code, out, CODE_SIZE))
+        return OK;
+    if ((status != OK && status != NOT_FOUND) ||
+        (status = load_released(node, search->op->cache)) != OK)
+        return status;
+    if ((entry = id_table_next(&search->op->cache->released, departure, NULL)) == NULL)
+        return NOT_FOUND;
+    memcpy(out, entry->id, CODE_SIZE);
+    return OK;
+}
+
+/* The record that was kept in a merge resembles the other, but may be restored or, once it is
+ * removed, listed again. */
+static enum status refuse_merged(const struct search *search, const struct gone_note *note,
+                                 bool by_id)
+{
+    struct node *node = search->node;
+    struct refusal refusal = REFUSAL("merged");
+    char chapter[CODE_SIZE];
+    uint8_t id[ID_SIZE];
+    struct trail_stop kept;
+    struct change record;
+
+    if (search->op->exact)
+        return by_id ? refuse(search->result, refusal,
+                              "that record was merged into another one; to separate them, "
+                              "use chapterctl members merge --undo")
+                     : NOT_FOUND;
+    if (typed_records_get(node, node->feeds->own, RECORD_DEPARTURE, note->departure, &record) &&
+        trail_read_departure(&record, id, &kept) && merges_resolve(node, kept.member) == OK) {
+        erased_record_id(RECORD_DEPARTURE, kept.member, id);
+        if (!by_id &&
+            !typed_records_get(node, node->feeds->own, RECORD_MEMBER, kept.member, &record) &&
+            find_destination(search, id, chapter) == NOT_FOUND)
+            return NOT_FOUND;
+        uuid_format(kept.member, node->batch->refusal);
+        refusal.member = node->batch->refusal;
+    }
+    return refuse(search->result, refusal,
+                  "this record was merged into another one and is not added "
+                  "again. List the person only as in the record that was kept");
+}
+
+/* Refuse the change if the former member is counted under another id, or return NOT_FOUND. */
+static enum status refuse_moved(const struct search *search, const struct gone_note *note,
+                                bool by_id)
+{
+    struct own_batch *batch = search->node->batch;
+    const bool exact = search->op->exact;
+    char *chapter = batch->refusal_chapter;
+    const enum status status = find_destination(search, note->departure, chapter);
+
+    if (status == NOT_FOUND && note->released)
+        chapter[0] = '\0';
+    else if (status != OK)
+        return status;
+    if (strcmp(chapter, search->node->self->code) == 0)
+        return refuse_merged(search, note, by_id);
+    (void)snprintf(batch->refusal, sizeof batch->refusal,
+                   "this member was transferred to %s%s and is not added again. %s",
+                   chapter[0] != '\0' ? "chapter " : "another chapter", chapter,
+                   exact || by_id
+                       ? "If they have come back, ask that chapter to transfer them to you"
+                       : "Delete the row. " ADD_BY_HAND);
+    return refuse(search->result,
+                  exact || chapter[0] == '\0' ? REFUSAL("moved-away")
+                                              : REFUSAL("transferred", .chapter = chapter),
+                  batch->refusal);
+}
+
+/* --- by id -------------------------------------------------------------------------------- */
+
+static enum status check_departure(const struct search *search)
+{
+    const struct returns_cache *cache = search->op->cache;
+    struct gone_note note = { .released = false };
+    enum status status = load_released(search->node, search->op->cache);
+
+    if (status != OK || (!cache->any_departures && cache->released.count == 0))
+        return status;
+    erased_record_id(RECORD_DEPARTURE, search->op->id, note.departure);
+    status = refuse_moved(search, &note, true);
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* A member whom this chapter has removed may since have been taken in by another chapter. */
+static enum status check_other_feeds(struct node *node, const struct write_op *op,
+                                     struct write_result *result)
+{
+    struct own_batch *batch = node->batch;
+    struct adoption_verdict verdict = { .from = "" };
+    const enum status status = op->remove ? OK
+                                          : adoption_check(node, &op->cache->adoption, op->id,
+                                                           op->listed || op->exact, &verdict);
+
+    if (status != OK)
+        return status;
+    if (verdict.refusal[0] != '\0') {
+        (void)snprintf(batch->refusal, sizeof batch->refusal, "%s", verdict.refusal);
+        return refuse(result, REFUSAL("other-chapter"), batch->refusal);
+    }
+    memcpy(result->adopted_from, verdict.from, CODE_SIZE);
+    if (verdict.from[0] != '\0' || batch->scratch.exists
+            ? write_held_by_current(node, op->id)
+            : write_belongs_elsewhere(node, op->id))
+        return refuse(result, REFUSAL("other-chapter"),
+                      "that member belongs to another chapter");
+    return OK;
+}
+
+enum status returns_check_id(struct node *node, const struct write_op *op,
+                             struct write_result *result)
+{
+    const struct search search = { node, op, result };
+    const bool present = fields_is_present(&node->batch->scratch);
+    enum erased_how erased = ERASED_NOT;
+    enum status status;
+
+    /* A recovery must be able to sign every row that the feed already has. */
+    if (!op->has_id || op->erases || (op->recovered != NULL && (present || op->remove)))
+        return OK;
+    if ((status = erased_find(node, ERASED_ID, slice_of(op->id, ID_SIZE), &erased)) != OK)
+        return status;
+    /* R13.20: a row that a peer returns refutes a presumed erasure. */
+    if ((op->recovered != NULL ? erased == ERASED_HERE : erased != ERASED_NOT) &&
+        !BUG(ERASED_TAKEN_BACK)) {
+        (void)fields_refuse(result, REFUSAL("erased"), op->remove ? NOT_FOUND : REFUSED,
+                            SLICE_NONE,
+                            "that id belonged to an erased member and cannot be reused; a "
+                            "person who rejoins gets a new id");
+        return OK;
+    }
+    /* The transfer protocol itself ensures that the person ends in one chapter. */
+    if (present || op->transfers || op->recovered != NULL)
+        return OK;
+    if (!op->remove && !op->again &&
+        ((status = check_departure(&search)) != OK || result->status != OK))
+        return status;
+    return check_other_feeds(node, op, result);
+}
+
+/* --- by details --------------------------------------------------------------------------- */
+
+static const struct {
+    const char *field;
+    enum erased_kind kind;
+} traits[] = { { "email", ERASED_EMAIL },
+               { "external_id", ERASED_EXTERNAL_ID },
+               { "name", ERASED_NAME } };
+
+const char *returns_field(size_t index)
+{
+    return index < sizeof traits / sizeof traits[0] ? traits[index].field : NULL;
+}
+
+/* Find a field whose value matches an erased person.  The name is compared only for a new
+ * member without an e-mail address or external id, where nothing else tells people apart. */
+static enum status find_erased(struct node *node, const struct write_op *op,
+                               const char **out_field, enum erased_how *out_erased)
+{
+    struct write_scratch *scratch = &node->batch->scratch;
+    const bool is_new = op->screen || !fields_is_present(scratch);
+    bool told_apart = false;
+    enum status status = OK;
+
+    *out_erased = ERASED_NOT;
+    if (!node->erased->any)
+        return OK;
+    for (size_t i = 0; i < sizeof traits / sizeof traits[0] && status == OK; i++) {
+        struct slice text;
+
+        if ((traits[i].kind == ERASED_NAME && (told_apart || !is_new)) ||
+            !(op->screen ? mp_map_get_text(op->fields, traits[i].field, &text)
+                         : fields_new_text(scratch, traits[i].field, &text)) ||
+            text.size == 0)
+            continue;
+        told_apart = true;
+        status = erased_find(node, traits[i].kind, text, out_erased);
+        if (status == OK && *out_erased == ERASED_NOT && traits[i].kind == ERASED_NAME)
+            status = erased_find_respelled(node, text, out_erased);
+        if (status != OK || *out_erased != ERASED_NOT) {
+            *out_field = traits[i].field;
+            return status;
+        }
+    }
+    return status;
+}
+
+/* Someone who is entered by hand, comes from another chapter or applies has really returned. */
+static bool is_deliberate(const struct search *search)
+{
+    const struct write_op *op = search->op;
+
+    return !(op->listed || op->exact) || op->transfers || op->links ||
+           search->result->adopted_from[0] != '\0';
+}
+
+static bool has_record(struct node *node, enum record_type type, const struct gone_note *note)
+{
+    uint8_t id[ID_SIZE];
+    struct change record;
+
+    memcpy(id, note->departure, ID_SIZE);
+    typed_records_mark_id(type, id);
+    return typed_records_get(node, node->feeds->own, type, id, &record);
+}
+
+static enum status judge_note(void *context, const struct gone_note *note)
+{
+    const struct search *search = context;
+    const bool erased = has_record(search->node, RECORD_ERASURE, note);
+    uint8_t id[ID_SIZE];
+
+    /* If a mover is erased after their history expires, only the note identifies them. */
+    if (is_deliberate(search))
+        return erased && note->match == FINGERPRINT_SAME &&
+                       has_record(search->node, RECORD_DEPARTURE, note)
+                   ? refuse(search->result, REFUSAL("matches-erased"), MATCHES_ERASED)
+                   : NOT_FOUND;
+    /* A namesake must not block a restore, which has no --again. */
+    if (search->op->exact) {
+        erased_record_id(RECORD_DEPARTURE, search->op->id, id);
+        return note->match == FINGERPRINT_SAME || memcmp(id, note->departure, ID_SIZE) == 0
+                   ? refuse_moved(search, note, false)
+                   : NOT_FOUND;
+    }
+    return erased
+               ? refuse(search->result, REFUSAL("matches-erased"),
+                        "matches a former member who was erased. Delete the row. " ADD_BY_HAND)
+               : refuse_moved(search, note, false);
+}
+
+static enum status check_notes(struct search *search)
+{
+    const struct slice values[TIERS_ALL] = { search->op->fields };
+    struct returns_cache *cache = search->op->cache;
+    enum status status;
+
+    if (!cache->knows_notes) {
+        cache->knows_notes = !is_deliberate(search);
+        if (cache->knows_notes && (status = movers_read_history(search->node)) != OK)
+            return status;
+        cache->any_notes = gone_any(search->node);
+    }
+    if (!cache->any_notes)
+        return OK;
+    const struct fingerprint person = fingerprint_of(search->node, values);
+    status = gone_find(search->node, &person, judge_note, search);
+    return status == NOT_FOUND ? OK : status;
+}
+
+enum status returns_check_person(struct node *node, const struct write_op *op,
+                                 struct write_result *result)
+{
+    struct search search = { node, op, result };
+    enum erased_how erased;
+    const char *field = "";
+    enum status status;
+
+    if (op->again)
+        return OK;
+    if ((status = find_erased(node, op, &field, &erased)) != OK)
+        return status;
+    if (erased != ERASED_NOT) {
+        (void)fields_refuse(
+            result, REFUSAL("matches-erased"), REFUSED, slice_of_text(field),
+            erased == ERASED_HERE
+                ? MATCHES_ERASED
+                : "matches a person who was erased or removed after the restored copy was "
+                  "made; if they have rejoined or this is someone else, use chapterctl "
+                  "members add --again");
+        return OK;
+    }
+    return op->screen || !fields_is_present(&node->batch->scratch) ? check_notes(&search) : OK;
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* returns.h - Keep out people who were erased, transferred or merged into another record.
+ *
+ * These are the gate's rules "erased stays erased" and "moved stays moved" (gate.h).  The
+ * checks leave a refusal in the result, and return another status than OK only if the turn
+ * fails. */
+#ifndef CHAPTERD_GATE_RETURNS_H
+#define CHAPTERD_GATE_RETURNS_H
+
+#include "daemon/gate/adoption.h"
+#include "daemon/own/id_table.h"
+#include "daemon/own/write.h"
+
+/* What is looked up once for a series of changes in one turn.  A zeroed struct is empty. */
+struct returns_cache {
+    struct adoption adoption;
+    bool knows_notes, any_notes;
+    bool knows_feed, any_departures;
+    struct id_table released; /* id of the future departure -> code of the new chapter */
+};
+
+void returns_cache_done(struct returns_cache *cache);
+/* Check the id of a change, whose member is in the scratch area. */
+enum status returns_check_id(struct node *node, const struct write_op *op,
+                             struct write_result *result) MUST_CHECK;
+/* Check the fields of a put, after fields_merge() unless the put is only screened. */
+enum status returns_check_person(struct node *node, const struct write_op *op,
+                                 struct write_result *result) MUST_CHECK;
+/* Return the name of a field that can identify such a person, or NULL after the last. */
+const char *returns_field(size_t index);
+
+#endif

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* last_backup.h - Remember the newest complete backup, and the newest one away from this disk.
+ *
+ * The backup command reports a finished backup here, and node_turn() stores it. A backup cannot
+ * contain its own record, so `chapterd restore` leaves the backup's time in the store, and the
+ * next start completes the record. control/diagnosis/backups.h judges it. */
+#ifndef CHAPTERD_RECOVERY_LAST_BACKUP_H
+#define CHAPTERD_RECOVERY_LAST_BACKUP_H
+
+#include "daemon/turn/backup.h"
+
+struct backup_record {
+    bool exists;
+    struct backup_facts facts;
+};
+
+struct last_backup {
+    bool unstored;    /* the store is not known to have the records */
+    bool of_this_run; /* a backup was made since the daemon started */
+    struct backup_record any;
+    struct backup_record away; /* downloaded, or written to another disk */
+};
+
+/* Describe a backup of the state that `txn` sees. */
+enum status last_backup_describe(const struct node *node, struct store_txn *txn,
+                                 uint64_t time_s, struct backup_facts *out) MUST_CHECK;
+/* Report a complete backup. It counts at once, even if the disk is too full to store that. */
+void last_backup_note(struct node *node, const struct backup_facts *facts);
+/* Record in a directory that was just restored when its backup was made, and where it is. */
+enum status last_backup_note_restore(const char *dir, int backup_fd,
+                                     uint64_t time_s) MUST_CHECK;
+/* Call this after the roster is loaded. */
+enum status last_backup_load(struct node *node) MUST_CHECK;
+void last_backup_turn(struct node *node);
+
+#endif
