@@ -16,7 +16,7 @@
 #include "client/commands/help.h"
 #include "client/commands/watch.h"
 #include "client/output/report.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define TIMEOUT_SECONDS_DEFAULT 10
 #define TIMEOUT_SECONDS_MAX 1e6

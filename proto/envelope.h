@@ -8,7 +8,7 @@
 #define CHAPTERD_ENVELOPE_H
 
 #include "chapterd/limits.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define TAG_SIZE 16
 #define ENVELOPE_VERSION 1

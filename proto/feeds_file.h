@@ -12,7 +12,7 @@
 #define CHAPTERD_FEEDS_FILE_H
 
 #include "chapterd/limits.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define FEEDS_FILE_MAGIC "chapterd feeds 1\n"
 #define FEEDS_FILE_MAGIC_SIZE (sizeof FEEDS_FILE_MAGIC - 1)

@@ -5,7 +5,7 @@
  * messages by their first word, which must be "is", "must" or "contains". */
 #include <string.h>
 
-#include "proto/country.h"
+#include "proto/base/country.h"
 #include "proto/fields.h"
 #include "proto/record.h"
 

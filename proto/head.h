@@ -14,8 +14,8 @@
 #define CHAPTERD_PROTO_HEAD_H
 
 #include "chapterd/limits.h"
+#include "proto/base/mp.h"
 #include "proto/envelope.h"
-#include "proto/mp.h"
 #include "proto/record.h"
 
 /* Body: [federation, origin, epoch, instance, seq, prev_seq, prev_hash, federation digest,

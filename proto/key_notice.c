@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* key_notice.c - Encode and decode a key notice, and the line that carries it. */
 #include "proto/key_notice.h"
-#include "proto/text_line.h"
+#include "proto/base/text_line.h"
 #include "proto/token.h"
 
 #include <string.h>

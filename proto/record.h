@@ -14,7 +14,7 @@
 #define CHAPTERD_PROTO_RECORD_H
 
 #include "chapterd/limits.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 #include "proto/refusal.h"
 
 enum record_type {

@@ -5,7 +5,7 @@
 #ifndef CHAPTERD_PROTO_SCOPE_H
 #define CHAPTERD_PROTO_SCOPE_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 enum scope { SCOPE_NONE, SCOPE_APPLY, SCOPE_CHECK, SCOPE_READ, SCOPE_WRITE };
 

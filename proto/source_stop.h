@@ -7,7 +7,7 @@
 #ifndef CHAPTERD_PROTO_SOURCE_STOP_H
 #define CHAPTERD_PROTO_SOURCE_STOP_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 /* The author of a scheduled import, and the name of its file. */
 #define SOURCE_AUTHOR "source"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* token.c - Encode and parse the genesis, invitation tokens and network addresses. */
 #include "proto/token.h"
-#include "proto/text_line.h"
-#include "proto/words.h"
+#include "proto/base/text_line.h"
+#include "proto/base/words.h"
 
 #include <sodium.h>
 #include <stdlib.h>

@@ -10,7 +10,7 @@
 #ifndef CHAPTERD_PROTO_ZMTP_H
 #define CHAPTERD_PROTO_ZMTP_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 enum zmtp_stage { ZMTP_VERSION, ZMTP_GREETING, ZMTP_READY, ZMTP_OPEN };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* mailbox.c - Convert an address's domain to ASCII with libidn2, and hash the address. */
 #include "client/base/mailbox.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 #include <idn2.h>
 #include <stdio.h>

@@ -12,7 +12,7 @@
 #include <stdint.h>
 
 #include "chapterd/status.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define SPOOL_WINDOW_SIZE (256 * 1024) /* allocated on first use */
 #define SPOOL_PIECE_MAX SPOOL_WINDOW_SIZE

@@ -13,9 +13,9 @@
 #include "client/base/time.h"
 #include "client/import/languages/names.h"
 #include "client/output/report.h"
+#include "proto/base/size.h"
+#include "proto/base/words.h"
 #include "proto/record.h"
-#include "proto/size.h"
-#include "proto/words.h"
 
 bool arguments_currency(const struct options *options, json_t *object)
 {

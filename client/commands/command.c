@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "client/output/report.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define COMMAND_ROW(name) &command_##name,
 static const struct command *const commands[] = { COMMAND_LIST(COMMAND_SKIP, COMMAND_ROW) };

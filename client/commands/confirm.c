@@ -17,8 +17,8 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/session.h"
-#include "proto/day.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
+#include "proto/members/day.h"
 
 #define ANSWER_SIZE 64
 #define SUBJECT_SIZE 1024

@@ -8,7 +8,7 @@
 
 #include <stdbool.h>
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 /* A positional argument, or an option with its value. */
 struct usage_part {

@@ -15,7 +15,7 @@
 
 #include "client/output/report.h"
 #include "client/output/terminal.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define FIRST_DRAWING "\033[2J"
 #define TO_THE_TOP "\033[?7l\033[H" /* lines that are too long are cut, not wrapped */

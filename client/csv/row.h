@@ -9,7 +9,7 @@
 
 #include "chapterd/limits.h"
 #include "client/base/language.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define CSV_COLUMNS_MAX 512
 #define CSV_CELL_SIZE_MAX (RECORD_SIZE_MAX + 1024) /* allows for quotes and a formula guard */

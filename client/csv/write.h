@@ -10,7 +10,7 @@
 
 #include <stdio.h>
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 /* Write a cell for a spreadsheet.  It is marked if it starts with =, +, -, @, tab or CR. */
 void csv_write_cell(FILE *stream, char separator, struct slice text);

@@ -4,9 +4,9 @@
 
 #include "client/output/json.h"
 #include "client/output/report.h"
-#include "proto/bill.h"
-#include "proto/date.h"
-#include "proto/tally.h"
+#include "proto/base/date.h"
+#include "proto/members/bill.h"
+#include "proto/members/tally.h"
 
 #include <sodium.h>
 #include <stdlib.h>

@@ -7,7 +7,7 @@
 #define CHAPTERCTL_CHECKED_H
 
 #include "client/session/session.h"
-#include "proto/certificate.h"
+#include "proto/members/certificate.h"
 
 struct checked {
     const char *problem; /* NULL if the certificate is valid and the fields below are set */

@@ -3,9 +3,9 @@
 #include "client/days/proof.h"
 
 #include "client/output/json.h"
-#include "proto/date.h"
-#include "proto/roll.h"
-#include "proto/tally.h"
+#include "proto/base/date.h"
+#include "proto/members/roll.h"
+#include "proto/members/tally.h"
 
 #include <sodium.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 #define CHAPTERCTL_PROOF_H
 
 #include "client/session/session.h"
-#include "proto/certificate.h"
+#include "proto/members/certificate.h"
 
 #define PROOF_OTHER_DAY "the proof and the certificate are for different dates"
 

@@ -26,7 +26,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/json_mp.h"
-#include "proto/classes.h"
+#include "proto/members/classes.h"
 
 struct export
 {

@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct form_column {
     const char *title;

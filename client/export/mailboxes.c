@@ -6,8 +6,8 @@
 
 #include "client/base/interrupt.h"
 #include "client/base/sorter.h"
+#include "proto/base/text_key.h"
 #include "proto/record.h"
-#include "proto/text_key.h"
 
 /* The member with the lowest rank decides for the address.  RANK_VETO is an unsubscription
  * whose member is not visited.  The members of a revoked chapter rank from RANK_REVOKED on. */

@@ -9,7 +9,7 @@
 
 #include <stddef.h>
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define WORKBOOK_ROWS_MAX 1048576 /* including the header row */
 #define WORKBOOK_COLUMNS_MAX 16384

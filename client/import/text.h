@@ -6,7 +6,7 @@
 #ifndef CHAPTERCTL_TEXT_H
 #define CHAPTERCTL_TEXT_H
 
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 /* Copy text to a valid UTF-8 string, replacing invalid bytes and NUL with U+FFFD.  The caller
  * frees the result.  Return NULL only if memory runs out. */

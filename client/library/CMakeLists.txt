@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: MPL-2.0
 # Build libchapterd-client (chapterd/client.h), which chapterctl and third-party programs link.
 file(GLOB sources CONFIGURE_DEPENDS *.c)
-foreach(name digest envelope head mp mp_map mp_write record status text wire_read zmtp)
+foreach(name base/mp base/mp_map base/mp_write base/status
+        digest envelope head record text wire_read zmtp)
     list(APPEND sources ${PROJECT_SOURCE_DIR}/proto/${name}.c)
 endforeach()
 add_library(chapterd-client-parts OBJECT ${sources})

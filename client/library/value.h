@@ -7,7 +7,7 @@
 #define CHAPTERD_LIBRARY_VALUE_H
 
 #include "chapterd/client.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct value_tree {
     struct chapterd_value *values; /* in depth-first order */

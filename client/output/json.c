@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 const char *json_text(const json_t *object, const char *key)
 {

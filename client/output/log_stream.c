@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <sys/types.h>
 
-#include "proto/log_queue.h"
-#include "proto/words.h"
+#include "proto/base/log_queue.h"
+#include "proto/base/words.h"
 
 static bool as_json;
 

@@ -8,8 +8,8 @@
 
 #include <stdbool.h>
 
-/* Replace `stderr` with a stream that passes whole lines to proto/log_queue.h.  This may start
- * a thread, so call it after any restriction that applies only to later threads. */
+/* Replace `stderr` with a stream that passes whole lines to proto/base/log_queue.h.  This may
+ * start a thread, so call it after any restriction that applies only to later threads. */
 void log_stream_begin(bool json);
 
 #endif

@@ -11,7 +11,7 @@
 
 #include "client/base/language.h"
 #include "client/output/terminal.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 /* Measure the printable ASCII at the start of a text, which needs no escape. */
 static size_t plain_size(const char *text)

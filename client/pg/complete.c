@@ -5,7 +5,7 @@
 #include "client/output/json.h"
 #include "client/pg/node.h"
 #include "client/pg/sql.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 static bool is(const json_t *object, const char *key, const char *text)
 {

@@ -12,7 +12,7 @@
 #include "client/pg/activity.h"
 #include "client/pg/commands.h"
 #include "client/pg/sql.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define NODE_TIMEOUT_MS 60000 /* compacting a large store must not abort a long load */
 

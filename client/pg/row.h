@@ -8,7 +8,7 @@
 
 #include <jansson.h>
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define ROWS_SIZE_MAX (512u * 1024 * 1024)
 #define ROW_TIME_MAX 253402300799ull /* the end of the year 9999 */

@@ -11,8 +11,8 @@
 #include "client/pg/row.h"
 #include "client/pg/schema.h"
 #include "client/pg/sql.h"
-#include "proto/log_queue.h"
-#include "proto/words.h"
+#include "proto/base/log_queue.h"
+#include "proto/base/words.h"
 
 #define IDLE_MS 2000 /* also check when idle, because the database may have been replaced */
 /* The shortest round.  Under load, many heads then share one transaction, which leaves most of

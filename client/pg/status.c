@@ -11,7 +11,7 @@
 #include "client/pg/node.h"
 #include "client/pg/schema.h"
 #include "client/pg/sql.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 /* List the registered databases.  Leave out the one called name, unless erasures wait for
  * it. */

@@ -9,7 +9,7 @@
 
 #include "client/pg/row.h"
 #include "client/session/json_mp.h"
-#include "proto/day.h"
+#include "proto/members/day.h"
 
 /* --- taking fields from a record ---------------------------------------------------------- */
 

@@ -15,7 +15,7 @@
 #include "client/pg/node.h"
 #include "client/pg/schema.h"
 #include "client/pg/sql.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define CATCH_UP_MS 10000
 #define ROWS_TOLD "20" /* the most rows to report per chapter and table */

@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 static void directory_of(const char *path, char out[PATH_MAX])
 {

@@ -9,7 +9,7 @@
 
 #include <jansson.h>
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 /* Decode a value.  Return NULL if it is invalid, contains binary data, or memory runs out.  No
  * chapterctl command receives binary data this way.  A number above 2^63 - 1 becomes a string

@@ -13,7 +13,7 @@
 #include "client/output/report.h"
 #include "client/session/denied.h"
 #include "client/session/json_mp.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 struct session {
     struct options options;

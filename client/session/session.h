@@ -11,7 +11,7 @@
 
 #include "chapterd/control.h"
 #include "client/base/options.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct session;
 

@@ -7,9 +7,9 @@
 
 #include "client/output/json.h"
 #include "client/output/report.h"
+#include "proto/base/words.h"
 #include "proto/fields.h"
 #include "proto/record.h"
-#include "proto/words.h"
 
 void warnings_report_unknown(const struct options *options, const json_t *fields,
                              const char *consequence)

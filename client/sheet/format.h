@@ -7,7 +7,7 @@
 #define CHAPTERCTL_FORMAT_H
 
 #include "client/sheet/number.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define FORMAT_CODE_MAX 255 /* as in Excel; a longer code is not rendered */
 

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "client/base/language.h"
-#include "proto/fnv.h"
+#include "proto/base/fnv.h"
 
 #define ANCESTORS_MAX 16
 #define RULES_MAX 4 /* further rules of a style are not looked at */

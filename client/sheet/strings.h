@@ -6,7 +6,7 @@
 #ifndef CHAPTERCTL_STRINGS_H
 #define CHAPTERCTL_STRINGS_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define STRINGS_MEMORY ((size_t)16 * 1024 * 1024) /* for texts, and again for offsets */
 

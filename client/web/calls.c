@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 static const struct call calls[] = {
 #define CALL_ROW(command, arguments, writes) { command, arguments, writes },

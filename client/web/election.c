@@ -10,7 +10,7 @@
 #include "client/days/election.h"
 #include "client/days/proof.h"
 #include "client/output/json.h"
-#include "proto/roll.h"
+#include "proto/members/roll.h"
 
 static void answer(const struct reply *reply, enum exit_code code, json_t *result,
                    struct http_answer *out)

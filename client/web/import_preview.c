@@ -15,7 +15,7 @@
 #include "client/import/text.h"
 #include "client/import/totals.h"
 #include "client/output/json.h"
-#include "proto/country.h"
+#include "proto/base/country.h"
 
 #define ROWS_MAX 300      /* per action */
 #define NOTICES_MAX 50    /* per code, so that a frequent notice cannot hide a rare one */

@@ -16,7 +16,7 @@
 #include "client/web/reply.h"
 #include "client/web/upload.h"
 #include "client/web/visitor.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define API "/api/"
 #define SPREADSHEET "/members.xlsx"

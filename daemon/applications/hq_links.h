@@ -7,7 +7,7 @@
 #define CHAPTERD_APPLICATIONS_HQ_LINKS_H
 
 #include "daemon/own/id_table.h"
-#include "proto/application.h"
+#include "proto/members/application.h"
 
 struct node;
 

@@ -19,7 +19,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/mirrored.h"
+#include "proto/members/mirrored.h"
 
 #include <sodium.h>
 #include <stdio.h>

@@ -7,7 +7,7 @@
 #define CHAPTERD_APPLICATIONS_INTAKE_H
 
 #include "daemon/own/id_table.h"
-#include "proto/applicants.h"
+#include "proto/members/applicants.h"
 
 struct link;
 struct node;

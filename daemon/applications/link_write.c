@@ -11,8 +11,8 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/applicants.h"
 #include "proto/bug.h"
+#include "proto/members/applicants.h"
 
 bool link_may_write(struct node *node)
 {

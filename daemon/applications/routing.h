@@ -7,7 +7,7 @@
 #define CHAPTERD_APPLICATIONS_ROUTING_H
 
 #include "daemon/io/transport.h"
-#include "proto/applicants.h"
+#include "proto/members/applicants.h"
 
 struct link;
 struct node;

@@ -9,8 +9,8 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/turn.h"
-#include "proto/application.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
+#include "proto/members/application.h"
 
 #include <string.h>
 

@@ -6,8 +6,8 @@
 #include "daemon/own/typed_records.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
-#include "proto/currency.h"
-#include "proto/words.h"
+#include "proto/base/currency.h"
+#include "proto/base/words.h"
 
 #include <stdio.h>
 

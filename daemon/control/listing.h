@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_CONTROL_LISTING_H
 #define CHAPTERD_CONTROL_LISTING_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct listing {
     struct mp_writer items;

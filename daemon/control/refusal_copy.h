@@ -5,7 +5,7 @@
 #ifndef CHAPTERD_CONTROL_REFUSAL_COPY_H
 #define CHAPTERD_CONTROL_REFUSAL_COPY_H
 
-#include "proto/date.h"
+#include "proto/base/date.h"
 #include "proto/record.h"
 #include "proto/refusal.h"
 

@@ -7,7 +7,7 @@
 #define CHAPTERD_CONTROL_SUBTOTALS_H
 
 #include "chapterd/limits.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct node;
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* values.c - Convert times, dates, ids and binary data to the text used in control messages. */
 #include "daemon/control/values.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 #include "proto/record.h"
 
 #include <stdio.h>

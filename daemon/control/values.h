@@ -7,7 +7,7 @@
 #define CHAPTERD_CONTROL_VALUES_H
 
 #include "chapterd/limits.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 /* Write a time in RFC 3339 format (UTC), or nil if it is out of range. */
 void value_write_time(struct mp_writer *writer, uint64_t seconds);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* census.c - Map a member to the counters that include it. */
 #include "daemon/core/census.h"
-#include "proto/application.h"
+#include "proto/members/application.h"
 
 #include <string.h>
 

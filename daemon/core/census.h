@@ -2,9 +2,10 @@
 /* census.h - Compute how a change to one member changes the member counters (the census).
  *
  * Each chapter has two sets of counters: by (kind, status, country) and by (kind, status, month
- * of joining). Linked members (proto/application.h) have counters of their own in each set, so
- * a reader must add up. A query reads these counters and never reads the members. The code that
- * stores member records calls census_deltas() for each one. The functions are pure. */
+ * of joining). Linked members (proto/members/application.h) have counters of their own in each
+ * set, so a reader must add up. A query reads these counters and never reads the members. The
+ * code that stores member records calls census_deltas() for each one. The functions are
+ * pure. */
 #ifndef CHAPTERD_CENSUS_H
 #define CHAPTERD_CENSUS_H
 

@@ -11,7 +11,7 @@
 #ifndef CHAPTERD_CORE_HEALTH_H
 #define CHAPTERD_CORE_HEALTH_H
 
-#include "proto/governance.h"
+#include "proto/members/governance.h"
 
 #define HEALTH_DAYS_MAX 4096 /* every count date that a node can hold */
 #define HEALTH_NOT_COUNTED UINT64_MAX

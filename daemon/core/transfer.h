@@ -18,7 +18,7 @@
 #ifndef CHAPTERD_CORE_TRANSFER_H
 #define CHAPTERD_CORE_TRANSFER_H
 
-#include "proto/transfer.h"
+#include "proto/members/transfer.h"
 
 #define TRANSFER_HEARD_MS 5000      /* the longest time from a question to its answer */
 #define TRANSFER_HEARD_MAX_MS 40000 /* the same on a link on which answers are always late */

@@ -7,7 +7,7 @@
 #ifndef CHAPTERD_DAYS_BY_CLASS_H
 #define CHAPTERD_DAYS_BY_CLASS_H
 
-#include "proto/breakdown.h"
+#include "proto/members/breakdown.h"
 
 struct node;
 

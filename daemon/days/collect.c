@@ -20,9 +20,9 @@
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/base/date.h"
 #include "proto/bug.h"
-#include "proto/date.h"
-#include "proto/tally.h"
+#include "proto/members/tally.h"
 
 #include <string.h>
 

@@ -9,7 +9,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
-#include "proto/tally.h"
+#include "proto/members/tally.h"
 
 #include <sodium.h>
 #include <string.h>

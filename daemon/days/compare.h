@@ -7,7 +7,7 @@
 #ifndef CHAPTERD_DAYS_COMPARE_H
 #define CHAPTERD_DAYS_COMPARE_H
 
-#include "proto/tally.h"
+#include "proto/members/tally.h"
 
 struct node;
 

@@ -7,7 +7,7 @@
 #ifndef CHAPTERD_DAYS_DRAFT_H
 #define CHAPTERD_DAYS_DRAFT_H
 
-#include "proto/tally.h"
+#include "proto/members/tally.h"
 
 struct node;
 

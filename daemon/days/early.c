@@ -11,8 +11,8 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/date.h"
 #include "proto/bug.h"
-#include "proto/date.h"
 
 #include <stdio.h>
 

@@ -10,10 +10,10 @@
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/date.h"
-#include "proto/day.h"
+#include "proto/base/date.h"
 #include "proto/envelope.h"
-#include "proto/tally.h"
+#include "proto/members/day.h"
+#include "proto/members/tally.h"
 
 #include <sodium.h>
 #include <stdio.h>

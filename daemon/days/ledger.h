@@ -9,7 +9,7 @@
 #define CHAPTERD_DAYS_LEDGER_H
 
 #include "daemon/days/compare.h"
-#include "proto/day.h"
+#include "proto/members/day.h"
 
 struct node;
 

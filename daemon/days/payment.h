@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_DAYS_PAYMENT_H
 #define CHAPTERD_DAYS_PAYMENT_H
 
-#include "proto/date.h"
+#include "proto/base/date.h"
 #include "proto/record.h"
 
 struct node;

@@ -9,7 +9,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/day.h"
+#include "proto/members/day.h"
 
 enum status publish_make_room(struct node *node, size_t records, size_t bytes)
 {

@@ -12,13 +12,13 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/day.h"
-#include "proto/tally.h"
+#include "proto/members/day.h"
+#include "proto/members/tally.h"
 
 #include <sodium.h>
 #include <string.h>
 
-#include "proto/certificate.h"
+#include "proto/members/certificate.h"
 
 /* The most that a day record needs for its terms, and for each tally. */
 #define TERMS_SIZE (ENVELOPE_SIZE_MAX + 128 + 2 * RATES_MAX * (CLASS_NAME_SIZE + 10))

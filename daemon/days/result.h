@@ -8,7 +8,7 @@
 #ifndef CHAPTERD_DAYS_RESULT_H
 #define CHAPTERD_DAYS_RESULT_H
 
-#include "proto/day.h"
+#include "proto/members/day.h"
 
 struct node;
 

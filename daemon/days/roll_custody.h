@@ -7,7 +7,7 @@
 #ifndef CHAPTERD_DAYS_ROLL_CUSTODY_H
 #define CHAPTERD_DAYS_ROLL_CUSTODY_H
 
-#include "proto/tally.h"
+#include "proto/members/tally.h"
 
 struct calendar_day;
 struct node;

@@ -10,10 +10,10 @@
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/application.h"
-#include "proto/date.h"
-#include "proto/roll.h"
-#include "proto/tally.h"
+#include "proto/base/date.h"
+#include "proto/members/application.h"
+#include "proto/members/roll.h"
+#include "proto/members/tally.h"
 
 #include <sodium.h>
 #include <stdio.h>

@@ -8,7 +8,7 @@
 #define CHAPTERD_DAYS_ROLLS_H
 
 #include "daemon/io/store.h"
-#include "proto/roll.h"
+#include "proto/members/roll.h"
 
 struct node;
 struct store_txn;

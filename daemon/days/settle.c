@@ -13,7 +13,7 @@
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 #include <string.h>
 

@@ -20,7 +20,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
-#include "proto/custody.h"
+#include "proto/members/custody.h"
 
 #include <string.h>
 

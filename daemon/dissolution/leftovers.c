@@ -8,7 +8,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
-#include "proto/governance.h"
+#include "proto/members/governance.h"
 
 #include <string.h>
 

@@ -8,8 +8,8 @@
 #include "daemon/records/feed_end.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
-#include "proto/application.h"
 #include "proto/bug.h"
+#include "proto/members/application.h"
 
 #include <string.h>
 

@@ -8,7 +8,7 @@
 #define CHAPTERD_DISSOLUTION_WHEREABOUTS_H
 
 #include "daemon/gate/trail.h"
-#include "proto/transfer.h"
+#include "proto/members/transfer.h"
 
 /* The feeds that have received a member from any other chapter. */
 struct receivers {

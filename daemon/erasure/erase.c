@@ -31,9 +31,9 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/application.h"
 #include "proto/bug.h"
-#include "proto/governance.h"
+#include "proto/members/application.h"
+#include "proto/members/governance.h"
 
 #include <stdio.h>
 #include <string.h>

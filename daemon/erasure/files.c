@@ -9,7 +9,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 #include <ctype.h>
 #include <stdio.h>

@@ -7,7 +7,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -10,7 +10,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 #include <stdlib.h>
 

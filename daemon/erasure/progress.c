@@ -13,8 +13,8 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
-#include "proto/application.h"
 #include "proto/bug.h"
+#include "proto/members/application.h"
 
 #include <string.h>
 

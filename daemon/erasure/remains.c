@@ -15,9 +15,9 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/date.h"
-#include "proto/governance.h"
-#include "proto/words.h"
+#include "proto/base/date.h"
+#include "proto/base/words.h"
+#include "proto/members/governance.h"
 
 #include <stdio.h>
 #include <string.h>

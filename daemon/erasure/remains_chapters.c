@@ -10,8 +10,8 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
-#include "proto/application.h"
-#include "proto/transfer.h"
+#include "proto/members/application.h"
+#include "proto/members/transfer.h"
 
 #include <string.h>
 

@@ -4,8 +4,8 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/spelling.h"
-#include "proto/text_key.h"
+#include "proto/base/spelling.h"
+#include "proto/base/text_key.h"
 
 #include <sodium.h>
 #include <string.h>

@@ -9,7 +9,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/applicants.h"
+#include "proto/members/applicants.h"
 
 #define EXTRA                                                                                  \
     "\xa5"                                                                                     \

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* linked.h - Protect the link between a chapter's member and a record at headquarters (R29.3).
  *
- * This is the gate's rule at a chapter for the fields in proto/application.h.  Only
+ * This is the gate's rule at a chapter for the fields in proto/members/application.h.  Only
  * daemon/applications/ makes a chapter the home, so a link that comes back in any other way is
  * "extra" until headquarters (HQ) has been asked again. */
 #ifndef CHAPTERD_GATE_LINKED_H
@@ -9,7 +9,7 @@
 
 #include "daemon/own/fields.h"
 #include "daemon/own/write.h"
-#include "proto/application.h"
+#include "proto/members/application.h"
 
 /* What the gate tells daemon/applications/. */
 struct linked {

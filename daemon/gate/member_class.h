@@ -8,7 +8,7 @@
 #define CHAPTERD_GATE_MEMBER_CLASS_H
 
 #include "daemon/own/write.h"
-#include "proto/classes.h"
+#include "proto/members/classes.h"
 
 /* Refuse a change to a class that is not declared, unless it brings back or carries over a
  * stored value.  The gate calls this after fields_merge(). */

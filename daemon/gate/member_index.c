@@ -7,7 +7,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 #include <string.h>
 

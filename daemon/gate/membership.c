@@ -4,8 +4,8 @@
 #include "daemon/own/fields.h"
 #include "daemon/own/year.h"
 #include "daemon/records/today.h"
-#include "proto/application.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
+#include "proto/members/application.h"
 
 #define LAST_MONTHS 2 /* a membership that begins in these also covers the next year */
 

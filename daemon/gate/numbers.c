@@ -8,8 +8,8 @@
 #include "daemon/own/typed_records.h"
 #include "daemon/records/fingerprint.h"
 #include "daemon/turn/state.h"
-#include "proto/spelling.h"
-#include "proto/text_key.h"
+#include "proto/base/spelling.h"
+#include "proto/base/text_key.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -13,7 +13,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
-#include "proto/transfer.h"
+#include "proto/members/transfer.h"
 
 #include <stdio.h>
 #include <string.h>

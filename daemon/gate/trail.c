@@ -6,8 +6,8 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
-#include "proto/custody.h"
-#include "proto/transfer.h"
+#include "proto/members/custody.h"
+#include "proto/members/transfer.h"
 
 #include <sodium.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_GOVERNANCE_OFFICES_H
 #define CHAPTERD_GOVERNANCE_OFFICES_H
 
-#include "proto/governance.h"
+#include "proto/members/governance.h"
 
 struct node;
 

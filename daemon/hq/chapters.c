@@ -18,10 +18,10 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/country.h"
+#include "proto/base/country.h"
+#include "proto/base/words.h"
 #include "proto/token.h"
 #include "proto/wire.h"
-#include "proto/words.h"
 
 #include <sodium.h>
 #include <string.h>

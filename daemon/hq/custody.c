@@ -17,7 +17,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
-#include "proto/custody.h"
+#include "proto/members/custody.h"
 
 #include <sodium.h>
 #include <string.h>

@@ -21,8 +21,8 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/country.h"
-#include "proto/words.h"
+#include "proto/base/country.h"
+#include "proto/base/words.h"
 
 #include <sodium.h>
 #include <stdlib.h>

@@ -9,7 +9,7 @@
 #define CHAPTERD_HQ_EPOCHS_H
 
 #include "chapterd/limits.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct link;
 struct node;

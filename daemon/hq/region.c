@@ -3,8 +3,8 @@
 #include "daemon/hq/region.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/state.h"
-#include "proto/text_key.h"
-#include "proto/words.h"
+#include "proto/base/text_key.h"
+#include "proto/base/words.h"
 
 #include <string.h>
 #include <unicase.h>

@@ -13,13 +13,14 @@
  *   4. the store's entries (store/entries.c)
  *   5. a BLAKE2b-256 hash of all the preceding bytes
  *
- * If the node has a backup key, these bytes are the plaintext of an age file (proto/age.h). */
+ * If the node has a backup key, these bytes are the plaintext of an age file
+ * (proto/base/age.h). */
 #ifndef CHAPTERD_BACKUP_H
 #define CHAPTERD_BACKUP_H
 
 #include "daemon/io/identity.h"
 #include "daemon/io/store.h"
-#include "proto/age.h"
+#include "proto/base/age.h"
 
 struct backup_header {
     char code[CODE_SIZE];

@@ -3,7 +3,7 @@
 #include "daemon/io/backup_series.h"
 
 #include "daemon/io/file.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 #include <dirent.h>
 #include <errno.h>

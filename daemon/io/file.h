@@ -5,7 +5,7 @@
 #ifndef CHAPTERD_FILE_H
 #define CHAPTERD_FILE_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #include <limits.h>
 

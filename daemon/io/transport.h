@@ -14,7 +14,7 @@
 #define CHAPTERD_TRANSPORT_H
 
 #include "chapterd/control.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct transport;
 

@@ -25,8 +25,8 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/date.h"
-#include "proto/day.h"
+#include "proto/base/date.h"
+#include "proto/members/day.h"
 
 #include <stdio.h>
 #include <stdlib.h>

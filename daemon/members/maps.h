@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_MEMBERS_MAPS_H
 #define CHAPTERD_MEMBERS_MAPS_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct node;
 struct store_txn;

@@ -2,8 +2,8 @@
 /* merge_fields.c - Choose the value of each field when two records become one. */
 #include "daemon/members/merge_fields.h"
 #include "daemon/gate/gate.h"
-#include "proto/application.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
+#include "proto/members/application.h"
 
 /* One of the two maps, and its next field in order of name. */
 struct side {

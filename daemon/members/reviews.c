@@ -15,8 +15,8 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/applicants.h"
-#include "proto/application.h"
+#include "proto/members/applicants.h"
+#include "proto/members/application.h"
 
 #include <sodium.h>
 #include <stdio.h>

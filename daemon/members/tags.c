@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* tags.c - Split, compare and edit lists of tags. */
 #include "daemon/members/tags.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -8,7 +8,7 @@
 #ifndef CHAPTERD_MEMBERS_TAGS_H
 #define CHAPTERD_MEMBERS_TAGS_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define TAGS_FIELD "tags" /* the name for a member who has no such field yet */
 

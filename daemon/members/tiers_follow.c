@@ -13,8 +13,8 @@
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
-#include "proto/application.h"
-#include "proto/classes.h"
+#include "proto/members/application.h"
+#include "proto/members/classes.h"
 
 #include <stdlib.h>
 #include <string.h>

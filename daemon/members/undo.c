@@ -13,7 +13,7 @@
 #include "daemon/records/expiry.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/application.h"
+#include "proto/members/application.h"
 
 #include <stdlib.h>
 #include <string.h>

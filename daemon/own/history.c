@@ -4,8 +4,8 @@
 #include "daemon/io/store.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
-#include "proto/application.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
+#include "proto/members/application.h"
 
 #include <sodium.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
  *   "provisional.<the member's id>" -> [count date, sequence number, former `updated`] */
 #include "daemon/own/provisional.h"
 #include "daemon/turn/meta.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -5,7 +5,7 @@
 #include "daemon/turn/objection.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/classes.h"
+#include "proto/members/classes.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,13 +2,13 @@
 /* typed_records.h - List, read and write records by type, such as offices, rules and transfers.
  *
  * The modules and control commands for those features call these functions.  They can read any
- * node's records, but write only this node's.  proto/typed_records.h defines the ids.  A
- * damaged row is skipped and does not fail the transaction, because the event loop must keep
+ * node's records, but write only this node's.  proto/members/typed_records.h defines the ids.
+ * A damaged row is skipped and does not fail the transaction, because the event loop must keep
  * running to repair it. */
 #ifndef CHAPTERD_OWN_TYPED_RECORDS_H
 #define CHAPTERD_OWN_TYPED_RECORDS_H
 
-#include "proto/typed_records.h"
+#include "proto/members/typed_records.h"
 
 struct node;
 

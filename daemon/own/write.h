@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_OWN_WRITE_H
 #define CHAPTERD_OWN_WRITE_H
 
-#include "proto/paid_time.h"
+#include "proto/members/paid_time.h"
 
 struct node;
 struct returns_cache;
@@ -28,7 +28,7 @@ struct write_op {
     bool erases;    /* the removal is an erasure, and leaves no history */
     bool exact;     /* put back an earlier state, without the rule in membership.h */
     bool listed;    /* the put is a row of an imported list */
-    bool mirrors;   /* the list is the authority on this member (proto/mirrored.h) */
+    bool mirrors;   /* the list is the authority on this member (proto/members/mirrored.h) */
     bool whole_row; /* the fields include unchanged ones, so a repeated status means nothing */
     bool renews;    /* the put is a renewal, even if the expiry date stays the same */
     bool entered;   /* a person or program has sent these fields, and they are no list row */

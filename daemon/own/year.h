@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_OWN_YEAR_H
 #define CHAPTERD_OWN_YEAR_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct node;
 struct store_txn;

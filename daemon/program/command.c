@@ -7,7 +7,7 @@
 #include "daemon/program/settings.h"
 #include "daemon/turn/config.h"
 #include "daemon/turn/log.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #include <errno.h>
 #include <stdarg.h>

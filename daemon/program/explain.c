@@ -12,8 +12,8 @@
 #include "daemon/io/store.h"
 #include "daemon/program/live_copy.h"
 #include "daemon/turn/config.h"
+#include "proto/base/words.h"
 #include "proto/token.h"
-#include "proto/words.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -19,9 +19,9 @@
 #include "daemon/program/pending.h"
 #include "daemon/program/service.h"
 #include "daemon/turn/config.h"
+#include "proto/base/words.h"
 #include "proto/token.h"
 #include "proto/trouble.h"
-#include "proto/words.h"
 
 #include <sodium.h>
 #include <stdio.h>

@@ -6,10 +6,10 @@
 #include "daemon/program/command.h"
 #include "daemon/program/config.h"
 #include "daemon/program/proxy_settings.h"
-#include "proto/proxy_bypass.h"
+#include "proto/base/proxy_bypass.h"
+#include "proto/base/words.h"
 #include "proto/token.h"
 #include "proto/trouble.h"
-#include "proto/words.h"
 
 #include <errno.h>
 #include <fcntl.h>

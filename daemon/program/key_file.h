@@ -5,7 +5,7 @@
 #ifndef CHAPTERD_PROGRAM_KEY_FILE_H
 #define CHAPTERD_PROGRAM_KEY_FILE_H
 
-#include "proto/age_key.h"
+#include "proto/base/age_key.h"
 
 /* Read the file, or standard input for "-".  If it has no key, print why and return false. */
 bool key_file_read(const char *path, struct age_identities *out_keys) MUST_CHECK;

@@ -5,7 +5,7 @@
 #include "chapterd/limits.h"
 #include "chapterd/version.h"
 #include "daemon/program/command.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #include <signal.h>
 #include <sodium.h>

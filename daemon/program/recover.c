@@ -13,9 +13,9 @@
 #include "daemon/program/service.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/turn/meta.h"
+#include "proto/base/words.h"
 #include "proto/closure.h"
 #include "proto/token.h"
-#include "proto/words.h"
 
 #include <sodium.h>
 #include <stdio.h>

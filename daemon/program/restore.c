@@ -10,7 +10,7 @@
 #include "daemon/program/key_file.h"
 #include "daemon/program/service.h"
 #include "daemon/recovery/last_backup.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #include <sodium.h>
 #include <stdio.h>

@@ -24,7 +24,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/log_queue.h"
+#include "proto/base/log_queue.h"
 
 #include <errno.h>
 #include <fcntl.h>

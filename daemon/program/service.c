@@ -11,7 +11,7 @@
 #include "daemon/program/host/chapter.h"
 #include "daemon/program/subprocess.h"
 #include "daemon/turn/config.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -4,10 +4,10 @@
  * Only config.c uses zconfig, so this file can be tested on its own. */
 #include "daemon/program/settings.h"
 #include "daemon/turn/log.h"
-#include "proto/proxy_bypass.h"
-#include "proto/size.h"
+#include "proto/base/proxy_bypass.h"
+#include "proto/base/size.h"
+#include "proto/base/words.h"
 #include "proto/token.h"
-#include "proto/words.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>

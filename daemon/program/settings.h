@@ -13,7 +13,7 @@
 #include "daemon/io/proxy/address.h"
 #include "daemon/turn/config.h"
 #include "daemon/turn/log.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define SETTINGS_FILE_NAME "chapterd.conf" /* in DIR; optional */
 #define SETTINGS_SIZE_MAX (64 * 1024)

@@ -10,7 +10,7 @@
 #define CHAPTERD_RECORDS_APPLY_H
 
 #include "chapterd/limits.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct change;
 struct head;

@@ -9,7 +9,7 @@
 #define CHAPTERD_RECORDS_CALENDAR_H
 
 #include "daemon/io/store.h"
-#include "proto/day.h"
+#include "proto/members/day.h"
 
 struct node;
 

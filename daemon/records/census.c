@@ -5,7 +5,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/fnv.h"
+#include "proto/base/fnv.h"
 
 #include <stdlib.h>
 #include <string.h>

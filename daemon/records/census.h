@@ -8,7 +8,7 @@
 #define CHAPTERD_RECORDS_CENSUS_H
 
 #include "daemon/io/store.h"
-#include "proto/tally.h"
+#include "proto/members/tally.h"
 
 struct census_delta;
 struct node;

@@ -12,7 +12,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/application.h"
+#include "proto/members/application.h"
 
 #include <string.h>
 

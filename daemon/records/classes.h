@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_RECORDS_CLASSES_H
 #define CHAPTERD_RECORDS_CLASSES_H
 
-#include "proto/classes.h"
+#include "proto/members/classes.h"
 
 struct node;
 

@@ -10,9 +10,9 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/spelling.h"
-#include "proto/text_key.h"
-#include "proto/typed_records.h"
+#include "proto/base/spelling.h"
+#include "proto/base/text_key.h"
+#include "proto/members/typed_records.h"
 
 #include <inttypes.h>
 #include <sodium.h>

@@ -6,8 +6,8 @@
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/date.h"
-#include "proto/mp.h"
+#include "proto/base/date.h"
+#include "proto/base/mp.h"
 
 #include <string.h>
 

@@ -4,8 +4,8 @@
 #include "daemon/records/erased.h"
 #include "daemon/records/persons.h"
 #include "daemon/turn/state.h"
-#include "proto/spelling.h"
-#include "proto/text_key.h"
+#include "proto/base/spelling.h"
+#include "proto/base/text_key.h"
 
 #include <endian.h>
 #include <sodium.h>

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* fingerprint.h - Tell from keyed hashes whether two records describe one person.
  *
- * The gate (gate/gate.h) compares a new record with present members and with those who have gone
- * (gone.h).  Hashes are enough for that, and may be kept after the person's data is deleted. */
+ * The gate (gate/gate.h) compares a new record with present members and with those who have
+ * gone (gone.h).  Hashes are enough for that, and may be kept after the person's data is
+ * deleted. */
 #ifndef CHAPTERD_RECORDS_FINGERPRINT_H
 #define CHAPTERD_RECORDS_FINGERPRINT_H
 

@@ -3,7 +3,7 @@
 #include "daemon/records/households.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/transfer.h"
+#include "proto/members/transfer.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -13,8 +13,8 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/custody.h"
-#include "proto/typed_records.h"
+#include "proto/members/custody.h"
+#include "proto/members/typed_records.h"
 #include "proto/wire.h"
 
 #include <sodium.h>

@@ -16,8 +16,8 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/transfer.h"
-#include "proto/typed_records.h"
+#include "proto/members/transfer.h"
+#include "proto/members/typed_records.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -11,7 +11,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
-#include "proto/custody.h"
+#include "proto/members/custody.h"
 
 #include <string.h>
 

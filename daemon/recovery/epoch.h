@@ -8,7 +8,7 @@
 #ifndef CHAPTERD_RECOVERY_EPOCH_H
 #define CHAPTERD_RECOVERY_EPOCH_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct link;
 struct node;

@@ -28,8 +28,8 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
-#include "proto/custody.h"
-#include "proto/day.h"
+#include "proto/members/custody.h"
+#include "proto/members/day.h"
 
 #include <string.h>
 

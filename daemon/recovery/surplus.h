@@ -9,7 +9,7 @@
 #define CHAPTERD_RECOVERY_SURPLUS_H
 
 #include "chapterd/limits.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct link;
 struct node;

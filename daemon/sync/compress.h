@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_SYNC_COMPRESS_H
 #define CHAPTERD_SYNC_COMPRESS_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define COMPRESS_RATIO_MAX 32 /* keeps a tiny message from costing its receiver much work */
 

@@ -7,7 +7,7 @@
 #ifndef CHAPTERD_SYNC_EVENTS_H
 #define CHAPTERD_SYNC_EVENTS_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct head;
 struct link;

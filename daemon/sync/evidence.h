@@ -8,7 +8,7 @@
 #ifndef CHAPTERD_SYNC_EVIDENCE_H
 #define CHAPTERD_SYNC_EVIDENCE_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct feed_mark;
 struct link;

@@ -10,7 +10,7 @@
 #define CHAPTERD_SYNC_HELLO_H
 
 #include "chapterd/limits.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct link;
 struct node;

@@ -10,7 +10,7 @@
 
 #include "daemon/core/rate.h"
 #include "daemon/core/replica.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define PUSH_SIZE_MAX 4096 /* an event of this size takes 2 s at 16 kbit/s */
 

@@ -13,7 +13,7 @@
 
 #include "chapterd/limits.h"
 #include "daemon/io/transport.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 #include "proto/wire.h"
 
 struct link;

@@ -11,7 +11,7 @@
 #include "chapterd/limits.h"
 #include "daemon/core/outflow.h"
 #include "daemon/io/transport.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 #include "proto/record.h"
 
 struct link;

@@ -5,7 +5,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
-#include "proto/transfer.h"
+#include "proto/members/transfer.h"
 
 #define CATCH_UP_ROWS 4096 /* after many more changes than entries, building again is faster */
 

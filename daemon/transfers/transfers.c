@@ -21,8 +21,8 @@
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
-#include "proto/application.h"
 #include "proto/bug.h"
+#include "proto/members/application.h"
 
 #include <sodium.h>
 

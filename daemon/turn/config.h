@@ -12,7 +12,7 @@
 #include <stdint.h>
 
 #include "chapterd/control.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define CONTROL_PATH_SUFFIX "/" CONTROL_SOCKET_NAME
 

@@ -4,8 +4,8 @@
  * Values can come from untrusted peers, so both formats pass them through words_escape(). */
 #include "daemon/turn/log.h"
 #include "daemon/io/clock.h"
-#include "proto/log_queue.h"
-#include "proto/words.h"
+#include "proto/base/log_queue.h"
+#include "proto/base/words.h"
 
 #include <pthread.h>
 #include <stdarg.h>

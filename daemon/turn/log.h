@@ -21,7 +21,7 @@ void log_event(enum log_level level, const char *format, ...)
 #define LOG_KEPT_SIZE (64 * 1024)
 size_t log_recent(char out[LOG_KEPT_SIZE]);
 /* Drop and count the lines that standard error cannot take, instead of waiting for its reader.
- * This may start a thread (proto/log_queue.h). */
+ * This may start a thread (proto/base/log_queue.h). */
 void log_never_wait(void);
 void log_set_form(enum log_form form);
 /* omit less severe lines; the default is LOG_NOTICE */

@@ -50,7 +50,7 @@ def read(*patterns):
 
 def test_every_code_has_a_text():
     """The check of the catalogs then sees to French and Spanish."""
-    sources = read("daemon/**/*.c", "proto/*.c")
+    sources = read("daemon/**/*.c", "proto/**/*.c")
     table = read("include/chapterd/control.h").split("#define CAUSE_TABLE")[1].split("\n\n")[0]
     causes = set(re.findall(r'X\(\w+, "([a-z-]+)"', table)) - {"none"}
     for codes, files in ((re.findall(r'REFUSAL\(\s*"([^"]+)"', sources), "*.js"),

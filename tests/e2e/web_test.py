@@ -264,7 +264,7 @@ def test_lists():
 
 
 def test_the_map_has_every_country():
-    with open(os.path.join(os.path.dirname(__file__), "../../proto/country.c"), encoding="utf-8") as file:
+    with open(os.path.join(os.path.dirname(__file__), "../../proto/base/country.c"), encoding="utf-8") as file:
         codes = set(re.findall(r'{ "([A-Z]{2})",', file.read()))
     with Federation() as f, page_of(f.hq) as page:
         world = json.loads(gzip.decompress(page.request("GET", "/world.json", Accept_Encoding="gzip")[2]))

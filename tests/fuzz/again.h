@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/applicants.h"
 #include "proto/head.h"
+#include "proto/members/applicants.h"
 #include "proto/token.h"
 #include "proto/wire.h"
 

@@ -4,7 +4,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 
-#include "proto/age.h"
+#include "proto/base/age.h"
 #include "tests/fuzz/fuzz.h"
 
 #define PLAIN_SIZE_MAX (2 * AGE_CHUNK_SIZE + 256)

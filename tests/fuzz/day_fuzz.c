@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_fuzz.c - any bytes as a tally, a day, a certificate, and the inside of a roll's line. */
-#include "proto/bill.h"
-#include "proto/certificate.h"
-#include "proto/roll.h"
+#include "proto/members/bill.h"
+#include "proto/members/certificate.h"
+#include "proto/members/roll.h"
 #include "tests/fuzz/fuzz.h"
 
 #include <sodium.h>

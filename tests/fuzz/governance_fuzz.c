@@ -3,9 +3,9 @@
  * what a box holds. */
 #include <sodium.h>
 
-#include "proto/classes.h"
-#include "proto/governance.h"
-#include "proto/transfer.h"
+#include "proto/members/classes.h"
+#include "proto/members/governance.h"
+#include "proto/members/transfer.h"
 #include "tests/fuzz/fuzz.h"
 
 static struct mp_writer *fresh(void)

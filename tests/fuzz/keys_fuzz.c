@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "daemon/io/identity.h"
+#include "proto/base/text_line.h"
 #include "proto/closure.h"
 #include "proto/key_notice.h"
-#include "proto/text_line.h"
 #include "tests/fuzz/again.h"
 #include "tests/fuzz/fuzz.h"
 

@@ -8,7 +8,7 @@
 #include "client/import/match/name_likeness.h"
 #include "client/import/match/recency.h"
 #include "fuzz.h"
-#include "proto/spelling.h"
+#include "proto/base/spelling.h"
 
 static struct recency read_all(struct slice text)
 {

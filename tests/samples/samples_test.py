@@ -147,7 +147,7 @@ class WholeFederation(unittest.TestCase):
         self.assertGreaterEqual(len(languages), 70)
 
     def test_the_daemon_takes_every_row(self):
-        with open(os.path.join(HERE, "..", "..", "proto", "country.c"), encoding="utf-8") as file:
+        with open(os.path.join(HERE, "..", "..", "proto", "base", "country.c"), encoding="utf-8") as file:
             countries = set(re.findall(r'\{ "([A-Z]{2})",', file.read()))
         numbers = collections.Counter()
         for code, row in self.rows:

@@ -7,7 +7,7 @@
 #ifndef CHAPTERD_SIM_SIM_APPLICANTS_H
 #define CHAPTERD_SIM_SIM_APPLICANTS_H
 
-#include "proto/application.h"
+#include "proto/members/application.h"
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_applications.h"
 

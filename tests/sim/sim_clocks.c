@@ -12,8 +12,8 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
-#include "proto/date.h"
-#include "proto/tally.h"
+#include "proto/base/date.h"
+#include "proto/members/tally.h"
 
 #include <string.h>
 

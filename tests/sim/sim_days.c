@@ -16,9 +16,9 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/certificate.h"
-#include "proto/date.h"
-#include "proto/tally.h"
+#include "proto/base/date.h"
+#include "proto/members/certificate.h"
+#include "proto/members/tally.h"
 
 #include <sodium.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_SIM_SIM_DAYS_H
 #define CHAPTERD_SIM_SIM_DAYS_H
 
-#include "proto/tally.h"
+#include "proto/members/tally.h"
 #include "tests/sim/sim_plan.h"
 
 struct node;

@@ -13,7 +13,7 @@
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
-#include "proto/transfer.h"
+#include "proto/members/transfer.h"
 #include "tests/sim/sim_residents.h"
 
 #define LOOK_EVERY_MS 400

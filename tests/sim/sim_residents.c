@@ -9,7 +9,7 @@
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
-#include "proto/transfer.h"
+#include "proto/members/transfer.h"
 
 #define JOINED "2011-05-17"
 #define SETTLE_MS 30000

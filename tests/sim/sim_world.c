@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 
 #include "daemon/io/clock.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_applications.h"
 #include "tests/sim/sim_clocks.h"

@@ -7,7 +7,7 @@
 #include "daemon/records/erased.h"
 #include "daemon/records/fingerprint.h"
 #include "daemon/turn/state.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 #include <inttypes.h>
 #include <setjmp.h>

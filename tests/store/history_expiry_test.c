@@ -9,7 +9,7 @@
 #include "daemon/members/imports.h"
 #include "daemon/records/day_start.h"
 #include "daemon/turn/turn.h"
-#include "proto/tally.h"
+#include "proto/members/tally.h"
 
 #define DAY_S 86400
 

@@ -5,7 +5,7 @@
 
 #include "daemon/io/clock.h"
 #include "daemon/turn/log.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 int64_t clock_wall_ms(void)
 {

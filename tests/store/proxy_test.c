@@ -5,7 +5,7 @@
 #include "tests/store/store_fixture.h"
 
 #include "daemon/io/proxy/handshake.h"
-#include "proto/proxy_bypass.h"
+#include "proto/base/proxy_bypass.h"
 #include "proto/trouble.h"
 
 #include <sys/socket.h>

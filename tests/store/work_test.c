@@ -19,7 +19,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/pending_work.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 #include <dlfcn.h>
 #include <sodium.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* application_test.c - Test the fields by which a person applies to chapters. */
-#include "proto/application.h"
+#include "proto/members/application.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* classes_test.c - Read lists of classes that another implementation may publish. */
-#include "proto/classes.h"
+#include "proto/members/classes.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

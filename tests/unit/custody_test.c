@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* custody_test.c - Test the values that HQ derives for a revoked chapter. */
-#include "proto/custody.h"
+#include "proto/members/custody.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

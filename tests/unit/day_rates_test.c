@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "proto/bill.h"
-#include "proto/currency.h"
+#include "proto/base/currency.h"
+#include "proto/members/bill.h"
 #include "tests/unit/day_samples.h"
 
 static uint8_t bytes[RECORD_SIZE_MAX];

@@ -6,9 +6,9 @@
 #ifndef CHAPTERD_UNIT_DAY_SAMPLES_H
 #define CHAPTERD_UNIT_DAY_SAMPLES_H
 
-#include "proto/bill.h"
-#include "proto/certificate.h"
-#include "proto/roll.h"
+#include "proto/members/bill.h"
+#include "proto/members/certificate.h"
+#include "proto/members/roll.h"
 #include "proto/succession.h"
 #include "tests/unit/vector_samples.h"
 

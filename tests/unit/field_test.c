@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "proto/country.h"
+#include "proto/base/country.h"
 #include "proto/record.h"
 
 /* --- fields ------------------------------------------------------------------------------- */

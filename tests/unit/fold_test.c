@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* fold_test.c - texts as people compare them. */
-#include "proto/fold.h"
+#include "proto/base/fold.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

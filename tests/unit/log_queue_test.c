@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "proto/log_queue.h"
+#include "proto/base/log_queue.h"
 
 #include <fcntl.h>
 #include <poll.h>

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define HEX_BYTES_MAX 64
 

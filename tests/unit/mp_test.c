@@ -10,7 +10,7 @@
 #include <cmocka.h>
 
 #include "chapterd/limits.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 static void free_bytes(uint8_t **bytes)
 {

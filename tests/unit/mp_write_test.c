@@ -14,7 +14,7 @@
 #include <cmocka.h>
 
 #include "chapterd/limits.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 static struct slice reset_and_bytes(struct mp_writer *writer)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* paid_time_test.c - Test when a record may take paid time away from a member. */
-#include "proto/paid_time.h"
+#include "proto/members/paid_time.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

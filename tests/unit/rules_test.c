@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* rules_test.c - Encode the history of the rules, for nodes that read it and nodes that do
  * not. */
-#include "proto/governance.h"
+#include "proto/members/governance.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

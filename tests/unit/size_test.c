@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "proto/size.h"
+#include "proto/base/size.h"
 
 static void reads_sizes(void **state)
 {

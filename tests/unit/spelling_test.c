@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "proto/spelling.h"
+#include "proto/base/spelling.h"
 
 static void test_name_keys(void **state)
 {

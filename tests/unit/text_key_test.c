@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* text_key_test.c - which texts an import takes for the same. */
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

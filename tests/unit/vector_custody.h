@@ -3,7 +3,7 @@
 #ifndef CHAPTERD_TESTS_VECTOR_CUSTODY_H
 #define CHAPTERD_TESTS_VECTOR_CUSTODY_H
 
-#include "proto/custody.h"
+#include "proto/members/custody.h"
 #include "tests/unit/vector_forms.h"
 #include "tests/unit/vector_governance.h"
 

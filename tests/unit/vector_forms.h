@@ -6,10 +6,10 @@
 #ifndef CHAPTERD_VECTOR_FORMS_H
 #define CHAPTERD_VECTOR_FORMS_H
 
-#include "proto/applicants.h"
 #include "proto/closure.h"
 #include "proto/feeds_file.h"
 #include "proto/key_notice.h"
+#include "proto/members/applicants.h"
 #include "proto/succession.h"
 #include "tests/unit/vector_samples.h"
 #include "tests/unit/vector_text.h"

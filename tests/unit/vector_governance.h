@@ -6,10 +6,10 @@
 #ifndef CHAPTERD_TESTS_UNIT_VECTOR_GOVERNANCE_H
 #define CHAPTERD_TESTS_UNIT_VECTOR_GOVERNANCE_H
 
-#include "proto/classes.h"
-#include "proto/governance.h"
-#include "proto/transfer.h"
-#include "proto/typed_records.h"
+#include "proto/members/classes.h"
+#include "proto/members/governance.h"
+#include "proto/members/transfer.h"
+#include "proto/members/typed_records.h"
 #include "tests/unit/vector_forms.h"
 
 #define SAMPLE_DAY 20454 /* 2026-01-01 */

@@ -18,7 +18,7 @@
 
 #include <cmocka.h>
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 #include "proto/record.h"
 
 #define VECTOR_SIZE_MAX 8192

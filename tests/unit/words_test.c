@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* words_test.c - names, quoting for a shell and "did you mean". */
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -11,8 +11,8 @@
 #include "client/output/report.h"
 #include "client/output/table.h"
 #include "client/session/session.h"
-#include "proto/certificate.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
+#include "proto/members/certificate.h"
 
 #include <errno.h>
 #include <stdio.h>

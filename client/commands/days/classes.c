@@ -4,7 +4,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
-#include "proto/day.h"
+#include "proto/members/day.h"
 
 #include <limits.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/table.h"
-#include "proto/classes.h"
+#include "proto/members/classes.h"
 
 #include <stdio.h>
 #include <string.h>

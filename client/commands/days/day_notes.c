@@ -6,8 +6,8 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
+#include "proto/base/words.h"
 #include "proto/record.h"
-#include "proto/words.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -11,7 +11,7 @@
 
 #include "client/base/money.h"
 #include "client/base/options.h"
-#include "proto/terms.h"
+#include "proto/members/terms.h"
 
 #define DAY_RATES_TEXT_SIZE (128 + RATES_MAX * (MONEY_TEXT_SIZE + CLASS_NAME_SIZE + 8))
 

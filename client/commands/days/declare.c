@@ -4,7 +4,7 @@
 #include "client/commands/days/days.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
-#include "proto/terms.h"
+#include "proto/members/terms.h"
 
 #include <string.h>
 

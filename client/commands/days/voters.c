@@ -11,8 +11,8 @@
 #include "client/output/report.h"
 #include "client/output/table.h"
 #include "client/session/session.h"
-#include "proto/text_key.h"
-#include "proto/words.h"
+#include "proto/base/text_key.h"
+#include "proto/base/words.h"
 
 #include <inttypes.h>
 #include <stdio.h>

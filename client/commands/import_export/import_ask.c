@@ -14,8 +14,8 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
-#include "proto/classes.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
+#include "proto/members/classes.h"
 
 #define TYPED_SIZE 1024
 

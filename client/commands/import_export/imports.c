@@ -12,7 +12,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
-#include "proto/size.h"
+#include "proto/base/size.h"
 
 static const struct table_column columns[] = {
     { N_("IMPORT"), "import", NULL, COLUMN_RIGHT, 0 },

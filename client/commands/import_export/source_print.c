@@ -10,7 +10,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define SHOWN_MAX 20 /* lines of each sort, unless -v */
 

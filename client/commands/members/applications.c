@@ -14,7 +14,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/list.h"
-#include "proto/application.h"
+#include "proto/members/application.h"
 
 /* --- the list ----------------------------------------------------------------------------- */
 

@@ -10,7 +10,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/list.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define COUNTING_SECONDS_EXTRA 60 /* after a large import HQ counts persons first */
 

@@ -7,7 +7,7 @@
 #include "client/output/json.h"
 #include "client/output/progress.h"
 #include "client/output/report.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define IDS_PER_REQUEST 256
 #define SKIPPED_SHOWN_MAX 20

@@ -14,8 +14,8 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
+#include "proto/base/words.h"
 #include "proto/record.h"
-#include "proto/words.h"
 
 #define LINE_SIZE 256
 #define USAGE_LINE "chapterctl members transfer ID... --to CHAPTER   (or --all --to CHAPTER)"

@@ -7,7 +7,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/list.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 static const struct table_column columns[] = {
     { "ID", "id", NULL, 0, 0 },

@@ -11,7 +11,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define NAMED_MAX 8 /* chapters that are named rather than counted */
 #define LEAD_SIZE (NAMED_MAX * (CODE_SIZE + 2) + 96)

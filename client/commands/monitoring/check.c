@@ -14,7 +14,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define WARNING_SECONDS_DEFAULT 60
 #define CRITICAL_SECONDS_DEFAULT 600

@@ -16,7 +16,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
-#include "proto/age_key.h"
+#include "proto/base/age_key.h"
 
 #define PAPER_PREFIX 16 /* "AGE-SECRET-KEY-1" */
 #define PAPER_ROW 25    /* five groups */

@@ -22,8 +22,8 @@
 #include "client/output/progress.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "proto/base/words.h"
 #include "proto/feeds_file.h"
-#include "proto/words.h"
 
 static const struct table_column columns[] = { { "CHAPTER", "chapter", NULL, 0, 0 },
                                                { "TIER", "tier", NULL, 0, 0 },

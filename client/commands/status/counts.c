@@ -9,7 +9,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 

@@ -12,8 +12,8 @@
 #include "client/output/report.h"
 #include "client/output/table.h"
 #include "client/output/terminal.h"
+#include "proto/base/words.h"
 #include "proto/trouble.h"
-#include "proto/words.h"
 
 #define LINES_AROUND 10 /* lines of output besides the table of connections */
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))

@@ -14,7 +14,7 @@
 #include "client/output/report.h"
 #include "client/output/table.h"
 #include "client/output/terminal.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 #define FINGERPRINT_SIZE 16 /* characters of a hash that people compare */

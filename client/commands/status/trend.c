@@ -7,7 +7,7 @@
 #include "client/output/table.h"
 #include "client/output/terminal.h"
 #include "client/session/session.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 #include <math.h>
 #include <stdio.h>

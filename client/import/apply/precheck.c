@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "proto/application.h"
+#include "proto/members/application.h"
 
 #define RECORD_OVERHEAD 160 /* bytes of a new member that come from no column */
 #define FIELD_OVERHEAD 16   /* bytes of a field besides its name and its cell */

@@ -8,7 +8,7 @@
 
 #include "client/base/sorter.h"
 #include "client/base/spool.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define REFUSAL_REASON_SIZE 256
 

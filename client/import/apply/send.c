@@ -20,7 +20,7 @@
 #include "client/import/read/rows.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define BATCH_OPS_MAX 1024
 #define BATCH_SIZE_MAX ((size_t)512 * 1024)

@@ -2,7 +2,7 @@
 /* calendar.c - Shift years, and count the days of Persian and Ethiopian dates. */
 #include "client/import/interpret/calendar.h"
 
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 static const struct {
     const char *name;

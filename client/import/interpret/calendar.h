@@ -6,7 +6,7 @@
 #ifndef CHAPTERCTL_CALENDAR_H
 #define CHAPTERCTL_CALENDAR_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 enum calendar {
     CALENDAR_GREGORIAN,

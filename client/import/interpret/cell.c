@@ -12,7 +12,7 @@
 #include "client/import/languages/names.h"
 #include "client/import/languages/vocabulary.h"
 #include "client/import/text.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 static struct slice put(const char *text, uint8_t *buffer)
 {

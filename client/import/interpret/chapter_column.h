@@ -9,7 +9,7 @@
 
 #include "client/import/interpret/layout.h"
 #include "client/import/interpret/reading.h"
-#include "proto/application.h"
+#include "proto/members/application.h"
 
 /* Return the file's column, or COLUMN_NONE.  Make a column such as "Applies to" the field. */
 size_t chapter_column_find(const struct reading *reading, struct layout *layout);

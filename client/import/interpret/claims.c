@@ -10,9 +10,9 @@
 #include "client/import/interpret/columns.h"
 #include "client/import/interpret/reading.h"
 #include "client/import/languages/page_headings.h"
-#include "proto/application.h"
-#include "proto/classes.h"
-#include "proto/fold.h"
+#include "proto/base/fold.h"
+#include "proto/members/application.h"
+#include "proto/members/classes.h"
 
 #define RANK_CHOSEN (-2)
 #define RANK_CANONICAL (-1)

@@ -15,7 +15,7 @@
 #include "client/csv/write.h"
 #include "client/import/text.h"
 #include "proto/fields.h"
-#include "proto/mirrored.h"
+#include "proto/members/mirrored.h"
 
 const char *const columns_canonical[] = { FIELDS_EXPORTED };
 const size_t columns_canonical_count = sizeof columns_canonical / sizeof columns_canonical[0];

@@ -8,7 +8,7 @@
 #define CHAPTERCTL_COLUMNS_H
 
 #include "client/csv/row.h"
-#include "proto/classes.h"
+#include "proto/members/classes.h"
 #include "proto/record.h"
 
 enum column_role {

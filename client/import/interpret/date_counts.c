@@ -9,7 +9,7 @@
 
 #include "client/import/interpret/columns.h"
 #include "client/import/languages/vocabulary.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 #define COLUMNS_MAX 16 /* further date columns follow the order of these */
 #define SAMPLED_ROWS 200

@@ -6,7 +6,7 @@
 #ifndef CHAPTERCTL_DATE_PARTS_H
 #define CHAPTERCTL_DATE_PARTS_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define DATE_WRITTEN_MAX 120 /* a longer text is not a date */
 

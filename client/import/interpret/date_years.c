@@ -4,7 +4,7 @@
 
 #include "client/base/language.h"
 #include "client/import/languages/vocabulary.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 /* How many years other calendars are behind or ahead of the Gregorian one. */
 #define ETHIOPIAN_LAG 7

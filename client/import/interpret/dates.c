@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "proto/date.h"
+#include "proto/base/date.h"
 #include "proto/record.h"
 
 enum date_order date_order_of(const char *text)

@@ -6,7 +6,7 @@
 #ifndef CHAPTERCTL_DISTINCT_H
 #define CHAPTERCTL_DISTINCT_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define DISTINCT_MAX 32
 #define DISTINCT_TEXT_MAX 160

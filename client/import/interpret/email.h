@@ -6,7 +6,7 @@
 #ifndef CHAPTERCTL_EMAIL_H
 #define CHAPTERCTL_EMAIL_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 /* Return the part of text that is the address, as in "mailto:a@b.org", "Ann <a@b.org>" or
  * "a@b.org;".  Return all of text if it contains several addresses or none. */

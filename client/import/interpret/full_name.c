@@ -8,7 +8,7 @@
 
 #include "client/import/interpret/columns.h"
 #include "client/import/text.h"
-#include "proto/fold.h"
+#include "proto/base/fold.h"
 
 /* Recognize a degree such as "S.Kom" or "Ph.D.", and after several words also "M.T." or "CPA",
  * which would be initials or a first name after a single one. */

@@ -15,7 +15,7 @@
 #include "client/import/interpret/sections.h"
 #include "client/import/languages/page_headings.h"
 #include "client/import/text.h"
-#include "proto/classes.h"
+#include "proto/members/classes.h"
 
 /* --- names of people ---------------------------------------------------------------------- */
 

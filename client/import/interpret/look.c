@@ -9,7 +9,7 @@
 #include "client/import/interpret/sections.h"
 #include "client/import/interpret/stray.h"
 #include "client/import/languages/names.h"
-#include "proto/fold.h"
+#include "proto/base/fold.h"
 
 #define COUNTED 100 /* enough valid countries or names to be sure */
 #define PROFILED 1000

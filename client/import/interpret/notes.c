@@ -7,8 +7,8 @@
 
 #include "client/base/language.h"
 #include "client/output/json.h"
-#include "proto/application.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
+#include "proto/members/application.h"
 
 void note_columns(struct import *import)
 {

@@ -7,7 +7,7 @@
 #ifndef CHAPTERCTL_PLAIN_H
 #define CHAPTERCTL_PLAIN_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define PLAIN_SIZE 1024
 

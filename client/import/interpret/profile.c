@@ -11,7 +11,7 @@
 #include "client/import/interpret/dates.h"
 #include "client/import/languages/choices.h"
 #include "client/import/languages/vocabulary.h"
-#include "proto/fnv.h"
+#include "proto/base/fnv.h"
 
 #define FEW 12
 #define GENERATION 25 /* years */

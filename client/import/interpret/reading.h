@@ -10,7 +10,7 @@
 #include "client/import/interpret/survey.h"
 #include "client/import/notices.h"
 #include "client/import/questions/questions.h"
-#include "proto/classes.h"
+#include "proto/members/classes.h"
 
 struct listed_chapter {
     char code[CODE_SIZE];

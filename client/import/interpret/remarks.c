@@ -11,7 +11,7 @@
 #include "client/import/interpret/full_name.h"
 #include "client/import/interpret/sections.h"
 #include "client/import/text.h"
-#include "proto/fnv.h"
+#include "proto/base/fnv.h"
 
 #define REMARK_BITS ((uint64_t)(REMARK_LEFT | REMARK_NO_MAIL))
 #define PIECE_SIZE 90 /* so that the words fit into a key (key.h) */

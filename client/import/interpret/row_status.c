@@ -13,7 +13,7 @@
 #include "client/import/interpret/date_years.h"
 #include "client/import/interpret/full_name.h"
 #include "client/import/languages/vocabulary.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 static bool has_column(const struct status_columns *columns, enum column_holds holds)
 {

@@ -15,7 +15,7 @@
 #include "client/import/interpret/secrets.h"
 #include "client/import/interpret/values_state.h"
 #include "client/import/languages/vocabulary.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 enum status values_new(const struct csv_row *header, const struct column_map *map,
                        enum date_order dates, struct notices *notices,

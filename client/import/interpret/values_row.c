@@ -15,7 +15,7 @@
 #include "client/import/interpret/sections.h"
 #include "client/import/languages/choices.h"
 #include "client/import/text.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 /* --- notices about a row ------------------------------------------------------------------ */
 

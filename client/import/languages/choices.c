@@ -3,7 +3,7 @@
 #include "client/import/languages/choices.h"
 
 #include "client/import/languages/vocabulary.h"
-#include "proto/fold.h"
+#include "proto/base/fold.h"
 
 enum member_status choice_status(struct slice text)
 {

@@ -7,7 +7,7 @@
 #ifndef CHAPTERCTL_KEY_H
 #define CHAPTERCTL_KEY_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define VOCABULARY_KEY_SIZE 256
 #define VOCABULARY_WORDS_MAX 48

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "client/import/languages/vocabulary.h"
-#include "proto/country.h"
+#include "proto/base/country.h"
 
 static bool take(const char *code, char out_code[NAMES_CODE_SIZE])
 {

@@ -7,7 +7,7 @@
 #ifndef CHAPTERCTL_NAMES_H
 #define CHAPTERCTL_NAMES_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define NAMES_CODE_SIZE 4
 /* Convert a country's name or its two- or three-letter code to the two-letter ISO 3166-1 code.

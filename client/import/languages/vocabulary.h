@@ -10,7 +10,7 @@
 #ifndef CHAPTERCTL_VOCABULARY_H
 #define CHAPTERCTL_VOCABULARY_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 /* Check whether the whole text is in the list. */
 bool vocabulary_has(const char *list, struct slice text);

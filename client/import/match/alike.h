@@ -5,7 +5,7 @@
 #ifndef CHAPTERCTL_ALIKE_H
 #define CHAPTERCTL_ALIKE_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 /* Check whether text is what remains of old after a spreadsheet has treated it as a number.
  * For example, 0639 becomes 639 and +33 639 becomes 33639. */

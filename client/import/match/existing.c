@@ -5,8 +5,8 @@
 #include <stddef.h>
 #include <string.h>
 
-#include "proto/mirrored.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
+#include "proto/members/mirrored.h"
 
 #define RIVALED 0x80 /* added to a claim */
 

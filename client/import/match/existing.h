@@ -9,7 +9,7 @@
 
 #include "client/base/spool.h"
 #include "client/import/interpret/columns.h"
-#include "proto/paid_time.h"
+#include "proto/members/paid_time.h"
 
 struct import_members {
     struct spool spool;

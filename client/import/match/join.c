@@ -10,7 +10,7 @@
 
 #include "client/base/interrupt.h"
 #include "client/import/text.h"
-#include "proto/spelling.h"
+#include "proto/base/spelling.h"
 
 #define ROW_BIT (1ull << 63) /* set in a key's value if it is a line, not a member's number */
 #define FINDING_SHIFT 60     /* a finding's value has its type above the first row's line */

@@ -7,7 +7,7 @@
 #include <unistr.h>
 
 #include "client/import/languages/vocabulary.h"
-#include "proto/spelling.h"
+#include "proto/base/spelling.h"
 
 #define WORDS_MAX 16     /* the last word holds the rest of a longer name */
 #define SHORT_FORM_MIN 3 /* letters that are kept, and letters that are cut: Alex, Alexandre */

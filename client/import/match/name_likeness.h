@@ -6,7 +6,7 @@
 #ifndef CHAPTERCTL_NAME_LIKENESS_H
 #define CHAPTERCTL_NAME_LIKENESS_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 /* In ascending order of likeness. */
 enum name_likeness {

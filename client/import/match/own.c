@@ -8,8 +8,8 @@
 #include "client/output/json.h"
 #include "client/output/progress.h"
 #include "client/output/report.h"
+#include "proto/base/text_key.h"
 #include "proto/record.h"
-#include "proto/text_key.h"
 
 #define CURSOR_SIZE 64
 

@@ -8,7 +8,7 @@
 
 #include "client/base/options.h"
 #include "client/session/session.h"
-#include "proto/classes.h"
+#include "proto/members/classes.h"
 
 struct own_chapter {
     char code[CODE_SIZE];

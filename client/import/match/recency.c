@@ -4,9 +4,9 @@
 
 #include <string.h>
 
-#include "proto/date.h"
+#include "proto/base/date.h"
+#include "proto/base/text_key.h"
 #include "proto/record.h"
-#include "proto/text_key.h"
 
 #define YEAR_MAX 2069       /* for years with two digits, as in POSIX */
 #define OVERLAP_DAYS_MAX 62 /* a member may renew early */

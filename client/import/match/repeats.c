@@ -11,9 +11,9 @@
 #include "client/import/match/recency.h"
 #include "client/import/match/row_store.h"
 #include "client/import/state.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
+#include "proto/base/text_key.h"
 #include "proto/fields.h"
-#include "proto/text_key.h"
 
 /* The fields that the latest row takes from an earlier one if its own cell is empty. */
 static const char *const details[] = { FIELDS_INHERITED };

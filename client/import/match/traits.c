@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "client/import/text.h"
-#include "proto/spelling.h"
+#include "proto/base/spelling.h"
 
 #define TRAIT_FIELD(name, field) [TRAIT_##name] = (field),
 static const char *const fields[] = { TRAIT_TABLE(TRAIT_FIELD) };

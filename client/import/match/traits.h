@@ -6,7 +6,7 @@
 #ifndef CHAPTERCTL_TRAITS_H
 #define CHAPTERCTL_TRAITS_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 /* X(name, field) */
 #define TRAIT_TABLE(X)                                                                         \

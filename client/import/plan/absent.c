@@ -14,8 +14,8 @@
 #include "client/import/plan/row_dates.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
-#include "proto/application.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
+#include "proto/members/application.h"
 
 bool absent_are_many(uint64_t absent, uint64_t members)
 {

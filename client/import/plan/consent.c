@@ -2,7 +2,7 @@
 /* consent.c - Plan a change of nothing but the field "mail". */
 #include "client/import/plan/consent.h"
 
-#include "proto/mirrored.h"
+#include "proto/members/mirrored.h"
 
 /* Return the column "mail" if the row unsubscribes, and otherwise COLUMN_NONE. */
 static size_t unsubscribes(const struct import *import, const struct csv_row *row)

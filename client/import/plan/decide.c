@@ -26,7 +26,7 @@
 #include "client/import/plan/row_notes.h"
 #include "client/import/plan/suspended.h"
 #include "client/import/read/rows.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 /* --- matching ----------------------------------------------------------------------------- */
 
@@ -376,7 +376,8 @@ static enum status keep_request(struct import *import, const struct removed *rem
                         has_id ? id : NULL, &import->columns, &import->plan);
 }
 
-/* Let the daemon record where an unchanged member's facts come from (proto/mirrored.h). */
+/* Let the daemon record where an unchanged member's facts come from
+ * (proto/members/mirrored.h). */
 static enum status note_origin(struct import *import, const struct csv_row *row,
                                const struct import_member *member)
 {

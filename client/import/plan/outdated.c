@@ -3,7 +3,7 @@
 #include "client/import/plan/outdated.h"
 
 #include "client/import/interpret/row_status.h"
-#include "proto/mirrored.h"
+#include "proto/members/mirrored.h"
 
 /* Check whether the stored end date is a date of leaving that the row has replaced.  The member
  * has the earlier cell as a custom field.  left_on is a column of the file. */

@@ -9,7 +9,7 @@
 #include "client/import/interpret/columns.h"
 #include "client/import/memo.h"
 #include "client/import/plan/statuses.h"
-#include "proto/paid_time.h"
+#include "proto/members/paid_time.h"
 
 enum plan_mode {
     PLAN_UPDATE, /* non-empty cells overwrite fields */

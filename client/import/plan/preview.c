@@ -9,7 +9,7 @@
 #include "client/import/read/row_place.h"
 #include "client/import/state.h"
 #include "client/import/text.h"
-#include "proto/mirrored.h"
+#include "proto/members/mirrored.h"
 
 #define SAMPLES_SHOWN 3
 #define SAMPLES_MAX 12

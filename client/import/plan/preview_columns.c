@@ -13,7 +13,7 @@
 #include "client/import/interpret/row_status.h"
 #include "client/import/state.h"
 #include "client/import/text.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define VALUES_MAX 32     /* counted separately in one column */
 #define TEXT_SIZE 200     /* a longer cell is cut */

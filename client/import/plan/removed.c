@@ -8,8 +8,8 @@
 #include "client/import/match/name_likeness.h"
 #include "client/import/match/recency.h"
 #include "client/output/json.h"
-#include "proto/fold.h"
-#include "proto/mirrored.h"
+#include "proto/base/fold.h"
+#include "proto/members/mirrored.h"
 
 static const char *number_of(const json_t *member)
 {

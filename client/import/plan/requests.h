@@ -18,7 +18,7 @@
 enum request_sort {
     REQUEST_ADD,
     REQUEST_CHANGE,
-    REQUEST_NOTE, /* changes only the field of proto/mirrored.h, and is not counted */
+    REQUEST_NOTE, /* changes only the field of proto/members/mirrored.h, and is not counted */
     REQUEST_LAPSE,
     REQUEST_REMOVE,
     REQUEST_SORTS

@@ -9,7 +9,7 @@
 #include "client/import/match/recency.h"
 #include "client/import/settings.h"
 #include "client/output/json.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 #define LOOK_UPS_MAX 25 /* of each sort; each one makes the daemon search its history */
 #define FIELDS_SIZE 300

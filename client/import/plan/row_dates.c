@@ -7,7 +7,7 @@
 
 #include "client/import/match/own.h"
 #include "client/import/plan/reverts.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 #define JOINS_LATER "joins-later"
 #define STAYS_LAPSED "stays-lapsed"

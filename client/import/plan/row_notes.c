@@ -6,7 +6,7 @@
 
 #include "client/base/language.h"
 #include "client/import/interpret/reading.h"
-#include "proto/application.h"
+#include "proto/members/application.h"
 
 static void count_if(struct row_notes *notes, enum row_note note, bool holds,
                      const struct import *import)

@@ -8,7 +8,7 @@
 #include "client/import/languages/choices.h"
 #include "client/import/settings.h"
 #include "client/import/text.h"
-#include "proto/fnv.h"
+#include "proto/base/fnv.h"
 
 #define CODE "same-value"
 

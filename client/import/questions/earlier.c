@@ -7,7 +7,7 @@
 
 #include "client/csv/reader.h"
 #include "client/import/settings.h"
-#include "proto/fold.h"
+#include "proto/base/fold.h"
 
 void earlier_inherit(struct import *import)
 {

@@ -11,12 +11,12 @@
 
 #include "client/base/language.h"
 #include "client/import/text.h"
-#include "proto/application.h"
-#include "proto/classes.h"
-#include "proto/country.h"
+#include "proto/base/country.h"
+#include "proto/base/words.h"
 #include "proto/fields.h"
+#include "proto/members/application.h"
+#include "proto/members/classes.h"
 #include "proto/record.h"
-#include "proto/words.h"
 
 /* The left sides, besides the kinds of column and the country codes. */
 static const struct left_side {

@@ -11,7 +11,7 @@
 #include "client/import/questions/earlier.h"
 #include "client/import/questions/recall.h"
 #include "client/output/report.h"
-#include "proto/fold.h"
+#include "proto/base/fold.h"
 
 #define KIND_SIZE 16
 #define SUMMARY_SIZE 600 /* per notice */

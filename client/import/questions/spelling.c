@@ -13,8 +13,8 @@
 #include <unistr.h>
 
 #include "client/import/text.h"
-#include "proto/fnv.h"
-#include "proto/words.h"
+#include "proto/base/fnv.h"
+#include "proto/base/words.h"
 
 #define CUT_MARK "...#"
 #define KEY_DIGITS 16

@@ -6,7 +6,7 @@
 #ifndef CHAPTERCTL_SPELLING_H
 #define CHAPTERCTL_SPELLING_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define SPELLING_SIZE 256
 

@@ -5,7 +5,7 @@
 #ifndef CHAPTERCTL_KIND_H
 #define CHAPTERCTL_KIND_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define KIND_BEGIN_SIZE 4096
 

@@ -14,7 +14,7 @@
 #include "client/import/text.h"
 #include "client/output/report.h"
 #include "client/sheet/book.h"
-#include "proto/fnv.h"
+#include "proto/base/fnv.h"
 
 /* What the first rows of a sheet reveal. */
 struct glance {

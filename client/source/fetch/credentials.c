@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "client/source/fetch/job.h"
-#include "proto/proxy_credentials.h"
+#include "proto/base/proxy_credentials.h"
 
 #define TEXT_SIZE 16384
 #define BASIC "Authorization: Basic "

@@ -15,7 +15,7 @@
 #include "chapterd/version.h"
 #include "client/output/json.h"
 #include "client/source/fetch/credentials.h"
-#include "proto/proxy_bypass.h"
+#include "proto/base/proxy_bypass.h"
 
 #define REDIRECTS_MAX 5
 #define CONNECT_S 30L

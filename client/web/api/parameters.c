@@ -6,7 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #define FLAGS "again apply confirm force"
 #define NUMBERS "import limit wait"

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 void api_describe(struct api_call *call)
 {

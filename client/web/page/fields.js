@@ -26,7 +26,7 @@ const names = {
 
 export const standardFields = Object.keys(names);
 
-/* The fields of a person who joined at headquarters (proto/application.h). */
+/* The fields of a person who joined at headquarters (proto/members/application.h). */
 const linkNames = new Map([
     ["applies_to", _("Chapters applied to")], ["hq_number", _("Member number at headquarters")],
     ["hq_link", _("Link to headquarters")], ["hq_id", _("Record at headquarters")],

@@ -12,13 +12,13 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/day.h"
+#include "proto/members/day.h"
 
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/certificate.h"
+#include "proto/members/certificate.h"
 
 #define ELSEWHERE_WAIT_MS 8000
 

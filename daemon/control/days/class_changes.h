@@ -7,7 +7,7 @@
 #define CHAPTERD_CONTROL_DAYS_CLASS_CHANGES_H
 
 #include "daemon/control/request.h"
-#include "proto/terms.h"
+#include "proto/members/terms.h"
 
 /* Copy the classes that have no vote today into the terms. */
 enum status class_changes_copy(struct request *request, struct day_terms *terms) MUST_CHECK;

@@ -23,8 +23,8 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/application.h"
-#include "proto/country.h"
+#include "proto/base/country.h"
+#include "proto/members/application.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -28,9 +28,9 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/date.h"
-#include "proto/day.h"
-#include "proto/tally.h"
+#include "proto/base/date.h"
+#include "proto/members/day.h"
+#include "proto/members/tally.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -19,9 +19,9 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/bill.h"
-#include "proto/date.h"
-#include "proto/day.h"
+#include "proto/base/date.h"
+#include "proto/members/bill.h"
+#include "proto/members/day.h"
 
 #include <stdio.h>
 #include <string.h>

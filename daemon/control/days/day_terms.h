@@ -3,7 +3,7 @@
 #ifndef CHAPTERD_CONTROL_DAYS_DAY_TERMS_H
 #define CHAPTERD_CONTROL_DAYS_DAY_TERMS_H
 
-#include "proto/day.h"
+#include "proto/members/day.h"
 
 /* Write the key "rates", "former_rates" or "no_vote". */
 void day_terms_write_rates(struct mp_writer *writer, const struct day_terms *terms);

@@ -15,8 +15,8 @@
 #include "daemon/records/day_start.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/state.h"
-#include "proto/date.h"
-#include "proto/day.h"
+#include "proto/base/date.h"
+#include "proto/members/day.h"
 
 #include <stdio.h>
 #include <string.h>

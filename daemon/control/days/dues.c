@@ -19,8 +19,8 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
-#include "proto/bill.h"
-#include "proto/day.h"
+#include "proto/members/bill.h"
+#include "proto/members/day.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -10,8 +10,8 @@
 #include "daemon/records/day_start.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/feeds.h"
-#include "proto/date.h"
-#include "proto/tally.h"
+#include "proto/base/date.h"
+#include "proto/members/tally.h"
 
 #include <string.h>
 

@@ -9,7 +9,7 @@
 
 #include "daemon/control/request.h"
 #include "daemon/trust/counted.h"
-#include "proto/tally.h"
+#include "proto/members/tally.h"
 
 struct past {
     uint64_t as_of; /* an estimate is as of the first of the month */

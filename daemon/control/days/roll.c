@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* roll.c - Handle "roll.list" and "roll.prove" for this chapter's eligible voters on a count
  * date. */
-#include "proto/roll.h"
+#include "proto/members/roll.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
 #include "daemon/control/request.h"

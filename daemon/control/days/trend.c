@@ -17,10 +17,10 @@
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
-#include "proto/application.h"
-#include "proto/country.h"
-#include "proto/date.h"
-#include "proto/tally.h"
+#include "proto/base/country.h"
+#include "proto/base/date.h"
+#include "proto/members/application.h"
+#include "proto/members/tally.h"
 
 #include <math.h>
 #include <stdlib.h>

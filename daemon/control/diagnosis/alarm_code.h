@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_ALARM_CODE_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_ALARM_CODE_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 /* A member that does not apply is NULL or 0. */
 struct alarm_code {

@@ -38,7 +38,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #include <stdarg.h>
 #include <stdio.h>

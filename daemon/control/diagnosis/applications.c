@@ -11,8 +11,8 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/application.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
+#include "proto/members/application.h"
 
 #include <inttypes.h>
 #include <string.h>

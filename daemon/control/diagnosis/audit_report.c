@@ -9,7 +9,7 @@
 #include "daemon/control/values.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #include <stdio.h>
 

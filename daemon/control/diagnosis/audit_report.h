@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_AUDIT_REPORT_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_AUDIT_REPORT_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct node;
 struct request;

@@ -9,7 +9,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 #include <stdlib.h>
 

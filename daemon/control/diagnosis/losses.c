@@ -10,8 +10,8 @@
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
-#include "proto/governance.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
+#include "proto/members/governance.h"
 
 #include <stdio.h>
 

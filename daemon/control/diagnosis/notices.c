@@ -17,8 +17,8 @@
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
-#include "proto/log_queue.h"
-#include "proto/words.h"
+#include "proto/base/log_queue.h"
+#include "proto/base/words.h"
 
 #include <stdio.h>
 

@@ -7,7 +7,7 @@
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_NOTICES_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_NOTICES_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct node;
 

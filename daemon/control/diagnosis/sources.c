@@ -8,7 +8,7 @@
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #include <inttypes.h>
 #include <stdio.h>

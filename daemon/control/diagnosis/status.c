@@ -23,7 +23,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/log_queue.h"
+#include "proto/base/log_queue.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -5,7 +5,7 @@
 #ifndef CHAPTERD_CONTROL_FEDERATION_DISSOLVE_REPORT_H
 #define CHAPTERD_CONTROL_FEDERATION_DISSOLVE_REPORT_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct listing;
 struct node;

@@ -6,7 +6,7 @@
 #include "daemon/control/values.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/turn/feeds.h"
-#include "proto/governance.h"
+#include "proto/members/governance.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -10,7 +10,7 @@
 #include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/state.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 #ifndef CHAPTERD_CONTROL_FEDERATION_OFFICES_H
 #define CHAPTERD_CONTROL_FEDERATION_OFFICES_H
 
-#include "proto/governance.h"
+#include "proto/members/governance.h"
 
 void offices_write_term(struct mp_writer *writer, const char *chapter, bool revoked,
                         const struct office *office);

@@ -15,8 +15,8 @@
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
-#include "proto/country.h"
-#include "proto/words.h"
+#include "proto/base/country.h"
+#include "proto/base/words.h"
 
 #include <stdio.h>
 

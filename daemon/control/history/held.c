@@ -4,7 +4,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/own/history.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 struct mp_writer *held_add(struct held *held, enum held_list list)
 {

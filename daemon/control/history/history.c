@@ -18,7 +18,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 #include <sodium.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* history_skips.c - Keep the notes in an array by entry number, and seek past noted entries. */
 #include "daemon/control/history/history_skips.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -7,7 +7,7 @@
 #include "daemon/own/write.h"
 #include "daemon/records/removals.h"
 #include "daemon/turn/state.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 static void write_outcome(struct mp_writer *writer, uint64_t changed,
                           const struct listing *failed)

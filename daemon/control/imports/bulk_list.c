@@ -15,7 +15,7 @@
 #include "daemon/records/erased.h"
 #include "daemon/records/removals.h"
 #include "daemon/transfers/transfer_view.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 enum status control_bulk_begin(struct request *request, struct mp_writer *writer)
 {

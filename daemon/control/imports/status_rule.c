@@ -6,7 +6,7 @@
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
 #include "daemon/gate/membership.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 #define DATE_MIN (-25567) /* 1900-01-01 */
 

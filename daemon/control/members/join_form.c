@@ -12,12 +12,12 @@
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/application.h"
+#include "proto/base/text_key.h"
+#include "proto/base/words.h"
 #include "proto/fields.h"
-#include "proto/mirrored.h"
+#include "proto/members/application.h"
+#include "proto/members/mirrored.h"
 #include "proto/scope.h"
-#include "proto/text_key.h"
-#include "proto/words.h"
 
 #include <ctype.h>
 

@@ -19,8 +19,8 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/text_key.h"
 #include "proto/scope.h"
-#include "proto/text_key.h"
 
 #include <sodium.h>
 #include <string.h>

@@ -19,7 +19,7 @@
 #include "daemon/records/today.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

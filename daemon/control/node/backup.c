@@ -19,7 +19,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 #include <limits.h>
 #include <pthread.h>

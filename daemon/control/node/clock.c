@@ -3,7 +3,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/log.h"
-#include "proto/date.h"
+#include "proto/base/date.h"
 
 #define REMEDY "timedatectl   (correct the clock, or give the date that it is now in UTC)"
 

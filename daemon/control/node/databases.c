@@ -11,7 +11,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/words.h"
+#include "proto/base/words.h"
 
 /* The result of looking up the request's database name. */
 struct search {

@@ -6,7 +6,7 @@
 #define CHAPTERD_CONTROL_PRIVACY_CONFIRMATIONS_H
 
 #include "daemon/erasure/progress.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 /* Write a key and one of the report's lists of nodes. */
 void confirmations_write_codes(struct mp_writer *writer, const char *key,

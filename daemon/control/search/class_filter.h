@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_CONTROL_SEARCH_CLASS_FILTER_H
 #define CHAPTERD_CONTROL_SEARCH_CLASS_FILTER_H
 
-#include "proto/classes.h"
+#include "proto/members/classes.h"
 
 struct node;
 struct request;

@@ -9,7 +9,7 @@
 #include "daemon/members/tags.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 #include <stdlib.h>
 

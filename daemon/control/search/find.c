@@ -23,7 +23,7 @@
 #include "daemon/trust/counted.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 #include <sodium.h>
 #include <string.h>

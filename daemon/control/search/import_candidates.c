@@ -3,9 +3,9 @@
  * table. */
 #include "daemon/control/search/import_candidates.h"
 #include "chapterd/control.h"
-#include "proto/application.h"
-#include "proto/spelling.h"
-#include "proto/text_key.h"
+#include "proto/base/spelling.h"
+#include "proto/base/text_key.h"
+#include "proto/members/application.h"
 
 #include <stdlib.h>
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* last_name.c - Take the last word of a name that is neither a suffix nor a remark. */
 #include "daemon/control/search/last_name.h"
-#include "proto/fold.h"
-#include "proto/text_key.h"
-#include "proto/words.h"
+#include "proto/base/fold.h"
+#include "proto/base/text_key.h"
+#include "proto/base/words.h"
 
 #include <unictype.h>
 #include <unistr.h>

@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_CONTROL_SEARCH_LAST_NAME_H
 #define CHAPTERD_CONTROL_SEARCH_LAST_NAME_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 /* Return a part of `name`, which must be valid UTF-8. */
 struct slice last_name_of(struct slice name);

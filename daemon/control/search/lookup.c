@@ -6,7 +6,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 enum status lookup_by_id(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE],
                          struct found_member *out)

@@ -9,7 +9,7 @@
 #define CHAPTERD_CONTROL_SEARCH_REVOKED_FILTER_H
 
 #include "chapterd/limits.h"
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 struct node;
 struct node_feed;

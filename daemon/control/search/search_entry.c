@@ -5,7 +5,7 @@
 #include "daemon/control/search/last_name.h"
 #include "daemon/control/search/search_query.h"
 #include "daemon/members/tags.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 #include <inttypes.h>
 #include <sodium.h>

@@ -8,7 +8,7 @@
 #define CHAPTERD_CONTROL_SEARCH_SEARCH_ENTRY_H
 
 #include "daemon/control/search/search_key.h"
-#include "proto/classes.h"
+#include "proto/members/classes.h"
 
 #define SEARCH_NO_DATE INT32_MAX
 #define SEARCH_CHOICE_MAX 100 /* bytes in a value that a filter can select */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* search_key.c - Encode words, numbers and dates so that their bytes are in sorting order. */
 #include "daemon/control/search/search_key.h"
-#include "proto/currency.h"
-#include "proto/fold.h"
-#include "proto/text_key.h"
+#include "proto/base/currency.h"
+#include "proto/base/fold.h"
+#include "proto/base/text_key.h"
 
 #include <string.h>
 #include <unictype.h>

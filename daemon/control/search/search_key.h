@@ -8,7 +8,7 @@
 #ifndef CHAPTERD_CONTROL_SEARCH_SEARCH_KEY_H
 #define CHAPTERD_CONTROL_SEARCH_SEARCH_KEY_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define SEARCH_KEY_SIZE 255 /* the rest of a longer value does not affect the order */
 

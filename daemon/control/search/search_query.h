@@ -8,7 +8,7 @@
 #ifndef CHAPTERD_CONTROL_SEARCH_SEARCH_QUERY_H
 #define CHAPTERD_CONTROL_SEARCH_SEARCH_QUERY_H
 
-#include "proto/fold.h"
+#include "proto/base/fold.h"
 #include "proto/record.h"
 
 /* Folding triples the size of Korean text. */

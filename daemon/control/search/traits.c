@@ -2,7 +2,7 @@
 /* traits.c - Compute the keys of a member's external id, e-mail address and name. */
 #include "daemon/control/search/traits.h"
 #include "daemon/control/members/record.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 const char *traits_field(enum trait trait)
 {

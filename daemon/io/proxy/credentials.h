@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* credentials.h - Keep a proxy's credentials in a file that proto/proxy_credentials.h reads. */
+/* credentials.h - Keep a proxy's credentials in a file that proto/base/proxy_credentials.h
+ * reads. */
 #ifndef CHAPTERD_PROXY_CREDENTIALS_H
 #define CHAPTERD_PROXY_CREDENTIALS_H
 
-#include "proto/proxy_credentials.h"
+#include "proto/base/proxy_credentials.h"
 
 #include <limits.h>
 

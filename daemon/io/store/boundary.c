@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* boundary.c - Find entries that follow many new keys, and begin a page with each. */
 #include "daemon/io/store/boundary.h"
-#include "proto/fnv.h"
+#include "proto/base/fnv.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -6,7 +6,7 @@
 #define CHAPTERD_STORE_ENTRIES_H
 
 #include "daemon/io/store.h"
-#include "proto/byte_range.h"
+#include "proto/base/byte_range.h"
 
 typedef enum status entries_put(void *context, struct slice bytes);
 enum status entries_write(struct store *store, entries_put *put, void *context) MUST_CHECK;

@@ -8,7 +8,7 @@
 #ifndef CHAPTERD_STORE_REDO_FILE_H
 #define CHAPTERD_STORE_REDO_FILE_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #include <limits.h>
 

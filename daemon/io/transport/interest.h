@@ -6,7 +6,7 @@
 #ifndef CHAPTERD_TRANSPORT_INTEREST_H
 #define CHAPTERD_TRANSPORT_INTEREST_H
 
-#include "proto/mp.h"
+#include "proto/base/mp.h"
 
 #define INTEREST_BUCKETS 128
 

@@ -5,7 +5,7 @@
 #include "daemon/io/transport/peers.h"
 
 #include "daemon/io/transport/state.h"
-#include "proto/fnv.h"
+#include "proto/base/fnv.h"
 
 #include <string.h>
 

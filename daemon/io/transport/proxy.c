@@ -3,7 +3,7 @@
 #include "daemon/io/transport/proxy.h"
 
 #include "daemon/io/proxy/handshake.h"
-#include "proto/proxy_bypass.h"
+#include "proto/base/proxy_bypass.h"
 
 #include <czmq.h>
 #include <poll.h>

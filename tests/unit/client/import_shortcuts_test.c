@@ -18,7 +18,7 @@
 #include "client/import/interpret/plain.h"
 #include "client/import/memo.h"
 #include "client/import/plan/requests.h"
-#include "proto/text_key.h"
+#include "proto/base/text_key.h"
 
 static void check_plain(struct slice text)
 {

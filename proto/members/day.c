@@ -1,0 +1,375 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* day.c - Encode the declaration and the signed result of a count date. */
+#include "proto/members/day.h"
+#include "proto/envelope.h"
+#include "proto/members/tally.h"
+
+#include <sodium.h>
+#include <string.h>
+
+static const uint8_t day_tag[TAG_SIZE] = "chapterd day 1";
+static const uint8_t supplement_tag[TAG_SIZE] = "chapterd more 1";
+
+void day_id_of(const uint8_t federation[HASH_SIZE], enum record_type type, const char *origin,
+               const char *code, int32_t date, uint8_t out_id[ID_SIZE])
+{
+    uint8_t rest[1 + 2 * CODE_SIZE + 4] = { (uint8_t)type };
+    crypto_generichash_state state;
+
+    memcpy(rest + 1, origin, strnlen(origin, CODE_SIZE - 1));
+    memcpy(rest + 1 + CODE_SIZE, code, strnlen(code, CODE_SIZE - 1));
+    for (size_t i = 0; i < 4; i++)
+        rest[sizeof rest - 1 - i] = (uint8_t)((uint32_t)date >> 8 * i);
+    crypto_generichash_init(&state, NULL, 0, ID_SIZE);
+    crypto_generichash_update(&state, day_tag, sizeof day_tag);
+    crypto_generichash_update(&state, federation, HASH_SIZE);
+    crypto_generichash_update(&state, rest, sizeof rest);
+    crypto_generichash_final(&state, out_id, ID_SIZE);
+    uuid_mark_v8(out_id);
+}
+
+/* R23.22, R23.27, R23.31: write nil instead of rates that older nodes would reject or
+ * misapply. */
+static void write_small_rates(struct mp_writer *writer, const struct day_terms *terms,
+                              bool linked)
+{
+    if (linked || day_rates_are_large(terms) || !terms_bill_by_kind(terms))
+        mp_write_nil(writer);
+    else
+        terms_write_rates(writer, terms);
+}
+
+/* --- the result --------------------------------------------------------------------------- */
+
+static size_t result_sign(const struct day_result *result, const struct sign_key *key,
+                          uint8_t out[ENVELOPE_SIZE_MAX])
+{
+    uint8_t body[ENVELOPE_SIZE_MAX];
+    struct mp_writer writer;
+
+    mp_writer_init(&writer, body, sizeof body);
+    mp_write_array(&writer, 11);
+    mp_write_bin(&writer, result->federation, HASH_SIZE);
+    mp_write_int(&writer, result->terms.date);
+    mp_write_text(&writer, day_purpose_name(result->terms.purpose));
+    mp_write_uint(&writer, result->epoch);
+    mp_write_uint(&writer, result->seq);
+    for (int kind = 0; kind < KINDS; kind++)
+        mp_write_uint(&writer, result->active[kind]);
+    mp_write_uint(&writer, result->count);
+    mp_write_bin(&writer, result->list, HASH_SIZE);
+    write_small_rates(&writer, &result->terms, result->linked != 0);
+    ASSERT(writer.status == OK);
+    return envelope_write(day_tag, mp_writer_bytes(&writer), key, out, ENVELOPE_SIZE_MAX);
+}
+
+enum status day_result_read(struct slice envelope, struct day_result *out)
+{
+    struct envelope opened;
+    struct mp_reader reader;
+
+    memset(out, 0, sizeof *out);
+    if (envelope_read(envelope, ENVELOPE_SIZE_MAX, &opened) != OK)
+        return INVALID;
+    mp_reader_init(&reader, opened.body);
+    mp_read_array_exact(&reader, 11);
+    mp_read_bin_exact(&reader, out->federation, HASH_SIZE);
+    out->terms.date = (int32_t)mp_read_uint(&reader, DATE_MAX);
+    out->terms.purpose = day_purpose_of(mp_read_str(&reader, ENVELOPE_SIZE_MAX));
+    out->epoch = mp_read_uint(&reader, EPOCH_MAX);
+    out->seq = mp_read_uint(&reader, SEQ_MAX);
+    for (int kind = 0; kind < KINDS; kind++)
+        out->active[kind] = (uint32_t)mp_read_uint(&reader, UINT32_MAX);
+    out->count = (size_t)mp_read_uint(&reader, ORIGINS_MAX);
+    mp_read_bin_exact(&reader, out->list, HASH_SIZE);
+    terms_read_rates(&reader, INT32_MAX, &out->terms);
+    if (out->terms.purpose == FOR_COUNT || kinds_sum(out->active) > UINT32_MAX)
+        return INVALID;
+    return mp_reader_finish(&reader) == OK ? OK : INVALID;
+}
+
+enum status day_result_verify(struct slice envelope, const uint8_t key[KEY_SIZE])
+{
+    return envelope_verify(day_tag, envelope, ENVELOPE_SIZE_MAX, key);
+}
+
+/* --- the supplement ----------------------------------------------------------------------- */
+
+void day_hash_breakdown(uint8_t hash[HASH_SIZE], struct slice envelope)
+{
+    crypto_hash_sha256_state state;
+
+    crypto_hash_sha256_init(&state);
+    crypto_hash_sha256_update(&state, hash, HASH_SIZE);
+    if (envelope.size != 0)
+        crypto_hash_sha256_update(&state, envelope.data, envelope.size);
+    crypto_hash_sha256_final(&state, hash);
+}
+
+static size_t supplement_sign(const struct day_result *result, struct slice signed_result,
+                              const struct sign_key *key, uint8_t out[ENVELOPE_LARGE_MAX])
+{
+    uint8_t body[ENVELOPE_LARGE_MAX];
+    uint8_t hash[HASH_SIZE];
+    struct mp_writer writer;
+
+    crypto_hash_sha256(hash, signed_result.data, signed_result.size);
+    mp_writer_init(&writer, body, sizeof body);
+    mp_write_array(&writer, 5 + (result->linked != 0));
+    mp_write_bin(&writer, hash, HASH_SIZE);
+    mp_write_bin(&writer, result->breakdowns, HASH_SIZE);
+    terms_write_no_vote(&writer, &result->terms);
+    terms_write_class_rates(&writer, &result->terms);
+    mp_write_bool(&writer, result->terms.paid_up);
+    if (result->linked != 0)
+        mp_write_uint(&writer, result->linked);
+    ASSERT(writer.status == OK);
+    return envelope_write(supplement_tag, mp_writer_bytes(&writer), key, out,
+                          ENVELOPE_LARGE_MAX);
+}
+
+enum status day_supplement_read(struct slice envelope, struct slice result,
+                                struct day_result *out)
+{
+    struct day_result whole = *out;
+    uint8_t named[HASH_SIZE] = { 0 };
+    uint8_t hash[HASH_SIZE];
+    struct envelope opened;
+    struct mp_reader reader;
+
+    if (envelope_read(envelope, ENVELOPE_LARGE_MAX, &opened) != OK)
+        return INVALID;
+    crypto_hash_sha256(hash, result.data, result.size);
+    mp_reader_init(&reader, opened.body);
+    const size_t count = mp_read_array(&reader, 6);
+
+    mp_read_bin_exact(&reader, named, HASH_SIZE);
+    mp_read_bin_exact(&reader, whole.breakdowns, HASH_SIZE);
+    terms_read_no_vote(&reader, &whole.terms);
+    terms_read_class_rates(&reader, &whole.terms);
+    whole.terms.paid_up = mp_read_bool(&reader);
+    whole.linked = count == 6 ? (uint32_t)mp_read_uint(&reader, kinds_sum(out->active)) : 0;
+    whole.has_supplement = true;
+    /* Rates in the result are what older nodes apply, so the two must agree. */
+    if (mp_reader_finish(&reader) != OK || memcmp(named, hash, HASH_SIZE) != 0 ||
+        count != 5u + (whole.linked != 0) ||
+        (out->terms.currency[0] != '\0' && !day_rates_equal(&out->terms, &whole.terms)))
+        return INVALID;
+    *out = whole;
+    return OK;
+}
+
+enum status day_supplement_verify(struct slice envelope, const uint8_t key[KEY_SIZE])
+{
+    return envelope_verify(supplement_tag, envelope, ENVELOPE_LARGE_MAX, key);
+}
+
+/* --- the record --------------------------------------------------------------------------- */
+
+void day_keep_rates(struct day *day, uint64_t until_s)
+{
+    if (day->former_count == DAY_FORMER_MAX) {
+        day->former_count--;
+        memmove(&day->former[1], &day->former[2], (DAY_FORMER_MAX - 2) * sizeof day->former[0]);
+    }
+    day->former[day->former_count++] = (struct day_former){ until_s, day->result.terms };
+}
+
+/* Older nodes read only "former", which cannot describe all rates (R23.27). */
+static bool were_by_kind(const struct day *day)
+{
+    for (size_t i = 0; i < day->former_count; i++)
+        if (!terms_bill_by_kind(&day->former[i].terms))
+            return false;
+    return true;
+}
+
+static void write_former(struct mp_writer *writer, const struct day *day)
+{
+    const bool by_kind = were_by_kind(day);
+
+    if (day->former_count == 0)
+        return;
+    mp_write_text(writer, by_kind ? "former" : "former_terms");
+    mp_write_array(writer, day->former_count);
+    for (size_t i = 0; i < day->former_count; i++) {
+        mp_write_array(writer, by_kind ? 2 : 3);
+        mp_write_uint(writer, day->former[i].until_s);
+        if (by_kind) {
+            terms_write_rates(writer, &day->former[i].terms);
+        } else {
+            terms_write_class_rates(writer, &day->former[i].terms);
+            mp_write_bool(writer, day->former[i].terms.paid_up);
+        }
+    }
+}
+
+static void write_closed(struct mp_writer *writer, const struct day *day,
+                         const struct sign_key *key)
+{
+    uint8_t supplement[ENVELOPE_LARGE_MAX];
+    uint8_t envelope[ENVELOPE_SIZE_MAX];
+    const struct slice result = slice_of(envelope, result_sign(&day->result, key, envelope));
+
+    mp_write_text(writer, "result");
+    mp_write_bin(writer, result.data, result.size);
+    if (day->result.has_supplement) {
+        mp_write_text(writer, "supplement");
+        mp_write_bin(writer, supplement,
+                     supplement_sign(&day->result, result, key, supplement));
+    }
+    mp_write_text(writer, "tallies");
+    mp_write_array(writer, day->result.count);
+    for (size_t i = 0; i < day->result.count; i++) {
+        mp_write_array(writer, 2);
+        mp_write_text(writer, day->tallies[i].code);
+        mp_write_bin(writer, day->tallies[i].mark, DAY_MARK_SIZE);
+    }
+}
+
+void day_write(struct mp_writer *writer, const struct day *day, const struct sign_key *key)
+{
+    const struct day_terms *terms = &day->result.terms;
+    /* R23.21: older nodes ignore a record without "for". */
+    const bool withdrawn = day->withdrawn && !day->closed;
+    const bool linked = day->closed ? day->result.linked != 0 : day->expects_linked;
+
+    const size_t map = mp_map_begin(writer);
+    if (!day->closed && !linked && !terms_bill_by_kind(terms)) {
+        mp_write_text(writer, "class_rates");
+        terms_write_class_rates(writer, terms);
+    }
+    mp_write_key_uint(writer, "date", (uint64_t)terms->date);
+    if (!withdrawn)
+        mp_write_key_text(writer, "for", day_purpose_name(terms->purpose));
+    write_former(writer, day);
+    if (!linked && day_rates_are_large(terms) && terms_bill_by_kind(terms)) {
+        mp_write_text(writer, "large_rates");
+        terms_write_rates(writer, terms);
+    }
+    if (!day->closed && linked) {
+        mp_write_text(writer, "linked_rates");
+        terms_write_class_rates(writer, terms);
+    }
+    if (!day->closed && terms->no_vote.count != 0) {
+        mp_write_text(writer, "no_vote");
+        terms_write_no_vote(writer, terms);
+    }
+    if (!day->closed && terms->paid_up)
+        mp_write_key_bool(writer, "paid_up", true);
+    mp_write_text(writer, "rates");
+    write_small_rates(writer, terms, linked);
+    if (day->closed)
+        write_closed(writer, day, key);
+    if (withdrawn)
+        mp_write_key_bool(writer, "withdrawn", true);
+    mp_map_end(writer, map);
+}
+
+/* Ignore a malformed list, as older nodes do.  No figure depends on it. */
+static void read_former(struct slice value, struct day *out)
+{
+    const struct slice by_kind = mp_map_get(value, "former");
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, by_kind.size != 0 ? by_kind : mp_map_get(value, "former_terms"));
+    out->former_count = mp_read_array(&reader, DAY_FORMER_MAX);
+    for (size_t i = 0; i < out->former_count; i++) {
+        mp_read_array_exact(&reader, by_kind.size != 0 ? 2 : 3);
+        out->former[i].until_s = mp_read_uint(&reader, INT64_MAX);
+        if (by_kind.size != 0) {
+            terms_read_rates(&reader, DAY_RATE_MAX, &out->former[i].terms);
+        } else {
+            terms_read_class_rates(&reader, &out->former[i].terms);
+            out->former[i].terms.paid_up = mp_read_bool(&reader);
+        }
+    }
+    if (mp_reader_finish(&reader) != OK)
+        out->former_count = 0;
+}
+
+/* For a closed date, take the terms from the signed result. */
+static enum status read_closed(struct slice value, struct day *out)
+{
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, mp_map_get(value, "result"));
+    out->closed = true;
+    out->envelope = mp_read_bin(&reader, ENVELOPE_SIZE_MAX);
+    if (day_result_read(out->envelope, &out->result) != OK)
+        return INVALID;
+    mp_reader_init(&reader, mp_map_get(value, "supplement"));
+    const struct slice supplement = mp_read_bin(&reader, ENVELOPE_LARGE_MAX);
+
+    if (day_supplement_read(supplement, out->envelope, &out->result) == OK)
+        out->supplement = supplement;
+    mp_reader_init(&reader, mp_map_get(value, "tallies"));
+    mp_read_array_exact(&reader, out->result.count);
+    for (size_t i = 0; i < out->result.count; i++) {
+        mp_read_array_exact(&reader, 2);
+        envelope_read_code(&reader, out->tallies[i].code);
+        mp_read_bin_exact(&reader, out->tallies[i].mark, DAY_MARK_SIZE);
+        if (i > 0 && strcmp(out->tallies[i - 1].code, out->tallies[i].code) >= 0)
+            return INVALID;
+    }
+    return mp_reader_finish(&reader) == OK ? OK : INVALID;
+}
+
+/* The date stays a count date, as it does at older nodes, even if these keys are malformed. */
+static void read_class_terms(struct slice value, const char *rates_key, struct day_terms *out)
+{
+    struct day_terms terms = *out;
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, mp_map_get(value, rates_key));
+    terms_read_class_rates(&reader, &terms);
+    if (mp_reader_finish(&reader) != OK)
+        terms = *out;
+    mp_reader_init(&reader, mp_map_get(value, "no_vote"));
+    terms_read_no_vote(&reader, &terms);
+    if (mp_reader_finish(&reader) != OK)
+        terms.no_vote.count = 0;
+    mp_reader_init(&reader, mp_map_get(value, "paid_up"));
+    terms.paid_up = mp_read_bool(&reader);
+    *out = terms;
+}
+
+static enum status read_declared(struct slice value, struct day *out)
+{
+    struct day_terms *terms = &out->result.terms;
+    struct mp_reader reader;
+    struct slice purpose;
+    uint64_t date;
+
+    if (!mp_map_get_uint(value, "date", &date) || date > DATE_MAX)
+        return INVALID;
+    terms->date = (int32_t)date;
+    if (!mp_map_get_text(value, "for", &purpose)) {
+        mp_reader_init(&reader, mp_map_get(value, "withdrawn"));
+        out->withdrawn = mp_read_bool(&reader);
+        return out->withdrawn ? OK : INVALID;
+    }
+    terms->purpose = day_purpose_of(purpose);
+    mp_reader_init(&reader, mp_map_get(value, "rates"));
+    terms_read_rates(&reader, INT32_MAX, terms);
+    out->expects_linked = mp_map_get(value, "linked_rates").size != 0;
+    read_class_terms(value, out->expects_linked ? "linked_rates" : "class_rates", terms);
+    return mp_reader_finish(&reader) == OK && terms->purpose != FOR_COUNT ? OK : INVALID;
+}
+
+enum status day_read(struct slice value, struct day *out)
+{
+    const struct slice large = mp_map_get(value, "large_rates");
+    struct mp_reader reader;
+
+    memset(out, 0, sizeof *out);
+    if ((mp_map_get(value, "result").size != 0 ? read_closed(value, out)
+                                               : read_declared(value, out)) != OK)
+        return INVALID;
+    read_former(value, out);
+    if (large.size == 0 || out->withdrawn || out->result.terms.currency[0] != '\0')
+        return OK;
+    mp_reader_init(&reader, large);
+    terms_read_rates(&reader, DAY_RATE_MAX, &out->result.terms);
+    return mp_reader_finish(&reader) == OK ? OK : INVALID;
+}
