@@ -134,7 +134,7 @@ static void on_message(struct node *node, struct link *link, struct slice messag
 
     if (!published && type != WIRE_CHANGES)
         watch_note_message(node, link);
-    for (size_t i = 0; i < sizeof messages / sizeof messages[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(messages); i++) {
         if (messages[i].type != type)
             continue;
         if (published && !(messages[i].ways & PUBLISHED))

@@ -26,13 +26,13 @@ static const struct field_rule unknown_rule = { "",           0,          TIER_C
 
 const struct field_rule *field_rules(size_t *out_count)
 {
-    *out_count = sizeof rules / sizeof rules[0];
+    *out_count = COUNT_OF(rules);
     return rules;
 }
 
 const struct field_rule *field_rule_of(struct slice name)
 {
-    for (size_t i = 0; i < sizeof rules / sizeof rules[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(rules); i++)
         if (rules[i].name_size == name.size && (uint8_t)rules[i].name[0] == name.data[0] &&
             memcmp(rules[i].name, name.data, name.size) == 0)
             return &rules[i];

@@ -44,7 +44,7 @@ const char *record_type_name(enum record_type type)
                                          "rules",   "erasure", "arrival", "departure",
                                          "privacy", NULL,      "classes", "payment" };
 
-    return (unsigned)type < sizeof names / sizeof names[0] ? names[type] : NULL;
+    return (unsigned)type < COUNT_OF(names) ? names[type] : NULL;
 }
 
 const char *tier_name(enum tier tier)

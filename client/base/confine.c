@@ -69,7 +69,7 @@ bool confine_to_working_files(void)
                                         "/lib64",   "/etc/ld.so.cache",    "/etc/localtime" };
     const int rules = make_rules();
 
-    for (size_t i = 0; rules >= 0 && i < sizeof read / sizeof read[0]; i++)
+    for (size_t i = 0; rules >= 0 && i < COUNT_OF(read); i++)
         allow(rules, read[i], READ_ACCESS);
     if (rules >= 0)
         allow(rules, temporary_directory(), WORK_ACCESS);

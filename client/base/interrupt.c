@@ -6,10 +6,12 @@
 #include <stdatomic.h>
 #include <stddef.h>
 
+#include "chapterd/status.h"
+
 static atomic_int caught; /* the web server's threads read it too */
 
 static const int signals[] = { SIGINT, SIGTERM };
-enum { SIGNAL_COUNT = sizeof signals / sizeof signals[0] };
+enum { SIGNAL_COUNT = COUNT_OF(signals) };
 static struct sigaction before[SIGNAL_COUNT];
 
 static void note(int number)

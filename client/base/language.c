@@ -25,6 +25,7 @@ struct catalog {
     bool is_sorted; /* at first use, because PRIu64 and the like differ between systems */
 };
 
+#include "chapterd/status.h"
 #include "client/po/table.h"
 
 static _Thread_local const struct catalog *current; /* NULL: English */
@@ -45,7 +46,7 @@ static bool has_code(const char *name, const char *code)
 
 static struct catalog *find_catalog(const char *name)
 {
-    for (size_t i = 0; i < sizeof catalogs / sizeof catalogs[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(catalogs); i++)
         if (has_code(name, catalogs[i].code))
             return &catalogs[i];
     return NULL;
@@ -73,7 +74,7 @@ void language_use(const char *names)
 
 const char *language_code(size_t index)
 {
-    return index < sizeof catalogs / sizeof catalogs[0] ? catalogs[index].code : NULL;
+    return index < COUNT_OF(catalogs) ? catalogs[index].code : NULL;
 }
 
 const struct catalog *language_get(void)
@@ -91,7 +92,7 @@ static const char *wanted_locale(void)
 {
     static const char *const names[] = { "LC_ALL", "LC_MESSAGES", "LANG" };
 
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(names); i++) {
         const char *value = getenv(names[i]);
 
         if (value != NULL && value[0] != '\0')

@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "chapterd/status.h"
+
 #define DIGITS "0123456789"
 #define DIGITS_MAX 18 /* fits into 63 bits */
 #define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
@@ -19,7 +21,7 @@ static size_t decimals_of(const char *currency)
         [4] = "CLF UYW",
     };
 
-    for (size_t i = 0; i < sizeof codes / sizeof codes[0] && strlen(currency) == 3; i++)
+    for (size_t i = 0; i < COUNT_OF(codes) && strlen(currency) == 3; i++)
         if (codes[i] != NULL && strstr(codes[i], currency) != NULL)
             return i;
     return 2;
@@ -65,7 +67,7 @@ static size_t whole_size_of(const char *text)
 
     if (money_is_ambiguous(text))
         return lead;
-    for (size_t i = 0; i < sizeof separators / sizeof separators[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(separators); i++) {
         const size_t size = grouped_size(text, separators[i]);
 
         if (size > lead && text[size] != separators[i][0])

@@ -26,7 +26,7 @@ bool time_parse_span(const char *text, double *out_seconds)
     if (text[0] < '0' || text[0] > '9')
         return false;
     number = strtod(text, &end);
-    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(units); i++)
         if (strcmp(end, units[i].unit) == 0) {
             number *= units[i].seconds;
             if (!isfinite(number) || number > SECONDS_MAX)
@@ -123,7 +123,7 @@ void time_format_span(int64_t seconds, char out_text[SPAN_TEXT_SIZE])
 
     if (seconds < 0)
         seconds = 0;
-    for (size_t i = 0; i < sizeof spans / sizeof spans[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(spans); i++)
         if (seconds < spans[i].below) {
             unit = spans[i].unit;
             name = spans[i].name;

@@ -10,11 +10,11 @@
 
 #define COMMAND_ROW(name) &command_##name,
 static const struct command *const commands[] = { COMMAND_LIST(COMMAND_SKIP, COMMAND_ROW) };
-#define COMMAND_COUNT (sizeof commands / sizeof commands[0])
+#define COMMAND_COUNT COUNT_OF(commands)
 
 #define OPTION_ROW(usage, summary) { usage, summary },
 static const struct command_option global_options[] = { COMMAND_OPTION_TABLE(OPTION_ROW) };
-#define OPTION_COUNT (sizeof global_options / sizeof global_options[0])
+#define OPTION_COUNT COUNT_OF(global_options)
 
 const struct command *const *command_list(size_t *out_count)
 {

@@ -197,8 +197,7 @@ static void offer_fields(const struct typed *typed, bool tiers)
     for (size_t i = 0; i < count && equals == NULL; i++)
         if (snprintf(name, sizeof name, "%s=", rules[i].name) < (int)sizeof name)
             offer_text(typed, name, "");
-    for (size_t i = 0; i < sizeof tier_names / sizeof tier_names[0] && tiers && lead.size > 0;
-         i++)
+    for (size_t i = 0; i < COUNT_OF(tier_names) && tiers && lead.size > 0; i++)
         offer(typed, lead, slice_of_text(tier_names[i]), "");
     if (!tiers && slice_is_text(lead, "kind="))
         offer_kinds(typed, lead);
@@ -442,7 +441,7 @@ static enum exit_code run_completion(struct session *session, struct arguments r
     }
     if (!command_parse(options, &command_completion, raw.word_count, raw.words, &arguments))
         return EXIT_USAGE;
-    for (size_t i = 0; i < sizeof scripts / sizeof scripts[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(scripts); i++)
         if (strcmp(scripts[i].shell, arguments.words[0]) == 0)
             text = scripts[i].text;
     if (text == NULL) {

@@ -67,11 +67,11 @@ bool confirm_endings(struct session *session, json_t *args)
 
     if (endings != NULL)
         (void)json_object_set(args, "count", json_object_get(endings, "erasures"));
-    (void)snprintf(
-        subject, sizeof subject,
-        "HQ has erased %" JSON_INTEGER_FORMAT
-        " %s of this chapter. Confirming erases them here too, and cannot be undone.",
-        json_count(endings, "erasures"), json_plural(endings, "erasures", "member", "members"));
+    (void)snprintf(subject, sizeof subject,
+                   "HQ has erased %lld %s of this chapter. Confirming erases them here too, "
+                   "and cannot be undone.",
+                   json_count(endings, "erasures"),
+                   json_plural(endings, "erasures", "member", "members"));
     return json_count(endings, "erasures") == 0 || ask(options, subject, "Erase them?");
 }
 
@@ -88,8 +88,8 @@ bool confirm_revoke(struct session *session, const char *code)
     if (feed != NULL && strcmp(json_text(node, "role"), "hq") == 0 && strcmp(code, "hq") != 0 &&
         strcmp(json_text(feed, "state"), "revoked") != 0) {
         (void)snprintf(subject, sizeof subject,
-                       "%s is %s, with %" JSON_INTEGER_FORMAT
-                       " %s. Revoking excludes it from the federation and cannot be undone. (A "
+                       "%s is %s, with %lld %s. Revoking excludes it from the federation and "
+                       "cannot be undone. (A "
                        "suspension with chapters suspend can be undone.)",
                        code, json_text(feed, "name"), json_count(feed, "members"),
                        json_plural(feed, "members", "member", "members"));
@@ -212,7 +212,7 @@ bool confirm_close(struct session *session, const char *date)
     const size_t missing = json_array_size(json_object_get(day, "missing"));
     size_t early = 0;
 
-    if (json_array_size(chapters) == 0 || json_is_true(json_object_get(day, "closed")))
+    if (json_array_size(chapters) == 0 || json_flag(day, "closed"))
         return true;
     for (size_t i = 0; i < json_array_size(chapters); i++)
         early += json_is_null(json_object_get(json_array_get(chapters, i), "at"));
@@ -230,14 +230,14 @@ bool confirm_close(struct session *session, const char *date)
     day_note_expired(options, day, chapters);
     day_note_unknown(options, day);
     day_note_alarms(options, day);
-    (void)snprintf(
-        subject, sizeof subject,
-        "%s has %" JSON_INTEGER_FORMAT " %s, and %zu %s no valid signed count. It has %s. "
-        "Closing makes the figures and the rates final.",
-        date, json_count(day, "memberships"),
-        json_plural(day, "memberships", "membership", "memberships"), missing,
-        words_plural(missing, "chapter has", "chapters have"),
-        json_text(day, "currency")[0] == '\0' ? "no dues" : day_rates_text(day, rates));
+    (void)snprintf(subject, sizeof subject,
+                   "%s has %lld %s, and %zu %s no valid signed count. It has %s. "
+                   "Closing makes the figures and the rates final.",
+                   date, json_count(day, "memberships"),
+                   json_plural(day, "memberships", "membership", "memberships"), missing,
+                   words_plural(missing, "chapter has", "chapters have"),
+                   json_text(day, "currency")[0] == '\0' ? "no dues"
+                                                         : day_rates_text(day, rates));
     return ask(options, subject, "Close this count date?") &&
            has_same_rates(session, date, day);
 }

@@ -53,7 +53,7 @@ static void print_all(void)
          "chapterd, the background program (daemon) on this computer. Each chapter and\n"
          "the headquarters (HQ) runs its own chapterd, called a node. Commands marked\n"
          "(HQ) work only at headquarters. If you prefer a browser, run \"chapterctl web\".");
-    for (size_t i = 0; i < sizeof outline / sizeof outline[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(outline); i++)
         if (outline[i].heading != NULL)
             printf("\n%s:\n", outline[i].heading);
         else

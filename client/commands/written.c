@@ -38,14 +38,13 @@ void written_explain_older(const json_t *reply, const json_t *operation, json_t 
 {
     const json_t *fields = json_object_get(operation, "fields");
 
-    if (json_is_true(json_object_get(reply, "status_rule")))
+    if (json_flag(reply, "status_rule"))
         return;
     if (json_object_get(operation, "expect") != NULL)
         (void)json_object_set_new(result, "error",
                                   json_string("the running chapterd is too old to check "
                                               "expected values; upgrade and restart it"));
-    else if (json_is_true(json_object_get(result, "ok")) &&
-             json_object_get(operation, "id") != NULL &&
+    else if (json_flag(result, "ok") && json_object_get(operation, "id") != NULL &&
              json_object_get(fields, "expires") != NULL &&
              json_object_get(fields, "status") == NULL)
         (void)warnings_add(

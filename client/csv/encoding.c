@@ -157,7 +157,7 @@ const char *csv_encoding_superset(const char *name)
         if (strchr("-_ ", *at) == NULL)
             plain[size++] = (char)(*at >= 'A' && *at <= 'Z' ? *at - 'A' + 'a' : *at);
     plain[size] = '\0';
-    for (size_t i = 0; i < sizeof supersets / sizeof supersets[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(supersets); i++)
         if (strcmp(plain, supersets[i][0]) == 0)
             return supersets[i][1];
     return name;

@@ -62,7 +62,7 @@ static const struct {
     { "Big5", -2, WIDE_BIG5 },         { "EUC-KR", -2, WIDE_KOREAN },
     { "EUC-JP", -4, WIDE_EUC_JP },
 };
-#define PAGE_COUNT (sizeof pages / sizeof pages[0])
+#define PAGE_COUNT COUNT_OF(pages)
 
 struct sample {
     uint8_t size;

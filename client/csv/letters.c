@@ -12,6 +12,8 @@
 #include <uninorm.h>
 #include <unistr.h>
 
+#include "chapterd/status.h"
+
 #define FOREIGN 0.003       /* a letter of the same script that the language does not have */
 #define OTHER_SCRIPT 0.0001 /* a letter of another script */
 
@@ -55,8 +57,8 @@ static const struct {
     { 'A', "ایرنمدهسبلتوشکعحزفپگخقجصغچطژضذثظئ" },                   /* Persian, Urdu */
     { 'T', "ารนัิว์สมกงยทเลชดพีอุตศ่ปบจ้คแะธณหภญโขษูไใ็ถำืฐึผฒซฤฉฎฏฑฬฟฝฆฮ๊๋ฌ" }, /* Thai */
 };
-const size_t letters_language_count = sizeof languages / sizeof languages[0];
-_Static_assert(sizeof languages / sizeof languages[0] <= LETTERS_LANGUAGES_MAX, "languages");
+const size_t letters_language_count = COUNT_OF(languages);
+_Static_assert(COUNT_OF(languages) <= LETTERS_LANGUAGES_MAX, "languages");
 
 static char script_of(ucs4_t character)
 {

@@ -298,9 +298,9 @@ static void take_value(struct parser *parser, enum cell cell,
     struct slice rest = slice_in(&parser->value);
 
     if (cell == FAMILY)
-        take_parts(parser, name, sizeof name / sizeof name[0], property);
+        take_parts(parser, name, COUNT_OF(name), property);
     else if (cell == STREET)
-        take_parts(parser, address, sizeof address / sizeof address[0], property);
+        take_parts(parser, address, COUNT_OF(address), property);
     else if (cell == NOTES || cell == CATEGORIES)
         add(parser, &cells[cell], cell == NOTES ? "\n" : ",", take_part(parser, &rest, EOF));
     else if (cell == EMAIL)
@@ -325,7 +325,7 @@ static enum status take_property(struct parser *parser, const struct vcard_prope
     /* A line without a name is the rest of a value that its writer did not fold. */
     if (property->name[0] != '\0') {
         parser->last = CELL_COUNT;
-        for (size_t i = 0; i < sizeof properties / sizeof properties[0]; i++)
+        for (size_t i = 0; i < COUNT_OF(properties); i++)
             if (strcmp(property->name, properties[i].name) == 0)
                 parser->last = properties[i].cell;
     } else if (parser->last != CELL_COUNT && parser->last != NOTES) {

@@ -58,8 +58,7 @@ static uint64_t voters_in(const struct electorate *electorate, const json_t *fig
 
 bool election_omits_expired(const json_t *day, const json_t *chapter)
 {
-    return json_is_true(json_object_get(day, "paid_up")) &&
-           json_is_array(json_object_get(chapter, "classes"));
+    return json_flag(day, "paid_up") && json_is_array(json_object_get(chapter, "classes"));
 }
 
 static const json_t *find_chapter(const json_t *day, const char *code)
@@ -120,7 +119,7 @@ static void add_number(struct ballots *ballots, enum reason reason, json_int_t n
     const size_t before = ballots->count[reason]++;
 
     if (before < NUMBERS_SHOWN)
-        (void)snprintf(end, left, "%s%" JSON_INTEGER_FORMAT, before == 0 ? "" : ", ", number);
+        (void)snprintf(end, left, "%s%lld", before == 0 ? "" : ", ", number);
     else if (before == NUMBERS_SHOWN)
         (void)snprintf(end, left, " and more; --json lists all");
 }
@@ -257,7 +256,7 @@ static json_t *rolls_in_doubt(const json_t *day)
     for (size_t i = 0; i < json_array_size(chapters); i++) {
         const json_t *chapter = json_array_get(chapters, i);
 
-        if (json_is_true(json_object_get(chapter, "roll_in_doubt")))
+        if (json_flag(chapter, "roll_in_doubt"))
             (void)json_array_append(codes, json_object_get(chapter, "chapter"));
     }
     return codes;
@@ -297,7 +296,7 @@ enum exit_code election_get_day(struct session *session, const char *date, json_
 
     if ((code = session_request(session, "days.show", args, &day)) != EXIT_OK)
         return code;
-    if (!json_is_true(json_object_get(day, "closed"))) {
+    if (!json_flag(day, "closed")) {
         report_error(session_options(session), "run chapterctl days close DATE at HQ",
                      "%s is not closed yet, so its figures may still change", date);
         return EXIT_FAILED;

@@ -49,7 +49,7 @@ static enum exit_code find_at_node(struct session *session, const struct roll_li
      * request tells the two apart. */
     if (day == NULL)
         return session_request(session, "days.list", nothing, &day);
-    out->closed = json_is_true(json_object_get(day, "closed"));
+    out->closed = json_flag(day, "closed");
     for (size_t i = 0; i < json_array_size(chapters); i++) {
         const json_t *chapter = json_array_get(chapters, i);
         const char *root = json_text(chapter, "roll");

@@ -189,7 +189,7 @@ static const struct form_column address_only[] = { { "Email Address", "email", N
 
 /* --- all of them -------------------------------------------------------------------------- */
 
-#define COLUMNS(table) .column_count = sizeof(table) / sizeof(table)[0], .columns = (table)
+#define COLUMNS(table) .column_count = COUNT_OF(table), .columns = (table)
 #define CIVICRM COLUMNS(civicrm), .others = true, .substitutes_date = lacks_join_date
 static const struct form forms[] = {
     { .name = "plain", .others = true },
@@ -205,7 +205,7 @@ static const struct form forms[] = {
 
 const struct form *form_of(const char *name)
 {
-    for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(forms); i++)
         if (strcmp(forms[i].name, name) == 0)
             return &forms[i];
     return NULL;

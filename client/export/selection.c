@@ -140,7 +140,7 @@ bool selection_is_revoked(const struct selection *selection, struct slice member
     char code[CODE_SIZE];
 
     return slice_copy_text(own_field(member, "chapter"), code, sizeof code) &&
-           json_is_true(json_object_get(selection->chapters, code));
+           json_flag(selection->chapters, code);
 }
 
 /* --- members with the same address -------------------------------------------------------- */

@@ -109,7 +109,7 @@ bool http_host_is_local(const char *host)
     const size_t size = port == NULL ? strlen(host) : (size_t)(port - host) + (host[0] == '[');
     char name[INET_ADDRSTRLEN] = "";
 
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(names); i++)
         if (strlen(names[i]) == size && strncasecmp(names[i], host, size) == 0)
             return true;
     if (size >= sizeof name)
@@ -156,7 +156,7 @@ void http_add_header(struct http_answer *out, const char *name, const char *form
     struct http_added_header *header;
     va_list arguments;
 
-    ASSERT(out->added_count < sizeof out->added / sizeof out->added[0]);
+    ASSERT(out->added_count < COUNT_OF(out->added));
     header = &out->added[out->added_count++];
     header->name = name;
     va_start(arguments, format);

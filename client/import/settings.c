@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "client/output/json.h"
 #include "client/output/report.h"
 
 /* Return the index of the option's value in words.  Return 0 if the option is not given, and -1
@@ -65,8 +66,8 @@ bool import_settings_read(const struct options *options, const json_t *args,
     settings->mode = (enum plan_mode)mode;
     settings->lapse = absent == 1 || mode == PLAN_MIRROR;
     settings->dates = (enum date_order)dates;
-    settings->apply = json_is_true(json_object_get(args, "apply"));
-    settings->force = json_is_true(json_object_get(args, "force"));
+    settings->apply = json_flag(args, "apply");
+    settings->force = json_flag(args, "force");
     settings->encoding = json_string_value(json_object_get(args, "encoding"));
     settings->answers = json_object_get(args, "answer");
     return true;

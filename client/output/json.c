@@ -24,6 +24,11 @@ json_int_t json_count(const json_t *object, const char *key)
     return json_integer_value(json_object_get(object, key));
 }
 
+bool json_flag(const json_t *object, const char *key)
+{
+    return json_is_true(json_object_get(object, key));
+}
+
 const char *json_plural(const json_t *object, const char *key, const char *one,
                         const char *many)
 {

@@ -7,10 +7,12 @@
 #define CHAPTERCTL_JSON_H
 
 #include <jansson.h>
+#include <stdbool.h>
 
-/* Return the value of key, or "" or 0 if it is missing or has another type. */
+/* Return the value of key, or "", 0 or false if it is missing or has another type. */
 const char *json_text(const json_t *object, const char *key);
 json_int_t json_count(const json_t *object, const char *key);
+bool json_flag(const json_t *object, const char *key);
 /* Return the text under key, or under `older` if the daemon is too old to send key. */
 const char *json_text_or(const json_t *object, const char *key, const char *older);
 /* Choose the English singular or plural for the count under key. */

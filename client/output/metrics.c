@@ -8,8 +8,6 @@
 #include "client/base/time.h"
 #include "client/output/json.h"
 
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
-
 static void begin(FILE *stream, const char *name, const char *type, const char *help)
 {
     fprintf(stream, "# HELP chapterd_%s %s\n# TYPE chapterd_%s %s\n", name, help, name, type);
@@ -18,7 +16,7 @@ static void begin(FILE *stream, const char *name, const char *type, const char *
 static void gauge(FILE *stream, const char *name, const char *help, json_int_t value)
 {
     begin(stream, name, "gauge", help);
-    fprintf(stream, "chapterd_%s %" JSON_INTEGER_FORMAT "\n", name, value);
+    fprintf(stream, "chapterd_%s %lld\n", name, value);
 }
 
 /* Write a label value, quoted and escaped for Prometheus. */
@@ -86,7 +84,7 @@ static void write_node(FILE *stream, const json_t *node)
     if (json_is_object(json_object_get(node, "at_hq")))
         gauge(stream, "delivering",
               "1 while HQ is making progress in a long fetch of changes made here.",
-              json_is_true(json_object_get(json_object_get(node, "at_hq"), "arriving")));
+              json_flag(json_object_get(node, "at_hq"), "arriving"));
     json_decref(rows);
 }
 
@@ -97,7 +95,7 @@ static void write_backup(FILE *stream, const json_t *backup)
     if (backup == NULL) /* an older daemon */
         return;
     gauge(stream, "backup_due", "1 if this node needs a new backup, 0 if not.",
-          json_is_true(json_object_get(backup, "due")));
+          json_flag(backup, "due"));
     if (json_is_integer(json_object_get(backup, "age_seconds")))
         gauge(stream, "backup_age_seconds",
               "Age of the last complete backup. Absent if there is none or its age is unknown.",
@@ -105,7 +103,7 @@ static void write_backup(FILE *stream, const json_t *backup)
     if (away != NULL)
         gauge(stream, "backup_away_due",
               "1 if this node needs a new backup away from its disk, 0 if not.",
-              json_is_true(json_object_get(away, "due")));
+              json_flag(away, "due"));
     if (json_is_integer(json_object_get(away, "age_seconds")))
         gauge(stream, "backup_away_age_seconds",
               "Age of the last backup that was downloaded or written to another disk.",
@@ -143,7 +141,7 @@ static void write_of_feed(FILE *stream, const char *name, const json_t *feed, js
 {
     fprintf(stream, "chapterd_%s{chapter=", name);
     write_value(stream, json_text(feed, "chapter"));
-    fprintf(stream, "} %" JSON_INTEGER_FORMAT "\n", value);
+    fprintf(stream, "} %lld\n", value);
 }
 
 static void write_feeds(FILE *stream, const json_t *feeds)
@@ -172,7 +170,7 @@ static void write_feeds(FILE *stream, const json_t *feeds)
         "1 while missing changes are on their way in a long transfer that is making progress.");
     for (size_t i = 0; i < json_array_size(feeds); i++)
         write_of_feed(stream, "feed_arriving", json_array_get(feeds, i),
-                      json_is_true(json_object_get(json_array_get(feeds, i), "arriving")));
+                      json_flag(json_array_get(feeds, i), "arriving"));
     begin(stream, "feed_heard_timestamp_seconds", "gauge",
           "Time at which the chapter last announced its newest change.");
     for (size_t i = 0; i < json_array_size(feeds); i++) {
@@ -203,7 +201,7 @@ static void write_counters(FILE *stream, const json_t *counters)
         if (!json_is_integer(json_object_get(counters, rows[i].name)))
             continue;
         begin(stream, rows[i].metric, "counter", rows[i].help);
-        fprintf(stream, "chapterd_%s %" JSON_INTEGER_FORMAT "\n", rows[i].metric,
+        fprintf(stream, "chapterd_%s %lld\n", rows[i].metric,
                 json_count(counters, rows[i].name));
     }
     gauge(stream, "store_used_bytes", "Bytes in use in the database.",

@@ -12,7 +12,7 @@
 #include "client/pg/scripts.h"
 #include "client/pg/sql.h"
 
-#define VERSION ((unsigned)(sizeof versions / sizeof versions[0]))
+#define VERSION ((unsigned)COUNT_OF(versions))
 #define LOCKS "1667785072" /* "chap": the first half of our advisory locks' keys */
 
 struct about {

@@ -56,7 +56,7 @@ static bool fail(struct pg *pg, const PGresult *result)
 
     if (state == NULL || text == NULL)
         return pg_fail(pg, FAILURE_OTHER, how_to_connect, "%s", PQerrorMessage(pg->connection));
-    for (size_t i = 0; i < sizeof known / sizeof known[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(known); i++)
         if (strcmp(state, known[i].state) == 0)
             return pg_fail(pg, known[i].failure, known[i].remedy, "PostgreSQL: %s", text);
     return pg_fail(pg, FAILURE_OTHER, "see the server's log", "PostgreSQL: %s", text);

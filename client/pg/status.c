@@ -19,7 +19,7 @@ static void print_databases(const json_t *databases, const char *name)
 {
     for (size_t i = 0; i < json_array_size(databases); i++) {
         const json_t *database = json_array_get(databases, i);
-        const bool awaited = json_is_true(json_object_get(database, "awaited"));
+        const bool awaited = json_flag(database, "awaited");
 
         if (awaited || strcmp(json_text(database, "name"), name) != 0)
             print_line("%s the database %s at %s.",
@@ -74,7 +74,7 @@ static enum exit_code print_status(const struct pg *pg, const json_t *status, si
         print_line("%s at %s is behind %s by %lld %s.", pg->name, pg->address, pg->node, behind,
                    words_plural((uint64_t)behind, "change", "changes"));
     for (size_t i = 0; i < json_array_size(feeds); i++)
-        if (json_is_true(json_object_get(json_array_get(feeds, i), "ahead")))
+        if (json_flag(json_array_get(feeds, i), "ahead"))
             print_line("The database has changes from %s that the node lacks, and is waiting "
                        "for the node to catch up.",
                        json_text(json_array_get(feeds, i), "chapter"));
@@ -85,14 +85,13 @@ static enum exit_code print_status(const struct pg *pg, const json_t *status, si
         print_line("The update is waiting for %s.", json_text(status, "waiting_for"));
     if (pg->problem[0] != '\0')
         print_line("The last attempt to update the database failed: %s", pg->problem);
-    if (!json_is_true(json_object_get(status, "running")) && !sql_is_read_only(pg))
+    if (!json_flag(status, "running") && !sql_is_read_only(pg))
         print_line("The database is not being updated. Run systemctl start chapterd-pg, or "
                    "chapterd-pg run.");
     print_databases(json_object_get(status, "databases"), pg->name);
     if (json_array_size(feeds) == 0)
         return EXIT_OK;
-    return table_print_objects(&pg->options, columns, sizeof columns / sizeof columns[0],
-                               feeds);
+    return table_print_objects(&pg->options, columns, COUNT_OF(columns), feeds);
 }
 
 /* Find the active `run` and what holds it up, and then read the positions.  Give up soon on a

@@ -276,8 +276,7 @@ static void print_proof(const struct pg *pg, const struct proof *proof, bool rep
         proof->records, words_plural(proof->records, "record", "records"));
     if (ok == feeds)
         return;
-    (void)table_print_objects(&pg->options, columns, sizeof columns / sizeof columns[0],
-                              proof->differences);
+    (void)table_print_objects(&pg->options, columns, COUNT_OF(columns), proof->differences);
     print_line("%s", repaired ? "These feeds were reloaded."
                               : "Run chapterd-pg verify --repair to reload these feeds.");
 }

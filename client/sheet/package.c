@@ -220,7 +220,7 @@ static enum space space_named(const char *uri)
 
     if (strcmp(uri, "http://schemas.openxmlformats.org/markup-compatibility/2006") == 0)
         return SPACE_COMPATIBILITY;
-    for (size_t i = 0; i < sizeof own / sizeof own[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(own); i++)
         if (strncmp(uri, own[i], strlen(own[i])) == 0)
             return SPACE_OWN;
     /* Every extension has an absolute URI. */

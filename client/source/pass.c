@@ -122,7 +122,7 @@ static void note_result(void *context, struct import *import)
 /* A new category costs only its own rows, and a notice gives the answers. */
 static bool stops_run(const json_t *question)
 {
-    return json_is_true(json_object_get(question, "blocking")) ||
+    return json_flag(question, "blocking") ||
            strcmp(json_text(question, "code"), "which-members") != 0;
 }
 

@@ -51,7 +51,7 @@ bool place_hides(const struct place *place, const char *path)
         return false;
     if (realpath(path, target) == NULL)
         target[0] = '\0';
-    for (size_t i = 0; i < sizeof hidden / sizeof hidden[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(hidden); i++)
         if (begins(path, hidden[i]) || begins(target, hidden[i]))
             return true;
     return false;

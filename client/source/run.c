@@ -44,7 +44,7 @@ static void note_count(struct source_run *run, const char *key, uint64_t count)
 
 static bool is_undone(const json_t *source)
 {
-    return json_is_true(json_object_get(source, "undone"));
+    return json_flag(source, "undone");
 }
 
 bool source_run_mirrors(const struct source_run *run)
@@ -339,7 +339,7 @@ static enum source_stop fetch_and_import(struct source_run *run)
     enum source_stop stop;
 
     (void)json_object_del(run->notes, "detail");
-    run->unchanged = json_is_true(json_object_get(download.result, "unchanged"));
+    run->unchanged = json_flag(download.result, "unchanged");
     if (run->unchanged)
         return STOP_NONE;
     (void)json_object_del(run->notes, "version");

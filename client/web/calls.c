@@ -14,7 +14,7 @@ static const struct call calls[] = {
 
 const struct call *call_find(const char *command)
 {
-    for (size_t i = 0; i < sizeof calls / sizeof calls[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(calls); i++)
         if (strcmp(calls[i].command, command) == 0)
             return &calls[i];
     return NULL;

@@ -11,9 +11,8 @@ void endpoint_certificate(const struct visitor *visitor, struct reply *reply, js
                           struct http_answer *out)
 {
     CLEANUP(issued_done) struct issued issued = { .bytes = NULL };
-    const enum exit_code code =
-        issued_get(reply->session, json_text(args, "date"),
-                   json_is_true(json_object_get(args, "detailed")), &issued);
+    const enum exit_code code = issued_get(reply->session, json_text(args, "date"),
+                                           json_flag(args, "detailed"), &issued);
     json_t *summary;
 
     (void)visitor;

@@ -65,7 +65,7 @@ static bool read_origin(const char *text, char out[GUARD_ORIGIN_SIZE])
     const char *host = NULL;
     size_t size;
 
-    for (size_t i = 0; i < sizeof schemes / sizeof schemes[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(schemes); i++)
         if (strncmp(text, schemes[i], strlen(schemes[i])) == 0)
             host = text + strlen(schemes[i]);
     if (host == NULL)

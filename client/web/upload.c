@@ -167,8 +167,8 @@ void upload_answer(struct reply *reply, const struct http_request *request, bool
     const json_t *lines = json_object_get(choices, "map");
     struct column_map map = { 0 };
 
-    settings.apply = json_is_true(json_object_get(choices, "apply"));
-    if (json_is_true(json_object_get(choices, "fill")))
+    settings.apply = json_flag(choices, "apply");
+    if (json_flag(choices, "fill"))
         settings.mode = PLAN_FILL;
     settings.read_only = read_only;
     settings.path = upload_name(choices);
@@ -186,7 +186,7 @@ void upload_answer(struct reply *reply, const struct http_request *request, bool
         reply_error(out, 507, "the server cannot store a temporary copy of the file",
                     "free some disk space in the server's directory for temporary files");
     else {
-        run(reply, &settings, json_is_true(json_object_get(choices, "rejects")), out);
+        run(reply, &settings, json_flag(choices, "rejects"), out);
         (void)close(settings.fd);
     }
     json_decref(choices);

@@ -50,7 +50,7 @@ static const struct endpoint {
 
 static const struct endpoint *endpoint_find(const char *name)
 {
-    for (size_t i = 0; i < sizeof endpoints / sizeof endpoints[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(endpoints); i++)
         if (strcmp(endpoints[i].name, name) == 0)
             return &endpoints[i];
     return NULL;

@@ -143,7 +143,7 @@ typedef bool audit_stage(struct node *node, struct audit_pass *pass);
 static audit_stage *const stages[] = { scan_feed, read_history, judge_transfer, judge_departure,
                                        judge_suspect };
 
-#define STAGES (sizeof stages / sizeof stages[0])
+#define STAGES COUNT_OF(stages)
 
 /* --- the pass ----------------------------------------------------------------------------- */
 

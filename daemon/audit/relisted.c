@@ -58,7 +58,7 @@ void relisted_read_history(struct node *node, const struct store_history_entry *
     const struct fingerprint person = fingerprint_of(node, leaves ? entry.before : values);
     const uint64_t keys[] = { person.keys[FINGERPRINT_NUMBER], person.keys[FINGERPRINT_EMAIL] };
 
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(keys); i++)
         if (!leaves)
             compare(node, entry.id, &person, keys[i]);
         else if (keys[i] != 0)

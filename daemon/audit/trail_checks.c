@@ -110,7 +110,7 @@ void trail_checks_scan(struct node *node, uint32_t feed, const uint8_t id[ID_SIZ
         return;
     }
     erased_record_id(RECORD_ARRIVAL, id, record_id); /* the three ids differ only in the mark */
-    for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(types); i++) {
         typed_records_mark_id(types[i], record_id);
         if (typed_records_get(node, feed, types[i], record_id, &record)) {
             items_suspect(node->audit, items_make(AUDIT_MEMBER_TWICE, feed, id));

@@ -23,7 +23,7 @@ static const struct control_command commands[] = { COMMANDS(COMMAND_ROW) };
 
 const struct control_command *commands_find(struct slice name)
 {
-    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(commands); i++)
         if (slice_is_text(name, commands[i].name))
             return &commands[i];
     return NULL;

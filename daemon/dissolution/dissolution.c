@@ -179,7 +179,7 @@ static const struct stage {
                { true, true, look_at_offer },
                { false, false, look_at_record } };
 
-#define STAGES ((int)(sizeof stages / sizeof stages[0]))
+#define STAGES ((int)COUNT_OF(stages))
 
 /* Handle the stage's next row.  Returns NOT_FOUND after the last one. */
 static enum status step(struct node *node, const struct roster_entry *chapter)

@@ -209,7 +209,7 @@ static bool is_of_other_record(const uint8_t id[ID_SIZE])
     static const enum record_type types[] = { RECORD_OFFICE, RECORD_INCOME, RECORD_TRANSFER,
                                               RECORD_DEPARTURE };
 
-    for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(types); i++) {
         uint8_t marked[ID_SIZE];
 
         memcpy(marked, id, ID_SIZE);

@@ -134,7 +134,7 @@ static const struct stage {
                { RECORD_DEPARTURE, look_at_departure },
                { RECORD_MEMBER, look_at_member } };
 
-#define STAGES ((int)(sizeof stages / sizeof stages[0]))
+#define STAGES ((int)COUNT_OF(stages))
 
 /* Read the next id of the stage.  Returns NOT_FOUND after the last one. */
 static enum status next_id(struct node *node, const struct stage *stage,

@@ -471,7 +471,7 @@ enum status remains_each(struct node *node, const uint8_t id[ID_SIZE],
     enum status status = turn_read(node) == NULL ? node->turn->error : OK;
 
     erased_record_id(RECORD_ERASURE, id, search.record);
-    for (size_t i = 0; i < sizeof finders / sizeof finders[0] && status == OK; i++)
+    for (size_t i = 0; i < COUNT_OF(finders) && status == OK; i++)
         status = finders[i](&search);
     return status;
 }

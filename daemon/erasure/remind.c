@@ -196,7 +196,7 @@ static enum status redact_next(struct node *node)
 static enum status (*const stages[])(struct node *node) = { collect, publish, erase_next,
                                                             redact_next };
 
-#define STAGES ((int)(sizeof stages / sizeof stages[0]))
+#define STAGES ((int)COUNT_OF(stages))
 
 static enum status step(struct node *node)
 {

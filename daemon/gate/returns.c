@@ -233,7 +233,7 @@ static const struct {
 
 const char *returns_field(size_t index)
 {
-    return index < sizeof traits / sizeof traits[0] ? traits[index].field : NULL;
+    return index < COUNT_OF(traits) ? traits[index].field : NULL;
 }
 
 /* Find a field whose value matches an erased person.  The name is compared only for a new
@@ -249,7 +249,7 @@ static enum status find_erased(struct node *node, const struct write_op *op,
     *out_erased = ERASED_NOT;
     if (!node->erased->any)
         return OK;
-    for (size_t i = 0; i < sizeof traits / sizeof traits[0] && status == OK; i++) {
+    for (size_t i = 0; i < COUNT_OF(traits) && status == OK; i++) {
         struct slice text;
 
         if ((traits[i].kind == ERASED_NAME && (told_apart || !is_new)) ||

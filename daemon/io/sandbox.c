@@ -94,7 +94,7 @@ static void allow(const struct ruleset *ruleset, const char *path, uint64_t acce
 
 static bool is_systems(const char *path)
 {
-    for (size_t i = 0; i < sizeof system_places / sizeof system_places[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(system_places); i++)
         if (strcmp(path, system_places[i]) == 0)
             return true;
     return false;
@@ -135,9 +135,9 @@ static bool limit_files(const struct sandbox_places *places)
 
     if (!ruleset_open(&ruleset))
         return false;
-    for (size_t i = 0; i < sizeof system_places / sizeof system_places[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(system_places); i++)
         allow(&ruleset, system_places[i], READS);
-    for (size_t i = 0; i < sizeof resolver_files / sizeof resolver_files[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(resolver_files); i++)
         allow_target(&ruleset, resolver_files[i]);
     allow(&ruleset, "/dev/null", ON_FILES);
     allow(&ruleset, places->dir, READS | CHANGES);

@@ -16,6 +16,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "chapterd/status.h"
+
 static const char *const denied[] = {
     /* running programs and inspecting other processes */
     "execve",
@@ -153,7 +155,7 @@ static bool deny_sockets(scmp_filter_ctx filter)
 
 static bool fill(scmp_filter_ctx filter)
 {
-    for (size_t i = 0; i < sizeof denied / sizeof denied[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(denied); i++)
         if (!deny(filter, denied[i], EPERM))
             return false;
     return deny_processes(filter) && deny_sockets(filter);

@@ -153,7 +153,7 @@ enum status merge_members(struct node *node, struct merge *merge, const uint8_t 
 
     if (status == OK)
         status = imports_begin_bulk(node, who, BULK_MERGE, SLICE_NONE, &merge->bulk);
-    for (size_t i = 0; i < sizeof ops / sizeof ops[0] && status == OK; i++) {
+    for (size_t i = 0; i < COUNT_OF(ops) && status == OK; i++) {
         struct write_result written;
 
         if ((status = apply(node, &merge->bulk, ops[i], who, &written)) == OK)
@@ -204,7 +204,7 @@ enum status merge_second_arrival(struct node *node, const uint8_t arrived[ID_SIZ
                                            trail_after_transfer(&former, here.chapter),
                                            trail_after_offer(&former, here.chapter) };
 
-        for (size_t i = 0; i < sizeof ways / sizeof ways[0]; i++)
+        for (size_t i = 0; i < COUNT_OF(ways); i++)
             if (may_be_one_person(node, ways[i].member, arrived))
                 return merge_arrival(node, ways[i].member, arrived);
     }

@@ -310,7 +310,7 @@ static enum status tells_of_erased(struct node *node, const struct review *revie
     status = erased_find(node, ERASED_ID, slice_of(review->id, ID_SIZE), &erased);
     if (status == OK && erased == ERASED_NOT && review->has_member)
         status = erased_find(node, ERASED_ID, slice_of(review->member, ID_SIZE), &erased);
-    for (size_t i = 0; i < sizeof traits / sizeof traits[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(traits); i++) {
         struct slice text;
 
         if (status != OK || erased != ERASED_NOT ||

@@ -188,7 +188,7 @@ int command_init(int argc, char **argv)
         { "--listen", &given.listen, NULL },
         { "--advertise", &given.advertise, NULL },
     };
-    const struct command_line line = { options, sizeof options / sizeof options[0], NULL };
+    const struct command_line line = { options, COUNT_OF(options), NULL };
     char buffer[COMMAND_PATH_SIZE];
     int code;
 

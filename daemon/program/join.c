@@ -564,8 +564,7 @@ int command_join(int argc, char **argv)
         { "--proxy", &join.proxy.option, NULL },
         { "--proxy-credentials", &join.proxy.credentials_option, NULL },
     };
-    const struct command_line line = { options, sizeof options / sizeof options[0],
-                                       &join.argument };
+    const struct command_line line = { options, COUNT_OF(options), &join.argument };
     char buffer[COMMAND_PATH_SIZE];
     int code;
 

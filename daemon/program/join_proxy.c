@@ -272,8 +272,7 @@ bool join_proxy_save(const struct join_proxy *proxy)
     proxy_credentials_path(proxy->dir, CREDENTIALS_NAME, path);
     if (logs_in && (status = proxy_credentials_write(path, &proxy->config.credentials)) != OK)
         return cannot_write(path, status);
-    status = config_change(proxy->file, proxy->system_fd, changes,
-                           sizeof changes / sizeof changes[0]);
+    status = config_change(proxy->file, proxy->system_fd, changes, COUNT_OF(changes));
     if (status != OK)
         return cannot_write(proxy->file, status);
     command_note("%s %s.", has_proxy(proxy) ? "Saved the proxy in" : "Removed the proxy from",

@@ -24,7 +24,7 @@ struct command {
     { name, command_##function, arguments, help },
 static const struct command commands[] = { COMMAND_TABLE(COMMAND_ROW) };
 #undef COMMAND_ROW
-#define COMMAND_COUNT (sizeof commands / sizeof commands[0])
+#define COMMAND_COUNT COUNT_OF(commands)
 
 int command_version(int argc, char **argv)
 {

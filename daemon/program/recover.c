@@ -295,7 +295,7 @@ int command_recover(int argc, char **argv)
     static struct membership membership;
     const char *dir = NULL;
     const struct command_option options[] = { { "--dir", &dir, NULL } };
-    const struct command_line line = { options, sizeof options / sizeof options[0], NULL };
+    const struct command_line line = { options, COUNT_OF(options), NULL };
     CLEANUP(directory_unlock) int lock = -1;
     char buffer[COMMAND_PATH_SIZE];
     enum status status;

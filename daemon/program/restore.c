@@ -195,7 +195,7 @@ int command_restore(int argc, char **argv)
     CLEANUP(restore_close) struct restore restore = { .backup.fd = -1 };
     const struct command_option options[] = { { "--dir", &dir, NULL },
                                               { "--identity", &restore.identity, NULL } };
-    const struct command_line line = { options, sizeof options / sizeof options[0], &file };
+    const struct command_line line = { options, COUNT_OF(options), &file };
     char buffer[COMMAND_PATH_SIZE];
     bool service;
     int code;

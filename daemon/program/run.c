@@ -346,7 +346,7 @@ int command_run(int argc, char **argv)
         { "--config", &file, NULL },
         { "--log-format", &the_run.source.format, NULL },
     };
-    const struct command_line line = { options, sizeof options / sizeof options[0], NULL };
+    const struct command_line line = { options, COUNT_OF(options), NULL };
     char buffer[COMMAND_PATH_SIZE];
     int code;
 

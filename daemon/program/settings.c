@@ -20,7 +20,7 @@
 #define SETTING_NAME(name, form, initial, effect, help) #name,
 static const char *const setting_names[] = { SETTING_TABLE(SETTING_NAME) };
 #undef SETTING_NAME
-#define SETTING_COUNT (sizeof setting_names / sizeof setting_names[0])
+#define SETTING_COUNT COUNT_OF(setting_names)
 _Static_assert(SETTING_COUNT <= SETTINGS_CHANGES_MAX, "a report can hold every setting");
 
 enum effect { NOW, RESTART };
@@ -102,7 +102,7 @@ static const char *parse_level(struct settings *settings, const char *value)
 {
     static const char *const names[] = { "error", "warning", "notice", "debug" };
 
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(names); i++)
         if (strcmp(value, names[i]) == 0) {
             settings->log_level = (enum log_level)i;
             return NULL;

@@ -364,7 +364,7 @@ static const struct trait {
                { "external_id", ERASED_EXTERNAL_ID },
                { "name", ERASED_NAME } };
 
-#define TRAITS (sizeof traits / sizeof traits[0])
+#define TRAITS COUNT_OF(traits)
 
 enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
                                const struct slice values[TIERS_ALL], const char *who)

@@ -592,7 +592,7 @@ static bool find_finished(struct node *node, const char *origin, struct store_st
 {
     static const unsigned sets[] = { TIERS_FEDERATION, TIERS_HQ, TIERS_BOTH };
 
-    for (size_t i = 0; i < sizeof sets / sizeof sets[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(sets); i++)
         if (store_get_staging(&node->turn->txn, origin, sets[i], out) == OK &&
             out->head.size != 0)
             return true;

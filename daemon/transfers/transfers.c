@@ -126,7 +126,7 @@ bool transfers_may_leave_out(struct slice field)
     /* Without `mail`, a member who has unsubscribed would get mail again. */
     static const char *const needed[] = { "expires", "joined", "mail", "name" };
 
-    for (size_t i = 0; i < sizeof needed / sizeof needed[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(needed); i++)
         if (slice_is_text(field, needed[i]))
             return false;
     return !tiers_is_fixed(field);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* status.h - Error codes shared by the daemon and its clients, and the ASSERT macro.
+/* status.h - Error codes shared by the daemon and its clients, and basic macros.
  *
  * The project keeps three kinds of failure apart:
  *   - A bug in our own code fails an ASSERT and stops the process.
@@ -55,5 +55,8 @@ _Noreturn void status_assert_failed(const char *condition, const char *file, int
 
 /* Call release(&variable) when the variable goes out of scope. */
 #define CLEANUP(release) __attribute__((cleanup(release)))
+
+/* Return the number of elements in an array. */
+#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
 #endif

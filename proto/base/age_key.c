@@ -136,7 +136,7 @@ static enum age_key_mistake mistake_in(const char *letters)
         { "recovery1", AGE_KEY_RECOVERY },         { "age1", AGE_KEY_PUBLIC },
     };
 
-    for (size_t i = 0; i < sizeof signs / sizeof signs[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(signs); i++)
         if (strstr(letters, signs[i].sign) != NULL)
             return signs[i].mistake;
     return AGE_KEY_NO_MISTAKE;

@@ -276,8 +276,7 @@ static int compare_code(const void *key, const void *element)
 const char *country_name(const char code[2])
 {
     const struct country *found =
-        bsearch(code, countries, sizeof countries / sizeof countries[0], sizeof countries[0],
-                compare_code);
+        bsearch(code, countries, COUNT_OF(countries), sizeof countries[0], compare_code);
 
     return found != NULL ? found->name : NULL;
 }

@@ -32,6 +32,6 @@ static int compare_code(const void *key, const void *element)
 
 bool currency_valid(struct slice code)
 {
-    return code.size == 3 && bsearch(code.data, codes, sizeof codes / sizeof codes[0],
-                                     sizeof codes[0], compare_code) != NULL;
+    return code.size == 3 &&
+           bsearch(code.data, codes, COUNT_OF(codes), sizeof codes[0], compare_code) != NULL;
 }

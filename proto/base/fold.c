@@ -78,7 +78,7 @@ static void make_plain(char folded[FOLD_SIZE])
                                           { "þ", "th" }, { "đ", "d" }, { "ħ", "h" },
                                           { "ı", "i" },  { "ł", "l" }, { "œ", "oe" } };
 
-    for (size_t i = 0; i < sizeof letters / sizeof letters[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(letters); i++)
         if (strcmp(letters[i][0], folded) == 0)
             memcpy(folded, letters[i][1], sizeof letters[i][1]);
 }

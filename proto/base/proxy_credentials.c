@@ -23,7 +23,7 @@ static bool has_outer_space(const char *text)
     static const char *const spaces[] = { " ", "\xc2\xa0", "\xe2\x80\x8b" };
     const size_t size = strlen(text);
 
-    for (size_t i = 0; i < sizeof spaces / sizeof spaces[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(spaces); i++)
         if (starts_with(text, spaces[i]) ||
             (size >= strlen(spaces[i]) &&
              starts_with(text + size - strlen(spaces[i]), spaces[i])))

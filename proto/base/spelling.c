@@ -59,7 +59,7 @@ static bool is_optional(ucs4_t character)
 /* Write up to two letters for one part of a decomposed character.  Return their number. */
 static size_t fold_part(ucs4_t part, uint32_t out[2])
 {
-    for (size_t i = 0; i < sizeof variants / sizeof variants[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(variants); i++)
         if (variants[i][0] == part) {
             memcpy(out, &variants[i][1], 2 * sizeof *out);
             return (size_t)(out[0] != 0) + (out[1] != 0);
@@ -83,7 +83,7 @@ static const uint32_t *parts_of(ucs4_t character)
     static struct known all[KNOWN_MAX];
     struct known *known = &all[character % KNOWN_MAX];
     uint32_t small[32];
-    size_t size = sizeof small / sizeof small[0];
+    size_t size = COUNT_OF(small);
     size_t count = 0;
     uint32_t *folded;
 

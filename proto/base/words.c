@@ -28,7 +28,7 @@ static const struct {
 
 static bool is_hidden(ucs4_t character)
 {
-    for (size_t i = 0; i < sizeof hidden_ranges / sizeof hidden_ranges[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(hidden_ranges); i++)
         if (character >= hidden_ranges[i].first && character <= hidden_ranges[i].last)
             return true;
     return false;

@@ -145,10 +145,10 @@ enum applicant_share applicant_share_of(struct slice name)
         "renewal_note_date", "tags", CLASS_FIELD
     };
 
-    for (size_t i = 0; i < sizeof kept / sizeof kept[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(kept); i++)
         if (slice_is_text(name, kept[i]))
             return SHARE_NOTHING;
-    for (size_t i = 0; i < sizeof membership / sizeof membership[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(membership); i++)
         if (slice_is_text(name, membership[i]))
             return SHARE_MEMBERSHIP;
     return application_has_field(name) ? SHARE_LINK : SHARE_CONTACT;

@@ -109,7 +109,7 @@ bool application_has_field(struct slice name)
     static const char *const names[] = { APPLIES_TO_FIELD, ANSWERS_FIELD, HOME_FIELD,
                                          HQ_ID_FIELD,      HQ_LINK_FIELD, HQ_VERSION_FIELD };
 
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(names); i++)
         if (slice_is_text(name, names[i]))
             return true;
     return false;

@@ -10,7 +10,6 @@
 
 #include <sys/socket.h>
 
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 #define BYTES(text)                                                                            \
     {                                                                                          \
         (const uint8_t *)(text), sizeof(text) - 1                                              \

@@ -9,8 +9,6 @@
 
 #include <cmocka.h>
 
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
-
 static void test_nearest(void **state)
 {
     static const char *const names[] = { "init",    "join",   "run",    "check-config",

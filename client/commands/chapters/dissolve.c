@@ -17,7 +17,7 @@
 
 static bool is(const json_t *object, const char *key)
 {
-    return json_is_true(json_object_get(object, key));
+    return json_flag(object, key);
 }
 
 /* --- the preview -------------------------------------------------------------------------- */
@@ -48,8 +48,7 @@ static void describe_handover(const json_t *preview, const char *who, char text[
         code);
     if (json_count(preview, "nameless") != 0)
         add(text,
-            " HQ does not have the name of %" JSON_INTEGER_FORMAT
-            " of them, and passes on \"(name unknown)\".",
+            " HQ does not have the name of %lld of them, and passes on \"(name unknown)\".",
             json_count(preview, "nameless"));
     if (json_object_get(preview, "withholding") != NULL)
         add(text,
@@ -79,7 +78,7 @@ static void describe_purge(const json_t *preview, const char *who, char text[TEX
         who);
     if (json_count(preview, "unsubscribed") != 0)
         add(text,
-            " %" JSON_INTEGER_FORMAT " of them %s unsubscribed from mail, which other chapters "
+            " %lld of them %s unsubscribed from mail, which other chapters "
             "that have them should record too (mail=no).",
             json_count(preview, "unsubscribed"),
             json_plural(preview, "unsubscribed", "has", "have"));
@@ -96,26 +95,21 @@ static void describe(const json_t *preview, char text[TEXT_SIZE])
 
     text[0] = '\0';
     if (json_text(preview, "dissolved")[0] != '\0')
-        add(text, "%s is dissolved, and has %" JSON_INTEGER_FORMAT " %s left.", code, members,
+        add(text, "%s is dissolved, and has %lld %s left.", code, members,
             json_plural(preview, "members", "member", "members"));
     else
-        add(text,
-            "%s is %s, with %" JSON_INTEGER_FORMAT " %s (%" JSON_INTEGER_FORMAT " active).",
-            code, json_text(preview, "name"), members,
-            json_plural(preview, "members", "member", "members"),
+        add(text, "%s is %s, with %lld %s (%lld active).", code, json_text(preview, "name"),
+            members, json_plural(preview, "members", "member", "members"),
             json_count(preview, "active"));
     if (!is(preview, "revoked"))
         add(text, " Dissolving excludes it from the federation.");
     if (elsewhere != 0)
-        add(text,
-            " %" JSON_INTEGER_FORMAT
-            " of the members already %s to another chapter, and %s there.",
+        add(text, " %lld of the members already %s to another chapter, and %s there.",
             elsewhere, json_plural(preview, "elsewhere", "belongs", "belong"),
             json_plural(preview, "elsewhere", "stays", "stay"));
     if (linked != 0)
-        add(text,
-            " %" JSON_INTEGER_FORMAT " of the members joined through HQ, and %s on its list.",
-            linked, json_plural(preview, "linked", "stays", "stay"));
+        add(text, " %lld of the members joined through HQ, and %s on its list.", linked,
+            json_plural(preview, "linked", "stays", "stay"));
     if (linked != 0 && into[0] != '\0' && strcmp(into, "hq") != 0)
         add(text, " %s gets them as new applicants, without what %s has recorded about them.",
             into, code);
@@ -133,7 +127,7 @@ static void describe(const json_t *preview, char text[TEXT_SIZE])
 static void print_figure(const json_t *report, const char *key, const char *label)
 {
     if (json_count(report, key) != 0)
-        print_line("  %-14s %" JSON_INTEGER_FORMAT, label, json_count(report, key));
+        print_line("  %-14s %lld", label, json_count(report, key));
 }
 
 static void print_report(const struct options *options, const json_t *report)

@@ -150,9 +150,8 @@ static const struct table_column invitation_columns[] = {
 static enum exit_code print_invitations(const struct options *options,
                                         const json_t *invitations)
 {
-    const enum exit_code code = table_print_objects(
-        options, invitation_columns, sizeof invitation_columns / sizeof invitation_columns[0],
-        invitations);
+    const enum exit_code code = table_print_objects(options, invitation_columns,
+                                                    COUNT_OF(invitation_columns), invitations);
 
     for (size_t i = 0; options->form == OUTPUT_TEXT && i < json_array_size(invitations); i++) {
         const json_t *invitation = json_array_get(invitations, i);
@@ -249,8 +248,7 @@ static enum exit_code run_chapters_list(struct session *session, struct argument
     } else {
         regions_hide_unused_type(chapters);
         code =
-            table_print_objects(options, chapter_columns,
-                                sizeof chapter_columns / sizeof chapter_columns[0], chapters);
+            table_print_objects(options, chapter_columns, COUNT_OF(chapter_columns), chapters);
     }
     return code;
 }

@@ -104,15 +104,15 @@ static void print_sentence(const json_t *summary)
         used += (size_t)snprintf(codes + used, sizeof codes - used, "%s%s",
                                  i == 0 ? ", and HQ counted the members of " : ", ",
                                  json_string_value(json_array_get(by_hq, i)));
-    print_line(
-        "Valid. %s (fingerprint %.16s) had %" JSON_INTEGER_FORMAT
-        " %s at the start of %s. The figures were signed by %zu of %" JSON_INTEGER_FORMAT
-        " %s%s. The certificate does not prove that each member is a real person, that no one "
-        "is counted twice, or when it was signed.",
-        json_text(summary, "name"), json_text(summary, "federation"), members,
-        words_plural((uint64_t)members, "member", "members"), json_text(summary, "date"),
-        json_array_size(json_object_get(summary, "signed_by")), json_count(summary, "chapters"),
-        json_plural(summary, "chapters", "chapter", "chapters"), codes);
+    print_line("Valid. %s (fingerprint %.16s) had %lld %s at the start of %s. The figures were "
+               "signed by %zu of %lld %s%s. The certificate does not prove that each member is "
+               "a real person, that no one "
+               "is counted twice, or when it was signed.",
+               json_text(summary, "name"), json_text(summary, "federation"), members,
+               words_plural((uint64_t)members, "member", "members"), json_text(summary, "date"),
+               json_array_size(json_object_get(summary, "signed_by")),
+               json_count(summary, "chapters"),
+               json_plural(summary, "chapters", "chapter", "chapters"), codes);
 }
 
 static enum exit_code print_details(const struct options *options, const json_t *summary)
@@ -196,8 +196,7 @@ static enum exit_code run_certificate(struct session *session, struct arguments 
             return code;
     }
     if (options->form == OUTPUT_CSV || (options->form == OUTPUT_TEXT && options->verbose))
-        return table_print_objects(options, columns,
-                                   sizeof columns / sizeof columns[0] - !add_dues(summary),
+        return table_print_objects(options, columns, COUNT_OF(columns) - !add_dues(summary),
                                    json_object_get(summary, "rows"));
     return EXIT_OK;
 }
@@ -263,8 +262,7 @@ static enum exit_code run_counts_certificate(struct session *session,
         report_error(options, "add -o FILE", "counts certificate needs the name of a file");
         return EXIT_USAGE;
     }
-    if ((code = issued_get(session, arguments.words[0],
-                           json_is_true(json_object_get(arguments.args, "detailed")),
+    if ((code = issued_get(session, arguments.words[0], json_flag(arguments.args, "detailed"),
                            &issued)) != EXIT_OK)
         return code;
     if (json_count(issued.reply, "linked") != 0 &&

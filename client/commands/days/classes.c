@@ -64,5 +64,5 @@ static enum exit_code run_classes(struct session *session, struct arguments argu
     if (json_array_size(rows) == 0)
         report_notice(options, "There are no classes. To declare one, run chapterctl classes "
                                "set NAME=vote at HQ.");
-    return table_print_objects(options, columns, sizeof columns / sizeof columns[0], rows);
+    return table_print_objects(options, columns, COUNT_OF(columns), rows);
 }

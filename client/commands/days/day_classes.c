@@ -36,7 +36,7 @@ enum exit_code day_print_classes(const struct options *options, const json_t *da
     const json_t *rows = json_object_get(day, "classes");
     const size_t count = json_array_size(rows);
     CLEANUP(table_free)
-    struct table *table = table_new(options, columns, sizeof columns / sizeof columns[0]);
+    struct table *table = table_new(options, columns, COUNT_OF(columns));
 
     if (!day_has_classes(day))
         return EXIT_OK;
@@ -56,12 +56,9 @@ static const char *list_of(const json_t *rows, char out[LIST_SIZE])
         char linked[80] = "";
 
         if (json_count(row, "linked") != 0)
-            (void)snprintf(linked, sizeof linked,
-                           ", %" JSON_INTEGER_FORMAT " linked, %" JSON_INTEGER_FORMAT
-                           " billed elsewhere",
+            (void)snprintf(linked, sizeof linked, ", %lld linked, %lld billed elsewhere",
                            json_count(row, "linked"), json_count(row, "billed_elsewhere"));
-        (void)snprintf(out + strlen(out), LIST_SIZE - strlen(out),
-                       "%s%s %" JSON_INTEGER_FORMAT " (%" JSON_INTEGER_FORMAT " expired%s)",
+        (void)snprintf(out + strlen(out), LIST_SIZE - strlen(out), "%s%s %lld (%lld expired%s)",
                        i == 0 ? "" : ", ", name_of(row), json_count(row, "memberships"),
                        json_count(row, "expired"), linked);
     }
@@ -73,7 +70,7 @@ void day_print_class_difference(const json_t *day, const json_t *chapter)
     const json_t *at_hq = json_object_get(chapter, "classes_at_hq");
     char lists[2][LIST_SIZE];
 
-    if (json_is_array(at_hq) && !json_is_true(json_object_get(day, "closed")))
+    if (json_is_array(at_hq) && !json_flag(day, "closed"))
         print_line(
             "%s signed %s. From the changes that it had received, HQ counted %s. Closing "
             "with --without %s uses HQ's count instead%s.",

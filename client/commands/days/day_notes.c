@@ -41,7 +41,7 @@ const char *day_rates_text(const json_t *terms, char out[DAY_RATES_TEXT_SIZE])
             (void)snprintf(out + strlen(out), DAY_RATES_TEXT_SIZE - strlen(out), ", %s per %s",
                            money_format(json_integer_value(amount), currency, rate[0]), name);
     }
-    if (json_is_true(json_object_get(terms, "paid_up")))
+    if (json_flag(terms, "paid_up"))
         (void)snprintf(out + strlen(out), DAY_RATES_TEXT_SIZE - strlen(out),
                        ", only for paid-up members");
     return out;
@@ -100,8 +100,7 @@ void day_note_expired(const struct options *options, const json_t *day, const js
         if (json_count(chapter, key) == 0 || counted_by[0] == '\0')
             continue;
         (void)snprintf(
-            note, sizeof note,
-            "%s: %s %" JSON_INTEGER_FORMAT " %s that had expired before the count date%s",
+            note, sizeof note, "%s: %s %lld %s that had expired before the count date%s",
             json_text(chapter, "chapter"),
             left_out ? "dues and votes leave out" : "the count includes",
             json_count(chapter, key), json_plural(chapter, key, "membership", "memberships"),
@@ -122,9 +121,9 @@ void day_note_linked(const struct options *options, const json_t *day)
     char note[NOTE_SIZE];
 
     (void)snprintf(note, sizeof note,
-                   "%" JSON_INTEGER_FORMAT " of the %" JSON_INTEGER_FORMAT
-                   " memberships %s to a record at HQ. Those people count and vote only at HQ, "
-                   "so the federation has %" JSON_INTEGER_FORMAT " %s.",
+                   "%lld of the %lld memberships %s to a record at HQ. Those people count and "
+                   "vote only at HQ, "
+                   "so the federation has %lld %s.",
                    json_count(day, "linked"), json_count(day, "memberships"),
                    json_plural(day, "linked", "is linked", "are linked"), day_members(day),
                    words_plural((uint64_t)day_members(day), "member", "members"));
@@ -139,12 +138,12 @@ void day_note_elsewhere(const struct options *options, const json_t *rows)
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const json_t *row = json_array_get(rows, i);
 
-        (void)snprintf(note, sizeof note,
-                       "%s: %" JSON_INTEGER_FORMAT
-                       " %s not billed here. A person who joined through HQ is billed only to "
-                       "their home chapter.",
-                       json_text(row, "chapter"), json_count(row, "billed_elsewhere"),
-                       json_plural(row, "billed_elsewhere", "member is", "members are"));
+        (void)snprintf(
+            note, sizeof note,
+            "%s: %lld %s not billed here. A person who joined through HQ is billed only to "
+            "their home chapter.",
+            json_text(row, "chapter"), json_count(row, "billed_elsewhere"),
+            json_plural(row, "billed_elsewhere", "member is", "members are"));
         if (json_count(row, "billed_elsewhere") != 0)
             print_note(options, note);
     }
@@ -179,7 +178,7 @@ void day_print_payment(const json_t *day)
 void day_note_no_vote(const struct options *options, const json_t *day)
 {
     note_list(options, "classes without a vote: ", json_object_get(day, "no_vote"), "");
-    if (json_is_true(json_object_get(day, "paid_up")))
+    if (json_flag(day, "paid_up"))
         print_note(options, "members whose end date is before the count date have no vote");
 }
 
@@ -207,7 +206,7 @@ void day_note_alarms(const struct options *options, const json_t *day)
 
 void day_note_closed_twice(const struct options *options, const json_t *day)
 {
-    if (json_is_true(json_object_get(day, "closed_twice")))
+    if (json_flag(day, "closed_twice"))
         print_note(options,
                    "HQ signed two results for this date. These figures are from the first. "
                    "Other nodes may show the second, so compare the figures with HQ.");

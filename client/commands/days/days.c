@@ -20,12 +20,11 @@
 
 #include "proto/record.h"
 
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 #define OPEN_SECONDS 120
 
 static const char *state_of(const json_t *day)
 {
-    if (json_is_true(json_object_get(day, "closed")))
+    if (json_flag(day, "closed"))
         return "closed";
     return json_text(day, "opened")[0] != '\0' ? "open" : "to come";
 }
@@ -78,7 +77,7 @@ static void add_chapter(struct table *table, const json_t *chapter)
     char changed[48];
 
     table_row_of(table, chapter);
-    (void)snprintf(changed, sizeof changed, "%" JSON_INTEGER_FORMAT " changed since",
+    (void)snprintf(changed, sizeof changed, "%lld changed since",
                    json_count(chapter, "changed_since"));
     if (json_is_boolean(compared)) {
         table_cell(table, "comparison", json_is_true(compared) ? "the same" : "DIFFERENT");
@@ -103,7 +102,7 @@ static void print_remarks(const json_t *chapter, const char *date)
     const char *code = json_text(chapter, "chapter");
     const char *at = json_text(chapter, "at");
 
-    if (json_is_true(json_object_get(chapter, "signed_two")))
+    if (json_flag(chapter, "signed_two"))
         print_line("%s signed two different counts, so the first one that reached HQ is used",
                    code);
     if (strcmp(json_text(chapter, "counted_by"), "chapter") != 0)
@@ -158,13 +157,10 @@ static void print_heading(const struct options *options, const json_t *day)
     day_note_former_rates(options, day);
     if (strcmp(purpose, "election") == 0)
         day_note_no_vote(options, day);
-    else if (json_is_true(json_object_get(day, "paid_up")) &&
-             json_text(day, "currency")[0] == '\0')
+    else if (json_flag(day, "paid_up") && json_text(day, "currency")[0] == '\0')
         print_line("if this date gets dues, they will be only for paid-up members");
     if (json_text(day, "opened")[0] != '\0')
-        print_line("%" JSON_INTEGER_FORMAT " %s: %" JSON_INTEGER_FORMAT
-                   " %s, %" JSON_INTEGER_FORMAT " %s, %" JSON_INTEGER_FORMAT " %s",
-                   json_count(day, "memberships"),
+        print_line("%lld %s: %lld %s, %lld %s, %lld %s", json_count(day, "memberships"),
                    json_plural(day, "memberships", "membership", "memberships"),
                    json_count(day, "individuals"),
                    json_plural(day, "individuals", "individual", "individuals"),
@@ -231,7 +227,7 @@ static enum exit_code print_groups(const struct options *options, const json_t *
         complete &= !lacks_figures(json_array_get(groups, i));
     fputc('\n', stdout);
     if (complete)
-        print_line("interest groups, not included above: %" JSON_INTEGER_FORMAT " %s",
+        print_line("interest groups, not included above: %lld %s",
                    json_count(day, "group_memberships"),
                    json_plural(day, "group_memberships", "membership", "memberships"));
     else
@@ -304,8 +300,7 @@ static enum exit_code ask(struct session *session, const char *command, json_t *
         return code;
     if (detail == BY_REGION && !regions_are_sent(options, day))
         return EXIT_FAILED;
-    if (strcmp(command, "days.declare") == 0 &&
-        json_is_true(json_object_get(day, "large_rates")))
+    if (strcmp(command, "days.declare") == 0 && json_flag(day, "large_rates"))
         report_warning(options,
                        "a chapter with an older chapterd cannot show rates this large. It "
                        "counts as usual, and shows its dues after an upgrade.");
@@ -430,7 +425,7 @@ static enum exit_code run_days_withdraw(struct session *session, struct argument
         return code;
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
-    else if (json_is_true(json_object_get(result, "still_counted")))
+    else if (json_flag(result, "still_counted"))
         print_line(
             "withdrew the purpose and the rates of %s. The first of each month remains a "
             "count date.",

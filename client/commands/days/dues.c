@@ -12,8 +12,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
-
 /* Format an amount without its sign.  The column says who owes it. */
 static const char *size_of(json_int_t amount, const char *currency, char out[MONEY_TEXT_SIZE])
 {
@@ -55,7 +53,7 @@ static enum exit_code print_rows(const struct options *options, const json_t *du
         /* An older daemon gives the numbers of members only as the items. */
         for (size_t kind = 0; kind < 3 && json_object_get(row, "individuals") == NULL; kind++) {
             (void)snprintf(
-                count, sizeof count, "%" JSON_INTEGER_FORMAT,
+                count, sizeof count, "%lld",
                 json_count(json_array_get(json_object_get(row, "items"), kind), "count"));
             table_cell(table, columns[1 + kind].key, count);
         }

@@ -53,15 +53,14 @@ static void print_verdict(const struct options *options, const json_t *verdict)
                          : "ask the member's chapter for the proof again",
                      "the proof is not valid: %s", problem);
     else
-        print_line("Valid: number %" JSON_INTEGER_FORMAT " of %" JSON_INTEGER_FORMAT
-                   " on the voter roll of %s for %s, an %s. Anyone who holds "
+        print_line("Valid: number %lld of %lld on the voter roll of %s for %s, an %s. Anyone "
+                   "who holds "
                    "this proof can use it, so record its number and accept it only once.%s",
                    json_count(verdict, "number"), json_count(verdict, "of"),
                    json_text(verdict, "chapter"), json_text(verdict, "date"),
                    json_text(verdict, "kind"),
-                   json_is_true(json_object_get(verdict, "closed"))
-                       ? ""
-                       : " HQ has not closed this count date yet.");
+                   json_flag(verdict, "closed") ? ""
+                                                : " HQ has not closed this count date yet.");
 }
 
 COMMAND(roll_check, "roll", "check", "LINE [--certificate FILE] [--federation FINGERPRINT]",
@@ -106,7 +105,7 @@ static enum exit_code run_roll_check(struct session *session, struct arguments a
                        &verdict);
     if (code != EXIT_OK)
         return code;
-    valid = json_is_true(json_object_get(verdict, "valid"));
+    valid = json_flag(verdict, "valid");
     print_verdict(options, verdict);
     if (valid && options->form != OUTPUT_JSON)
         certificate_print_doubt(&checked);

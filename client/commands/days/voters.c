@@ -18,8 +18,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
-
 /* --- export ------------------------------------------------------------------------------- */
 
 static enum exit_code print_addresses(struct list *members)
@@ -155,9 +153,8 @@ static void print_quorum(const struct options *options, const struct electorate 
     const json_t *without = json_object_get(result, "without_roll");
     const json_t *doubted = json_object_get(result, "roll_in_doubt");
 
-    print_line("the quorum is %" JSON_INTEGER_FORMAT " of the %" JSON_INTEGER_FORMAT
-               " %s counted on %s",
-               json_count(result, "quorum"), json_count(result, "voters"),
+    print_line("the quorum is %lld of the %lld %s counted on %s", json_count(result, "quorum"),
+               json_count(result, "voters"),
                electorate->chosen ||
                        json_count(result, "voters") != json_count(result, "individuals")
                    ? json_plural(result, "voters", "voter", "voters")

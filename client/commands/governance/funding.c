@@ -84,7 +84,7 @@ static enum exit_code run_funding(struct session *session, struct arguments argu
     rows = json_object_get(result, "rows");
     for (size_t i = 0; i < json_array_size(rows); i++)
         add_share(json_array_get(rows, i), rows);
-    return print_rows(options, columns, sizeof columns / sizeof columns[0], rows);
+    return print_rows(options, columns, COUNT_OF(columns), rows);
 }
 
 COMMAND(funding_list, "funding", "list", "", "list the individual income entries",
@@ -107,7 +107,7 @@ static enum exit_code run_funding_list(struct session *session, struct arguments
         EXIT_OK)
         return code;
     if (options->form != OUTPUT_JSON)
-        return print_rows(options, columns, sizeof columns / sizeof columns[0], income);
+        return print_rows(options, columns, COUNT_OF(columns), income);
     print_json(stdout, income);
     return EXIT_OK;
 }

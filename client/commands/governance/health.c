@@ -11,8 +11,6 @@
 #include "client/output/report.h"
 #include "client/output/table.h"
 
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
-
 /* Append to the text under key. */
 static void append(json_t *object, const char *key, const char *between, const char *text)
 {
@@ -55,14 +53,14 @@ static void split_seats(json_t *object, const char *key)
 /* The date of an undated violation is always today, which people would take for its start. */
 static void hide_undated(const struct options *options, json_t *object)
 {
-    if (options->form == OUTPUT_TEXT && json_is_true(json_object_get(object, "undated")))
+    if (options->form == OUTPUT_TEXT && json_flag(object, "undated"))
         (void)json_object_set_new(object, "since", json_null());
 }
 
 static void explain_undated(const struct options *options, const json_t *chapters)
 {
     for (size_t i = 0; i < json_array_size(chapters) && options->form == OUTPUT_TEXT; i++)
-        if (json_is_true(json_object_get(json_array_get(chapters, i), "undated"))) {
+        if (json_flag(json_array_get(chapters, i), "undated")) {
             print_wrapped("",
                           "A violation without a date starts on the next count date, if the "
                           "chapter still breaks the rule then.");

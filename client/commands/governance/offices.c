@@ -4,6 +4,7 @@
 
 #include "client/commands/answer.h"
 #include "client/commands/command.h"
+#include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
@@ -23,7 +24,7 @@ static const struct table_column columns[] = { { "CHAPTER", "chapter", NULL, 0, 
 static bool has_revoked_chapter(const json_t *offices)
 {
     for (size_t i = 0; i < json_array_size(offices); i++)
-        if (json_is_true(json_object_get(json_array_get(offices, i), "chapter_revoked")))
+        if (json_flag(json_array_get(offices, i), "chapter_revoked"))
             return true;
     return false;
 }
@@ -58,8 +59,7 @@ static enum exit_code run_offices_list(struct session *session, struct arguments
     if (options->form == OUTPUT_JSON)
         print_json(stdout, offices);
     else
-        code =
-            table_print_objects(options, columns, sizeof columns / sizeof columns[0], offices);
+        code = table_print_objects(options, columns, COUNT_OF(columns), offices);
     if (has_revoked_chapter(offices))
         report_notice(options,
                       "The terms of a revoked chapter have ended, whatever their dates.");

@@ -25,7 +25,7 @@ static const struct table_column columns[] = {
     { N_("HERE"), "here", NULL, COLUMN_SHRINKS, 0 },
     { N_("WHY"), "reason", NULL, COLUMN_SHRINKS, 1 },
 };
-#define COLUMN_COUNT (sizeof columns / sizeof columns[0])
+#define COLUMN_COUNT COUNT_OF(columns)
 
 static json_t *text_of(struct slice text)
 {

@@ -23,7 +23,7 @@
 
 static bool is_blocking(const json_t *question)
 {
-    return json_is_true(json_object_get(question, "blocking"));
+    return json_flag(question, "blocking");
 }
 
 static void print_question(const json_t *question)
@@ -80,12 +80,12 @@ static void print_values(const json_t *values)
         const uint64_t rows = json_count(value, "rows");
         char label[TYPED_SIZE];
 
-        (void)snprintf(
-            label, sizeof label, ngettext("%s (%llu row)%s", "%s (%llu rows)%s", rows),
-            text[0] == '\0' ? _("(empty)") : text, (unsigned long long)rows,
-            json_is_true(json_object_get(value, "open"))     ? ""
-            : json_is_true(json_object_get(value, "member")) ? _(", taken as members")
-                                                             : _(", not members"));
+        (void)snprintf(label, sizeof label,
+                       ngettext("%s (%llu row)%s", "%s (%llu rows)%s", rows),
+                       text[0] == '\0' ? _("(empty)") : text, (unsigned long long)rows,
+                       json_flag(value, "open")     ? ""
+                       : json_flag(value, "member") ? _(", taken as members")
+                                                    : _(", not members"));
         print_numbered(i + 1, label);
     }
 }
@@ -403,7 +403,7 @@ static enum reply prompt_classes(struct dialog *dialog, const json_t *question)
     const json_t *values = json_object_get(question, "values");
     struct dialog own = { .typed = json_array() };
     enum reply reply = REPLY_CHOICE;
-    bool any = json_is_true(json_object_get(classes, "chosen"));
+    bool any = json_flag(classes, "chosen");
 
     for (size_t i = 0; i < json_array_size(values) && reply != REPLY_NONE; i++) {
         const json_t *value = json_array_get(values, i);

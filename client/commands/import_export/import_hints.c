@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "chapterd/status.h"
 #include "client/base/language.h"
 #include "client/output/json.h"
 
@@ -39,7 +40,7 @@ const char *import_hint(const struct options *options, const char *code,
                         char out[IMPORT_HINT_SIZE])
 {
     out[0] = '\0';
-    for (size_t i = 0; i < sizeof hints / sizeof hints[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(hints); i++) {
         if (strcmp(hints[i].code, code) != 0)
             continue;
         if (hints[i].command == NULL)

@@ -63,7 +63,7 @@ static bool is_in_preview(const struct import_print *print, const struct import 
 
     if (!for_people(print) || import->apply || print->verbose)
         return false;
-    for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(codes); i++)
         if (strcmp(code, codes[i]) == 0)
             return true;
     return false;

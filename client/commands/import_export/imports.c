@@ -44,8 +44,7 @@ static enum exit_code run_import_list(struct session *session, struct arguments 
     if (options->form == OUTPUT_JSON)
         print_json(stdout, imports);
     else
-        code =
-            table_print_objects(options, columns, sizeof columns / sizeof columns[0], imports);
+        code = table_print_objects(options, columns, COUNT_OF(columns), imports);
     if (json_array_size(imports) == 0)
         report_notice(options, "there is no import that can still be undone");
     return code;
@@ -115,12 +114,11 @@ static void take_page(const struct options *options, const json_t *page,
 
 static void print_json_end(const struct undoing *undoing)
 {
-    printf("],\"done\":%" JSON_INTEGER_FORMAT ",\"removed\":%" JSON_INTEGER_FORMAT,
-           undoing->done, undoing->removed);
+    printf("],\"done\":%lld,\"removed\":%lld", undoing->done, undoing->removed);
     if (undoing->import == 0)
         puts(",\"import\":null}");
     else
-        printf(",\"import\":%" JSON_INTEGER_FORMAT "}\n", undoing->import);
+        printf(",\"import\":%lld}\n", undoing->import);
 }
 
 COMMAND(import_undo, "import", "undo", "N [--dry-run]", N_("undo an import"), WORDS(1, 1),

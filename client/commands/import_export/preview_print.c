@@ -236,7 +236,7 @@ void preview_print_columns(const json_t *preview, bool verbose)
 
         if (width > label_width && width <= page_width() / 4)
             label_width = width;
-        any_extra |= json_is_true(json_object_get(column, "extra"));
+        any_extra |= json_flag(column, "extra");
     }
     print_line("Columns (in the file -> as stored):");
     json_array_foreach(columns, at, column)

@@ -60,14 +60,14 @@ static enum exit_code print_review(const struct options *options, const json_t *
 {
     static const char *const always[] = { "name", "email", "phone", "city", "joined" };
     CLEANUP(table_free)
-    struct table *table = table_new(options, columns, sizeof columns / sizeof columns[0]);
+    struct table *table = table_new(options, columns, COUNT_OF(columns));
     const json_t *member = json_object_get(review, "member");
     json_t *row = json_object_get(review, "fields");
     const char *field;
     json_t *value;
 
     print_line("%s  %s", json_text(review, "id"), json_text(review, "reason"));
-    for (size_t i = 0; i < sizeof always / sizeof always[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(always); i++) {
         if (json_object_get(row, always[i]) != NULL ||
             json_object_get(member, always[i]) != NULL)
             add_field(table, always[i], row, member);
@@ -170,8 +170,7 @@ static enum exit_code give_all(struct session *session, const char *answer)
     if (code != EXIT_OK)
         return code;
     if (options->form == OUTPUT_JSON)
-        printf("{\"answered\":%" JSON_INTEGER_FORMAT ",\"refused\":%" JSON_INTEGER_FORMAT "}\n",
-               answers.given, answers.refused);
+        printf("{\"answered\":%lld,\"refused\":%lld}\n", answers.given, answers.refused);
     else
         print_line("answered: %lld, still waiting: %lld", (long long)answers.given,
                    (long long)answers.refused);

@@ -289,7 +289,7 @@ static bool read_run(const struct options *options, const json_t *args, struct s
 
 static bool can_wait(const struct source_run *run, const json_t *source)
 {
-    return run->unattended && !json_is_true(json_object_get(source, "due"));
+    return run->unattended && !json_flag(source, "due");
 }
 
 COMMAND(source_run, "source", "run",

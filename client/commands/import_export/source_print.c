@@ -26,7 +26,7 @@ static json_t *describe(const json_t *source)
     json_t *object = json_deep_copy(source);
 
     (void)json_object_update(object, json_object_get(source, "options"));
-    for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(shown); i++) {
         json_t *value = json_object_get(json_object_get(source, "notes"), shown[i]);
 
         (void)json_object_set(object, shown[i], value != NULL ? value : json_null());
@@ -47,8 +47,7 @@ static void print_settings(const json_t *source)
     print_wrapped("source:      ", json_text(source, "location"));
     if (json_text(source, "credentials")[0] != '\0')
         print_wrapped("credentials: ", json_text(source, "credentials"));
-    print_line("options:     --every %" JSON_INTEGER_FORMAT
-               "%s%s%s --mode %s --timeout %" JSON_INTEGER_FORMAT "s",
+    print_line("options:     --every %lld%s%s%s --mode %s --timeout %llds",
                every_s / (hours ? 3600 : 60), hours ? "h" : "m",
                absent[0] == '\0' ? "" : " --absent ", absent, json_text(source, "mode"),
                json_count(source, "timeout_seconds"));
@@ -72,15 +71,12 @@ static void print_state(const struct options *options, const json_t *source)
     if (json_text(source, "last_read")[0] == '\0')
         print_line("last read:   never");
     else
-        print_line("last read:   %s (rows: %" JSON_INTEGER_FORMAT
-                   ", rejected: %" JSON_INTEGER_FORMAT
-                   ", members missing: %" JSON_INTEGER_FORMAT ")",
+        print_line("last read:   %s (rows: %lld, rejected: %lld, members missing: %lld)",
                    json_text(source, "last_read"), json_count(source, "rows"),
                    json_count(source, "rejected"), json_count(source, "missing"));
     if (json_count(source, "import_id") != 0)
-        print_line("last change: import %" JSON_INTEGER_FORMAT
-                   " (warnings: %" JSON_INTEGER_FORMAT ")",
-                   json_count(source, "import_id"), json_count(source, "warnings"));
+        print_line("last change: import %lld (warnings: %lld)", json_count(source, "import_id"),
+                   json_count(source, "warnings"));
     if (strcmp(json_text(source, "state"), "fresh") == 0)
         return;
     remedy = report_remedy_here(options, stop != STOP_NONE ? source_stop_words(stop)->remedy

@@ -157,7 +157,7 @@ static enum exit_code list_waiting(struct waiting *waiting)
         (code = session_request(session, "chapters.list", none, &waiting->chapters)) == EXIT_OK)
         code = find_waiting(waiting, "active");
     if (code == EXIT_OK)
-        code = list_print(&waiting->rows, options, columns, sizeof columns / sizeof columns[0]);
+        code = list_print(&waiting->rows, options, columns, COUNT_OF(columns));
     if (code != EXIT_OK)
         return code;
     if (waiting->rows.count == 0)
@@ -190,7 +190,7 @@ static enum exit_code answer_some(struct list *rows, uint64_t left, const char *
         return code;
     json_array_foreach(json_object_get(reply, "results"), at, result)
     {
-        const bool ok = json_is_true(json_object_get(result, "ok"));
+        const bool ok = json_flag(result, "ok");
         const json_t *conflict = json_object_get(result, "conflict");
         const char *id = json_text(result, "id");
 
@@ -258,14 +258,14 @@ static enum exit_code undo_change(struct session *session, const json_t *change)
             return code;
         done += json_count(reply, "done");
         (void)json_array_extend(left, json_object_get(reply, "left"));
-        more = json_is_true(json_object_get(reply, "more"));
+        more = json_flag(reply, "more");
     }
     json_auto_t *outcome = json_pack("{s:I, s:O}", "done", done, "left", left);
 
     if (options->form == OUTPUT_JSON)
         print_json(stdout, outcome);
     else
-        print_line("pending again: %" JSON_INTEGER_FORMAT, done);
+        print_line("pending again: %lld", done);
     json_array_foreach(left, at, member)
     {
         report_warning(options, "not undone for %s: %s", json_text(member, "id"),
@@ -285,8 +285,7 @@ static enum exit_code undo_latest(struct session *session)
         json_array_foreach(json_object_get(pages.reply, "changes"), at, change)
         {
             if (strcmp(json_text(change, "kind"), "edit") == 0 &&
-                is_answer(json_text(change, "name")) &&
-                json_is_true(json_object_get(change, "undoable")))
+                is_answer(json_text(change, "name")) && json_flag(change, "undoable"))
                 return undo_change(session, change);
         }
     if (pages.code != EXIT_OK)

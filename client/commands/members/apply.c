@@ -55,7 +55,7 @@ static struct batch *filling(struct applying *applying)
 
 static void print_result(struct applying *applying, const json_t *line)
 {
-    if (!json_is_true(json_object_get(line, "ok")))
+    if (!json_flag(line, "ok"))
         applying->any_failed = true;
     print_json(stdout, line);
     written_warn(session_options(applying->session), line, json_text(line, "id"));
@@ -387,7 +387,7 @@ static enum exit_code run_members_apply(struct session *session, struct argument
         return EXIT_FAILED;
     }
     applying->session = session;
-    applying->confirmed = json_is_true(json_object_get(arguments.args, "confirm"));
+    applying->confirmed = json_flag(arguments.args, "confirm");
     code = apply_input(applying);
     for (size_t i = 0; i < BATCHES_MAX; i++)
         clear_batch(&applying->batches[i]);

@@ -35,7 +35,7 @@ static json_t *next_person(struct list *sorted, json_t **member)
     for (; *member != NULL &&
            strcmp(json_text(*member, "person"), json_text(first, "person")) == 0;
          *member = list_next(sorted)) {
-        kept &= json_is_true(json_object_get(*member, "kept"));
+        kept &= json_flag(*member, "kept");
         (void)json_object_del(*member, "first_email");
         complete &= json_array_append(members, *member) == 0;
     }
@@ -61,7 +61,7 @@ static enum exit_code choose(struct list *by_person, bool all, struct list *chos
         const json_t *members = json_object_get(person, "members");
         const size_t count = json_array_size(members);
 
-        if ((!all && json_is_true(json_object_get(person, "kept"))) ||
+        if ((!all && json_flag(person, "kept")) ||
             strcmp(json_text(json_array_get(members, 0), "chapter"),
                    json_text(json_array_get(members, count - 1), "chapter")) == 0)
             continue;
@@ -100,8 +100,7 @@ static enum exit_code print_persons(const struct options *options, struct list *
 
     if (options->form == OUTPUT_JSON)
         return print_persons_json(options, chosen);
-    if ((code = list_print(chosen, options, columns, sizeof columns / sizeof columns[0])) !=
-        EXIT_OK)
+    if ((code = list_print(chosen, options, columns, COUNT_OF(columns))) != EXIT_OK)
         return code;
     if (count == 0)
         report_notice(options, "No one belongs to several chapters, apart from any people "

@@ -22,8 +22,8 @@ static void print_remains(const json_t *report, bool in_nodes, const char *headi
         const json_t *remain = json_array_get(remains, i);
         const char *kind = json_text(remain, "kind");
 
-        if (json_is_true(json_object_get(remain, "in_nodes")) != in_nodes ||
-            strcmp(kind, "node") == 0 || strcmp(kind, "database") == 0)
+        if (json_flag(remain, "in_nodes") != in_nodes || strcmp(kind, "node") == 0 ||
+            strcmp(kind, "database") == 0)
             continue;
         if (heading != NULL)
             print_line("%s", heading);
@@ -40,7 +40,7 @@ static bool is_cut_off(const json_t *report)
 
 static bool is_purged_here(const json_t *report)
 {
-    return json_is_true(json_object_get(report, "purged_here"));
+    return json_flag(report, "purged_here");
 }
 
 /* A chapter that is cut off waits for its own files even without --wait, because that is all it
@@ -54,8 +54,8 @@ static bool waits_on(const json_t *report, json_int_t waited_ms, json_int_t wait
 
 static void print_report(const struct options *options, const json_t *report, const char *id)
 {
-    const bool done = json_is_true(json_object_get(report, "done"));
-    const bool clean = json_is_true(json_object_get(report, "clean"));
+    const bool done = json_flag(report, "done");
+    const bool clean = json_flag(report, "clean");
 
     print_line("%s %s",
                clean  ? "erased everywhere:"
@@ -114,7 +114,7 @@ static enum exit_code run_members_erase(struct session *session, struct argument
         code = session_request(session, "members.erase", arguments.args, &report);
         if (code != EXIT_OK)
             return code;
-        done = json_is_true(json_object_get(report, "done"));
+        done = json_flag(report, "done");
         if (done || !waits_on(report, waited_ms, wait_ms))
             break;
         confirmations_pause();

@@ -56,7 +56,7 @@ static bool says(const json_t *object, const char *key, const char *text)
 
 static bool is_set(const json_t *object, const char *key)
 {
-    return json_is_true(json_object_get(object, key));
+    return json_flag(object, key);
 }
 
 /* Format a chapter as "France (fr)", or as its code if it has no other name. */
@@ -180,7 +180,7 @@ static void print_current(const json_t *report)
     const json_t *fields = json_object_get(report, "fields");
 
     print_heading("Current details");
-    for (size_t tier = 0; tier < sizeof tiers / sizeof tiers[0]; tier++) {
+    for (size_t tier = 0; tier < COUNT_OF(tiers); tier++) {
         size_t count = 0;
 
         for (size_t i = 0; i < json_array_size(fields); i++) {
@@ -236,11 +236,10 @@ static void print_change(const json_t *change)
     else
         print_line("  %s  %s by %s", time, done, who);
     if (!says(change, "file", ""))
-        print_line("    This was part of import %" JSON_INTEGER_FORMAT " (%s).",
-                   json_count(change, "import"), json_text(change, "file"));
+        print_line("    This was part of import %lld (%s).", json_count(change, "import"),
+                   json_text(change, "file"));
     else if (json_count(change, "import") != 0)
-        print_line("    This was part of import %" JSON_INTEGER_FORMAT ".",
-                   json_count(change, "import"));
+        print_line("    This was part of import %lld.", json_count(change, "import"));
     if (is_set(change, "gap"))
         print_line("    Later changes are missing from the history, and may be included here.");
     if (says(change, "op", "edit") && json_array_size(fields) == 0)
@@ -282,8 +281,7 @@ static void print_office(const json_t *office)
 
 static void print_roll(const json_t *roll)
 {
-    print_line("  %s: on the roll as number %" JSON_INTEGER_FORMAT
-               " (%s), with a random token that proves it",
+    print_line("  %s: on the roll as number %lld (%s), with a random token that proves it",
                json_text(roll, "date"), json_count(roll, "number"), json_text(roll, "kind"));
 }
 
@@ -330,7 +328,7 @@ static void print_lists(const json_t *report)
         { "other", "Other records", print_other }
     };
 
-    for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(lists); i++) {
         const json_t *items = json_object_get(report, lists[i].key);
 
         print_heading(lists[i].heading);
@@ -358,7 +356,7 @@ static void print_report(const json_t *report)
         print_lists(report);
         putchar('\n');
         if (is_set(report, "own"))
-            print_line("Changes and former values are kept for %" JSON_INTEGER_FORMAT " %s.",
+            print_line("Changes and former values are kept for %lld %s.",
                        json_count(report, "history_days"),
                        json_plural(report, "history_days", "day", "days"));
     }

@@ -38,12 +38,12 @@ static void print_change(const json_t *change)
 
     if (stream == NULL)
         return;
-    fprintf(stream, "%-8s %8" JSON_INTEGER_FORMAT "  %s %s %s", json_text(change, "chapter"),
+    fprintf(stream, "%-8s %8lld  %s %s %s", json_text(change, "chapter"),
             json_count(change, "seq"), json_text(change, "op"), json_text(change, "type"),
             json_text(change, "id"));
     if (json_object_get(change, "who") != NULL)
         fprintf(stream, " (by %s)", json_text(change, "who"));
-    if (json_is_true(json_object_get(change, "received")))
+    if (json_flag(change, "received"))
         fputs(" (time received)", stream);
     if (json_object_get(change, "name") != NULL)
         put_field(stream, "name", json_object_get(change, "name"));
@@ -60,7 +60,7 @@ static void print_change_csv(const json_t *change)
     static const char *const columns[] = { "chapter", "epoch", "seq",  "op",
                                            "type",    "id",    "time", "fields" };
 
-    for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(columns); i++) {
         char *text = json_format(json_object_get(change, columns[i]));
 
         if (i > 0)
@@ -107,7 +107,7 @@ static enum exit_code stream(struct session *session, json_t *args, bool follow,
         if (held != NULL && held->code != EXIT_OK)
             return held->code;
         (void)fflush(stdout);
-        if (ferror(stdout) != 0 || (!follow && !json_is_true(json_object_get(page, "more"))))
+        if (ferror(stdout) != 0 || (!follow && !json_flag(page, "more")))
             return EXIT_OK;
         (void)json_object_set(args, "after", json_object_get(page, "after"));
         (void)json_object_del(args, "newest");

@@ -57,8 +57,8 @@ static void warn_of_undated(const struct options *options, json_t *undated)
     {
         if (json_is_integer(count))
             report_warning(options,
-                           "this node sees no expiry date for %" JSON_INTEGER_FORMAT
-                           " %s of %s, so the list may be incomplete. That chapter may not "
+                           "this node sees no expiry date for %lld %s of %s, so the list may "
+                           "be incomplete. That chapter may not "
                            "share the field \"expires\" with this node.",
                            json_integer_value(count),
                            json_plural(undated, chapter, "member", "members"), chapter);
@@ -78,7 +78,7 @@ static void warn_of_revoked(const struct options *options, const json_t *page, j
         if (json_object_get(named, chapter) != NULL)
             continue;
         (void)json_object_set_new(named, chapter, json_null());
-        if (json_is_true(json_object_get(revoked, "shown")))
+        if (json_flag(revoked, "shown"))
             report_warning(options,
                            "HQ has revoked %s, so its members are not counted and get no mail.",
                            chapter);
@@ -102,7 +102,7 @@ static bool ask_page(struct pages *pages, json_int_t left, json_t *undated, json
     note_dates_seen(pages->reply, undated);
     warn_of_revoked(options, pages->reply, revoked);
     withheld_warn(options, pages->reply, "This list cannot select those members by country.");
-    if (json_is_true(json_object_get(pages->reply, "incomplete")))
+    if (json_flag(pages->reply, "incomplete"))
         report_warning(
             options,
             "this list may be incomplete, because some changes have not reached this "
@@ -294,8 +294,7 @@ static enum exit_code run_members_list(struct session *session, struct arguments
     if (json)
         fputc('[', stdout);
     else
-        table = table_new(options, member_columns,
-                          sizeof member_columns / sizeof member_columns[0]);
+        table = table_new(options, member_columns, COUNT_OF(member_columns));
     if (!json && table == NULL)
         return report_temporary(options, NO_MEMORY);
     code = list_pages(session, arguments.args, limit, table, &more);

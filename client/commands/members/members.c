@@ -29,7 +29,7 @@ static enum exit_code get_member(struct session *session, const char *id, json_t
 
     if (code == EXIT_OK)
         *out_member = json_incref(json_object_get(result, "member"));
-    if (json_is_true(json_object_get(result, "revoked")))
+    if (json_flag(result, "revoked"))
         report_warning(session_options(session),
                        "HQ has revoked %s, so this member is not counted and gets no mail.",
                        json_text(json_object_get(result, "member"), "chapter"));
@@ -106,7 +106,7 @@ static enum exit_code apply_one(struct session *session, json_t *args, json_t *o
         return code;
     result = json_array_get(json_object_get(reply, "results"), 0);
     written_explain_older(reply, operation, result);
-    if (json_is_true(json_object_get(result, "ok")))
+    if (json_flag(result, "ok"))
         print_applied(session, result, done);
     else
         code = report_refusal(session_options(session), result);
@@ -158,7 +158,7 @@ static enum exit_code run_members_add(struct session *session, struct arguments 
 
     operation = json_pack("{s:s, s:{}}", "op", "put", "fields");
     fields = json_object_get(operation, "fields");
-    if (json_is_true(json_object_get(arguments.args, "again"))) {
+    if (json_flag(arguments.args, "again")) {
         /* it belongs to the operation */
         (void)json_object_set_new(operation, "again", json_true());
         (void)json_object_del(arguments.args, "again");
@@ -273,16 +273,15 @@ static enum exit_code run_members_remove(struct session *session, struct argumen
 
 static void print_endings(const struct options *options, const json_t *endings)
 {
-    const bool confirmed = json_is_true(json_object_get(endings, "confirmed"));
+    const bool confirmed = json_flag(endings, "confirmed");
 
     if (endings == NULL)
         return;
-    print_line(
-        "%" JSON_INTEGER_FORMAT
-        " %s that HQ has lapsed, ended or erased %s (erasures: %" JSON_INTEGER_FORMAT ")",
-        json_count(endings, "due"), json_plural(endings, "due", "member", "members"),
-        confirmed ? "will now be changed here too" : "cannot be changed until you confirm",
-        json_count(endings, "erasures"));
+    print_line("%lld %s that HQ has lapsed, ended or erased %s (erasures: %lld)",
+               json_count(endings, "due"), json_plural(endings, "due", "member", "members"),
+               confirmed ? "will now be changed here too"
+                         : "cannot be changed until you confirm",
+               json_count(endings, "erasures"));
     if (!confirmed)
         report_notice(
             options,
@@ -321,15 +320,12 @@ static enum exit_code run_members_lapse(struct session *session, struct argument
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else {
-        print_line("%" JSON_INTEGER_FORMAT " %s expired, %" JSON_INTEGER_FORMAT
-                   " %s marked as lapsed",
-                   json_count(result, "due"),
+        print_line("%lld %s expired, %lld %s marked as lapsed", json_count(result, "due"),
                    json_plural(result, "due", "membership has", "memberships have"),
                    json_count(result, "lapsed"),
                    dry_run ? "would be" : json_plural(result, "lapsed", "was", "were"));
         if (json_count(result, "in_grace") != 0)
-            print_line("%" JSON_INTEGER_FORMAT " more %s still in the grace period",
-                       json_count(result, "in_grace"),
+            print_line("%lld more %s still in the grace period", json_count(result, "in_grace"),
                        json_plural(result, "in_grace", "is", "are"));
         if (due > json_count(result, "lapsed"))
             report_notice(

@@ -14,7 +14,7 @@ static const struct table_column columns[] = { { "FIELD", "field", NULL, 0, 0 },
                                                { "OTHER", "other", NULL, COLUMN_SHRINKS, 0 },
                                                { "MERGED", "merged", NULL, COLUMN_SHRINKS,
                                                  0 } };
-#define COLUMN_COUNT (sizeof columns / sizeof columns[0])
+#define COLUMN_COUNT COUNT_OF(columns)
 
 static enum exit_code print_fields(const struct options *options, const json_t *reply)
 {

@@ -68,10 +68,10 @@ enum exit_code removed_list(struct session *session, json_t *args, json_int_t ro
         return EXIT_USAGE;
     if ((code = fetch(&members, args, limit, &more)) != EXIT_OK)
         return code;
-    code = list_print(&members, options, columns, sizeof columns / sizeof columns[0]);
+    code = list_print(&members, options, columns, COUNT_OF(columns));
     if (more && !limited)
         report_notice(options,
-                      "Only the last %" JSON_INTEGER_FORMAT " removed members are shown. Use "
+                      "Only the last %lld removed members are shown. Use "
                       "--limit N to see more, or --json for all.",
                       limit);
     if (!more && members.count == 0)

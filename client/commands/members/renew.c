@@ -15,15 +15,15 @@ static void print_result(const struct options *options, const json_t *result)
     const char *until = json_text(result, "expires");
     const char *before = json_text(result, "expires_before");
 
-    if (!json_is_true(json_object_get(result, "ok")))
+    if (!json_flag(result, "ok"))
         report_error(options, NULL, "%s was not renewed: %s", id, json_text(result, "error"));
     else if (options->quiet)
         print_line("%s", id);
-    else if (json_is_true(json_object_get(result, "repeated")))
+    else if (json_flag(result, "repeated"))
         print_line("unchanged %s: already renewed until %s within the last 24 hours. To renew "
                    "once more, add --again",
                    id, until);
-    else if (!json_is_true(json_object_get(result, "changed")))
+    else if (!json_flag(result, "changed"))
         print_line("unchanged %s: already runs until %s", id, until);
     else if (before[0] == '\0')
         print_line("renewed %s until %s", id, until);
@@ -62,7 +62,7 @@ static enum exit_code exit_code_of(const json_t *results)
     size_t refused = 0;
 
     for (size_t i = 0; i < json_array_size(results); i++)
-        refused += !json_is_true(json_object_get(json_array_get(results, i), "ok"));
+        refused += !json_flag(json_array_get(results, i), "ok");
     if (refused == 0)
         return EXIT_OK;
     return refused == json_array_size(results) ? EXIT_FAILED : EXIT_DIFFERENCES;

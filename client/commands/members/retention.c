@@ -65,41 +65,38 @@ static void print_rule(const json_t *rule)
         print_line("The retention rule is off, so former members are kept.");
         return;
     }
-    print_line("The retention rule erases former members after %" JSON_INTEGER_FORMAT
-               " %s. It has erased %" JSON_INTEGER_FORMAT " %s since it was set.",
+    print_line("The retention rule erases former members after %lld %s. It has erased %lld %s "
+               "since it was set.",
                json_count(rule, "years"), json_plural(rule, "years", "year", "years"),
                json_count(rule, "erased"), json_plural(rule, "erased", "member", "members"));
     if (json_text(rule, "blocked")[0] != '\0')
         print_line("It erases nobody at the moment, because %s. For details: chapterctl status",
                    json_text(rule, "blocked"));
-    if (json_is_true(json_object_get(rule, "paused")))
+    if (json_flag(rule, "paused"))
         print_line("It is paused, because this node was recovered. To resume it: chapterctl "
-                   "retention set %" JSON_INTEGER_FORMAT,
+                   "retention set %lld",
                    json_count(rule, "years"));
 }
 
 static void print_totals(const json_t *totals)
 {
-    print_line("After %" JSON_INTEGER_FORMAT " %s, %" JSON_INTEGER_FORMAT
-               " former %s due to be erased today (%s).",
+    print_line("After %lld %s, %lld former %s due to be erased today (%s).",
                json_count(totals, "years"), json_plural(totals, "years", "year", "years"),
                json_count(totals, "due"),
                json_plural(totals, "due", "member is", "members are"),
                json_text(totals, "date"));
     if (json_count(totals, "unconfirmed") != 0)
-        print_line(
-            "%" JSON_INTEGER_FORMAT " more %s entered with an old expiry date. To confirm "
-            "that date and erase by it: chapterctl retention set %" JSON_INTEGER_FORMAT,
-            json_count(totals, "unconfirmed"),
-            json_plural(totals, "unconfirmed", "was", "were"), json_count(totals, "years"));
+        print_line("%lld more %s entered with an old expiry date. To confirm "
+                   "that date and erase by it: chapterctl retention set %lld",
+                   json_count(totals, "unconfirmed"),
+                   json_plural(totals, "unconfirmed", "was", "were"),
+                   json_count(totals, "years"));
     if (json_count(totals, "in_transfer") != 0)
-        print_line("%" JSON_INTEGER_FORMAT " more %s kept during a transfer.",
-                   json_count(totals, "in_transfer"),
+        print_line("%lld more %s kept during a transfer.", json_count(totals, "in_transfer"),
                    json_plural(totals, "in_transfer", "is", "are"));
     if (json_count(totals, "later") == 0)
         return;
-    print_line("%" JSON_INTEGER_FORMAT
-               " former %s due later. The next date is %s, for %" JSON_INTEGER_FORMAT " %s.",
+    print_line("%lld former %s due later. The next date is %s, for %lld %s.",
                json_count(totals, "later"),
                json_plural(totals, "later", "member is", "members are"),
                json_text(totals, "next_date"), json_count(totals, "next_count"),
@@ -111,8 +108,7 @@ static enum exit_code print_preview(const struct options *options, const json_t 
                                     struct list *members)
 {
     const json_t *totals = json_object_get(preview, "totals");
-    const enum exit_code code =
-        list_print(members, options, columns, sizeof columns / sizeof columns[0]);
+    const enum exit_code code = list_print(members, options, columns, COUNT_OF(columns));
 
     if (code == EXIT_OK && options->form != OUTPUT_CSV && totals != NULL)
         print_totals(totals);
@@ -161,7 +157,7 @@ static enum exit_code follow(struct session *session, json_int_t due, json_t **r
     enum exit_code code = EXIT_OK;
 
     progress_begin(&progress, session_options(session), "erasing", (uint64_t)due);
-    while (code == EXIT_OK && json_is_true(json_object_get(*rule, "running"))) {
+    while (code == EXIT_OK && json_flag(*rule, "running")) {
         progress_update(&progress, (uint64_t)json_count(*rule, "erased"));
         (void)nanosleep(&pause, NULL);
         json_decref(*rule);

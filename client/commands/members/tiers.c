@@ -35,17 +35,14 @@ static enum exit_code print_tiers(const struct options *options, const json_t *r
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else
-        code = table_print_objects(options, tier_columns,
-                                   sizeof tier_columns / sizeof tier_columns[0],
+        code = table_print_objects(options, tier_columns, COUNT_OF(tier_columns),
                                    json_object_get(result, "fields"));
     if (strcmp(json_text(result, "preset"), "minimal") == 0)
         report_notice(
             options,
             "The preset minimal applies, so other chapters get only the fixed fields.");
     if (json_is_object(pending))
-        report_notice(options,
-                      "updating the members' records: %" JSON_INTEGER_FORMAT
-                      " of %" JSON_INTEGER_FORMAT,
+        report_notice(options, "updating the members' records: %lld of %lld",
                       json_count(pending, "done"), json_count(pending, "total"));
     return code;
 }
@@ -105,14 +102,13 @@ static enum exit_code change_tiers(struct session *session, const char *command,
     if (code == EXIT_OK && options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else if (code == EXIT_OK)
-        print_line("the tiers are in effect, and %" JSON_INTEGER_FORMAT " %s updated",
+        print_line("the tiers are in effect, and %lld %s updated",
                    json_count(result, "changed"),
                    json_plural(result, "changed", "record was", "records were"));
     if (code == EXIT_OK && json_count(result, "refused") != 0) {
-        report_notice(
-            options,
-            "%" JSON_INTEGER_FORMAT " %s could not be updated. The daemon's log says why.",
-            json_count(result, "refused"), json_plural(result, "refused", "record", "records"));
+        report_notice(options, "%lld %s could not be updated. The daemon's log says why.",
+                      json_count(result, "refused"),
+                      json_plural(result, "refused", "record", "records"));
         code = EXIT_DIFFERENCES;
     }
     json_decref(result);
@@ -203,7 +199,7 @@ static enum exit_code print_changes(struct session *session, const json_t *chang
         print_line("No field changes its tier.");
         return EXIT_OK;
     }
-    code = table_print_objects(options, columns, sizeof columns / sizeof columns[0], changes);
+    code = table_print_objects(options, columns, COUNT_OF(columns), changes);
     if (code != EXIT_OK || options->form == OUTPUT_CSV ||
         (code = session_request(session, "retention.show", args, &rule)) != EXIT_OK)
         return code;
@@ -316,8 +312,7 @@ static enum exit_code run_who_sees(struct session *session, struct arguments arg
                 field, "seen_by",
                 words_of(json_object_get(field, "receivers"), json_text(field, "tier")));
         }
-        code =
-            table_print_objects(options, columns, sizeof columns / sizeof columns[0], fields);
+        code = table_print_objects(options, columns, COUNT_OF(columns), fields);
         if (json_text(result, "sealed_for")[0] != '\0')
             report_notice(
                 options,
@@ -325,7 +320,7 @@ static enum exit_code run_who_sees(struct session *session, struct arguments arg
                 "and external_id. Until the transfer ends, every node stores those fields, "
                 "encrypted so that only that chapter can read them.",
                 json_text(result, "sealed_for"));
-        if (!json_is_true(json_object_get(result, "complete")))
+        if (!json_flag(result, "complete"))
             report_notice(
                 options,
                 "this member belongs to %s, which may have more fields than this node can see",

@@ -79,12 +79,12 @@ static size_t show_fields(const struct options *options, bool is_result, const j
     for (size_t i = 0; i < json_array_size(fields); i++) {
         const json_t *field = json_array_get(fields, i);
 
-        if (json_is_true(json_object_get(field, "sent")) != sent)
+        if (json_flag(field, "sent") != sent)
             continue;
         if (count++ == 0)
             say(options, is_result, heading);
-        (void)snprintf(line, sizeof line, "- %s: %" JSON_INTEGER_FORMAT " %s (%s)",
-                       json_text(field, "field"), json_count(field, "members"),
+        (void)snprintf(line, sizeof line, "- %s: %lld %s (%s)", json_text(field, "field"),
+                       json_count(field, "members"),
                        json_plural(field, "members", "member", "members"),
                        strcmp(json_text(field, "tier"), "hq") == 0 ? "shared with HQ only"
                                                                    : "never shared before");
@@ -129,17 +129,17 @@ static void show(const struct options *options, bool is_result, const json_t *pr
 {
     char line[LINE_SIZE];
 
-    (void)snprintf(line, sizeof line, "%" JSON_INTEGER_FORMAT " %s be offered to %s.",
+    (void)snprintf(line, sizeof line, "%lld %s be offered to %s.",
                    json_count(preview, "offered"),
                    json_plural(preview, "offered", is_result ? "member would" : "member will",
                                is_result ? "members would" : "members will"),
                    to);
     say(options, is_result, line);
-    (void)snprintf(
-        line, sizeof line,
-        "That includes %" JSON_INTEGER_FORMAT
-        " who %s not active, such as lapsed members. Every member keeps their status.",
-        json_count(preview, "inactive"), json_plural(preview, "inactive", "is", "are"));
+    (void)snprintf(line, sizeof line,
+                   "That includes %lld who %s not active, such as lapsed members. Every member "
+                   "keeps their status.",
+                   json_count(preview, "inactive"),
+                   json_plural(preview, "inactive", "is", "are"));
     if (json_count(preview, "inactive") != 0)
         say(options, is_result, line);
     (void)show_fields(options, is_result, preview, true,
@@ -206,12 +206,12 @@ static enum exit_code conclude(const struct options *options, json_t *total, con
     else if (dry_run)
         show(options, true, total, to);
     else if (!options->quiet)
-        print_line("offered %" JSON_INTEGER_FORMAT " %s to %s", offered,
+        print_line("offered %lld %s to %s", offered,
                    json_plural(total, "offered", "member", "members"), to);
     if (dry_run && offered != 0)
         warn_of_effects(options, total, to);
     if (json_count(total, "already") != 0)
-        report_notice(options, "%" JSON_INTEGER_FORMAT " %s been offered to %s before.",
+        report_notice(options, "%lld %s been offered to %s before.",
                       json_count(total, "already"),
                       json_plural(total, "already", "member had", "members had"), to);
     if (!dry_run && offered != 0)
@@ -244,8 +244,7 @@ static enum exit_code offer_many(struct session *session, const json_t *args, bo
     }
     if (json_count(total, "offered") != 0)
         report_warning(options,
-                       "%" JSON_INTEGER_FORMAT
-                       " %s offered before that. Run the command again for the rest.",
+                       "%lld %s offered before that. Run the command again for the rest.",
                        json_count(total, "offered"),
                        json_plural(total, "offered", "member was", "members were"));
     return code;

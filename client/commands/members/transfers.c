@@ -36,9 +36,9 @@ static enum exit_code list(struct session *session, json_t *args)
         return code;
     if (options->form == OUTPUT_JSON)
         return list_print(&transfers, options, NULL, 0);
-    table = table_new(options, columns, sizeof columns / sizeof columns[0]);
+    table = table_new(options, columns, COUNT_OF(columns));
     while ((transfer = list_next(&transfers)) != NULL) {
-        waiting += json_is_true(json_object_get(transfer, "waits"));
+        waiting += json_flag(transfer, "waits");
         if (json_is_string(json_object_get(transfer, "for")))
             (void)json_object_set_new(
                 transfer, "from", json_sprintf("%s (dissolved)", json_text(transfer, "for")));
@@ -81,20 +81,18 @@ static enum exit_code answer_all(struct session *session, json_t *args, const ch
     if (code != EXIT_OK) {
         if (count != 0)
             report_warning(
-                options,
-                "%" JSON_INTEGER_FORMAT
-                " %s %s before that. Run the command again for the rest.",
-                count, json_plural(total, "answered", "transfer was", "transfers were"), done);
+                options, "%lld %s %s before that. Run the command again for the rest.", count,
+                json_plural(total, "answered", "transfer was", "transfers were"), done);
         return code;
     }
     if (options->form == OUTPUT_JSON)
         print_json(stdout, total);
     else if (!options->quiet)
-        print_line("%s %" JSON_INTEGER_FORMAT " %s", done, count,
+        print_line("%s %lld %s", done, count,
                    json_plural(total, "answered", "transfer", "transfers"));
     json_array_foreach(json_object_get(total, "warnings"), i, warning)
         report_warning(options, "%s", json_text(warning, "text"));
-    if (json_is_true(json_object_get(total, "behind")))
+    if (json_flag(total, "behind"))
         report_warning(options,
                        "this node is still receiving changes from the old chapter, so more "
                        "offers may be on their way. Run the command again later.");
@@ -166,8 +164,7 @@ static enum exit_code run_members_transfers(struct session *session, struct argu
 
     if (arguments.word_count == 0 && json_object_get(arguments.args, "confirm") == NULL)
         return list(session, arguments.args);
-    for (size_t i = 0; arguments.word_count == 2 && i < sizeof answers / sizeof answers[0];
-         i++) {
+    for (size_t i = 0; arguments.word_count == 2 && i < COUNT_OF(answers); i++) {
         if (strcmp(arguments.words[0], answers[i].word) != 0)
             continue;
         (void)json_object_set_new(arguments.args, "answer", json_string(answers[i].word));

@@ -74,7 +74,7 @@ static void count_members(const json_t *members, bool by_month, json_t *groups)
 
 static void warn_if_incomplete(const struct options *options, const json_t *reply)
 {
-    if (json_is_true(json_object_get(reply, "incomplete")))
+    if (json_flag(reply, "incomplete"))
         report_warning(options,
                        "these figures are incomplete, because some changes have not reached "
                        "this node yet. To see the progress: %s status",
@@ -138,14 +138,13 @@ static enum exit_code print_groups(const struct options *options, json_t *groups
     }
     sorted = json_sorted(rows, "key", "key");
     if (json_count(groups, "") != 0)
-        report_warning(
-            options,
-            "%" JSON_INTEGER_FORMAT " %s an empty key, because the field is not filled "
-            "in or the chapter withholds it from this node",
-            json_count(groups, ""), json_plural(groups, "", "member has", "members have"));
+        report_warning(options,
+                       "%lld %s an empty key, because the field is not filled "
+                       "in or the chapter withholds it from this node",
+                       json_count(groups, ""),
+                       json_plural(groups, "", "member has", "members have"));
     if (options->form != OUTPUT_JSON)
-        return table_print_objects(options, columns, sizeof columns / sizeof columns[0],
-                                   sorted);
+        return table_print_objects(options, columns, COUNT_OF(columns), sorted);
     print_json(stdout, sorted);
     return EXIT_OK;
 }

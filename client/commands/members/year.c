@@ -17,10 +17,9 @@ static void print_year(const struct options *options, const json_t *year)
 
     print_line("Memberships end on: %s", ends[0] != '\0' ? ends : "no common day");
     if (json_is_integer(json_object_get(year, "grace_days")))
-        print_line("Grace period:       %" JSON_INTEGER_FORMAT " %s%s",
-                   json_count(year, "grace_days"),
+        print_line("Grace period:       %lld %s%s", json_count(year, "grace_days"),
                    json_plural(year, "grace_days", "day", "days"),
-                   json_is_true(json_object_get(year, "grace_in_file"))
+                   json_flag(year, "grace_in_file")
                        ? " (lapse_after_days in chapterd.conf, until you set grace_days)"
                        : "");
     else
@@ -29,12 +28,11 @@ static void print_year(const struct options *options, const json_t *year)
         print_line("A new member gets:  %s", json_text(year, "proposed"));
     json_array_foreach(json_object_get(year, "count_dates"), at, day)
     {
-        print_line("Count date %s: %" JSON_INTEGER_FORMAT
-                   " %s will have expired, of which %" JSON_INTEGER_FORMAT
-                   " will still be active",
-                   json_text(day, "date"), json_count(day, "expired"),
-                   json_plural(day, "expired", "membership", "memberships"),
-                   json_count(day, "in_grace") + json_count(day, "waiting"));
+        print_line(
+            "Count date %s: %lld %s will have expired, of which %lld will still be active",
+            json_text(day, "date"), json_count(day, "expired"),
+            json_plural(day, "expired", "membership", "memberships"),
+            json_count(day, "in_grace") + json_count(day, "waiting"));
     }
     if (suggested[0] != '\0')
         report_notice(options,

@@ -65,16 +65,15 @@ static void on_error(void *context, const char *error, const char *remedy)
 static void measure(struct check *check, const char *label, json_int_t value, const char *unit)
 {
     (void)json_object_set_new(check->figures, label, json_integer(value));
-    fprintf(check->writer, " %s=%" JSON_INTEGER_FORMAT "%s;;;0", label, value, unit);
+    fprintf(check->writer, " %s=%lld%s;;;0", label, value, unit);
 }
 
 /* Record a delay, and return the state that it implies. */
 static enum state measure_delay(struct check *check, const char *label, json_int_t seconds)
 {
     (void)json_object_set_new(check->figures, label, json_integer(seconds));
-    fprintf(check->writer,
-            " %s=%" JSON_INTEGER_FORMAT "s;%" JSON_INTEGER_FORMAT ";%" JSON_INTEGER_FORMAT ";0",
-            label, seconds, check->warning_s, check->critical_s);
+    fprintf(check->writer, " %s=%llds;%lld;%lld;0", label, seconds, check->warning_s,
+            check->critical_s);
     return seconds > check->critical_s  ? STATE_CRITICAL
            : seconds > check->warning_s ? STATE_WARNING
                                         : STATE_OK;
@@ -84,7 +83,7 @@ static enum state measure_delay(struct check *check, const char *label, json_int
 
 static bool is_arriving(const json_t *changes)
 {
-    return json_is_true(json_object_get(changes, "arriving"));
+    return json_flag(changes, "arriving");
 }
 
 /* Check the feed that has been missing a known change for the longest time.  Changes that
@@ -212,9 +211,9 @@ static void look_backup(struct check *check, const json_t *backup)
     } else if (backup != NULL && json_text(backup, "time")[0] == '\0') {
         find(check, STATE_OK, "no backup yet", "");
     }
-    if (json_is_true(json_object_get(backup, "due")))
+    if (json_flag(backup, "due"))
         find(check, STATE_OK, "a backup is due", "");
-    else if (json_is_true(json_object_get(away, "due")))
+    else if (json_flag(away, "due"))
         find(check, STATE_OK, "a copy away from this disk is due", "");
 }
 

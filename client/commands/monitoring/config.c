@@ -86,12 +86,11 @@ static void print_wrong(const char *file, const json_t *result)
     for (size_t i = 0; i < json_array_size(wrong); i++) {
         const json_t *row = json_array_get(wrong, i);
 
-        print_line("%s:%" JSON_INTEGER_FORMAT ": %s", file, json_count(row, "line"),
-                   json_text(row, "error"));
+        print_line("%s:%lld: %s", file, json_count(row, "line"), json_text(row, "error"));
         print_wrapped("  try: ", json_text(row, "remedy"));
     }
     if (more > 0)
-        print_line("and %" JSON_INTEGER_FORMAT " more", more);
+        print_line("and %lld more", more);
 }
 
 static void print_changes(const json_t *result, bool reloaded)
@@ -100,7 +99,7 @@ static void print_changes(const json_t *result, bool reloaded)
 
     for (size_t i = 0; i < json_array_size(changes); i++) {
         const json_t *row = json_array_get(changes, i);
-        const bool restart = json_is_true(json_object_get(row, "restart"));
+        const bool restart = json_flag(row, "restart");
         const char *when = reloaded ? "applied" : "run chapterctl config reload to apply it";
 
         print_line("%s = \"%s\" (%s \"%s\"): %s", json_text(row, "setting"),

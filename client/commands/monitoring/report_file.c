@@ -110,7 +110,7 @@ static json_t *clean_text(const char *text)
 
 static bool may_hold_text(const char *key)
 {
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(texts); i++)
         if (strcmp(texts[i], key) == 0)
             return true;
     return false;

@@ -72,10 +72,9 @@ static enum exit_code run_backup(struct session *session, struct arguments argum
         (void)json_object_set_new(arguments.args, "file", json_string(path));
     code = ask(session, "backup", &arguments, &result);
     if (code == EXIT_OK && options->form == OUTPUT_TEXT) {
-        print_line("%s: %" JSON_INTEGER_FORMAT " bytes",
-                   named ? arguments.words[0] : json_text(result, "file"),
+        print_line("%s: %lld bytes", named ? arguments.words[0] : json_text(result, "file"),
                    json_count(result, "bytes"));
-        if (json_is_true(json_object_get(result, "encrypted")))
+        if (json_flag(result, "encrypted"))
             report_notice(
                 options, "The backup is encrypted. Keep a copy away from this machine. To "
                          "restore it, run chapterd restore FILE --identity KEYFILE --dir DIR.");
@@ -103,8 +102,7 @@ static enum exit_code run_compact(struct session *session, struct arguments argu
 
     code = ask(session, "compact", &arguments, &result);
     if (code == EXIT_OK && options->form == OUTPUT_TEXT)
-        print_line("compacted the database from %" JSON_INTEGER_FORMAT
-                   " to %" JSON_INTEGER_FORMAT " bytes",
+        print_line("compacted the database from %lld to %lld bytes",
                    json_count(result, "before"), json_count(result, "after"));
     return code;
 }

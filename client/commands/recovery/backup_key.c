@@ -124,7 +124,7 @@ COMMAND(keys_backup, "keys", "backup", "[--replace]", "create the key that encry
 static enum exit_code run_keys_backup(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    const bool replaces = json_is_true(json_object_get(arguments.args, "confirm"));
+    const bool replaces = json_flag(arguments.args, "confirm");
     json_auto_t *none = json_object();
     json_auto_t *place = NULL;
     json_auto_t *result = NULL;

@@ -109,7 +109,7 @@ static enum exit_code export_feed(struct session *session, struct output *output
 /* A feed that HQ has rewritten is passed on, because it purges people from the other node. */
 static bool is_passed_on(const json_t *feed)
 {
-    if (json_is_true(json_object_get(feed, "custody")))
+    if (json_flag(feed, "custody"))
         return strcmp(json_text(feed, "state"), "revoked") == 0;
     return json_count(feed, "seq") != 0 &&
            !json_is_string(json_object_get(feed, "hold_reason"));
@@ -249,7 +249,7 @@ static const char *meaning(const char *outcome)
                     "and ask for a new file" },
     };
 
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(rows); i++)
         if (strcmp(rows[i].outcome, outcome) == 0)
             return rows[i].text;
     return "";
@@ -386,7 +386,7 @@ static enum exit_code print_imported(const struct options *options, const char *
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else {
-        (void)table_print_objects(options, columns, sizeof columns / sizeof columns[0], rows);
+        (void)table_print_objects(options, columns, COUNT_OF(columns), rows);
         if (applied == 0 && code == EXIT_OK)
             report_notice(
                 options,

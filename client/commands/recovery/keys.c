@@ -55,7 +55,7 @@ static enum exit_code print_keys(const struct options *options, const json_t *ke
     }
     json_auto_t *rest = json_deep_copy(keys);
 
-    for (size_t i = 0; i < sizeof of_change / sizeof of_change[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(of_change); i++)
         (void)json_object_del(rest, of_change[i]);
     code = table_print_object(options, key_order, rest);
     if (options->form == OUTPUT_TEXT && json_is_string(json_object_get(keys, "line"))) {
@@ -147,7 +147,7 @@ static enum exit_code run_keys_rotate(struct session *session, struct arguments 
     bool recovery;
     enum exit_code code;
 
-    recovery = json_is_true(json_object_get(arguments.args, "recovery"));
+    recovery = json_flag(arguments.args, "recovery");
     (void)json_object_del(arguments.args, "recovery");
     if (recovery && !read_recovery(options, arguments.args))
         return EXIT_USAGE;

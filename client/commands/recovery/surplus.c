@@ -48,10 +48,10 @@ static enum exit_code run_surplus_list(struct session *session, struct arguments
     if (options->form == OUTPUT_JSON)
         print_json(stdout, items);
     else
-        code = table_print_objects(options, columns, sizeof columns / sizeof columns[0], items);
+        code = table_print_objects(options, columns, COUNT_OF(columns), items);
     if (json_array_size(items) == 0)
         report_notice(options, "no changes are waiting for a decision");
-    if (json_is_true(json_object_get(result, "more")))
+    if (json_flag(result, "more"))
         report_notice(options,
                       "There are more changes. Adopt or discard these to see the rest.");
     return code;
@@ -74,8 +74,8 @@ static enum exit_code decide(struct session *session, struct arguments arguments
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else
-        print_line("%s: %" JSON_INTEGER_FORMAT ", remaining: %" JSON_INTEGER_FORMAT, done,
-                   json_count(result, "done"), json_count(result, "left"));
+        print_line("%s: %lld, remaining: %lld", done, json_count(result, "done"),
+                   json_count(result, "left"));
     return code;
 }
 

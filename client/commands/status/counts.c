@@ -11,8 +11,6 @@
 #include "client/output/table.h"
 #include "proto/base/words.h"
 
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
-
 /* The name comes last, because right-to-left text could disturb the columns after it. */
 static const struct table_column count_columns[] = {
     { "KEY", "key", NULL, 0, 0 },
@@ -51,7 +49,7 @@ static const char *say_apart(const json_t *counts, bool groups, char out[SENTENC
     const size_t rows =
         json_array_size(json_object_get(counts, groups ? "group_rows" : "revoked_rows"));
 
-    (void)snprintf(out, SENTENCE_SIZE, "not included: %" JSON_INTEGER_FORMAT " %s in %zu %s",
+    (void)snprintf(out, SENTENCE_SIZE, "not included: %lld %s in %zu %s",
                    json_count(counts, key),
                    json_plural(counts, key, "membership", "memberships"), rows,
                    groups ? words_plural(rows, "interest group", "interest groups")
@@ -68,11 +66,10 @@ static void print_apart(const json_t *counts)
     if (json_count(counts, "groups") != 0)
         print_line("%s", say_apart(counts, true, text));
     if (json_is_integer(json_object_get(counts, "own_group")))
-        print_line("your interest group has %" JSON_INTEGER_FORMAT " %s",
-                   json_count(counts, "own_group"),
+        print_line("your interest group has %lld %s", json_count(counts, "own_group"),
                    json_plural(counts, "own_group", "membership", "memberships"));
     if (late != 0)
-        print_line("%" JSON_INTEGER_FORMAT " %s %s", late,
+        print_line("%lld %s %s", late,
                    words_plural((uint64_t)late, "interest group has", "interest groups have"),
                    strcmp(json_text(counts, "source"), "tallies") == 0
                        ? "no tally for that date on this node"
@@ -82,8 +79,7 @@ static void print_apart(const json_t *counts)
     if (json_object_get(counts, "revoked_rows") != NULL)
         print_line("%s", say_apart(counts, false, text));
     else
-        print_line("included by this older daemon: %" JSON_INTEGER_FORMAT
-                   " %s in revoked chapters",
+        print_line("included by this older daemon: %lld %s in revoked chapters",
                    json_count(counts, "revoked"),
                    json_plural(counts, "revoked", "membership", "memberships"));
 }
@@ -94,9 +90,7 @@ static void print_totals(const json_t *all)
     const json_t *persons = json_object_get(counts, "persons");
     const json_int_t linked = json_count(counts, "linked");
 
-    print_line("%" JSON_INTEGER_FORMAT " %s in %" JSON_INTEGER_FORMAT
-               " %s: %" JSON_INTEGER_FORMAT " %s, %" JSON_INTEGER_FORMAT
-               " %s, %" JSON_INTEGER_FORMAT " %s",
+    print_line("%lld %s in %lld %s: %lld %s, %lld %s, %lld %s",
                json_count(counts, "memberships"),
                linked != 0 ? json_plural(counts, "memberships", "member", "members")
                            : json_plural(counts, "memberships", "membership", "memberships"),
@@ -109,11 +103,10 @@ static void print_totals(const json_t *all)
                json_count(counts, "affiliates"),
                json_plural(counts, "affiliates", "affiliate", "affiliates"));
     if (linked != 0)
-        print_line("counted once: people who joined at HQ also have %" JSON_INTEGER_FORMAT
-                   " linked %s in chapters",
+        print_line("counted once: people who joined at HQ also have %lld linked %s in chapters",
                    linked, json_plural(counts, "linked", "membership", "memberships"));
     if (json_is_integer(persons))
-        print_line("%" JSON_INTEGER_FORMAT " distinct %s", json_count(counts, "persons"),
+        print_line("%lld distinct %s", json_count(counts, "persons"),
                    json_plural(counts, "persons", "person", "people"));
     print_apart(counts);
     if (strcmp(json_text(counts, "source"), "joined") == 0) {
@@ -125,15 +118,13 @@ static void print_totals(const json_t *all)
         return;
     }
     if (json_count(counts, "missing") != 0)
-        print_line("These figures leave out %" JSON_INTEGER_FORMAT
-                   " %s. To see why: chapterctl days show %.10s",
+        print_line("These figures leave out %lld %s. To see why: chapterctl days show %.10s",
                    json_count(counts, "missing"),
                    json_plural(counts, "missing", "chapter whose tally this node lacks",
                                "chapters whose tallies this node lacks"),
                    json_text(counts, "as_of"));
-    print_line("as of %s, %" JSON_INTEGER_FORMAT " of %" JSON_INTEGER_FORMAT " %s %s",
-               json_text(counts, "as_of"), json_count(counts, "chapters_current"),
-               json_count(counts, "chapters_total"),
+    print_line("as of %s, %lld of %lld %s %s", json_text(counts, "as_of"),
+               json_count(counts, "chapters_current"), json_count(counts, "chapters_total"),
                json_plural(counts, "chapters_total", "chapter", "chapters"),
                strcmp(json_text(counts, "source"), "tallies") == 0
                    ? json_plural(counts, "chapters_current", "signed its figures",
@@ -261,7 +252,7 @@ static enum exit_code print_counts(const struct options *options, const json_t *
     const char *by = json_text(counts, "by");
     enum exit_code code = EXIT_OK;
 
-    if (json_is_true(json_object_get(counts, "incomplete")))
+    if (json_flag(counts, "incomplete"))
         report_warning(options,
                        "these figures are incomplete, because some changes have not reached "
                        "this node yet. To see the progress: %s status",

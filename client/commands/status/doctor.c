@@ -16,7 +16,7 @@ static const struct table_column columns[] = { { "CHECK", "check", NULL, 0, 0 },
 
 static void print_finding(const struct options *options, const json_t *finding)
 {
-    const bool ok = json_is_true(json_object_get(finding, "ok"));
+    const bool ok = json_flag(finding, "ok");
     char *remedy = report_remedy_here(options, json_text(finding, "remedy"));
     char first[32];
 
@@ -52,14 +52,13 @@ static enum exit_code run_doctor(struct session *session, struct arguments argum
     if (options->form == OUTPUT_JSON)
         print_json(stdout, findings);
     else if (options->form == OUTPUT_CSV)
-        code =
-            table_print_objects(options, columns, sizeof columns / sizeof columns[0], findings);
+        code = table_print_objects(options, columns, COUNT_OF(columns), findings);
     for (size_t i = 0; i < json_array_size(findings); i++) {
         const json_t *finding = json_array_get(findings, i);
 
         if (options->form == OUTPUT_TEXT)
             print_finding(options, finding);
-        troubles += !json_is_true(json_object_get(finding, "ok"));
+        troubles += !json_flag(finding, "ok");
     }
     return code == EXIT_OK && troubles > 0 ? EXIT_DIFFERENCES : code;
 }

@@ -16,7 +16,6 @@
 #include "proto/trouble.h"
 
 #define LINES_AROUND 10 /* lines of output besides the table of connections */
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
 static const struct table_column path_columns[] = {
     { "HEARD FROM", "chapter", "a node through which this node gets news of the chapter", 0,
@@ -56,11 +55,11 @@ static const struct {
 
 static const char *link_name(const json_t *path)
 {
-    const bool direct = json_is_true(json_object_get(path, "direct"));
+    const bool direct = json_flag(path, "direct");
 
     if (strcmp(json_text(path, "state"), "down") == 0)
         return direct ? "direct, lost" : "lost";
-    if (json_is_true(json_object_get(path, "dialled")))
+    if (json_flag(path, "dialled"))
         return direct ? "direct, outgoing" : "outgoing";
     return direct ? "direct, incoming" : "incoming";
 }
@@ -87,16 +86,15 @@ static void add_path(struct table *table, const json_t *path)
         time_format_span(json_count(path, "last_seen_seconds"), span);
         table_cell(table, "last_seen_seconds", span);
     }
-    if (json_is_true(json_object_get(path, "newest")))
+    if (json_flag(path, "newest"))
         table_cell(table, "news", "newest");
 }
 
 /* Return whether a connection is unremarkable.  On a small screen, those are only counted. */
 static bool is_calm(const json_t *path)
 {
-    return strcmp(json_text(path, "state"), "up") == 0 &&
-           !json_is_true(json_object_get(path, "direct")) &&
-           !json_is_true(json_object_get(path, "newest"));
+    return strcmp(json_text(path, "state"), "up") == 0 && !json_flag(path, "direct") &&
+           !json_flag(path, "newest");
 }
 
 static enum exit_code print_paths(const struct options *options, const json_t *paths)
@@ -141,20 +139,18 @@ static void print_head(const json_t *result)
         puts("newest change here: none");
         return;
     }
-    if (json_is_true(json_object_get(result, "own"))) {
-        print_line("newest change: %" JSON_INTEGER_FORMAT ", signed here",
-                   json_count(head, "seq"));
+    if (json_flag(result, "own")) {
+        print_line("newest change: %lld, signed here", json_count(head, "seq"));
         return;
     }
     if (!json_is_integer(json_object_get(result, "heard_seconds"))) {
-        print_line("newest change here: %" JSON_INTEGER_FORMAT
-                   ", not heard from since the daemon started",
+        print_line("newest change here: %lld, not heard from since the daemon started",
                    json_count(head, "seq"));
         return;
     }
     time_format_span(json_count(result, "heard_seconds"), age);
-    print_line("newest change here: %" JSON_INTEGER_FORMAT ", last heard from %s ago (%s)",
-               json_count(head, "seq"), age, json_text(head, "time"));
+    print_line("newest change here: %lld, last heard from %s ago (%s)", json_count(head, "seq"),
+               age, json_text(head, "time"));
 }
 
 static void print_causes(void)
@@ -186,7 +182,7 @@ static void word_trouble(json_t *result)
         .peer = json_text(trouble, "chapter"),
         .address = json_text(trouble, "address"),
         .at = json_text(trouble, "at"),
-        .second = json_is_true(json_object_get(trouble, "second")),
+        .second = json_flag(trouble, "second"),
     };
     const enum trouble kind = trouble_of_word(json_text(trouble, "kind"));
     char text[TROUBLE_TEXT_SIZE];
@@ -203,7 +199,7 @@ static void word_trouble(json_t *result)
     } else {
         time_format_span(json_count(trouble, "seconds"), span);
         whole = json_sprintf("%s has been unreachable for %s: %s. This node has its data up to "
-                             "change %" JSON_INTEGER_FORMAT,
+                             "change %lld",
                              place.peer, span, text,
                              json_count(json_object_get(result, "head"), "seq"));
     }
@@ -219,7 +215,7 @@ static enum exit_code print_explanation(const struct options *options, const jso
     const bool well = strcmp(cause, "none") == 0;
     enum exit_code code;
 
-    if (json_is_true(json_object_get(result, "dissolved"))) {
+    if (json_flag(result, "dissolved")) {
         print_line("%s, %s: dissolved", json_text(result, "chapter"),
                    json_text(result, "name"));
     } else {

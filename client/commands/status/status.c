@@ -16,7 +16,6 @@
 #include "client/output/terminal.h"
 #include "proto/base/words.h"
 
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 #define FINGERPRINT_SIZE 16 /* characters of a hash that people compare */
 #define ALARMS_BRIEF 5      /* alarms listed on a small screen */
 #define LINES_AROUND 10     /* lines of output besides the table rows */
@@ -125,11 +124,10 @@ static void cell_members(struct table *table, const json_t *feed)
     char text[80];
 
     if (active != NULL && json_integer_value(active) != members)
-        (void)snprintf(text, sizeof text,
-                       "%" JSON_INTEGER_FORMAT " (%" JSON_INTEGER_FORMAT " active%s)", members,
+        (void)snprintf(text, sizeof text, "%lld (%lld active%s)", members,
                        json_integer_value(active), left_out ? ", not in total" : "");
     else
-        (void)snprintf(text, sizeof text, "%" JSON_INTEGER_FORMAT "%s", members,
+        (void)snprintf(text, sizeof text, "%lld%s", members,
                        left_out && members != 0 ? " (not in total)" : "");
     table_cell(table, "members", text);
 }
@@ -179,8 +177,7 @@ static void add_feed(struct table *table, const json_t *feed)
 
 static bool is_slow(const json_t *peer)
 {
-    return json_is_true(json_object_get(peer, "slow")) &&
-           strcmp(json_text(peer, "state"), "up") == 0;
+    return json_flag(peer, "slow") && strcmp(json_text(peer, "state"), "up") == 0;
 }
 
 static void add_peer(struct table *table, const json_t *peer)
@@ -336,7 +333,7 @@ static void print_counter(const char *name, json_int_t value)
     for (size_t i = 0; i < COUNT_OF(counters); i++)
         if (strcmp(counters[i].name, name) == 0)
             meaning = counters[i].meaning;
-    (void)snprintf(first, sizeof first, "  %-20s %10" JSON_INTEGER_FORMAT "  ", name, value);
+    (void)snprintf(first, sizeof first, "  %-20s %10lld  ", name, value);
     print_wrapped(first, meaning);
 }
 

@@ -130,7 +130,7 @@ static const char *away_text(const json_t *result, char out[AWAY_TEXT_SIZE])
 
 static void print_waited(const struct options *options, const json_t *result)
 {
-    const bool in_step = json_is_true(json_object_get(result, "in_step"));
+    const bool in_step = json_flag(result, "in_step");
     const json_int_t seconds = json_count(result, "seconds");
     char away[AWAY_TEXT_SIZE];
 
@@ -138,14 +138,13 @@ static void print_waited(const struct options *options, const json_t *result)
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else if (options->form == OUTPUT_CSV)
-        printf("in_step,seconds,away\n%s,%" JSON_INTEGER_FORMAT ",%s\n", in_step ? "yes" : "no",
-               seconds, away);
+        printf("in_step,seconds,away\n%s,%lld,%s\n", in_step ? "yes" : "no", seconds, away);
     else {
         if (in_step)
-            printf("in sync after %" JSON_INTEGER_FORMAT " s\n", seconds);
+            printf("in sync after %lld s\n", seconds);
         else
-            print_line("still not in sync after %" JSON_INTEGER_FORMAT
-                       " s (run %s status to see which chapters are behind)",
+            print_line("still not in sync after %lld s (run %s status to see which chapters "
+                       "are behind)",
                        seconds, options->program);
         if (away[0] != '\0')
             print_line("did not wait for these silent nodes: %s", away);
@@ -182,7 +181,7 @@ static enum exit_code run_wait(struct session *session, struct arguments argumen
     code = request_watched(session, "wait", arguments.args, &watcher, "catching up", &result);
     if (code != EXIT_OK)
         return code;
-    in_step = json_is_true(json_object_get(result, "in_step"));
+    in_step = json_flag(result, "in_step");
     print_waited(options, result);
     return in_step ? EXIT_OK : EXIT_FAILED;
 }
@@ -202,18 +201,15 @@ static enum exit_code print_verified(const struct options *options, const json_t
     const json_int_t ok = json_count(result, "ok");
 
     if (options->form == OUTPUT_TEXT) {
-        print_line("%" JSON_INTEGER_FORMAT " of %" JSON_INTEGER_FORMAT " %s %s%s", ok, origins,
+        print_line("%lld of %lld %s %s%s", ok, origins,
                    json_plural(result, "origins", "feed", "feeds"),
                    json_plural(result, "ok", "matches its signed checksum",
                                "match their signed checksums"),
-                   json_is_true(json_object_get(result, "deep"))
-                       ? " (recomputed from the stored records)"
-                       : "");
+                   json_flag(result, "deep") ? " (recomputed from the stored records)" : "");
         if (json_array_size(differences) == 0)
             return EXIT_OK;
     }
-    return table_print_objects(options, difference_columns,
-                               sizeof difference_columns / sizeof difference_columns[0],
+    return table_print_objects(options, difference_columns, COUNT_OF(difference_columns),
                                differences);
 }
 
@@ -232,7 +228,7 @@ static enum exit_code print_findings(const struct options *options, const json_t
         alarm_print(options, json_array_get(alarms, i));
     if (!options->verbose || options->form != OUTPUT_TEXT || json_array_size(findings) == 0)
         return EXIT_OK;
-    return table_print_objects(options, columns, sizeof columns / sizeof columns[0], findings);
+    return table_print_objects(options, columns, COUNT_OF(columns), findings);
 }
 
 COMMAND(verify, "verify", "", "[--deep] [--against hq|CHAPTER]",

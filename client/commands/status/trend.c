@@ -15,7 +15,6 @@
 
 #include "proto/record.h"
 
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 #define CHART_ROWS 8
 #define CHART_COLUMNS 64
 #define SPARK_COLUMNS 16
@@ -166,8 +165,7 @@ static enum exit_code print_points(const struct options *options, const struct l
             continue;
         table_row_of(table, point);
         add_figures(table, line, i);
-        (void)snprintf(by, sizeof by, "tallies, %" JSON_INTEGER_FORMAT " missing",
-                       json_count(point, "missing"));
+        (void)snprintf(by, sizeof by, "tallies, %lld missing", json_count(point, "missing"));
         table_cell(table, "by",
                    json_count(point, "missing") != 0 ? by : json_text(point, "source"));
     }
@@ -257,8 +255,8 @@ void trend_print_estimate_gaps(const json_t *answer)
     const char *by = json_text(answer, "by");
 
     if (json_count(answer, "chapters_revoked") != 0)
-        print_line("Estimates leave out %" JSON_INTEGER_FORMAT
-                   " revoked or dissolved %s, except for members whom another chapter took in. "
+        print_line("Estimates leave out %lld revoked or dissolved %s, except for members whom "
+                   "another chapter took in. "
                    "They may therefore be lower than they were before.",
                    json_count(answer, "chapters_revoked"),
                    json_plural(answer, "chapters_revoked", "chapter", "chapters"));
@@ -277,8 +275,7 @@ static enum exit_code print_groups(const struct options *options, const json_t *
         fputs("\nInterest groups (not in the total):\n", stdout);
         code = print_series(options, *line, series, false);
     } else if (has_any(line, "groups")) {
-        print_line("not included: %" JSON_INTEGER_FORMAT " %s in interest groups on %s",
-                   json_count(last, "groups"),
+        print_line("not included: %lld %s in interest groups on %s", json_count(last, "groups"),
                    json_plural(last, "groups", "membership", "memberships"),
                    json_text(last, "date"));
     }
@@ -300,11 +297,9 @@ static void print_pace(const json_t *trend, const struct line *line)
                        ? ""
                        : " in the chart. The table counts each of their memberships");
     if (json_count(trend, "doubling_months") != 0)
-        print_line(
-            "at the growth rate since %s, the membership doubles in %" JSON_INTEGER_FORMAT
-            " %s",
-            json_text(trend, "doubling_since"), json_count(trend, "doubling_months"),
-            json_plural(trend, "doubling_months", "month", "months"));
+        print_line("at the growth rate since %s, the membership doubles in %lld %s",
+                   json_text(trend, "doubling_since"), json_count(trend, "doubling_months"),
+                   json_plural(trend, "doubling_months", "month", "months"));
     if (json_count(json_array_get(line->points, line->last), "missing") != 0)
         print_line("Not every chapter's tally for %s has arrived. Such a chapter is shown with "
                    "its previous tally, if it has one.",

@@ -37,7 +37,7 @@ static void explain(struct slice failed, struct refused_row *row)
     (void)mp_map_get_text(failed, "field", &field);
     if (mp_map_get_text(failed, "cause", &text))
         (void)slice_copy_text(text, row->cause, sizeof row->cause);
-    for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(reasons); i++)
         if (strcmp(reasons[i].cause, row->cause) == 0 &&
             (reasons[i].field == NULL || slice_is_text(field, reasons[i].field))) {
             (void)snprintf(row->reason, sizeof row->reason, "%s. %s", _(reasons[i].reason),

@@ -106,7 +106,7 @@ static size_t ending_of(const char *name, size_t size)
 {
     static const char *const endings[] = { ".csv", ".xlsx", ".xlsm", ".ods", ".vcf" };
 
-    for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(endings); i++) {
         const size_t ending = strlen(endings[i]);
 
         if (size > ending && strcasecmp(name + size - ending, endings[i]) == 0)
@@ -187,7 +187,7 @@ static enum exit_code open_rejects(struct import *import)
     struct import_rejects *rejects = &import->rejects;
     int first_error = 0;
 
-    for (size_t i = 0; i < sizeof dirs / sizeof dirs[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(dirs); i++) {
         char *path = free_name_in(import, dirs[i]);
 
         if (path == NULL)

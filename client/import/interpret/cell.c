@@ -46,7 +46,7 @@ static bool is_error(struct slice text)
     static const char *const bare[] = { "#N/A", "#N/D", "#N/V", "#NV", "#NB" };
     const uint8_t last = text.data[text.size - 1];
 
-    for (size_t i = 0; i < sizeof bare / sizeof bare[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(bare); i++)
         if (slice_is_text(text, bare[i]))
             return true;
     if (text.size > 16 || (last != '!' && last != '?'))

@@ -18,7 +18,7 @@
 #include "proto/members/mirrored.h"
 
 const char *const columns_canonical[] = { FIELDS_EXPORTED };
-const size_t columns_canonical_count = sizeof columns_canonical / sizeof columns_canonical[0];
+const size_t columns_canonical_count = COUNT_OF(columns_canonical);
 
 bool column_is_daemons(const char *name)
 {

@@ -74,7 +74,7 @@ void countries_ask(const struct reading *reading, struct slice name, struct dist
 
     if (asked->incomplete || distinct_find(asked, name) < DISTINCT_MAX)
         return;
-    for (size_t i = 0; i < sizeof shared / sizeof shared[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(shared); i++) {
         if (!vocabulary_within(shared[i].list, name))
             continue;
         distinct_add(asked, name);

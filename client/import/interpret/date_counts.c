@@ -219,7 +219,7 @@ static bool is_ethiopian(const struct survey *survey, const struct csv_row *row)
 {
     static const enum column_holds telling[] = { HOLDS_CITY, HOLDS_JOINED, HOLDS_EXPIRES };
 
-    for (size_t i = 0; i < sizeof telling / sizeof telling[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(telling); i++)
         if (vocabulary_within("ethiopia", columns_cell(row, survey_find(survey, telling[i]))))
             return true;
     return has_letter(row, 0x1200, 0x137f) || is_from(survey, row, "ET", "+251");

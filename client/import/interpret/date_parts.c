@@ -75,7 +75,7 @@ static struct word look_up(struct slice text)
                          .weekday = vocabulary_has("weekday", text),
                          .filler = vocabulary_has("date_filler", text) };
 
-    for (size_t i = 0; i < sizeof eras / sizeof eras[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(eras); i++)
         if (vocabulary_has(eras[i].list, text))
             word.era = eras[i].before;
     if (word.month != 0 || word.era != 0 || word.first_year || word.year_mark || word.weekday ||

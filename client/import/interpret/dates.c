@@ -182,7 +182,7 @@ static bool may_be_null(struct slice text)
         number = digit ? 10 * number + text.data[i] - '0' : 0;
         digits = digit ? digits + 1 : 0;
     }
-    for (size_t i = 0; i < sizeof zeros / sizeof zeros[0] && number <= 1970; i++)
+    for (size_t i = 0; i < COUNT_OF(zeros) && number <= 1970; i++)
         if (number == zeros[i][0])
             return true;
     return false;
@@ -201,7 +201,7 @@ bool date_is_null(struct slice text)
     year = date_parts_year(&parts);
     sum = parts.month + parts.number[0].value + parts.number[1].value + parts.number[2].value -
           year.value;
-    for (size_t i = 0; i < sizeof zeros / sizeof zeros[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(zeros); i++)
         if (year.value == zeros[i][0] && sum == zeros[i][1] && (year.digits == 4 || sum == 0))
             return true;
     return false;

@@ -130,7 +130,7 @@ static size_t name_column(const struct survey *survey)
     static const enum column_holds parts[] = { HOLDS_NAME, HOLDS_LAST_NAME, HOLDS_FIRST_NAME };
     size_t at = COLUMN_NONE;
 
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0] && at == COLUMN_NONE; i++)
+    for (size_t i = 0; i < COUNT_OF(parts) && at == COLUMN_NONE; i++)
         at = survey_find(survey, parts[i]);
     return at;
 }

@@ -102,7 +102,7 @@ struct slice full_name_join(const struct survey *survey, const struct csv_row *r
 
     if (size > 0)
         return slice_of(buffer, size);
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(parts); i++) {
         const struct slice part = parts[i];
 
         if (part.size == 0 || cell_loss(part) != CELL_WHOLE)

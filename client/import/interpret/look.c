@@ -41,7 +41,7 @@ static void compare_parts(const struct survey *survey, struct survey_column *col
     bool same = false;
 
     fold_text(name, whole);
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(parts); i++) {
         fold_text(columns_cell(row, parts[i]), part);
         beside |= part[0] != '\0';
         same |= part[0] != '\0' && strcmp(whole, part) == 0;

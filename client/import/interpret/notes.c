@@ -62,8 +62,7 @@ enum exit_code note_followed(struct import *import)
         const json_t *field = json_array_get(fields, i);
         const char *name = json_text(field, "field");
 
-        if (json_is_true(json_object_get(field, "followed")) &&
-            has_column(&import->columns, name))
+        if (json_flag(field, "followed") && has_column(&import->columns, name))
             notices_add(
                 &import->notices, 0, name, "tier-followed",
                 "since the recovery, column %s is shared no further than %s, because no "

@@ -193,7 +193,7 @@ static ucs4_t entity_of(const char *name)
         return *end == '\0' && number < 0x110000 && uc_is_print((ucs4_t)number) ? (ucs4_t)number
                                                                                 : 0;
     }
-    for (size_t i = 0; i < sizeof entities / sizeof entities[0] && name[0] != '\0'; i++) {
+    for (size_t i = 0; i < COUNT_OF(entities) && name[0] != '\0'; i++) {
         const ucs4_t character = entities[i].character;
         const bool accent = character >= 0x300 && character < 0x370;
 

@@ -80,7 +80,7 @@ static bool is_hash(struct slice cell)
 
     if (cell.size < 20 || memchr(cell.data, ' ', cell.size) != NULL)
         return false;
-    for (size_t i = 0; i < sizeof starts / sizeof starts[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(starts); i++)
         if (memcmp(cell.data, starts[i], strlen(starts[i])) == 0)
             return true;
     return cell.data[0] == '$' && memchr(cell.data + 2, '$', 14) != NULL; /* as of crypt(3) */

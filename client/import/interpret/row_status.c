@@ -467,7 +467,7 @@ static bool is_stated_elsewhere(const struct status_columns *columns,
 
     if (meaning_is_consent(column->kind.holds) || column->kind.of_newsletter)
         return false;
-    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(others); i++)
         if (columns_cell(row, survey_find(columns->reading->survey, others[i])).size > 0)
             return true;
     return false;

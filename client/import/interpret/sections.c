@@ -369,7 +369,7 @@ static void ask_about_heading(struct questions *questions, const struct section 
                   " has only \"%s\", which may be a heading for the people below "
                   "it. What does it mean?",
                   section->line, section->text);
-    for (size_t i = 0; i < sizeof choices / sizeof choices[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(choices); i++)
         questions_choice(questions, choices[i][0], slice_of_text(section->text), "%s",
                          language_text(choices[i][1]));
     offer_member(questions, section->text);

@@ -39,7 +39,7 @@ static const char *plain_letter(ucs4_t character)
                     { 0x153, "oe" }, { 0x629, "ه" }, { 0x649, "ي" }, { 0x6cc, "ي" },
                     { 0x6a9, "ك" },  { 0x901, "ं" } };
 
-    for (size_t i = 0; i < sizeof letters / sizeof letters[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(letters); i++)
         if (letters[i].letter == character)
             return letters[i].plain;
     return NULL;

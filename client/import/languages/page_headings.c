@@ -60,7 +60,7 @@ struct slice page_heading_of(const char *field, char buffer[PAGE_HEADING_SIZE])
 {
     bool ambiguous = ends_with(slice_of_text(field), _(CUSTOM_REMARK));
 
-    for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(headings); i++) {
         if (strcmp(headings[i].field, field) == 0)
             return slice_of_text(_(headings[i].heading));
         ambiguous |= strcmp(_(headings[i].heading), field) == 0;
@@ -110,7 +110,7 @@ struct slice page_heading_field(const char *language, struct slice heading)
 
     if (ends_with(heading, remark))
         return slice_of(heading.data, heading.size - strlen(remark));
-    for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(headings); i++)
         if (slice_is_text(heading, text_in(language, headings[i].heading)))
             return slice_of_text(headings[i].field);
     return heading;

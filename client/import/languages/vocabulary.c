@@ -25,8 +25,6 @@ struct entry {
 
 #include "client/import/languages/vocabulary_table.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-
 static int compare_lists(const void *a, const void *b)
 {
     const struct list *left = a;
@@ -45,7 +43,7 @@ static size_t list_number(const char *name)
 
     if (dot != NULL)
         (void)slice_copy_text(slice_of(name, (size_t)(dot - name)), section, sizeof section);
-    found = bsearch(&wanted, lists, COUNT(lists), sizeof lists[0], compare_lists);
+    found = bsearch(&wanted, lists, COUNT_OF(lists), sizeof lists[0], compare_lists);
     ASSERT(found != NULL);
     return (size_t)(found - lists);
 }
@@ -60,7 +58,7 @@ static size_t lower_bound(const char *key, size_t size)
 {
     size_t from = 0;
 
-    for (size_t to = COUNT(entries); from < to;) {
+    for (size_t to = COUNT_OF(entries); from < to;) {
         const size_t middle = (from + to) / 2;
 
         if (strncmp(key_at(middle), key, size) < 0)
@@ -73,7 +71,7 @@ static size_t lower_bound(const char *key, size_t size)
 
 static bool starts_with(size_t entry, const char *key, size_t size)
 {
-    return entry < COUNT(entries) && strncmp(key_at(entry), key, size) == 0;
+    return entry < COUNT_OF(entries) && strncmp(key_at(entry), key, size) == 0;
 }
 
 /* Find the entry of a list that has exactly this key, from `first` on. */
@@ -154,10 +152,10 @@ static bool filter_has(uint32_t hash)
  * key is added with its terminating NUL. */
 static uint32_t filter_add(size_t list)
 {
-    static bool added[COUNT(lists)];
+    static bool added[COUNT_OF(lists)];
     const uint32_t start = (uint32_t)(list + 1) << 8;
 
-    for (size_t i = 0; !added[list] && i < COUNT(entries); i++) {
+    for (size_t i = 0; !added[list] && i < COUNT_OF(entries); i++) {
         const char *byte = key_at(i);
         uint32_t hash = start;
 
@@ -274,7 +272,7 @@ const char *vocabulary_only(const char *section, struct slice text)
 
 uint64_t vocabulary_language(const char *code)
 {
-    for (size_t i = 0; i < COUNT(languages); i++)
+    for (size_t i = 0; i < COUNT_OF(languages); i++)
         if (strcmp(languages[i], code) == 0)
             return UINT64_C(1) << i;
     return 0;

@@ -247,7 +247,7 @@ bool names_family_first_in(struct slice country, struct slice name)
                                              "KR", "MO", "SG", "TW", "VN" };
     struct name folded;
 
-    for (size_t i = 0; i < sizeof countries / sizeof countries[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(countries); i++)
         if (slice_is_text(country, countries[i])) {
             read_name(name, UMLAUTS_DROPPED, &folded);
             return folded.spelling.count > 0 && !is_east_asian(&folded);

@@ -17,7 +17,7 @@
 
 /* The fields that the latest row takes from an earlier one if its own cell is empty. */
 static const char *const details[] = { FIELDS_INHERITED };
-#define DETAIL_COUNT (sizeof details / sizeof details[0])
+#define DETAIL_COUNT COUNT_OF(details)
 #define ANSWERED (1u << DETAIL_COUNT) /* the row says whether the person wants mail */
 
 /* Dates such as 03/04/2024 are read both ways until all rows have been seen. */
@@ -178,7 +178,7 @@ static void summarize(const struct repeats *repeats, const struct csv_row *row,
     memset(entry, 0, sizeof *entry);
     entry->line = row->line;
     entry->offset = repeats->rows.size + sizeof *entry;
-    for (size_t i = 0; i < sizeof facts / sizeof facts[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(facts); i++)
         entry->facts = entry->facts * 31 + text_key_of(columns_cell(row, facts[i])).low;
     read_recency(repeats, row, DATES_DAY_FIRST, &entry->recency[DAY_FIRST]);
     read_recency(repeats, row, DATES_MONTH_FIRST, &entry->recency[MONTH_FIRST]);

@@ -129,7 +129,7 @@ static enum exit_code fetch_offered(struct mirror *mirror)
         for (size_t i = 0; i < json_array_size(transfers); i++) {
             const json_t *transfer = json_array_get(transfers, i);
 
-            if (!json_is_true(json_object_get(transfer, "incoming")) &&
+            if (!json_flag(transfer, "incoming") &&
                 words_contain("offered taken", json_text(transfer, "state")) &&
                 json_object_set_new(mirror->offered, json_text(transfer, "member"),
                                     json_true()) != 0)

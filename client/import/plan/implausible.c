@@ -263,7 +263,7 @@ void implausible_ask(const struct symptoms *symptoms, struct import *import)
     /* The other symptoms may follow from wrong numbers. */
     if (ask_numbers(symptoms, import))
         return;
-    for (size_t i = 0; i < sizeof checks / sizeof checks[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(checks); i++) {
         const uint64_t found = symptoms->count[checks[i].symptom];
 
         if (found < ROWS_MIN || found * 100 <= checks[i].total * checks[i].percent ||

@@ -34,8 +34,8 @@ static bool add(struct removed *removed, json_t *member, const char *text)
 static bool is_wanted(const struct import *import, const json_t *member)
 {
     if (import->mode == PLAN_MIRROR)
-        return json_is_true(json_object_get(member, "restorable"));
-    return !json_is_true(json_object_get(member, "transferred")) &&
+        return json_flag(member, "restorable");
+    return !json_flag(member, "transferred") &&
            recency_seconds(slice_of_text(json_text(member, "removed")), DATES_UNDECIDED) >
                import->input.state.st_mtime;
 }
@@ -100,7 +100,7 @@ json_t *removed_match(const struct removed *removed, const struct import *import
 
     if (removed->by_key == NULL || import->plan.action != PLAN_ADD)
         return NULL;
-    for (size_t at = 0; at < sizeof keys / sizeof keys[0]; at++) {
+    for (size_t at = 0; at < COUNT_OF(keys); at++) {
         char key[FOLD_SIZE];
 
         fold_text(columns_cell(row, keys[at]), key);

@@ -65,7 +65,7 @@ static bool is_derived(const json_t *change, const char *field, const struct imp
 {
     const char *slash = strrchr(import->path, '/');
 
-    return json_is_true(json_object_get(change, "automatic")) ||
+    return json_flag(change, "automatic") ||
            (strcmp(field, "status") == 0 &&
             strcmp(json_text(change, "file"), slash == NULL ? import->path : slash + 1) == 0);
 }

@@ -69,7 +69,7 @@ static struct left_side left_side_of(const char *name)
     if (strncmp(name, MAP_CHAPTER_PREFIX, strlen(MAP_CHAPTER_PREFIX)) == 0 &&
         code_valid(slice_of_text(name + strlen(MAP_CHAPTER_PREFIX))))
         return (struct left_side){ name, MAP_CHAPTER, NULL };
-    for (size_t i = 0; i < sizeof left_sides / sizeof left_sides[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(left_sides); i++)
         if (strcmp(left_sides[i].name, name) == 0)
             return left_sides[i];
     if (header_holds_of(name, &holds))

@@ -9,6 +9,7 @@
 
 #include "client/base/language.h"
 #include "client/import/text.h"
+#include "client/output/json.h"
 
 #define TEXT_SIZE_MAX 1200
 #define CELL_SIZE_MAX 240 /* also for labels */
@@ -60,8 +61,7 @@ static size_t count(const struct questions *questions, bool blocking)
     size_t found = 0;
 
     for (size_t i = 0; i < json_array_size(questions->list); i++)
-        found += json_is_true(json_object_get(json_array_get(questions->list, i),
-                                              "blocking")) == blocking;
+        found += json_flag(json_array_get(questions->list, i), "blocking") == blocking;
     return found;
 }
 
@@ -228,7 +228,7 @@ bool questions_accepts_once(const char *line)
     static const char *const starts[] = { "accept = most-", "accept = second-copy",
                                           "accept = numbers-differ" };
 
-    for (size_t i = 0; i < sizeof starts / sizeof starts[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(starts); i++)
         if (strncmp(line, starts[i], strlen(starts[i])) == 0)
             return true;
     return false;
@@ -244,7 +244,7 @@ bool questions_block(const struct questions *questions)
 const json_t *questions_first(const json_t *list)
 {
     for (size_t i = 0; i < json_array_size(list); i++)
-        if (json_is_true(json_object_get(json_array_get(list, i), "blocking")))
+        if (json_flag(json_array_get(list, i), "blocking"))
             return json_array_get(list, i);
     return json_array_get(list, 0);
 }

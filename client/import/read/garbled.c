@@ -33,7 +33,7 @@ static const struct {
     { "Windows-1257", 'L' }, { "Windows-1251", 'C' }, { "Windows-1253", 'G' },
     { "Windows-1256", 'A' },
 };
-#define PAGE_COUNT (sizeof known_pages / sizeof known_pages[0])
+#define PAGE_COUNT COUNT_OF(known_pages)
 static struct page pages[PAGE_COUNT];
 
 /* Load a code page.  Programs decode the gaps of Windows code pages as control characters. */

@@ -128,7 +128,7 @@ static bool is_markup(const char *text)
     const char *const table = strstr(text, "<table");
     const size_t plain_size = strcspn(text, ",;\t");
 
-    for (size_t i = 0; i < sizeof tags / sizeof tags[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(tags); i++)
         if (begins(text, tags[i]))
             return true;
     if (table != NULL && (text[0] == '<' || table < text + plain_size))
@@ -155,8 +155,7 @@ static bool is_ldif(const char *text)
 
 static struct file_kind kind_of_text(const char *text)
 {
-    const struct signature *known =
-        find(texts, sizeof texts / sizeof texts[0], slice_of_text(text));
+    const struct signature *known = find(texts, COUNT_OF(texts), slice_of_text(text));
 
     if (known != NULL)
         return other(known->name, known->remedy);
@@ -178,14 +177,14 @@ struct file_kind kind_of_file(struct slice begin)
 {
     static const struct signature zips[] = { { BYTES("PK\3\4"), NULL, NULL },
                                              { BYTES("PK\5\6"), NULL, NULL } };
-    const struct signature *known = find(binaries, sizeof binaries / sizeof binaries[0], begin);
+    const struct signature *known = find(binaries, COUNT_OF(binaries), begin);
     char text[KIND_BEGIN_SIZE + 1];
     bool marked;
     const char *const utf16 = csv_encoding_utf16(begin, &marked);
 
     if (known != NULL)
         return other(known->name, known->remedy);
-    if (find(zips, sizeof zips / sizeof zips[0], begin) != NULL)
+    if (find(zips, COUNT_OF(zips), begin) != NULL)
         return (struct file_kind){ .format = FORMAT_ZIP };
     if (begin.size > 262 && memcmp(begin.data + 257, "ustar", 5) == 0 && is_binary(begin))
         return other(N_("an archive (tar)"), unpack);

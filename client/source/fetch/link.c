@@ -12,6 +12,7 @@
 #include <time.h>
 #include <zlib.h>
 
+#include "chapterd/status.h"
 #include "chapterd/version.h"
 #include "client/output/json.h"
 #include "client/source/fetch/credentials.h"
@@ -236,7 +237,7 @@ static void write_list(const struct transfer *transfer)
     const char *encoding = header_of(transfer, "Content-Encoding");
 
     /* Other values are ignored, because some servers put a character set in this header. */
-    for (size_t i = 0; i < sizeof unsupported / sizeof unsupported[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(unsupported); i++)
         if (strcasecmp(encoding, unsupported[i]) == 0)
             job_fail("the server compresses the list with %s, but only gzip is supported",
                      unsupported[i]);

@@ -77,7 +77,7 @@ int main(void)
     const char *location = json_text(request, "location");
     struct job job = { .request = request,
                        .options = json_object_get(request, "options"),
-                       .check = json_is_true(json_object_get(request, "check")),
+                       .check = json_flag(request, "check"),
                        .result = json_object() };
 
     if (request == NULL)

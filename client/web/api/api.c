@@ -55,7 +55,7 @@ static const struct route *find_route(const struct http_request *request,
     const char *method = strcmp(request->method, "HEAD") == 0 ? "GET" : request->method;
     char allowed[64] = "";
 
-    for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(routes); i++) {
         const size_t used = strlen(allowed);
 
         if (!parameters_match(routes[i].path, request->path))

@@ -75,8 +75,8 @@ static json_t *with_numbers_as_text(json_t *body)
     json_object_foreach(body, name, value)
     {
         if (json_is_integer(value) && strcmp(name, "phone") != 0)
-            (void)json_object_set_new(
-                body, name, json_sprintf("%" JSON_INTEGER_FORMAT, json_integer_value(value)));
+            (void)json_object_set_new(body, name,
+                                      json_sprintf("%lld", json_integer_value(value)));
     }
     return body;
 }

@@ -32,7 +32,7 @@ static json_t *describe_questions(const struct import_preview *preview)
 {
     json_t *questions = json_object_get(preview->object, "questions");
 
-    if (!json_is_true(json_object_get(questions_first(questions), "blocking")))
+    if (!json_flag(questions_first(questions), "blocking"))
         return NULL;
     return json_pack("{s:s, s:s, s:O}", "cause", "questions", "remedy",
                      "nothing was changed. Send the file again with the parameter \"answer\" "

@@ -123,7 +123,7 @@ static void answer_changes(struct api_call *call, int64_t wait_ms)
             json_object_set(call->args, "after", after) != 0)
             return;
         if (json_array_size(json_object_get(page, "changes")) == 0 &&
-            (waits || json_is_true(json_object_get(page, "more"))))
+            (waits || json_flag(page, "more")))
             continue;
         if (json_object_set_new(page, "cursor", cursor_of(after)) == 0 &&
             json_object_del(page, "after") == 0)

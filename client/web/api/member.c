@@ -64,7 +64,7 @@ void api_get_member(struct api_call *call)
                           "the member does not have the expected version");
         return;
     }
-    if (json_is_true(json_object_get(result, "revoked")))
+    if (json_flag(result, "revoked"))
         http_add_header(call->out, "Chapterd-Revoked", "true");
     answer(call, includes(known, json_text(result, "version")) ? 304 : 200,
            json_object_get(result, "member"), result);
@@ -154,7 +154,7 @@ static void add_warnings(json_t *fields, json_t *result)
 static void save(struct api_call *call)
 {
     json_auto_t *result = read_conditions(call) ? api_call_ask(call, "members.save") : NULL;
-    bool created = json_is_true(json_object_get(result, "created"));
+    bool created = json_flag(result, "created");
 
     if (result == NULL)
         return;

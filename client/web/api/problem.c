@@ -29,7 +29,7 @@ static unsigned status_of(const json_t *error, enum exit_code exit_code)
 {
     if (json_object_get(error, "code") == NULL) /* the importer's own error */
         return exit_code == EXIT_USAGE ? 400 : 422;
-    for (size_t i = 0; i < sizeof statuses / sizeof statuses[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(statuses); i++)
         if (strcmp(json_text(error, statuses[i].key), statuses[i].value) == 0)
             return statuses[i].code;
     return 500;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/output/json.h"
 #include "proto/base/words.h"
 
 void api_describe(struct api_call *call)
@@ -54,7 +55,7 @@ void api_check_membership(struct api_call *call)
     if (json_object_update(call->args, body) != 0 ||
         (result = api_call_ask(call, "members.check")) == NULL)
         return;
-    if (json_is_true(json_object_get(result, "incomplete")))
+    if (json_flag(result, "incomplete"))
         (void)problem_say(call->out, 503, "incomplete",
                           "this node cannot tell yet, because it is still receiving members");
     else

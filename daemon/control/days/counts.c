@@ -611,7 +611,7 @@ static enum status read_grouping(struct request *request, enum grouping *out_by)
     *out_by = BY_NOTHING;
     if (!by->given)
         return OK;
-    for (size_t i = 1; i < sizeof grouping_names / sizeof grouping_names[0]; i++)
+    for (size_t i = 1; i < COUNT_OF(grouping_names); i++)
         if (slice_is_text(by->text, grouping_names[i])) {
             *out_by = (enum grouping)i;
             return OK;

@@ -95,7 +95,7 @@ static void look_files(struct diagnosis *diagnosis)
     bool well = true;
 
     (void)words_quote(quoted, sizeof quoted, dir);
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(names); i++) {
         const enum place_fault fault = place_look(dir, names[i], path);
 
         if (fault == PLACE_OPEN) {

@@ -34,7 +34,7 @@ const char *finding_span(int64_t ms, char out[SPAN_SIZE])
     int64_t unit = 86400;
     const char *name = "days";
 
-    for (size_t i = 0; i < sizeof spans / sizeof spans[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(spans); i++)
         if (seconds < spans[i].below) {
             unit = spans[i].unit;
             name = spans[i].name;

@@ -125,7 +125,7 @@ size_t losses_write_alarms(struct node *node, struct mp_writer *writer)
     size_t count = has_just_recovered(node) ? write_lost_rolls(node, "warning", writer) : 0;
 
     /* Until a recovery has finished, the missing fields may still arrive. */
-    for (size_t i = 0; i < sizeof losses / sizeof losses[0] && !node->signing->recovering; i++)
+    for (size_t i = 0; i < COUNT_OF(losses) && !node->signing->recovering; i++)
         count += write_loss(node, &losses[i], writer);
     return count;
 }

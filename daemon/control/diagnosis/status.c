@@ -143,7 +143,7 @@ static void write_counters(struct mp_writer *writer, const struct node *node)
     };
 #undef COUNTER_ROW
 #undef TRAFFIC_ROW
-    const size_t count = sizeof rows / sizeof rows[0];
+    const size_t count = COUNT_OF(rows);
 
     qsort(rows, count, sizeof rows[0], compare_counters);
     mp_write_map(writer, count);

@@ -147,7 +147,7 @@ static enum status read_fields(struct request *request, struct income *out_incom
     struct slice source = SLICE_NONE;
     enum status status;
 
-    if ((status = form_known(request, names, sizeof names / sizeof names[0])) != OK ||
+    if ((status = form_known(request, names, COUNT_OF(names))) != OK ||
         (status = form_text(request, "source", SEAT_TEXT_MAX, false, &source)) != OK)
         return status;
     if (!income_read(&record, out_income))

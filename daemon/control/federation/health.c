@@ -171,7 +171,7 @@ static void write_chapter(struct mp_writer *writer, const struct roster_entry *e
     CLEANUP(listing_done) struct listing findings = { 0 };
 
     listing_init(&findings);
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(kinds); i++)
         if (verdict->rules.rule[kinds[i]].set)
             write_finding(listing_add(&findings), verdict, kinds[i]);
     const size_t map = mp_map_begin(writer);

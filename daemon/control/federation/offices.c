@@ -174,7 +174,7 @@ static enum status read_fields(struct request *request, struct office *office)
                                          "ends",         "holder", "seat" };
     enum status status;
 
-    if ((status = form_known(request, names, sizeof names / sizeof names[0])) != OK ||
+    if ((status = form_known(request, names, COUNT_OF(names))) != OK ||
         (status = form_text(request, "seat", SEAT_TEXT_MAX, false, &office->seat)) != OK ||
         (status = form_text(request, "holder", HOLDER_TEXT_MAX, false, &office->holder)) !=
             OK ||

@@ -502,7 +502,7 @@ static enum status list_earlier_erasure(struct held *held)
     enum erased_how erased = ERASED_NOT;
     enum status status = OK;
 
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0] && erased == ERASED_NOT; i++) {
+    for (size_t i = 0; i < COUNT_OF(kinds) && erased == ERASED_NOT; i++) {
         const struct slice text =
             history_text(held->current, held_trait_name((enum held_trait)i));
 

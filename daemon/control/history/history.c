@@ -26,7 +26,7 @@
 static held_section *const sections[] = { held_changes,     held_copies, held_transfers,
                                           held_memberships, held_named,  held_reviews,
                                           held_rolls,       held_notes };
-#define SECTION_COUNT (sizeof sections / sizeof sections[0])
+#define SECTION_COUNT COUNT_OF(sections)
 
 struct answer {
     struct held held;

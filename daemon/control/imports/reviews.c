@@ -168,7 +168,7 @@ static bool read_answer(struct slice text, enum review_answer *out)
         [REVIEW_SAME] = "same", [REVIEW_NEW] = "new", [REVIEW_SKIP] = "skip"
     };
 
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(words); i++)
         if (slice_is_text(text, words[i])) {
             *out = (enum review_answer)i;
             return true;

@@ -16,7 +16,7 @@ static enum status check_not_moving(struct request *request)
     const uint8_t *const ids[] = { ARGUMENT(request, member)->id, ARGUMENT(request, id)->id };
     struct transfer_view view;
 
-    for (size_t i = 0; i < sizeof ids / sizeof ids[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(ids); i++)
         if (transfer_view_of_member(request->node, ids[i], &view) &&
             view.old.state != TRANSFER_REFUSED)
             return request_refuse(

@@ -53,7 +53,7 @@ bool record_view_text(const struct record_view *view, const char *name, struct s
     const struct slice values[] = { view->change->value[TIER_FEDERATION], view->hq,
                                     view->chapter };
 
-    for (size_t i = 0; i < sizeof values / sizeof values[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(values); i++)
         if (values[i].size != 0 && !value_is_removal(values[i]) &&
             mp_map_get_text(values[i], name, out_text))
             return true;
@@ -70,7 +70,7 @@ void record_view_version(const struct record_view *view, char out[RECORD_VERSION
     crypto_generichash_state state;
 
     (void)crypto_generichash_init(&state, NULL, 0, sizeof hash);
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(parts); i++)
         (void)crypto_generichash_update(&state, parts[i].data, parts[i].size);
     (void)crypto_generichash_final(&state, hash, sizeof hash);
     hex_format(hash, sizeof hash, out);

@@ -108,7 +108,7 @@ static enum status read_setting(struct request *request, struct year *year)
     const struct slice fields = ARGUMENT(request, fields)->text;
     const struct slice ends = mp_map_get(fields, "ends");
     const struct slice grace = mp_map_get(fields, "grace_days");
-    const enum status status = form_known(request, names, sizeof names / sizeof names[0]);
+    const enum status status = form_known(request, names, COUNT_OF(names));
     struct slice text;
     uint64_t days;
 

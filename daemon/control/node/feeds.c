@@ -27,7 +27,7 @@ static bool read_cursor(const struct argument *cursor, struct serve_place *out)
 {
     uint64_t *const numbers[] = { &out->number, &out->epoch, &out->base, &out->reached,
                                   &out->index };
-    const size_t count = sizeof numbers / sizeof numbers[0];
+    const size_t count = COUNT_OF(numbers);
     char text[CURSOR_SIZE];
     char *at = text;
 

@@ -138,7 +138,7 @@ static void take_groups(struct slice *text, uint8_t digits[DIGITS_MAX], size_t *
 
     if (*size > GROUP_SIZE || digits[0] == '0')
         return;
-    for (size_t i = 0; i < sizeof separators / sizeof separators[0]; i++) {
+    for (size_t i = 0; i < COUNT_OF(separators); i++) {
         const size_t first = *size;
         struct slice rest = *text;
         struct slice group;

@@ -144,7 +144,7 @@ enum status transfer_reply_walk(struct request *request, struct transfer_walk *o
     struct transfer_walk walk = transfer_walk_begin(request->node);
     char code[CODE_SIZE];
 
-    for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++)
+    for (size_t i = 0; i < COUNT_OF(codes); i++)
         if (codes[i]->given && roster_find(request->node, codes[i]->code) == NULL)
             return request_unknown_chapter(request, codes[i]->code);
     if (ARGUMENT(request, cursor)->given &&

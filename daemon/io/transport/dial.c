@@ -44,7 +44,7 @@ static void *dial_socket(struct transport *transport, const struct dial *dial,
         { ZMQ_SNDHWM, type == ZMQ_SUB ? 0 : QUEUE_MESSAGES_MAX },
         { ZMQ_RCVHWM, type == ZMQ_SUB ? SUB_RCVHWM : DEALER_RCVHWM },
     };
-    void *socket = socket_open(transport, type, options, sizeof options / sizeof options[0]);
+    void *socket = socket_open(transport, type, options, COUNT_OF(options));
 
     if (socket == NULL)
         return NULL;

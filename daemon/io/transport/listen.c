@@ -65,8 +65,7 @@ static enum status open_router(struct transport *transport)
     };
     enum status status;
 
-    transport->router =
-        socket_open(transport, ZMQ_ROUTER, options, sizeof options / sizeof options[0]);
+    transport->router = socket_open(transport, ZMQ_ROUTER, options, COUNT_OF(options));
     if (transport->router == NULL ||
         !socket_limit(transport->router, MESSAGE_SIZE_MAX + CURVE_OVERHEAD))
         return status_of_zmq(errno);
@@ -87,8 +86,7 @@ static enum status open_xpub(struct transport *transport)
     };
     enum status status;
 
-    transport->xpub =
-        socket_open(transport, ZMQ_XPUB, options, sizeof options / sizeof options[0]);
+    transport->xpub = socket_open(transport, ZMQ_XPUB, options, COUNT_OF(options));
     if (transport->xpub == NULL || !socket_limit(transport->xpub, XPUB_SIZE_MAX))
         return status_of_zmq(errno);
     if ((status = guard(transport, transport->xpub, ZAP_DOMAIN_XPUB)) != OK)

@@ -137,7 +137,7 @@ static void end_turn(enum trouble trouble, int64_t trial_ms)
     if (is_rejection(trouble) && standing_rejection() == TROUBLE_NONE) {
         login.rejection = trouble;
         login.retry_at_ms = zclock_mono() + pauses_ms[login.rejections];
-        login.rejections += login.rejections + 1 < sizeof pauses_ms / sizeof pauses_ms[0];
+        login.rejections += login.rejections + 1 < COUNT_OF(pauses_ms);
     }
 }
 

@@ -93,7 +93,7 @@ void *socket_monitor(struct transport *transport, void *socket, int events)
     } while (code != 0 && zmq_errno() == EINTR);
     if (code != 0)
         return NULL;
-    monitor = socket_open(transport, ZMQ_PAIR, options, sizeof options / sizeof options[0]);
+    monitor = socket_open(transport, ZMQ_PAIR, options, COUNT_OF(options));
     if (monitor != NULL && socket_connect(monitor, endpoint) != 0)
         socket_close(&monitor, 0);
     return monitor;

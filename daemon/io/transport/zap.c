@@ -27,8 +27,7 @@ enum status zap_open(struct transport *transport)
 {
     const struct socket_option options[] = { { ZMQ_LINGER, 0 } };
 
-    transport->zap =
-        socket_open(transport, ZMQ_REP, options, sizeof options / sizeof options[0]);
+    transport->zap = socket_open(transport, ZMQ_REP, options, COUNT_OF(options));
     if (transport->zap == NULL || socket_bind(transport->zap, ZAP_ENDPOINT) != 0)
         return status_of_zmq(errno);
     return OK;
@@ -68,7 +67,7 @@ static void zap_reply(struct transport *transport, zmq_msg_t frame[ZAP_FRAMES], 
         SLICE_NONE, /* User-Id */
         SLICE_NONE, /* metadata */
     };
-    const size_t count = sizeof part / sizeof part[0];
+    const size_t count = COUNT_OF(part);
 
     if (admitted) {
         zmq_z85_encode(user, zmq_msg_data(&frame[ZAP_KEY]), KEY_SIZE);

@@ -291,8 +291,7 @@ int command_host_add(int argc, char **argv)
         { "--name", &add.name, NULL },           { "--preset", &add.preset, NULL },
         { "--secretary", &add.secretary, NULL },
     };
-    const struct command_line line = { options, sizeof options / sizeof options[0],
-                                       &add.token };
+    const struct command_line line = { options, COUNT_OF(options), &add.token };
     int code;
 
     if (!command_parse(&line, argc, argv, &code))
