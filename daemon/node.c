@@ -298,28 +298,12 @@ static void set_limits(struct node_config *config)
         config->rows_per_slice = ROWS_PER_SLICE;
 }
 
-/* The parts of a node, as X(name).  They are allocated in one block with the node, and listed
- * from the lowest layer up. */
-/* clang-format off */
-#define OWNED(X)                                                                               \
-    X(self) X(turn) X(feeds) X(links) X(pending_work) X(jobs) X(roster) X(hq_closure)          \
-    X(hq_keys) X(signing) X(census) X(persons) X(removals) X(erased) X(retained) X(calendar)   \
-    X(day_start) X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits)            \
-    X(reach_probe) X(broadcast_tree) X(hints) X(tier_config) X(announcement) X(horizon)        \
-    X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(retained_offers)         \
-    X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(fetch_progress)    \
-    X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) X(audit)      \
-    X(dissolution) X(list_source) X(downloads) X(lapse_survey) X(history_index) X(year)        \
-    X(member_index) X(import_lock) X(remind) X(tag_example) X(transfers) X(list_exchange)   \
-    X(linked) X(hq_links) X(answers) X(routing) X(intake) X(endings) X(applications)   \
-    X(hq_connection) X(confirmations)
-/* clang-format on */
-
 #define MEMBER(name) struct name name;
 
+/* The parts are allocated in one block with the node. */
 struct node_memory {
     struct node node; /* must be first, so that node_close() can free the block */
-    OWNED(MEMBER)
+    NODE_PARTS(MEMBER)
 };
 
 #undef MEMBER
@@ -331,7 +315,7 @@ static struct node *new_node_memory(void)
     if (node_memory == NULL)
         return NULL;
 #define POINT_TO(name) node_memory->node.name = &node_memory->name;
-    OWNED(POINT_TO)
+    NODE_PARTS(POINT_TO)
 #undef POINT_TO
     return &node_memory->node;
 }

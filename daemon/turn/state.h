@@ -7,152 +7,30 @@
 #ifndef CHAPTERD_TURN_STATE_H
 #define CHAPTERD_TURN_STATE_H
 
-struct pending_work;
-struct peer_limits;
-struct announcement;
-struct audit;
-struct beats;
-struct calendar;
-struct census;
-struct compaction;
-struct confirmations;
-struct daily;
-struct days;
-struct delivery;
-struct tier_config;
-struct enrolment;
-struct erased;
-struct feeds;
-struct search_index;
-struct history_index;
-struct tag_example;
-struct grants;
-struct fetch_progress;
-struct hints;
-struct horizon;
-struct hq_closure;
-struct hq_connection;
-struct hq_keys;
-struct jobs;
-struct retained;
-struct lapse;
-struct lapse_survey;
-struct year;
-struct member_index;
-struct import_lock;
-struct links;
-struct day_start;
-struct today;
-struct expiry;
-struct transfers;
-struct dissolution;
-struct follow_up;
-struct remind;
-struct linked;
-struct hq_links;
-struct answers;
-struct routing;
-struct intake;
-struct endings;
-struct applications;
-struct new_backup;
-struct last_backup;
-struct retained_offers;
-struct own_batch;
-struct broadcast_tree;
-struct persons;
-struct push;
-struct recovery;
-struct removals;
-struct server;
-struct roster;
-struct rotation;
-struct self;
-struct signing;
-struct link_log;
-struct reach_probe;
-struct turn;
-struct vector;
-struct quiet;
-struct summary;
-struct walks;
-struct watch;
+/* The parts of a node, roughly from the lowest layer up.  X(name) stands for the member
+ * `struct name *name`. */
+/* clang-format off */
+#define NODE_PARTS(X)                                                                          \
+    X(self) X(turn) X(feeds) X(links) X(pending_work) X(jobs) X(roster) X(hq_closure)          \
+    X(hq_connection) X(hq_keys) X(signing) X(census) X(persons) X(removals) X(erased)          \
+    X(retained) X(calendar) X(today) X(expiry) X(day_start) X(list_source) X(list_exchange)    \
+    X(beats) X(vector) X(quiet) X(summary) X(broadcast_tree) X(hints) X(push) X(delivery)      \
+    X(fetch_progress) X(link_log) X(walks) X(watch) X(peer_limits) X(reach_probe)              \
+    X(tier_config) X(announcement) X(horizon) X(rotation) X(last_backup) X(downloads)          \
+    X(lapse_survey) X(year) X(member_index) X(import_lock) X(linked) X(lapse) X(tag_example)   \
+    X(days) X(enrolment) X(grants) X(recovery) X(retained_offers) X(transfers) X(dissolution)  \
+    X(follow_up) X(remind) X(hq_links) X(answers) X(routing) X(intake) X(endings)              \
+    X(applications) X(new_backup) X(compaction) X(confirmations) X(daily) X(audit) X(server)   \
+    X(search_index) X(history_index)
+/* clang-format on */
+
+#define NODE_POINTER(name) struct name *name; /* NOLINT(bugprone-macro-parentheses) */
 
 struct node {
-    struct self *self;
-    struct turn *turn;
-    struct feeds *feeds;
-    struct links *links;
-    struct pending_work *pending_work;
-    struct jobs *jobs;
-    struct roster *roster;
-    struct hq_closure *hq_closure;
-    struct hq_connection *hq_connection;
-    struct hq_keys *hq_keys;
-    struct signing *signing;
-    struct census *census;
-    struct persons *persons;
-    struct removals *removals;
-    struct erased *erased;
-    struct retained *retained;
-    struct calendar *calendar;
-    struct today *today;
-    struct expiry *expiry;
-    struct day_start *day_start;
-    struct list_source *list_source;
-    struct list_exchange *list_exchange;
-    struct beats *beats;
-    struct vector *vector;
-    struct quiet *quiet;
-    struct summary *summary;
-    struct broadcast_tree *broadcast_tree;
-    struct hints *hints;
-    struct push *push;
-    struct delivery *delivery;
-    struct fetch_progress *fetch_progress;
-    struct link_log *link_log;
-    struct walks *walks;
-    struct watch *watch;
-    struct peer_limits *peer_limits;
-    struct reach_probe *reach_probe;
+    NODE_PARTS(NODE_POINTER)
     struct own_batch *batch; /* NULL before the first change */
-    struct tier_config *tier_config;
-    struct announcement *announcement;
-    struct horizon *horizon;
-    struct rotation *rotation;
-    struct last_backup *last_backup;
-    struct downloads *downloads;
-    struct lapse_survey *lapse_survey;
-    struct year *year;
-    struct member_index *member_index;
-    struct import_lock *import_lock;
-    struct linked *linked;
-    struct lapse *lapse;
-    struct tag_example *tag_example;
-
-    struct days *days;
-    struct enrolment *enrolment;
-    struct grants *grants;
-    struct recovery *recovery;
-    struct retained_offers *retained_offers;
-    struct transfers *transfers;
-    struct dissolution *dissolution;
-    struct follow_up *follow_up;
-    struct remind *remind;
-    struct hq_links *hq_links;
-    struct answers *answers;
-    struct routing *routing;
-    struct intake *intake;
-    struct endings *endings;
-    struct applications *applications;
-    struct new_backup *new_backup;
-    struct compaction *compaction;
-    struct confirmations *confirmations;
-    struct daily *daily;
-    struct audit *audit;
-    struct server *server;
-    struct search_index *search_index;
-    struct history_index *history_index;
 };
+
+#undef NODE_POINTER
 
 #endif
