@@ -3,7 +3,7 @@
  *
  * An envelope is the MessagePack array [1, body, signature] (PROTOCOL.md, section 7).  The
  * signature also covers a tag that names the kind of statement, so one kind cannot pass for
- * another.  head.c, tally.c and day.c use envelopes for everything that they sign. */
+ * another.  Heads, closures, tallies and the results of count dates are in envelopes. */
 #ifndef CHAPTERD_ENVELOPE_H
 #define CHAPTERD_ENVELOPE_H
 
