@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "client/output/report.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
 #define COMMAND_ROW(name) &command_##name,
@@ -64,11 +65,8 @@ static const char *list_verbs(const char *noun, char *out, size_t out_size)
 {
     out[0] = '\0';
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
-        const size_t used = strlen(out);
-
         if (strcmp(commands[i]->noun, noun) == 0)
-            (void)snprintf(out + used, out_size - used, "%s%s", used == 0 ? "" : ", ",
-                           commands[i]->verb);
+            text_add_item(out, out_size, ", ", commands[i]->verb);
     }
     return out;
 }

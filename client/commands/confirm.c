@@ -17,6 +17,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/session.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 #include "proto/members/day.h"
 
@@ -111,29 +112,27 @@ bool confirm_dissolve(struct session *session, const char *subject)
 }
 
 /* Append lead and a field's value, such as ", zoe@example.fr", if this node knows the field. */
-static size_t add_known(char subject[SUBJECT_SIZE], size_t used, const json_t *member,
-                        const char *lead, const char *key)
+static void add_known(char subject[SUBJECT_SIZE], const json_t *member, const char *lead,
+                      const char *key)
 {
     const char *value = json_text(member, key);
 
-    if (value[0] == '\0' || used + strlen(lead) + strlen(value) >= SUBJECT_SIZE)
-        return used;
-    return used + (size_t)snprintf(subject + used, SUBJECT_SIZE - used, "%s%s", lead, value);
+    if (value[0] != '\0' && strlen(subject) + strlen(lead) + strlen(value) < SUBJECT_SIZE)
+        text_add(subject, SUBJECT_SIZE, "%s%s", lead, value);
 }
 
 static bool ask_to_erase(const struct options *options, const json_t *member)
 {
     char subject[SUBJECT_SIZE] = "";
-    size_t used = add_known(subject, 0, member, "", "name");
 
-    used = add_known(subject, used, member, used == 0 ? "" : ", ", "email");
-    used = add_known(subject, used, member, used == 0 ? "" : ", ", "kind");
-    used = add_known(subject, used, member, " of ", "chapter");
-    used = add_known(subject, used, member, ", joined ", "joined");
-    if (used < sizeof subject)
-        (void)snprintf(subject + used, sizeof subject - used,
-                       ". Erasing deletes this member from every node and cannot be undone. (A "
-                       "removal with members remove can be undone for up to 30 days.)");
+    add_known(subject, member, "", "name");
+    add_known(subject, member, subject[0] == '\0' ? "" : ", ", "email");
+    add_known(subject, member, subject[0] == '\0' ? "" : ", ", "kind");
+    add_known(subject, member, " of ", "chapter");
+    add_known(subject, member, ", joined ", "joined");
+    text_add(subject, sizeof subject,
+             ". Erasing deletes this member from every node and cannot be undone. (A "
+             "removal with members remove can be undone for up to 30 days.)");
     return ask(options, subject, "Erase this member?");
 }
 

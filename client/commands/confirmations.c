@@ -3,22 +3,22 @@
 #include "client/commands/confirmations.h"
 
 #include <stdio.h>
+#include <string.h>
 #include <time.h>
 
 #include "client/output/json.h"
 #include "client/output/print.h"
+#include "proto/base/text_add.h"
 
 static void print_codes(const json_t *report, const char *key, const char *lead)
 {
     const json_t *codes = json_object_get(report, key);
     char text[1024] = "";
-    size_t used = 0;
 
-    for (size_t i = 0; i < json_array_size(codes) && used + 32 < sizeof text; i++)
-        used += (size_t)snprintf(text + used, sizeof text - used, "%s%s", i == 0 ? "" : " ",
-                                 json_string_value(json_array_get(codes, i)));
+    for (size_t i = 0; i < json_array_size(codes) && strlen(text) + 32 < sizeof text; i++)
+        text_add_item(text, sizeof text, " ", json_string_value(json_array_get(codes, i)));
     if (json_array_size(codes) != 0)
-        print_line("  %-14s %s%s", lead, text, used + 32 < sizeof text ? "" : " ...");
+        print_line("  %-14s %s%s", lead, text, strlen(text) + 32 < sizeof text ? "" : " ...");
 }
 
 void confirmations_print(const json_t *report)

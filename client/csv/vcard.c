@@ -10,6 +10,7 @@
 #include "client/base/interrupt.h"
 #include "client/csv/vcard_lines.h"
 #include "client/csv/write.h"
+#include "proto/base/text_add.h"
 
 #define CELL_SIZE (VCARD_LINE_SIZE_MAX * 3 + 16) /* a byte can become three in UTF-8 */
 
@@ -96,10 +97,9 @@ struct parser {
 static enum status refuse(struct parser *parser, const char *problem, uint64_t line)
 {
     char *const reason = parser->file->reason;
-    const int size =
-        snprintf(reason, VCARD_REASON_SIZE, _("line %llu: "), (unsigned long long)line);
 
-    (void)snprintf(reason + size, VCARD_REASON_SIZE - (size_t)size, "%s", problem);
+    (void)snprintf(reason, VCARD_REASON_SIZE, _("line %llu: "), (unsigned long long)line);
+    text_add(reason, VCARD_REASON_SIZE, "%s", problem);
     return INVALID;
 }
 

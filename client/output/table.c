@@ -17,6 +17,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/terminal.h"
+#include "proto/base/text_add.h"
 
 #define COLUMNS_MAX 32
 #define SHRINK_WIDTH 20    /* shorten names to this before hiding a column */
@@ -269,11 +270,9 @@ static void report_hidden(const struct table *table)
     char titles[256] = "";
 
     for (size_t i = 0; i < table->fit.count; i++) {
-        const size_t used = strlen(titles);
-
         if (table->fit.hidden[i] && !table->fit.empty[i])
-            (void)snprintf(titles + used, sizeof titles - used, "%s%s", used == 0 ? "" : ", ",
-                           language_text(table->fit.columns[i]->title));
+            text_add_item(titles, sizeof titles, ", ",
+                          language_text(table->fit.columns[i]->title));
     }
     if (titles[0] != '\0')
         report_notice(table->options, "(the terminal is too narrow to show %s)", titles);
@@ -476,7 +475,7 @@ static void print_member(struct table *table, const char *prefix, const char *ke
 
     (void)snprintf(name, sizeof name, "%s%s", prefix, key);
     if (json_is_object(value)) {
-        (void)strncat(name, ".", sizeof name - strlen(name) - 1);
+        text_add(name, sizeof name, ".");
         json_object_foreach((json_t *)value, inner_key, inner)
             print_member(table, name, inner_key, inner);
         return;

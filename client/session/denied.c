@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
 static void directory_of(const char *path, char out[PATH_MAX])
@@ -53,21 +54,19 @@ void denied_remedy(const char *socket_path, char *out, size_t out_size)
     char quoted_directory[WORDS_QUOTED_SIZE(SOCKET_PATH_SIZE)];
     char group[64];
     struct stat found;
-    int used;
 
     (void)words_quote(quoted, sizeof quoted, socket_path);
-    used = snprintf(out, out_size, "sudo chapterctl -s %s ...", quoted);
+    (void)snprintf(out, out_size, "sudo chapterctl -s %s ...", quoted);
     find_directory(socket_path, directory);
-    if (used < 0 || (size_t)used >= out_size || strlen(directory) >= SOCKET_PATH_SIZE ||
-        stat(directory, &found) != 0)
+    if (strlen(directory) >= SOCKET_PATH_SIZE || stat(directory, &found) != 0)
         return;
     name_group(found.st_gid, group, sizeof group);
     (void)words_quote(quoted_directory, sizeof quoted_directory, directory);
-    (void)snprintf(out + used, out_size - (size_t)used,
-                   "   (or join the socket's group, which may run commands such as status, "
-                   "counts and explain: run %s%s%ssudo usermod -aG %s %s, then log in again)",
-                   (found.st_mode & S_IXGRP) != 0 ? "" : "sudo chmod g+x ",
-                   (found.st_mode & S_IXGRP) != 0 ? "" : quoted_directory,
-                   (found.st_mode & S_IXGRP) != 0 ? "" : " and ", group,
-                   user != NULL ? user->pw_name : "USER");
+    text_add(out, out_size,
+             "   (or join the socket's group, which may run commands such as status, "
+             "counts and explain: run %s%s%ssudo usermod -aG %s %s, then log in again)",
+             (found.st_mode & S_IXGRP) != 0 ? "" : "sudo chmod g+x ",
+             (found.st_mode & S_IXGRP) != 0 ? "" : quoted_directory,
+             (found.st_mode & S_IXGRP) != 0 ? "" : " and ", group,
+             user != NULL ? user->pw_name : "USER");
 }

@@ -7,6 +7,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/members/authors.h"
+#include "proto/base/text_add.h"
 #include "proto/key_notice.h"
 #include "proto/record.h"
 
@@ -112,23 +113,16 @@ static bool read_argument(enum argument_form form, struct slice raw, struct argu
 static enum status unknown_argument(struct request *request, struct slice name)
 {
     char quote[CONTROL_QUOTE_SIZE];
-    char known[CONTROL_TEXT_SIZE - 32];
-    size_t used = 0;
+    char known[CONTROL_TEXT_SIZE - 32] = "";
 
-    known[0] = '\0';
     for (size_t i = 0; i < ARGUMENT_COUNT; i++)
-        if (request->command->accepts(i)) {
-            const int length = snprintf(known + used, sizeof known - used, "%s%s",
-                                        used == 0 ? "" : ", ", argument_rows[i].name);
-
-            ASSERT(length > 0 && (size_t)length < sizeof known - used);
-            used += (size_t)length;
-        }
+        if (request->command->accepts(i))
+            ASSERT(text_add_item(known, sizeof known, ", ", argument_rows[i].name));
     (void)request_error(request, USAGE, "", "%s has no argument \"%s\"", request->command->name,
                         request_quote(name, quote));
     (void)snprintf(
         request->remedy, sizeof request->remedy, "%s%s",
-        used == 0 ? "send it without arguments" : "use one of these arguments: ", known);
+        known[0] == '\0' ? "send it without arguments" : "use one of these arguments: ", known);
     return USAGE;
 }
 

@@ -19,6 +19,7 @@
 #include "daemon/program/pending.h"
 #include "daemon/program/service.h"
 #include "daemon/turn/config.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 #include "proto/token.h"
 #include "proto/trouble.h"
@@ -496,16 +497,16 @@ static int run(void *context)
 static void remember_where(struct join *join, const char *listen, const char *advertise)
 {
     char quoted[ADDRESS_SIZE + 4];
-    size_t size = 0;
 
+    join->where[0] = '\0';
     if (join->membership.minimal)
-        size = (size_t)snprintf(join->where, sizeof join->where, " --preset minimal");
+        text_add(join->where, sizeof join->where, " --preset minimal");
     if (listen != NULL)
-        size += (size_t)snprintf(join->where + size, sizeof join->where - size, " --listen %s",
-                                 words_quote(quoted, sizeof quoted, listen));
+        text_add(join->where, sizeof join->where, " --listen %s",
+                 words_quote(quoted, sizeof quoted, listen));
     if (advertise != NULL)
-        (void)snprintf(join->where + size, sizeof join->where - size, " --advertise %s",
-                       words_quote(quoted, sizeof quoted, advertise));
+        text_add(join->where, sizeof join->where, " --advertise %s",
+                 words_quote(quoted, sizeof quoted, advertise));
 }
 
 static int put_in_service(struct join *join)

@@ -7,6 +7,7 @@
 #include "daemon/program/config.h"
 #include "daemon/program/proxy_settings.h"
 #include "proto/base/proxy_bypass.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 #include "proto/token.h"
 #include "proto/trouble.h"
@@ -64,14 +65,13 @@ static void add_bypass(char setting[SETTING_TEXT_SIZE], const char *list)
 {
     while (*(list += strspn(list, PROXY_BYPASS_SEPARATORS "*.")) != '\0') {
         const size_t size = strcspn(list, PROXY_BYPASS_SEPARATORS);
-        const size_t used = strlen(setting);
 
         if (!proxy_bypass_is_entry(list, size))
             command_note("An entry of no_proxy is ignored, because it is not a host, a domain "
                          "or a network such as 10.0.0.0/8. An entry cannot have a port.");
-        else if (used + 1 + size < SETTING_TEXT_SIZE)
-            (void)snprintf(setting + used, SETTING_TEXT_SIZE - used, "%s%.*s",
-                           used > 0 ? "," : "", (int)size, list);
+        else if (strlen(setting) + 1 + size < SETTING_TEXT_SIZE)
+            text_add(setting, SETTING_TEXT_SIZE, "%s%.*s", setting[0] != '\0' ? "," : "",
+                     (int)size, list);
         else
             command_note("no_proxy is too long, so its entry %.*s is ignored.", (int)size,
                          list);
@@ -228,11 +228,9 @@ bool join_proxy_choose(struct join_proxy *proxy, const struct token *token)
 static void repeat(char *line, size_t size, const char *name, const char *value)
 {
     char quoted[WORDS_QUOTED_SIZE(PATH_MAX)];
-    const size_t used = strlen(line);
 
     if (value != NULL)
-        (void)snprintf(line + used, size - used, " %s %s", name,
-                       words_quote(quoted, sizeof quoted, value));
+        text_add(line, size, " %s %s", name, words_quote(quoted, sizeof quoted, value));
 }
 
 void join_proxy_repeat(const struct join_proxy *proxy, char *line, size_t size)

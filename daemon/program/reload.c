@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "daemon/program/config.h"
+#include "proto/base/text_add.h"
 
 static enum status read_settings(const struct settings_source *source, struct slice text,
                                  struct settings *out_settings,
@@ -83,7 +84,6 @@ enum status reload_again(const struct settings_source *source, struct settings *
     static struct settings_report own;
     struct settings_report *report = out_report != NULL ? out_report : &own;
     char waiting[256] = "";
-    size_t used = 0;
     struct settings new;
     const enum status status = look(source, settings, SLICE_NONE, report, &new);
 
@@ -94,11 +94,13 @@ enum status reload_again(const struct settings_source *source, struct settings *
     settings_take_live(settings, &new);
     reload_use_log(settings);
     for (size_t i = 0; i < report->change_count; i++)
-        if (report->changes[i].restart && used < sizeof waiting)
-            used += (size_t)snprintf(waiting + used, sizeof waiting - used, "%s%s",
-                                     used == 0 ? "" : ", ", report->changes[i].name);
-    log_event(LOG_NOTICE, "event=config_read file=\"%s\" restart_needed=%s%s%s%s", source->file,
-              used == 0 ? "no" : "yes", used == 0 ? "" : " settings=\"", waiting,
-              used == 0 ? "" : "\"");
+        if (report->changes[i].restart)
+            text_add_item(waiting, sizeof waiting, ", ", report->changes[i].name);
+    if (waiting[0] == '\0')
+        log_event(LOG_NOTICE, "event=config_read file=\"%s\" restart_needed=no", source->file);
+    else
+        log_event(LOG_NOTICE,
+                  "event=config_read file=\"%s\" restart_needed=yes settings=\"%s\"",
+                  source->file, waiting);
     return OK;
 }

@@ -6,6 +6,7 @@
 #include "daemon/turn/log.h"
 #include "proto/base/proxy_bypass.h"
 #include "proto/base/size.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 #include "proto/token.h"
 
@@ -198,8 +199,6 @@ static enum status wrong(struct settings_error *out_error, size_t line, const ch
 static enum status unknown(struct settings_error *out_error, size_t line, const char *name)
 {
     const char *nearest = words_nearest(name, setting_names, SETTING_COUNT);
-    size_t size = 0;
-    int length;
 
     out_error->line = line;
     (void)snprintf(out_error->text, sizeof out_error->text, "unknown setting \"%.64s\"", name);
@@ -208,15 +207,10 @@ static enum status unknown(struct settings_error *out_error, size_t line, const 
                        nearest);
         return INVALID;
     }
-    length =
-        snprintf(out_error->remedy, sizeof out_error->remedy, "use one of these settings:");
-    for (size_t i = 0; i < SETTING_COUNT && length > 0; i++) {
-        size += (size_t)length;
-        if (size >= sizeof out_error->remedy)
-            break;
-        length = snprintf(out_error->remedy + size, sizeof out_error->remedy - size, "%s %s",
-                          i == 0 ? "" : ",", setting_names[i]);
-    }
+    (void)snprintf(out_error->remedy, sizeof out_error->remedy, "use one of these settings:");
+    for (size_t i = 0; i < SETTING_COUNT; i++)
+        text_add(out_error->remedy, sizeof out_error->remedy, "%s %s", i == 0 ? "" : ",",
+                 setting_names[i]);
     return INVALID;
 }
 

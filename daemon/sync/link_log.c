@@ -9,6 +9,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/text_add.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -133,7 +134,6 @@ static void tell_missed(struct node *node, const struct link *link, int64_t now)
 static void tell_absent(struct node *node, int64_t now)
 {
     char codes[CODES_SIZE] = "";
-    size_t used = 0;
     size_t count = 0;
 
     if (!node->self->is_hq || node->link_log->absent_told ||
@@ -147,9 +147,8 @@ static void tell_absent(struct node *node, int64_t now)
         if (strcmp(entry->code, "hq") == 0 || entry->state != CHAPTER_ENROLLED ||
             (feed != NO_PEER && node->feeds->list[feed]->replica.beat.boot != 0))
             continue;
-        if (used + CODE_SIZE + 1 < sizeof codes)
-            used += (size_t)snprintf(codes + used, sizeof codes - used, "%s%s",
-                                     count == 0 ? "" : " ", entry->code);
+        if (strlen(codes) + CODE_SIZE + 1 < sizeof codes)
+            text_add_item(codes, sizeof codes, " ", entry->code);
         count++;
     }
     if (count != 0)

@@ -7,6 +7,7 @@
  *   --- MAC
  *   a nonce of 16 bytes, and the chunks */
 #include "proto/base/age.h"
+#include "proto/base/text_add.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -99,8 +100,8 @@ enum status age_writer_init(struct age_writer *writer, const char *recipient, ag
     size = (size_t)snprintf(header, sizeof header, VERSION_LINE "\n-> X25519 %s\n%s\n---",
                             to_base64(salt, texts[0]), to_base64(body, texts[1]));
     header_mac(writer->file_key, slice_of(header, size), mac);
-    size += (size_t)snprintf(header + size, sizeof header - size, " %s\n",
-                             to_base64(mac, texts[0]));
+    text_add(header, sizeof header, " %s\n", to_base64(mac, texts[0]));
+    size = strlen(header);
     randombytes_buf(header + size, NONCE_SIZE);
     derive(slice_of(writer->file_key, AGE_FILE_KEY_SIZE), slice_of(header + size, NONCE_SIZE),
            "payload", writer->payload_key);

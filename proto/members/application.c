@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* application.c - Parse and format the fields of an application, and derive a member's id. */
 #include "proto/members/application.h"
+#include "proto/base/text_add.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -79,12 +80,9 @@ bool applies_to_includes(struct slice text, struct slice other)
 
 const char *applies_to_format(const struct applies_to *list, char out[APPLIES_TO_TEXT_SIZE])
 {
-    size_t size = 0;
-
-    memcpy(out, APPLIES_TO_NONE, sizeof APPLIES_TO_NONE);
+    (void)snprintf(out, APPLIES_TO_TEXT_SIZE, "%s", list->count == 0 ? APPLIES_TO_NONE : "");
     for (size_t i = 0; i < list->count; i++)
-        size += (size_t)snprintf(out + size, APPLIES_TO_TEXT_SIZE - size, "%s%s",
-                                 i == 0 ? "" : " ", list->codes[i]);
+        text_add_item(out, APPLIES_TO_TEXT_SIZE, " ", list->codes[i]);
     return out;
 }
 

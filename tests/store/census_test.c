@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* census_test.c - counters of groups, merged into the view's; and distinct persons. */
 #include "daemon/io/store.h"
+#include "proto/base/text_add.h"
 #include "store_fixture.h"
 
 /* --- census ------------------------------------------------------------------------------ */
 
 struct census_line {
     char text[512];
-    size_t used;
     enum status answer;
 };
 
@@ -15,9 +15,8 @@ static enum status append(void *context, const uint8_t key[CENSUS_KEY_SIZE], uin
 {
     struct census_line *line = context;
 
-    line->used +=
-        (size_t)snprintf(line->text + line->used, sizeof line->text - line->used, "%s%.6s %u",
-                         line->used == 0 ? "" : ", ", (const char *)key, (unsigned)count);
+    text_add(line->text, sizeof line->text, "%s%.6s %u", line->text[0] == '\0' ? "" : ", ",
+             (const char *)key, (unsigned)count);
     return line->answer;
 }
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* discard_test.c - numbers that are deleted bit by bit, and tiers of numbers that live on. */
 #include "daemon/io/store.h"
+#include "proto/base/text_add.h"
 #include "store_fixture.h"
 
 struct gone {
     char text[4096];
-    size_t used;
     unsigned count;
     struct place *place;
     enum status answer;
@@ -16,10 +16,9 @@ static enum status note(void *context, const char *origin, const uint8_t id[ID_S
     struct gone *gone = context;
 
     gone->count++;
-    if (gone->used < sizeof gone->text - 32)
-        gone->used +=
-            (size_t)snprintf(gone->text + gone->used, sizeof gone->text - gone->used, "%s%s/%u",
-                             gone->used == 0 ? "" : ", ", origin, (unsigned)id[ID_SIZE - 1]);
+    if (strlen(gone->text) < sizeof gone->text - 32)
+        text_add(gone->text, sizeof gone->text, "%s%s/%u", gone->text[0] == '\0' ? "" : ", ",
+                 origin, (unsigned)id[ID_SIZE - 1]);
     return gone->answer;
 }
 

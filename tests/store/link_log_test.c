@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* link_log_test.c - what the log says of other nodes in an hour: each fact once, no floods. */
 #include "daemon/sync/link_log.h"
+#include "proto/base/text_add.h"
 #include "tests/store/known_fixture.h"
 
 static FILE *said;
@@ -20,7 +21,6 @@ static const char *listen_end(void)
 {
     static char text[65536];
     char line[4096];
-    size_t used = 0;
 
     log_set_level(LOG_ERROR);
     assert_true(dup2(kept_stderr, STDERR_FILENO) >= 0);
@@ -28,9 +28,8 @@ static const char *listen_end(void)
     rewind(said);
     text[0] = '\0';
     while (fgets(line, sizeof line, said) != NULL)
-        used +=
-            (size_t)snprintf(text + used, sizeof text - used, "%s",
-                             strstr(line, "event=") != NULL ? strstr(line, "event=") : line);
+        text_add(text, sizeof text, "%s",
+                 strstr(line, "event=") != NULL ? strstr(line, "event=") : line);
     assert_int_equal(fclose(said), 0);
     return text;
 }

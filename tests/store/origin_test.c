@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* origin_test.c - what never leaves the node: tier chapter, the audit trail, invitations. */
 #include "daemon/io/store.h"
+#include "proto/base/text_add.h"
 #include "store_fixture.h"
 
 struct trail {
     char text[512];
-    size_t used;
     unsigned left; /* entries until the visitor has enough */
 };
 
@@ -13,10 +13,9 @@ static enum status append(void *context, uint64_t number, uint64_t time_s, struc
 {
     struct trail *trail = context;
 
-    trail->used += (size_t)snprintf(trail->text + trail->used, sizeof trail->text - trail->used,
-                                    "%s%u@%u %.*s", trail->used == 0 ? "" : ", ",
-                                    (unsigned)number, (unsigned)time_s, (int)value.size,
-                                    value.size == 0 ? "" : (const char *)value.data);
+    text_add(trail->text, sizeof trail->text, "%s%u@%u %.*s",
+             trail->text[0] == '\0' ? "" : ", ", (unsigned)number, (unsigned)time_s,
+             (int)value.size, value.size == 0 ? "" : (const char *)value.data);
     return --trail->left == 0 ? AGAIN : OK;
 }
 

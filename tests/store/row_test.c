@@ -2,6 +2,7 @@
 /* row_test.c - rows: put, replaced, split by tier and joined again, removed, listed, counted.
  * Rows read as "id@seq" with f and h for the tiers that stand there. */
 #include "daemon/io/store.h"
+#include "proto/base/text_add.h"
 #include "store_fixture.h"
 
 #define NUMBER 5
@@ -30,13 +31,11 @@ static void assert_removals(struct place *place, unsigned tiers, uint64_t after,
 {
     uint8_t ids[16][ID_SIZE];
     char line[256] = "";
-    size_t used = 0;
     size_t count = 99;
 
     assert_ok(store_list_removals(&place->txn, NUMBER, tiers, after, up_to, ids, max, &count));
     for (size_t i = 0; i < count; i++)
-        used += (size_t)snprintf(line + used, sizeof line - used, "%s%u", i == 0 ? "" : " ",
-                                 (unsigned)ids[i][ID_SIZE - 1]);
+        text_add(line, sizeof line, "%s%u", i == 0 ? "" : " ", (unsigned)ids[i][ID_SIZE - 1]);
     assert_string_equal(line, expected);
 }
 

@@ -8,6 +8,7 @@
 
 #include "daemon/io/store.h"
 #include "daemon/io/store/compact.h"
+#include "proto/base/text_add.h"
 
 #include <ftw.h>
 #include <setjmp.h>
@@ -156,18 +157,16 @@ static inline void assert_rows(struct place *place, uint32_t generation, unsigne
                                uint64_t after, const char *expected)
 {
     char line[1024] = "";
-    size_t used = 0;
     struct store_cursor cursor = { 0 };
     struct change row;
     enum status status;
 
     assert_ok(store_cursor_open(&place->txn, generation, tiers, after, &cursor));
     while ((status = store_cursor_next(&cursor, &row)) == OK) {
-        used += (size_t)snprintf(line + used, sizeof line - used, "%s%u@%u %s%s",
-                                 used == 0 ? "" : ", ", (unsigned)row.id[ID_SIZE - 1],
-                                 (unsigned)row.seq, row.tiers & TIERS_FEDERATION ? "f" : "",
-                                 row.tiers & TIERS_HQ ? "h" : "");
-        assert_true(used < sizeof line);
+        text_add(line, sizeof line, "%s%u@%u %s%s", line[0] == '\0' ? "" : ", ",
+                 (unsigned)row.id[ID_SIZE - 1], (unsigned)row.seq,
+                 row.tiers & TIERS_FEDERATION ? "f" : "", row.tiers & TIERS_HQ ? "h" : "");
+        assert_true(strlen(line) + 1 < sizeof line);
     }
     store_cursor_close(&cursor);
     assert_status(status, NOT_FOUND);

@@ -4,6 +4,7 @@
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/server.h"
 #include "daemon/trust/signing.h"
+#include "proto/base/text_add.h"
 #include "tests/store/known_fixture.h"
 
 /* Asks with {"timeout_ms": 60000}, and lag if it is not 0. */
@@ -33,15 +34,13 @@ static void assert_answer(struct hq *hq, uint64_t id, bool in_step, const char *
 {
     const struct reply reply = answer_to(hq, id);
     char names[64] = "";
-    size_t used = 0;
 
     assert_int_equal(reply.code, OK);
     assert_int_equal(mp_map_get(reply.result, "in_step").data[0], in_step ? 0xc3 : 0xc2);
     for (size_t i = 0; i < length_of(reply.result, "away"); i++) {
         const struct slice raw = element_of(reply.result, "away", i);
 
-        used += (size_t)snprintf(names + used, sizeof names - used, "%.*s ", (int)raw.size - 1,
-                                 (const char *)raw.data + 1);
+        text_add(names, sizeof names, "%.*s ", (int)raw.size - 1, (const char *)raw.data + 1);
     }
     assert_string_equal(names, away);
 }

@@ -130,8 +130,8 @@ static inline bool vector_read(struct vector *vector, const char *path)
 
 /* --- writing ------------------------------------------------------------------------------ */
 
-__attribute__((format(printf, 2, 3))) static inline void text_add(struct vector *vector,
-                                                                  const char *format, ...)
+__attribute__((format(printf, 2, 3))) static inline void vector_print(struct vector *vector,
+                                                                      const char *format, ...)
 {
     va_list arguments;
     int size;
@@ -177,9 +177,9 @@ static inline void text_add_hex(struct vector *vector, unsigned depth, const voi
 
         hex_format(at, part, hex);
         if (first && comment != NULL)
-            text_add(vector, "%*s%-*s # %s\n", 2 * (int)depth, "", width, hex, comment);
+            vector_print(vector, "%*s%-*s # %s\n", 2 * (int)depth, "", width, hex, comment);
         else
-            text_add(vector, "%*s%s\n", 2 * (int)depth, "", hex);
+            vector_print(vector, "%*s%s\n", 2 * (int)depth, "", hex);
         first = false;
         at += part;
         size -= part;
@@ -311,10 +311,10 @@ static inline void annotate(struct vector *vector, unsigned depth, struct mp_rea
 static inline void vector_begin_text(struct vector *vector, const char *explanation)
 {
     vector->text_size = 0;
-    text_add(vector, "# SPDX-License-Identifier: MPL-2.0\n%s\n", explanation);
+    vector_print(vector, "# SPDX-License-Identifier: MPL-2.0\n%s\n", explanation);
     for (size_t i = 0; i < vector->stated_count; i++)
-        text_add(vector, "%s: %s\n", vector->stated[i].name, vector->stated[i].value);
-    text_add(vector, "\n");
+        vector_print(vector, "%s: %s\n", vector->stated[i].name, vector->stated[i].value);
+    vector_print(vector, "\n");
 }
 
 /* The whole of vector->bytes is one MessagePack value; labels has a name for each. */

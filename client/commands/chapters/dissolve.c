@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* dissolve.c - Implement `chapters dissolve`, which previews, begins and follows a chapter's
  * dissolution. */
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -11,6 +10,7 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
+#include "proto/base/text_add.h"
 
 #define WORKING_WAIT_MS 60000 /* for HQ's own work, even without --wait */
 #define TEXT_SIZE 2048
@@ -22,66 +22,60 @@ static bool is(const json_t *object, const char *key)
 
 /* --- the preview -------------------------------------------------------------------------- */
 
-static __attribute__((format(printf, 2, 3))) void add(char text[TEXT_SIZE], const char *format,
-                                                      ...)
-{
-    const size_t used = strlen(text);
-    va_list arguments;
-
-    va_start(arguments, format);
-    (void)vsnprintf(text + used, TEXT_SIZE - used, format, arguments);
-    va_end(arguments);
-}
-
 static void describe_handover(const json_t *preview, const char *who, char text[TEXT_SIZE])
 {
     const char *code = json_text(preview, "chapter");
     const char *into = json_text(preview, "into");
 
     if (strcmp(into, "hq") == 0)
-        add(text, " The %s become direct members of HQ.", who);
+        text_add(text, TEXT_SIZE, " The %s become direct members of HQ.", who);
     else
-        add(text, " The %s are offered to %s, which must accept them.", who, into);
-    add(text,
+        text_add(text, TEXT_SIZE, " The %s are offered to %s, which must accept them.", who,
+                 into);
+    text_add(
+        text, TEXT_SIZE,
         " They keep their join date, their paid-up time and the other fields that HQ holds. "
         "Then every node deletes its records of them in %s.",
         code);
     if (json_count(preview, "nameless") != 0)
-        add(text,
+        text_add(
+            text, TEXT_SIZE,
             " HQ does not have the name of %lld of them, and passes on \"(name unknown)\".",
             json_count(preview, "nameless"));
     if (json_object_get(preview, "withholding") != NULL)
-        add(text,
+        text_add(
+            text, TEXT_SIZE,
             " %s hides countries and dates from other chapters. They become visible unless %s "
             "has run chapterctl tiers preset minimal.",
             code, into);
     if (is(preview, "suspended"))
-        add(text,
-            " %s is suspended, so HQ lacks the erasures and unsubscriptions that it has "
-            "recorded since. To get them, run chapterctl chapters resume %s first.",
-            code, code);
+        text_add(text, TEXT_SIZE,
+                 " %s is suspended, so HQ lacks the erasures and unsubscriptions that it has "
+                 "recorded since. To get them, run chapterctl chapters resume %s first.",
+                 code, code);
     else if (is(preview, "current"))
-        add(text,
-            " Private fields, such as phone numbers, do not go along. To keep those, run "
-            "chapterctl members transfer --all --to %s at %s first.",
-            into, code);
+        text_add(text, TEXT_SIZE,
+                 " Private fields, such as phone numbers, do not go along. To keep those, run "
+                 "chapterctl members transfer --all --to %s at %s first.",
+                 into, code);
     else if (!is(preview, "revoked"))
-        add(text, " %s is not in contact with HQ. Changes that it has not sent are lost.",
-            code);
+        text_add(text, TEXT_SIZE,
+                 " %s is not in contact with HQ. Changes that it has not sent are lost.", code);
 }
 
 static void describe_purge(const json_t *preview, const char *who, char text[TEXT_SIZE])
 {
-    add(text,
+    text_add(
+        text, TEXT_SIZE,
         " Every node permanently deletes the %s, with their paid-up time. To keep them, use "
         "--into CHAPTER.",
         who);
     if (json_count(preview, "unsubscribed") != 0)
-        add(text,
-            " %lld of them %s unsubscribed from mail, which other chapters "
-            "that have them should record too (mail=no).",
-            json_count(preview, "unsubscribed"),
-            json_plural(preview, "unsubscribed", "has", "have"));
+        text_add(text, TEXT_SIZE,
+                 " %lld of them %s unsubscribed from mail, which other chapters "
+                 "that have them should record too (mail=no).",
+                 json_count(preview, "unsubscribed"),
+                 json_plural(preview, "unsubscribed", "has", "have"));
 }
 
 static void describe(const json_t *preview, char text[TEXT_SIZE])
@@ -95,31 +89,34 @@ static void describe(const json_t *preview, char text[TEXT_SIZE])
 
     text[0] = '\0';
     if (json_text(preview, "dissolved")[0] != '\0')
-        add(text, "%s is dissolved, and has %lld %s left.", code, members,
-            json_plural(preview, "members", "member", "members"));
+        text_add(text, TEXT_SIZE, "%s is dissolved, and has %lld %s left.", code, members,
+                 json_plural(preview, "members", "member", "members"));
     else
-        add(text, "%s is %s, with %lld %s (%lld active).", code, json_text(preview, "name"),
-            members, json_plural(preview, "members", "member", "members"),
-            json_count(preview, "active"));
+        text_add(text, TEXT_SIZE, "%s is %s, with %lld %s (%lld active).", code,
+                 json_text(preview, "name"), members,
+                 json_plural(preview, "members", "member", "members"),
+                 json_count(preview, "active"));
     if (!is(preview, "revoked"))
-        add(text, " Dissolving excludes it from the federation.");
+        text_add(text, TEXT_SIZE, " Dissolving excludes it from the federation.");
     if (elsewhere != 0)
-        add(text, " %lld of the members already %s to another chapter, and %s there.",
-            elsewhere, json_plural(preview, "elsewhere", "belongs", "belong"),
-            json_plural(preview, "elsewhere", "stays", "stay"));
+        text_add(text, TEXT_SIZE,
+                 " %lld of the members already %s to another chapter, and %s there.", elsewhere,
+                 json_plural(preview, "elsewhere", "belongs", "belong"),
+                 json_plural(preview, "elsewhere", "stays", "stay"));
     if (linked != 0)
-        add(text, " %lld of the members joined through HQ, and %s on its list.", linked,
-            json_plural(preview, "linked", "stays", "stay"));
+        text_add(text, TEXT_SIZE, " %lld of the members joined through HQ, and %s on its list.",
+                 linked, json_plural(preview, "linked", "stays", "stay"));
     if (linked != 0 && into[0] != '\0' && strcmp(into, "hq") != 0)
-        add(text, " %s gets them as new applicants, without what %s has recorded about them.",
-            into, code);
+        text_add(text, TEXT_SIZE,
+                 " %s gets them as new applicants, without what %s has recorded about them.",
+                 into, code);
     if (members > elsewhere + linked && into[0] != '\0')
         describe_handover(preview, who, text);
     else if (members > elsewhere + linked)
         describe_purge(preview, who, text);
-    add(text,
-        " Its offices are deleted. The figures, dues and certificates of past count dates "
-        "stay. This cannot be undone.");
+    text_add(text, TEXT_SIZE,
+             " Its offices are deleted. The figures, dues and certificates of past count dates "
+             "stay. This cannot be undone.");
 }
 
 /* --- the report --------------------------------------------------------------------------- */

@@ -11,6 +11,7 @@
 #include "client/output/report.h"
 #include "client/output/table.h"
 #include "client/session/session.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 #include "proto/members/certificate.h"
 
@@ -98,12 +99,11 @@ static void print_sentence(const json_t *summary)
     const json_t *by_hq = json_object_get(summary, "counted_by_hq");
     char codes[ORIGINS_MAX * (CODE_SIZE + 1) + 64] = "";
     const json_int_t members = day_members(summary);
-    size_t used = 0;
 
     for (size_t i = 0; i < json_array_size(by_hq); i++)
-        used += (size_t)snprintf(codes + used, sizeof codes - used, "%s%s",
-                                 i == 0 ? ", and HQ counted the members of " : ", ",
-                                 json_string_value(json_array_get(by_hq, i)));
+        text_add(codes, sizeof codes, "%s%s",
+                 i == 0 ? ", and HQ counted the members of " : ", ",
+                 json_string_value(json_array_get(by_hq, i)));
     print_line("Valid. %s (fingerprint %.16s) had %lld %s at the start of %s. The figures were "
                "signed by %zu of %lld %s%s. The certificate does not prove that each member is "
                "a real person, that no one "

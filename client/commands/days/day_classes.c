@@ -4,6 +4,7 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/table.h"
+#include "proto/base/text_add.h"
 #include "proto/members/classes.h"
 
 #include <stdio.h>
@@ -58,9 +59,8 @@ static const char *list_of(const json_t *rows, char out[LIST_SIZE])
         if (json_count(row, "linked") != 0)
             (void)snprintf(linked, sizeof linked, ", %lld linked, %lld billed elsewhere",
                            json_count(row, "linked"), json_count(row, "billed_elsewhere"));
-        (void)snprintf(out + strlen(out), LIST_SIZE - strlen(out), "%s%s %lld (%lld expired%s)",
-                       i == 0 ? "" : ", ", name_of(row), json_count(row, "memberships"),
-                       json_count(row, "expired"), linked);
+        text_add(out, LIST_SIZE, "%s%s %lld (%lld expired%s)", i == 0 ? "" : ", ", name_of(row),
+                 json_count(row, "memberships"), json_count(row, "expired"), linked);
     }
     return out[0] != '\0' ? out : "no figures by class";
 }

@@ -6,6 +6,7 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 #include "proto/record.h"
 
@@ -38,12 +39,11 @@ const char *day_rates_text(const json_t *terms, char out[DAY_RATES_TEXT_SIZE])
     json_object_foreach(rates, name, amount)
     {
         if (member_kind_of(slice_of_text(name)) == KIND_NONE)
-            (void)snprintf(out + strlen(out), DAY_RATES_TEXT_SIZE - strlen(out), ", %s per %s",
-                           money_format(json_integer_value(amount), currency, rate[0]), name);
+            text_add(out, DAY_RATES_TEXT_SIZE, ", %s per %s",
+                     money_format(json_integer_value(amount), currency, rate[0]), name);
     }
     if (json_flag(terms, "paid_up"))
-        (void)snprintf(out + strlen(out), DAY_RATES_TEXT_SIZE - strlen(out),
-                       ", only for paid-up members");
+        text_add(out, DAY_RATES_TEXT_SIZE, ", only for paid-up members");
     return out;
 }
 
@@ -52,16 +52,15 @@ static void note_list(const struct options *options, const char *before, const j
                       const char *after)
 {
     char note[ORIGINS_MAX * (CODE_SIZE + 2) + NOTE_SIZE];
-    size_t used = (size_t)snprintf(note, sizeof note, "%s", before);
 
+    (void)snprintf(note, sizeof note, "%s", before);
     for (size_t i = 0; i < json_array_size(list) && i < ORIGINS_MAX; i++) {
         const json_t *item = json_array_get(list, i);
 
-        used += (size_t)snprintf(
-            note + used, sizeof note - used, "%s%.*s", i == 0 ? "" : ", ", CODE_SIZE,
-            json_is_string(item) ? json_string_value(item) : json_text(item, "chapter"));
+        text_add(note, sizeof note, "%s%.*s", i == 0 ? "" : ", ", CODE_SIZE,
+                 json_is_string(item) ? json_string_value(item) : json_text(item, "chapter"));
     }
-    (void)snprintf(note + used, sizeof note - used, "%s", after);
+    text_add(note, sizeof note, "%s", after);
     if (json_array_size(list) != 0)
         print_note(options, note);
 }

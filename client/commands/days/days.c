@@ -18,6 +18,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "proto/base/text_add.h"
 #include "proto/record.h"
 
 #define OPEN_SECONDS 120
@@ -176,13 +177,11 @@ static void print_next_step(const struct options *options, const json_t *day)
 {
     const json_t *missing = json_object_get(day, "missing");
     char without[ORIGINS_MAX * CODE_SIZE + 16] = "";
-    size_t used = 0;
 
-    for (size_t i = 0; i < json_array_size(missing) && used < sizeof without; i++)
+    for (size_t i = 0; i < json_array_size(missing); i++)
         if (json_is_string(json_array_get(missing, i)))
-            used += (size_t)snprintf(without + used, sizeof without - used, "%s%s",
-                                     i == 0 ? " --without " : ",",
-                                     json_string_value(json_array_get(missing, i)));
+            text_add(without, sizeof without, "%s%s", i == 0 ? " --without " : ",",
+                     json_string_value(json_array_get(missing, i)));
     if (strcmp(state_of(day), "open") == 0)
         report_notice(options,
                       "to make these figures final, run this at HQ: chapterctl days close %s%s",

@@ -8,6 +8,7 @@
 #include "chapterd/status.h"
 #include "client/base/language.h"
 #include "client/output/json.h"
+#include "proto/base/text_add.h"
 
 static const struct {
     const char *code;
@@ -57,11 +58,12 @@ const char *import_hint_place(const json_t *place, char out[IMPORT_HINT_SIZE])
     const long long row = json_count(place, "row");
     const long long line = json_count(place, "line");
     const char *name = json_text(place, "name");
-    const int size =
-        row == line ? snprintf(out, IMPORT_HINT_SIZE, _("line %lld"), line)
-                    : snprintf(out, IMPORT_HINT_SIZE, _("row %lld (line %lld)"), row, line);
 
+    if (row == line)
+        (void)snprintf(out, IMPORT_HINT_SIZE, _("line %lld"), line);
+    else
+        (void)snprintf(out, IMPORT_HINT_SIZE, _("row %lld (line %lld)"), row, line);
     if (name[0] != '\0')
-        (void)snprintf(out + size, IMPORT_HINT_SIZE - (size_t)size, ": \"%s\"", name);
+        text_add(out, IMPORT_HINT_SIZE, ": \"%s\"", name);
     return out;
 }

@@ -14,6 +14,7 @@
 #include "client/output/report.h"
 #include "client/output/table.h"
 #include "client/session/warnings.h"
+#include "proto/base/text_add.h"
 
 #define POLL_MS 200
 #define NAMED_MAX 3 /* receivers that are named rather than counted */
@@ -267,13 +268,11 @@ static json_t *words_of(const json_t *receivers, const char *tier)
 {
     const size_t count = json_array_size(receivers);
     char text[128] = "";
-    size_t used = 0;
 
     if (strcmp(tier, "federation") == 0 && count > NAMED_MAX)
         return json_sprintf("every node (%zu)", count);
-    for (size_t i = 0; i < count && used + 24 < sizeof text; i++)
-        used += (size_t)snprintf(text + used, sizeof text - used, "%s%s", i == 0 ? "" : ", ",
-                                 json_string_value(json_array_get(receivers, i)));
+    for (size_t i = 0; i < count && strlen(text) + 24 < sizeof text; i++)
+        text_add_item(text, sizeof text, ", ", json_string_value(json_array_get(receivers, i)));
     return json_string(text);
 }
 

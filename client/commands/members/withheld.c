@@ -11,6 +11,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
 #define NAMED_MAX 8 /* chapters that are named rather than counted */
@@ -23,21 +24,21 @@ static bool write_lead(const json_t *reply, char out[LEAD_SIZE])
 {
     const json_t *codes = json_object_get(reply, "withholding");
     const size_t count = json_array_size(codes);
-    size_t used = 0;
 
+    out[0] = '\0';
     for (size_t i = 0; i < count && count <= NAMED_MAX; i++) {
         const char *code = json_string_value(json_array_get(codes, i));
 
-        used += (size_t)snprintf(out + used, LEAD_SIZE - used, "%s%.15s",
-                                 i == 0           ? ""
-                                 : i + 1 == count ? " and "
-                                                  : ", ",
-                                 code != NULL ? code : "");
+        text_add(out, LEAD_SIZE, "%s%.15s",
+                 i == 0           ? ""
+                 : i + 1 == count ? " and "
+                                  : ", ",
+                 code != NULL ? code : "");
     }
     if (count > NAMED_MAX)
-        used = (size_t)snprintf(out, LEAD_SIZE, "%zu chapters", count);
-    (void)snprintf(out + used, LEAD_SIZE - used, " %s countries and dates from other chapters.",
-                   words_plural(count, "withholds", "withhold"));
+        (void)snprintf(out, LEAD_SIZE, "%zu chapters", count);
+    text_add(out, LEAD_SIZE, " %s countries and dates from other chapters.",
+             words_plural(count, "withholds", "withhold"));
     return count != 0;
 }
 

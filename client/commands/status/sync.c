@@ -12,6 +12,7 @@
 #include "client/output/print.h"
 #include "client/output/progress.h"
 #include "client/output/table.h"
+#include "proto/base/text_add.h"
 
 #define WAIT_MS_DEFAULT 60000
 #define VERIFY_SECONDS_EXTRA 60
@@ -119,12 +120,12 @@ static enum exit_code request_watched(struct session *session, const char *comma
 static const char *away_text(const json_t *result, char out[AWAY_TEXT_SIZE])
 {
     const json_t *away = json_object_get(result, "away");
-    size_t used = 0;
 
     out[0] = '\0';
-    for (size_t i = 0; i < json_array_size(away) && used + CODE_SIZE + 1 < AWAY_TEXT_SIZE; i++)
-        used += (size_t)snprintf(out + used, AWAY_TEXT_SIZE - used, "%s%.*s", i == 0 ? "" : " ",
-                                 CODE_SIZE - 1, json_string_value(json_array_get(away, i)));
+    for (size_t i = 0;
+         i < json_array_size(away) && strlen(out) + CODE_SIZE + 1 < AWAY_TEXT_SIZE; i++)
+        text_add(out, AWAY_TEXT_SIZE, "%s%.*s", i == 0 ? "" : " ", CODE_SIZE - 1,
+                 json_string_value(json_array_get(away, i)));
     return out;
 }
 

@@ -14,6 +14,7 @@
 #include "client/base/language.h"
 #include "client/csv/write.h"
 #include "client/import/text.h"
+#include "proto/base/text_add.h"
 #include "proto/fields.h"
 #include "proto/members/mirrored.h"
 
@@ -141,8 +142,6 @@ enum status columns_read(const struct csv_row *header, struct import_columns *ou
 
 enum status columns_find(struct import_columns *columns, char out_reason[COLUMNS_REASON_SIZE])
 {
-    size_t size;
-
     columns->id = columns_place(columns, "id");
     columns->external_id = columns_place(columns, "external_id");
     columns->name = columns_place(columns, "name");
@@ -155,13 +154,14 @@ enum status columns_find(struct import_columns *columns, char out_reason[COLUMNS
     columns->mail = columns_place(columns, "mail");
     if (columns->name != COLUMN_NONE)
         return OK;
-    size = (size_t)snprintf(out_reason, COLUMNS_REASON_SIZE, "%s",
-                            _("no name column was found. The columns are"));
-    for (size_t i = 0; i < columns->count &&
-                       size + strlen(columns->column[i].header) + 2 < COLUMNS_REASON_SIZE;
+    (void)snprintf(out_reason, COLUMNS_REASON_SIZE, "%s",
+                   _("no name column was found. The columns are"));
+    for (size_t i = 0;
+         i < columns->count &&
+         strlen(out_reason) + strlen(columns->column[i].header) + 2 < COLUMNS_REASON_SIZE;
          i++)
-        size += (size_t)snprintf(out_reason + size, COLUMNS_REASON_SIZE - size, "%s %s",
-                                 i == 0 ? "" : ",", columns->column[i].header);
+        text_add(out_reason, COLUMNS_REASON_SIZE, "%s %s", i == 0 ? "" : ",",
+                 columns->column[i].header);
     return INVALID;
 }
 

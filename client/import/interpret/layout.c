@@ -15,6 +15,7 @@
 #include "client/import/interpret/sections.h"
 #include "client/import/languages/page_headings.h"
 #include "client/import/text.h"
+#include "proto/base/text_add.h"
 #include "proto/members/classes.h"
 
 /* --- names of people ---------------------------------------------------------------------- */
@@ -31,17 +32,16 @@ static void note_parts(const struct csv_row *header, const struct layout *layout
                        struct notices *notices)
 {
     char list[NAME_PARTS_MAX * (FIELD_NAME_MAX + 8)] = "";
-    size_t size = 0;
 
-    for (size_t i = 0; i < layout->part_count && size < sizeof list; i++) {
+    for (size_t i = 0; i < layout->part_count; i++) {
         const struct slice name = columns_cell(header, layout->parts[i]);
 
-        size += (size_t)snprintf(list + size, sizeof list - size, "%s%.*s",
-                                 i == 0                        ? ""
-                                 : i + 1 == layout->part_count ? _(" and ")
-                                                               : ", ",
-                                 name.size > FIELD_NAME_MAX ? FIELD_NAME_MAX : (int)name.size,
-                                 (const char *)name.data);
+        text_add(list, sizeof list, "%s%.*s",
+                 i == 0                        ? ""
+                 : i + 1 == layout->part_count ? _(" and ")
+                                               : ", ",
+                 name.size > FIELD_NAME_MAX ? FIELD_NAME_MAX : (int)name.size,
+                 (const char *)name.data);
     }
     if (layout->part_count > 1)
         notices_add(notices, 0, NULL, "names-joined",
@@ -188,20 +188,18 @@ static void note_columns(const struct csv_row *header, const struct layout *layo
                          struct notices *notices)
 {
     char list[NOTICE_TEXT_SIZE] = "";
-    size_t size = 0;
 
-    for (size_t i = 0; i < layout->count && size < sizeof list; i++) {
+    for (size_t i = 0; i < layout->count; i++) {
         const struct layout_column *column = &layout->column[i];
         const struct slice name = columns_cell(header, column->from);
 
         if (column->holds == HOLDS_OWN || column->from == COLUMN_NONE ||
             claims_is_named(name, column->name))
             continue;
-        size += (size_t)snprintf(list + size, sizeof list - size, "%s%.*s \xe2\x86\x92 %s",
-                                 size == 0 ? "" : ", ", (int)name.size, (const char *)name.data,
-                                 column->name);
+        text_add(list, sizeof list, "%s%.*s \xe2\x86\x92 %s", list[0] == '\0' ? "" : ", ",
+                 (int)name.size, (const char *)name.data, column->name);
     }
-    if (size > 0)
+    if (list[0] != '\0')
         notices_add(notices, 0, NULL, "columns-read", "columns: %s", list);
 }
 

@@ -8,6 +8,7 @@
 #include "client/csv/reader.h"
 #include "client/import/settings.h"
 #include "proto/base/fold.h"
+#include "proto/base/text_add.h"
 
 void earlier_inherit(struct import *import)
 {
@@ -64,7 +65,6 @@ void earlier_compare(struct import *import)
     struct earlier_match *match = &import->earlier;
     uint32_t hashes[EARLIER_COLUMNS_MAX];
     size_t known = 0;
-    size_t size = 0;
 
     if (earlier->keys == NULL || count > EARLIER_COLUMNS_MAX ||
         !csv_reader_has_header(import->reader))
@@ -76,12 +76,12 @@ void earlier_compare(struct import *import)
         known += strstr(earlier->keys, keys[i]) != NULL;
     }
     match->fits = known > 0 && known * EARLIER_KEY_SIZE == strlen(earlier->keys);
+    match->keys[0] = '\0';
     for (size_t i = 0; i < count; i++) {
         if (match->fits && !earlier->takes_new && !import->input.cards &&
             strstr(earlier->keys, keys[i]) == NULL)
             leave_out(import, i);
         if (!match->left_out[i])
-            size +=
-                (size_t)snprintf(match->keys + size, sizeof match->keys - size, "%s", keys[i]);
+            text_add(match->keys, sizeof match->keys, "%s", keys[i]);
     }
 }

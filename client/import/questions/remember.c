@@ -12,6 +12,7 @@
 #include "client/import/questions/recall.h"
 #include "client/output/report.h"
 #include "proto/base/fold.h"
+#include "proto/base/text_add.h"
 
 #define KIND_SIZE 16
 #define SUMMARY_SIZE 600 /* per notice */
@@ -124,7 +125,6 @@ static enum exit_code note_remembered(struct import *import)
 {
     json_auto_t *lines = map_lines(import->map);
     char summary[SUMMARY_SIZE + SPELLING_SIZE + 64] = "";
-    size_t size = 0;
 
     for (size_t i = 0; i < json_array_size(lines); i++) {
         const char *line = line_at(lines, i);
@@ -134,14 +134,13 @@ static enum exit_code note_remembered(struct import *import)
             (map_topic_of(line) == MAP_ACCEPT &&
              !questions_accepts_file(&import->questions, line)))
             continue;
-        size += (size_t)snprintf(summary + size, sizeof summary - size, "%s%s",
-                                 size == 0 ? "" : ", ", line);
-        if (size >= SUMMARY_SIZE) {
+        text_add_item(summary, sizeof summary, ", ", line);
+        if (strlen(summary) >= SUMMARY_SIZE) {
             note_summary(import, summary);
-            size = 0;
+            summary[0] = '\0';
         }
     }
-    if (size > 0)
+    if (summary[0] != '\0')
         note_summary(import, summary);
     return lines == NULL ? state_no_memory(import) : EXIT_OK;
 }

@@ -12,6 +12,7 @@
 #include "client/web/api/parameters.h"
 #include "client/web/api/routes.h"
 #include "client/web/upload.h"
+#include "proto/base/text_add.h"
 
 #define RATE_BURST 600 /* requests that a token may make without a pause */
 #define RATE_PER_SECOND 10
@@ -56,14 +57,11 @@ static const struct route *find_route(const struct http_request *request,
     char allowed[64] = "";
 
     for (size_t i = 0; i < COUNT_OF(routes); i++) {
-        const size_t used = strlen(allowed);
-
         if (!parameters_match(routes[i].path, request->path))
             continue;
         if (strcmp(routes[i].method, method) == 0)
             return &routes[i];
-        (void)snprintf(allowed + used, sizeof allowed - used, "%s%s", used == 0 ? "" : ", ",
-                       routes[i].method);
+        text_add_item(allowed, sizeof allowed, ", ", routes[i].method);
     }
     if (allowed[0] == '\0') {
         (void)problem_say(out, 404, "no-route",

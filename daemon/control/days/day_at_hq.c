@@ -20,6 +20,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
+#include "proto/base/text_add.h"
 #include "proto/members/bill.h"
 #include "proto/members/day.h"
 
@@ -146,7 +147,7 @@ static enum status check_without(struct request *request, const struct day *day,
     char text[DATE_TEXT_SIZE];
     bool missing[ORIGINS_MAX] = { false };
     bool named = true;
-    size_t used = 0;
+    bool fits = true;
 
     (void)snprintf(remedy, sizeof remedy,
                    "chapterctl days show %s   (shows why, and how to close the count)",
@@ -174,20 +175,19 @@ static enum status check_without(struct request *request, const struct day *day,
                                   code);
         missing[i] = slot != LEDGER_FIRST;
         named &= !missing[i] || without[i];
-        if (missing[i] && used < sizeof codes)
-            used += (size_t)snprintf(codes + used, sizeof codes - used, "%s%s",
-                                     used == 0 ? "" : ",", code);
+        if (missing[i])
+            fits &= text_add_item(codes, sizeof codes, ",", code);
     }
     if (named)
         return OK;
-    if (used < sizeof codes)
+    if (fits)
         (void)snprintf(remedy, sizeof remedy,
                        "chapterctl days close %s --without %s   (permanently uses HQ's own "
                        "count instead; %s)",
                        text, codes, alternative(request->node, missing, day));
     return request_refuse(request, REFUSAL("figures-missing"), REFUSED, remedy,
                           "valid signed figures are missing from %s%s", codes,
-                          used < sizeof codes ? "" : "...");
+                          fits ? "" : "...");
 }
 
 static enum status check_dues(struct request *request, const struct day *day,

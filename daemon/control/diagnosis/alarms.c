@@ -38,6 +38,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
 #include <stdarg.h>
@@ -159,7 +160,6 @@ static size_t list_ids(struct slice report, const char *key,
                        char out[RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1)])
 {
     struct mp_reader reader;
-    size_t used = 0;
     size_t count;
 
     out[0] = '\0';
@@ -171,8 +171,7 @@ static size_t list_ids(struct slice report, const char *key,
 
         mp_read_bin_exact(&reader, id, ID_SIZE);
         uuid_format(id, text);
-        used += (size_t)snprintf(out + used, RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1) - used,
-                                 "%s%s", i == 0 ? "" : " ", text);
+        text_add_item(out, RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1), " ", text);
     }
     return count;
 }
@@ -249,7 +248,6 @@ static void about_followed(const struct node *node, struct alarms *alarms)
 {
     const struct tier_config *tier_config = node->tier_config;
     char names[2 * CONTROL_TEXT_SIZE] = "";
-    size_t used = 0;
     size_t count = 0;
 
     for (size_t i = 0; i < tier_config->count; i++) {
@@ -258,10 +256,10 @@ static void about_followed(const struct node *node, struct alarms *alarms)
 
         if (!choice->followed)
             continue;
-        if (used + sizeof quote + 32 < sizeof names)
-            used += (size_t)snprintf(
-                names + used, sizeof names - used, "%s%s (%s)", count == 0 ? "" : ", ",
-                request_quote(slice_of_text(choice->field), quote), tier_name(choice->tier));
+        if (strlen(names) + sizeof quote + 32 < sizeof names)
+            text_add(names, sizeof names, "%s%s (%s)", count == 0 ? "" : ", ",
+                     request_quote(slice_of_text(choice->field), quote),
+                     tier_name(choice->tier));
         count++;
     }
     if (count != 0)

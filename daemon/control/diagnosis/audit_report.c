@@ -9,6 +9,7 @@
 #include "daemon/control/values.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
 #include <stdio.h>
@@ -110,23 +111,21 @@ static void write_alarm(const struct node *node, const struct audit_item *const 
     char first[UUID_TEXT_SIZE];
     char remedy[CONTROL_TEXT_SIZE];
     char text[TEXT_SIZE];
-    size_t used = (size_t)snprintf(text, sizeof text, "in %s, %zu %s:", chapter, count,
-                                   words_plural(count, wording.one, wording.many));
 
+    (void)snprintf(text, sizeof text, "in %s, %zu %s:", chapter, count,
+                   words_plural(count, wording.one, wording.many));
     for (size_t i = 0; i < count && i < EXAMPLES_MAX; i++) {
         char id[UUID_TEXT_SIZE];
 
         uuid_format(examples[i]->id, id);
-        used +=
-            (size_t)snprintf(text + used, sizeof text - used, "%s %s", i == 0 ? "" : ",", id);
+        text_add(text, sizeof text, "%s %s", i == 0 ? "" : ",", id);
         uuid_format(examples[i]->other, id);
         if (is_pair(examples[i]))
-            used += (size_t)snprintf(text + used, sizeof text - used, " (and %s in %s)", id,
-                                     code_of(node, examples[i]->other_feed));
+            text_add(text, sizeof text, " (and %s in %s)", id,
+                     code_of(node, examples[i]->other_feed));
     }
     if (count > EXAMPLES_MAX)
-        (void)snprintf(text + used, sizeof text - used,
-                       ", ... (chapterctl -v verify --deep lists more)");
+        text_add(text, sizeof text, ", ... (chapterctl -v verify --deep lists more)");
     wording.code.chapter = chapter;
     wording.code.name = roster_name_of(node, chapter);
     wording.code.count = count;

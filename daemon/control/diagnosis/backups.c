@@ -15,6 +15,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
+#include "proto/base/text_add.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -204,8 +205,7 @@ bool backups_describe(struct node *node, char out_text[BACKUPS_TEXT_SIZE])
 
     describe(node, &verdict, out_text);
     if (needs_copy(node))
-        (void)snprintf(out_text + strlen(out_text), BACKUPS_TEXT_SIZE - strlen(out_text),
-                       " Keep a copy somewhere else.");
+        text_add(out_text, BACKUPS_TEXT_SIZE, " Keep a copy somewhere else.");
     return verdict.reason != NOT_DUE;
 }
 

@@ -10,6 +10,7 @@
 #include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/state.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
 #include <stdio.h>
@@ -115,7 +116,6 @@ static void say_remedy(const struct verdict *verdict, enum rule_kind kind,
 {
     const unsigned long long wanted = verdict->rules.rule[kind].number;
     const unsigned long long found = verdict->health.findings[kind].found;
-    size_t used = 0;
 
     if (kind == RULE_MEMBERS_MIN) {
         (void)snprintf(out, REMEDY_SIZE,
@@ -125,12 +125,13 @@ static void say_remedy(const struct verdict *verdict, enum rule_kind kind,
                        "keep the node updated and connected to HQ (%llu count %s missed)",
                        found, words_plural(found, "date", "dates"));
     } else {
+        out[0] = '\0';
         for (size_t i = 0; i < wanted; i++)
             if (!verdict->facts.seats[i].held)
-                used += (size_t)snprintf(
-                    out + used, REMEDY_SIZE - used, "%s%s",
-                    used == 0 ? "fill these seats and record them with offices add: " : ", ",
-                    verdict->rules.seats[i]);
+                text_add(out, REMEDY_SIZE, "%s%s",
+                         out[0] == '\0' ? "fill these seats and record them with offices add: "
+                                        : ", ",
+                         verdict->rules.seats[i]);
     }
 }
 

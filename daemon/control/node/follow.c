@@ -14,6 +14,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/text_add.h"
 
 #include <inttypes.h>
 #include <sodium.h>
@@ -98,16 +99,14 @@ static void write_position(struct mp_writer *writer, const struct position *posi
 {
     char hash[2 * HASH_SIZE + 1];
     char text[POSITION_SIZE] = "";
-    int size = 0;
 
     hex_format(position->hash, HASH_SIZE, hash);
     if (position->epoch != 0)
-        size = snprintf(text, sizeof text, "%" PRIu64 ".%" PRIu64 ".%s", position->epoch,
-                        position->seq, hash);
+        (void)snprintf(text, sizeof text, "%" PRIu64 ".%" PRIu64 ".%s", position->epoch,
+                       position->seq, hash);
     if (position->number != 0)
-        (void)snprintf(text + size, sizeof text - (size_t)size,
-                       ".%" PRIu64 ".%" PRIu64 ".%" PRIu64 ".%" PRIu64, position->number,
-                       position->since, position->base, position->index);
+        text_add(text, sizeof text, ".%" PRIu64 ".%" PRIu64 ".%" PRIu64 ".%" PRIu64,
+                 position->number, position->since, position->base, position->index);
     mp_write_key_text(writer, "position", text);
 }
 

@@ -5,6 +5,7 @@
 #include "daemon/control/values.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
+#include "proto/base/text_add.h"
 
 #include <stdio.h>
 
@@ -176,8 +177,8 @@ void transfer_reply_cursor(struct mp_writer *writer, const struct transfer_walk 
 
     if (records->feed != NO_PEER) {
         uuid_format(records->after, text);
-        (void)snprintf(text + UUID_TEXT_SIZE - 1, CODE_SIZE, "%s",
-                       records->node->feeds->list[records->feed]->replica.feed.origin);
+        text_add(text, sizeof text, "%s",
+                 records->node->feeds->list[records->feed]->replica.feed.origin);
     }
     value_write_key_text(writer, "cursor", slice_of_text(text));
 }

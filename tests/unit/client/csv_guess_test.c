@@ -14,6 +14,7 @@
 #include "bytes_source.h"
 #include "client/csv/encoding.h"
 #include "client/csv/guess.h"
+#include "proto/base/text_add.h"
 
 static void guess(struct slice bytes, struct csv_guess *out_guess)
 {
@@ -111,16 +112,14 @@ static void draw(const char *names, char out[4096])
 {
     const char *all[16] = { names };
     size_t count = 1;
-    size_t size;
 
     for (const char *at = strchr(names, '|'); at != NULL; at = strchr(at + 1, '|'))
         all[count++] = at + 1;
-    size = (size_t)snprintf(out, 4096, "name;email\n");
+    (void)snprintf(out, 4096, "name;email\n");
     for (int row = 0; row < 10; row++) {
         const char *name = all[random_below((unsigned)count)];
 
-        size += (size_t)snprintf(out + size, 4096 - size, "%.*s;m%d@example.org\n",
-                                 (int)strcspn(name, "|"), name, row);
+        text_add(out, 4096, "%.*s;m%d@example.org\n", (int)strcspn(name, "|"), name, row);
     }
 }
 

@@ -12,12 +12,12 @@
 
 #include "client/import/plan/plan.h"
 #include "import_fixture.h"
+#include "proto/base/text_add.h"
 
 /* "name=old>new;..." of a plan, "same", or the reason. */
 static const char *describe(const struct import_columns *columns, const struct plan *plan)
 {
     static char text[1024];
-    size_t at = 0;
 
     text[0] = '\0';
     if (plan->action == PLAN_REJECT)
@@ -27,11 +27,11 @@ static const char *describe(const struct import_columns *columns, const struct p
     for (size_t i = 0; i < plan->change_count; i++) {
         const struct plan_change *change = &plan->changes[i];
 
-        at += (size_t)snprintf(text + at, sizeof text - at, "%s%s=%.*s>%.*s", i == 0 ? "" : ";",
-                               columns->column[change->column].name, (int)change->old.size,
-                               (const char *)change->old.data, (int)change->text.size,
-                               (const char *)change->text.data);
-        assert_true(at < sizeof text);
+        text_add(text, sizeof text, "%s%s=%.*s>%.*s", i == 0 ? "" : ";",
+                 columns->column[change->column].name, (int)change->old.size,
+                 (const char *)change->old.data, (int)change->text.size,
+                 (const char *)change->text.data);
+        assert_true(strlen(text) + 1 < sizeof text);
     }
     return text;
 }

@@ -17,6 +17,7 @@
 #include "client/import/languages/names.h"
 #include "client/import/read/garbled.h"
 #include "import_fixture.h"
+#include "proto/base/text_add.h"
 
 #define LINES_MAX 8
 
@@ -29,16 +30,14 @@ struct outcome {
 
 static void append(char *text, size_t text_size, const struct csv_row *row, bool restored)
 {
-    size_t size = strlen(text);
-
     for (size_t i = 0; i < row->count; i++) {
         const struct slice cell = restored ? csv_restore(row->cells[i]) : row->cells[i];
 
-        size += (size_t)snprintf(text + size, text_size - size, "%s%.*s", i == 0 ? "" : "|",
-                                 (int)cell.size, (const char *)cell.data);
+        text_add(text, text_size, "%s%.*s", i == 0 ? "" : "|", (int)cell.size,
+                 (const char *)cell.data);
     }
     if (restored)
-        (void)snprintf(text + size, text_size - size, "/");
+        text_add(text, text_size, "/");
 }
 
 static void list_notices(struct notices *notices, struct outcome *out)
@@ -506,12 +505,10 @@ static void random_text(uint64_t *random, bool one_line, char *out, size_t out_s
     };
     const size_t from = one_line ? 2 : 0;
     const size_t count = sizeof pieces / sizeof pieces[0] - from;
-    size_t size = 0;
 
     out[0] = '\0';
     for (uint64_t left = next_random(random) % 8; left > 0; left--)
-        size += (size_t)snprintf(out + size, out_size - size, "%s",
-                                 pieces[from + next_random(random) % count]);
+        text_add(out, out_size, "%s", pieces[from + next_random(random) % count]);
 }
 
 /* Whatever stands in a list, reading it ends well, and its values are read as themselves. */
