@@ -7,6 +7,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/array.h"
 #include "proto/base/date.h"
 
 #include <stdlib.h>
@@ -67,16 +68,12 @@ static enum status add(struct node *node, struct former_survey *survey,
                        const struct change *row)
 {
     struct former *former;
+    struct former *list = array_grow(survey->list, sizeof *list, survey->count,
+                                     &survey->capacity, FIRST_CAPACITY);
 
-    if (survey->count == survey->capacity) {
-        const size_t capacity = survey->capacity == 0 ? FIRST_CAPACITY : 2 * survey->capacity;
-        struct former *list = realloc(survey->list, capacity * sizeof *list);
-
-        if (list == NULL)
-            return NO_MEMORY;
-        survey->list = list;
-        survey->capacity = capacity;
-    }
+    if (list == NULL)
+        return NO_MEMORY;
+    survey->list = list;
     former = &survey->list[survey->count++];
     *former = (struct former){ .seq = row->seq, .changed = survey->today };
     memcpy(former->id, row->id, ID_SIZE);

@@ -3,6 +3,7 @@
 #include "daemon/records/households.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/array.h"
 #include "proto/base/text_key.h"
 
 #include <stdlib.h>
@@ -66,15 +67,12 @@ static enum status add_resident(void *context, const struct store_membership *me
 
     if (name.size == 0)
         return OK;
-    if (residents->count == residents->capacity) {
-        const size_t capacity = residents->capacity == 0 ? 64 : 2 * residents->capacity;
-        struct resident *grown = realloc(residents->list, capacity * sizeof *grown);
+    struct resident *grown =
+        array_grow(residents->list, sizeof *grown, residents->count, &residents->capacity, 64);
 
-        if (grown == NULL)
-            return NO_MEMORY;
-        residents->list = grown;
-        residents->capacity = capacity;
-    }
+    if (grown == NULL)
+        return NO_MEMORY;
+    residents->list = grown;
     resident = &residents->list[residents->count++];
     memcpy(resident->address, membership->hash, PERSON_HASH_SIZE);
     resident->feed = feed;

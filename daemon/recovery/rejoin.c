@@ -24,6 +24,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/array.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -59,15 +60,12 @@ struct rejoin {
 
 static enum status remember(struct rejoin *rejoin, const uint8_t id[ID_SIZE])
 {
-    if (rejoin->count == rejoin->capacity) {
-        const size_t capacity = rejoin->capacity == 0 ? 256 : 2 * rejoin->capacity;
-        uint8_t(*grown)[ID_SIZE] = realloc(rejoin->ids, capacity * sizeof *grown);
+    uint8_t(*grown)[ID_SIZE] =
+        array_grow(rejoin->ids, sizeof *grown, rejoin->count, &rejoin->capacity, 256);
 
-        if (grown == NULL)
-            return NO_MEMORY;
-        rejoin->ids = grown;
-        rejoin->capacity = capacity;
-    }
+    if (grown == NULL)
+        return NO_MEMORY;
+    rejoin->ids = grown;
     memcpy(rejoin->ids[rejoin->count++], id, ID_SIZE);
     return OK;
 }

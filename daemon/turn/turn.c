@@ -4,6 +4,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/base/array.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -48,18 +49,14 @@ static struct outgoing *out_add(struct node *node, struct slice bytes)
     if (bytes.data == node->turn->writer.data &&
         turn_check(node, node->turn->writer.status) != OK)
         return NULL;
-    if (node->turn->out_count == node->turn->out_capacity) {
-        const size_t capacity =
-            node->turn->out_capacity == 0 ? 64 : 2 * node->turn->out_capacity;
-        struct outgoing *grown = realloc(node->turn->out, capacity * sizeof *grown);
+    struct outgoing *grown = array_grow(node->turn->out, sizeof *grown, node->turn->out_count,
+                                        &node->turn->out_capacity, 64);
 
-        if (grown == NULL) {
-            turn_check(node, NO_MEMORY);
-            return NULL;
-        }
-        node->turn->out = grown;
-        node->turn->out_capacity = capacity;
+    if (grown == NULL) {
+        turn_check(node, NO_MEMORY);
+        return NULL;
     }
+    node->turn->out = grown;
     out = &node->turn->out[node->turn->out_count];
     memset(out, 0, sizeof *out);
     if ((out->bytes = malloc(bytes.size == 0 ? 1 : bytes.size)) == NULL) {

@@ -23,6 +23,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/array.h"
 #include "proto/base/country.h"
 #include "proto/members/application.h"
 
@@ -195,15 +196,11 @@ static enum status add_row(struct rows *rows, const char *key, const char *name,
 
     if (sum_of(kinds->kind) == 0)
         return OK;
-    if (rows->count == rows->capacity) {
-        const size_t capacity = rows->capacity == 0 ? 64 : 2 * rows->capacity;
-        struct row *grown = realloc(rows->list, capacity * sizeof *grown);
+    struct row *grown = array_grow(rows->list, sizeof *grown, rows->count, &rows->capacity, 64);
 
-        if (grown == NULL)
-            return NO_MEMORY;
-        rows->list = grown;
-        rows->capacity = capacity;
-    }
+    if (grown == NULL)
+        return NO_MEMORY;
+    rows->list = grown;
     row = &rows->list[rows->count++];
     memset(row, 0, sizeof *row);
     row->no_region = key == NULL;

@@ -3,6 +3,7 @@
 #include "daemon/control/search/search_order.h"
 #include "daemon/control/request.h"
 #include "daemon/turn/feeds.h"
+#include "proto/base/array.h"
 
 #include <sodium.h>
 #include <stdlib.h>
@@ -140,16 +141,12 @@ enum status search_order_add(struct search_order *order, const struct node_feed 
                              const struct search_table *table, const struct search_entry *entry)
 {
     struct search_value value = { .key = feed->replica.feed.origin };
+    struct search_hit *hits =
+        array_grow(order->hits, sizeof *hits, order->count, &order->capacity, CAPACITY_MIN);
 
-    if (order->count == order->capacity) {
-        const size_t capacity = order->capacity == 0 ? CAPACITY_MIN : 2 * order->capacity;
-        struct search_hit *hits = reallocarray(order->hits, capacity, sizeof *hits);
-
-        if (hits == NULL)
-            return NO_MEMORY;
-        order->hits = hits;
-        order->capacity = capacity;
-    }
+    if (hits == NULL)
+        return NO_MEMORY;
+    order->hits = hits;
     if (!order->by_chapter && !search_entry_value(entry, &order->field, &value))
         value.key = "";
     if (order->by_last_name &&
