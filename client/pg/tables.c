@@ -9,6 +9,7 @@
 
 #include "client/pg/row.h"
 #include "client/session/json_mp.h"
+#include "proto/base/mp_fields.h"
 #include "proto/members/day.h"
 
 /* --- taking fields from a record ---------------------------------------------------------- */
@@ -36,19 +37,11 @@ static struct field *find(struct fields *fields, struct slice name)
 /* Collect a value's fields.  If a field is in both tiers, the first wins, as in the daemon. */
 static void gather(struct fields *fields, struct slice value)
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
+    struct mp_fields field = mp_fields_of_validated(value, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
 
-    if (value.size == 0 || value_is_removal(value))
-        return;
-    mp_reader_init_validated(&reader, value);
-    for (size_t left = mp_read_map(&reader, RECORD_FIELDS_MAX); left > 0; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
-
-        if (find(fields, name) == NULL)
-            fields->list[fields->count++] = (struct field){ name, raw, false };
-    }
+    while (mp_fields_next(&field))
+        if (find(fields, field.name) == NULL)
+            fields->list[fields->count++] = (struct field){ field.name, field.raw, false };
 }
 
 /* Every table begins with chapter, id and seq. */

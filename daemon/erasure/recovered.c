@@ -6,6 +6,7 @@
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/mp_fields.h"
 
 /* Copy a list of ids without those that are erased. */
 static enum status copy_ids(struct node *node, struct slice list, struct mp_writer *writer)
@@ -34,30 +35,24 @@ static enum status copy_ids(struct node *node, struct slice list, struct mp_writ
 enum status recovered_forget_erased(struct node *node)
 {
     uint8_t bytes[RECOVERED_SIZE_MAX];
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
+    struct mp_fields field;
     struct mp_writer writer;
     struct slice report;
     enum status status = store_get_meta(&node->turn->txn, META_RECOVERED, &report);
-    size_t count;
 
     if (status != OK)
         return status == NOT_FOUND ? OK : status;
-    mp_reader_init(&reader, report);
+    field = mp_fields_of(report, sizeof bytes, sizeof bytes);
     mp_writer_init(&writer, bytes, sizeof bytes);
-    count = mp_read_map(&reader, sizeof bytes);
-    mp_write_map(&writer, count);
-    for (size_t i = 0; i < count && status == OK; i++) {
-        const struct slice key = mp_read_key(&reader, &last);
-        const struct slice value = mp_read_raw(&reader, sizeof bytes);
-
-        mp_write_str(&writer, key);
-        if (slice_is_text(key, "ids") || slice_is_text(key, "refilled_ids"))
-            status = copy_ids(node, value, &writer);
+    mp_write_map(&writer, field.left);
+    while (status == OK && mp_fields_next(&field)) {
+        mp_write_str(&writer, field.name);
+        if (slice_is_text(field.name, "ids") || slice_is_text(field.name, "refilled_ids"))
+            status = copy_ids(node, field.raw, &writer);
         else
-            mp_write_raw(&writer, value);
+            mp_write_raw(&writer, field.raw);
     }
-    if (status != OK || reader.status != OK || writer.status != OK)
+    if (status != OK || field.reader.status != OK || writer.status != OK)
         return status != OK ? status : STORE_DAMAGED;
     return store_put_meta(&node->turn->txn, META_RECOVERED, mp_writer_bytes(&writer));
 }

@@ -13,6 +13,7 @@
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
 #include "proto/members/classes.h"
 
@@ -54,23 +55,18 @@ static void take(const struct tier_config *tier_config, enum tier tier,
 {
     const bool organization = is_organization(values[TIER_FEDERATION]);
     const bool is_linked = application_takes_part(values);
-    const struct slice value = values[tier];
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
-    size_t left;
+    struct mp_fields field = mp_fields_of(values[tier], RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
 
-    mp_reader_init(&reader, value);
-    left = is_map(value) ? mp_read_map(&reader, RECORD_FIELDS_MAX) : 0;
-    for (; left > 0 && reader.status == OK; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
-        const enum tier wanted = (tiers_is_fixed(name) && !slice_is_text(name, CLASS_FIELD)) ||
-                                         (is_linked && application_has_field(name))
-                                     ? TIER_FEDERATION
-                                     : tiers_of_value(tier_config, name, raw, organization);
+    while (mp_fields_next(&field)) {
+        const enum tier wanted =
+            (tiers_is_fixed(field.name) && !slice_is_text(field.name, CLASS_FIELD)) ||
+                    (is_linked && application_has_field(field.name))
+                ? TIER_FEDERATION
+                : tiers_of_value(tier_config, field.name, field.raw, organization);
 
-        if (reader.status == OK && !has(fields, *count, name))
-            fields[(*count)++] = (struct field){ name, raw, wanted > tier ? wanted : tier };
+        if (!has(fields, *count, field.name))
+            fields[(*count)++] =
+                (struct field){ field.name, field.raw, wanted > tier ? wanted : tier };
     }
 }
 

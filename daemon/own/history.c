@@ -5,6 +5,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "proto/base/date.h"
+#include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
 
 #include <sodium.h>
@@ -119,22 +120,12 @@ static void gather(const struct slice values[TIERS_ALL], struct version *out)
     out->count = 0;
     for (int tier = 0; tier < TIERS_ALL; tier++) {
         const size_t before = out->count;
-        struct slice last = SLICE_NONE;
-        struct mp_reader reader;
-        size_t count;
+        struct mp_fields field =
+            mp_fields_of_validated(values[tier], RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
 
-        if (values[tier].size == 0 || value_is_removal(values[tier]))
-            continue;
-        mp_reader_init_validated(&reader, values[tier]);
-        count = mp_read_map(&reader, RECORD_FIELDS_MAX);
-        for (size_t i = 0; i < count && reader.status == OK; i++) {
-            const struct slice name = mp_read_key(&reader, &last);
-            const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
-
-            if (reader.status == OK && !slice_is_text(name, "updated") &&
-                !has(out, before, name))
-                out->fields[out->count++] = (struct version_field){ name, raw };
-        }
+        while (mp_fields_next(&field))
+            if (!slice_is_text(field.name, "updated") && !has(out, before, field.name))
+                out->fields[out->count++] = (struct version_field){ field.name, field.raw };
     }
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* applicants.c - Encode and sign a range of HQ's feed, with the entries for one chapter. */
 #include "proto/members/applicants.h"
+#include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
 #include "proto/members/classes.h"
 #include "proto/members/mirrored.h"
@@ -157,17 +158,12 @@ enum applicant_share applicant_share_of(struct slice name)
 void applicant_copy_fields(struct mp_writer *writer, struct slice fields, unsigned shares)
 {
     const size_t map = mp_map_begin(writer);
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
+    struct mp_fields field = mp_fields_of_validated(fields, SIZE_MAX, SIZE_MAX);
 
-    mp_reader_init_validated(&reader, fields);
-    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const struct slice raw = mp_read_raw(&reader, SIZE_MAX);
-
-        if (reader.status == OK && (applicant_share_of(name) & shares)) {
-            mp_write_str(writer, name);
-            mp_write_raw(writer, raw);
+    while (mp_fields_next(&field)) {
+        if (applicant_share_of(field.name) & shares) {
+            mp_write_str(writer, field.name);
+            mp_write_raw(writer, field.raw);
         }
     }
     mp_map_end(writer, map);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* transfer.c - Encode the two records of a transfer, and encrypt the member's fields. */
 #include "proto/members/transfer.h"
+#include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
 #include "proto/members/typed_records.h"
 
@@ -254,19 +255,13 @@ bool transfer_read(const struct change *record, const char *origin,
 void transfer_write_fields(struct mp_writer *writer, const struct transfer *transfer,
                            struct slice fields)
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
-
-    mp_reader_init_validated(&reader, fields);
+    struct mp_fields field = mp_fields_of_validated(fields, SIZE_MAX, RECORD_SIZE_MAX);
     const size_t map = mp_map_begin(writer);
-    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
-
-        if (!transfer_leaves_out(transfer, name) &&
-            !transfer_is_link_field((struct slice[TIERS_ALL]){ fields }, name)) {
-            mp_write_str(writer, name);
-            mp_write_raw(writer, raw);
+    while (mp_fields_next(&field)) {
+        if (!transfer_leaves_out(transfer, field.name) &&
+            !transfer_is_link_field((struct slice[TIERS_ALL]){ fields }, field.name)) {
+            mp_write_str(writer, field.name);
+            mp_write_raw(writer, field.raw);
         }
     }
     mp_map_end(writer, map);

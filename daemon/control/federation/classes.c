@@ -5,6 +5,7 @@
 #include "daemon/control/days/class_changes.h"
 #include "daemon/control/form.h"
 #include "daemon/gate/member_class.h"
+#include "proto/base/mp_fields.h"
 
 enum status control_classes(struct request *request, struct mp_writer *writer)
 {
@@ -58,19 +59,14 @@ static enum status edit_classes(struct request *request, struct classes *classes
 {
     const struct slice fields = ARGUMENT(request, fields)->text;
     const struct classes before = *classes;
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
+    struct mp_fields field = mp_fields_of_validated(fields, SIZE_MAX, CONTROL_SIZE_MAX);
     enum status status = OK;
 
     for (size_t i = 0; i < before.count; i++)
         if (value_is_removal(mp_map_get(fields, before.list[i].name)))
             classes_drop(classes, slice_of_text(before.list[i].name));
-    mp_reader_init_validated(&reader, fields);
-    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0 && status == OK; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
-
-        status = set_class(request, name, mp_read_raw(&reader, CONTROL_SIZE_MAX), classes);
-    }
+    while (status == OK && mp_fields_next(&field))
+        status = set_class(request, field.name, field.raw, classes);
     return status;
 }
 

@@ -10,6 +10,7 @@
 #include "daemon/io/store.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
+#include "proto/base/mp_fields.h"
 
 struct walk {
     struct held *held;
@@ -28,29 +29,27 @@ static enum status list_fields(struct listing *listing, const struct slice value
                                const struct slice other[TIERS_ALL], bool is_earlier)
 {
     CLEANUP(mp_writer_done) struct mp_writer fields = { 0 };
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
 
     mp_writer_init_heap(&fields, CONTROL_SIZE_MAX);
     if (history_fields(values, &fields) != OK)
         return fields.status;
-    mp_reader_init_validated(&reader, mp_writer_bytes(&fields));
-    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const struct slice raw = mp_read_raw(&reader, SIZE_MAX);
-        const struct slice other_raw = history_field(other, name);
+    struct mp_fields field =
+        mp_fields_of_validated(mp_writer_bytes(&fields), SIZE_MAX, SIZE_MAX);
+
+    while (mp_fields_next(&field)) {
+        const struct slice other_raw = history_field(other, field.name);
         struct mp_writer *writer;
 
-        if (is_earlier ? slice_equal(raw, other_raw) : other_raw.size != 0)
+        if (is_earlier ? slice_equal(field.raw, other_raw) : other_raw.size != 0)
             continue;
         writer = listing_add(listing);
         const size_t map = mp_map_begin(writer);
-        value_write_key(writer, "after", is_earlier ? other_raw : raw);
-        value_write_key(writer, "before", is_earlier ? raw : other_raw);
-        value_write_key_text(writer, "field", name);
+        value_write_key(writer, "after", is_earlier ? other_raw : field.raw);
+        value_write_key(writer, "before", is_earlier ? field.raw : other_raw);
+        value_write_key_text(writer, "field", field.name);
         mp_map_end(writer, map);
     }
-    return reader.status;
+    return field.reader.status;
 }
 
 /* A node that was restored from a backup has no entries for the changes made after the backup.

@@ -18,6 +18,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/base/mp_fields.h"
 #include "proto/base/text_key.h"
 
 #include <sodium.h>
@@ -159,22 +160,19 @@ static void write_fields(struct mp_writer *writer, const struct held *held)
 
     listing_init(&fields);
     for (int tier = 0; tier < TIERS_ALL; tier++) {
-        struct slice last = SLICE_NONE;
-        struct mp_reader reader;
+        struct mp_fields field =
+            mp_fields_of(held->current[tier], RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
 
-        mp_reader_init(&reader, held->current[tier]);
-        for (size_t left = mp_read_map(&reader, RECORD_FIELDS_MAX); left > 0; left--) {
-            const struct slice name = mp_read_key(&reader, &last);
-            const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
+        while (mp_fields_next(&field)) {
             struct mp_writer *item;
 
-            if (reader.status != OK || slice_is_text(name, "updated"))
+            if (slice_is_text(field.name, "updated"))
                 continue;
             item = listing_add(&fields);
             const size_t map = mp_map_begin(item);
-            value_write_key_text(item, "field", name);
+            value_write_key_text(item, "field", field.name);
             mp_write_key_text(item, "tier", tier_name((enum tier)tier));
-            value_write_key(item, "value", raw);
+            value_write_key(item, "value", field.raw);
             mp_map_end(item, map);
         }
     }

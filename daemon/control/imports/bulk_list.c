@@ -15,6 +15,7 @@
 #include "daemon/records/erased.h"
 #include "daemon/records/removals.h"
 #include "daemon/transfers/transfer_view.h"
+#include "proto/base/mp_fields.h"
 #include "proto/base/text_key.h"
 
 enum status control_bulk_begin(struct request *request, struct mp_writer *writer)
@@ -133,18 +134,12 @@ static enum status read_subject(struct list *list, const struct import *record,
 
 static void write_field_names(struct mp_writer *writer, struct slice fields)
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
-
-    mp_reader_init(&reader, fields);
-    size_t left = mp_read_map(&reader, RECORD_FIELDS_MAX);
+    struct mp_fields field = mp_fields_of(fields, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
 
     mp_write_text(writer, "fields");
-    mp_write_array(writer, left);
-    for (; left > 0; left--) {
-        mp_write_str(writer, mp_read_key(&reader, &last));
-        (void)mp_read_raw(&reader, RECORD_SIZE_MAX);
-    }
+    mp_write_array(writer, field.left);
+    while (mp_fields_next(&field))
+        mp_write_str(writer, field.name);
 }
 
 static enum status write_bulk(struct list *list, const struct import *record)

@@ -14,6 +14,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/state.h"
+#include "proto/base/mp_fields.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -236,20 +237,11 @@ static void write_seen(struct mp_writer *writer, const struct node *node, const 
 static size_t write_value(struct mp_writer *writer, const struct node *node, const char *origin,
                           struct slice value, enum tier tier)
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
-    size_t count;
+    struct mp_fields field = mp_fields_of(value, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
+    size_t count = 0;
 
-    if (value.size == 0 || value_is_removal(value))
-        return 0;
-    mp_reader_init(&reader, value);
-    count = mp_read_map(&reader, RECORD_FIELDS_MAX);
-    for (size_t i = 0; i < count; i++) {
-        const struct slice name = mp_read_key(&reader, &last);
-
-        (void)mp_read_raw(&reader, RECORD_SIZE_MAX);
-        write_seen(writer, node, origin, name, tier);
-    }
+    for (; mp_fields_next(&field); count++)
+        write_seen(writer, node, origin, field.name, tier);
     return count;
 }
 

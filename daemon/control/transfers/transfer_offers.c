@@ -17,6 +17,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/mp_fields.h"
 
 #include <stdlib.h>
 
@@ -170,17 +171,11 @@ static void count_member(struct preview *preview, const struct slice values[TIER
 {
     preview->inactive += member_status_of(history_text(values, "status")) != MEMBER_ACTIVE;
     for (enum tier tier = TIER_HQ; tier <= TIER_CHAPTER; tier++) {
-        struct slice last = SLICE_NONE;
-        struct mp_reader reader;
+        struct mp_fields field = mp_fields_of(values[tier], RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
 
-        mp_reader_init(&reader, values[tier]);
-        for (size_t left = mp_read_map(&reader, RECORD_FIELDS_MAX); left > 0; left--) {
-            const struct slice name = mp_read_key(&reader, &last);
-
-            (void)mp_read_raw(&reader, RECORD_SIZE_MAX);
-            if (!transfer_is_link_field(values, name))
-                count_field(preview, name, tier);
-        }
+        while (mp_fields_next(&field))
+            if (!transfer_is_link_field(values, field.name))
+                count_field(preview, field.name, tier);
     }
 }
 
