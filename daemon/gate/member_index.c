@@ -54,7 +54,7 @@ static enum status add_all(struct node *node, struct member_index *index, enum m
     uint8_t key[ID_SIZE];
     struct change row;
     enum status status =
-        store_cursor_open(&node->turn->txn, index->generation, TIERS_BOTH, 0, &cursor);
+        store_cursor_open(&node->turn->txn, index->basis.generation, TIERS_BOTH, 0, &cursor);
 
     while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK)
         if (row.type == RECORD_MEMBER &&
@@ -70,16 +70,12 @@ static enum status add_all(struct node *node, struct member_index *index, enum m
 
 static struct member_index *current(struct node *node)
 {
-    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+    const struct feed_basis basis = feed_basis_own(node);
     struct member_index *index = node->member_index;
 
-    if (index->generation != generation || index->epoch != feeds_own_mark(node)->epoch ||
-        index->commits_failed != node->turn->counters.commits_failed) {
+    if (!feed_basis_equal(index->basis, basis))
         member_index_done(index);
-        index->generation = generation;
-        index->epoch = feeds_own_mark(node)->epoch;
-        index->commits_failed = node->turn->counters.commits_failed;
-    }
+    index->basis = basis;
     return index;
 }
 
@@ -94,7 +90,7 @@ static enum status update(struct node *node, enum member_key by)
 
     if (turn_read(node) == NULL)
         return node->turn->error;
-    return index->generation == 0 || index->has[by] ? OK : add_all(node, index, by);
+    return index->basis.generation == 0 || index->has[by] ? OK : add_all(node, index, by);
 }
 
 void member_index_search(struct node *node, enum member_key by, struct slice fields,

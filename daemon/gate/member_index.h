@@ -10,6 +10,7 @@
 #include "daemon/own/id_table.h"
 #include "daemon/own/sketches.h"
 #include "daemon/own/write.h"
+#include "daemon/turn/feed_basis.h"
 
 enum member_key {
     BY_NUMBER,
@@ -23,9 +24,7 @@ struct member_index {
     uint64_t outdated;     /* an estimate of the stale entries */
     bool has[MEMBER_KEYS];
     struct sketches sketches;
-    /* The index is built again if one of these changes. */
-    uint32_t generation; /* 0: there is no index */
-    uint64_t epoch, commits_failed;
+    struct feed_basis basis;
 };
 
 /* A search ends with the next write or the next search.  It may find a member more than

@@ -97,8 +97,7 @@ void lapse_survey_begin(struct node *node, int32_t today)
     survey->phase = SURVEY_READING;
     survey->reached = 0;
     survey->last = survey->seq = newest_seq(node);
-    survey->generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
-    survey->commits_failed = node->turn->counters.commits_failed;
+    survey->basis = feed_basis_own(node);
 }
 
 static enum status read_slice(struct node *node, struct lapse_survey *survey)
@@ -109,9 +108,9 @@ static enum status read_slice(struct node *node, struct lapse_survey *survey)
     struct change row;
     enum status status = txn == NULL ? node->turn->error : NOT_FOUND;
 
-    if (txn != NULL && survey->generation != 0)
-        status =
-            store_cursor_open(txn, survey->generation, TIERS_BOTH, survey->reached, &cursor);
+    if (txn != NULL && survey->basis.generation != 0)
+        status = store_cursor_open(txn, survey->basis.generation, TIERS_BOTH, survey->reached,
+                                   &cursor);
     for (size_t rows = 0; status == OK && (status = store_cursor_next(&cursor, &row)) == OK &&
                           row.seq <= survey->last;
          rows++) {
@@ -171,7 +170,7 @@ bool lapse_survey_is_outdated(const struct node *node)
     const struct lapse_survey *survey = node->lapse_survey;
 
     return survey->seq != newest_seq(node) ||
-           survey->generation != feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+           !feed_basis_equal(survey->basis, feed_basis_own(node));
 }
 
 /* --- figures ------------------------------------------------------------------------------ */

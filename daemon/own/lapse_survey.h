@@ -9,6 +9,7 @@
 
 #include "daemon/io/store.h"
 #include "daemon/own/lapse_rule.h"
+#include "daemon/turn/feed_basis.h"
 
 struct node;
 
@@ -21,8 +22,7 @@ struct lapse_survey {
     uint64_t last;
     /* The state of this node's feed that the counts reflect. */
     uint64_t seq;
-    uint32_t generation;
-    uint64_t commits_failed;
+    struct feed_basis basis;
 };
 
 /* What the active members' end dates have in common. */

@@ -42,7 +42,7 @@ static enum status catch_up(struct node *node, struct by_member *index)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     struct change row;
-    enum status status = store_cursor_open(&node->turn->txn, index->generation,
+    enum status status = store_cursor_open(&node->turn->txn, index->basis.generation,
                                            TIERS_FEDERATION, index->seq, &cursor);
 
     while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK) {
@@ -54,20 +54,17 @@ static enum status catch_up(struct node *node, struct by_member *index)
 
 enum status by_member_update(struct node *node, struct by_member *index)
 {
-    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+    const struct feed_basis basis = feed_basis_own(node);
     const struct feed_mark *mark = feeds_own_mark(node);
     enum status status;
 
     if (turn_read(node) == NULL)
         return node->turn->error;
-    if (generation != 0 && index->generation == generation && index->epoch == mark->epoch &&
-        index->commits_failed == node->turn->counters.commits_failed &&
+    if (basis.generation != 0 && feed_basis_equal(index->basis, basis) &&
         mark->seq <= index->seq + index->table.count + CATCH_UP_ROWS &&
         catch_up(node, index) == OK)
         return OK;
     status = build(node, index);
-    index->generation = status == OK ? generation : 0;
-    index->epoch = mark->epoch;
-    index->commits_failed = node->turn->counters.commits_failed;
+    index->basis = status == OK ? basis : (struct feed_basis){ .generation = 0 };
     return status;
 }

@@ -7,15 +7,14 @@
 #define CHAPTERD_TRANSFERS_BY_MEMBER_H
 
 #include "daemon/own/id_table.h"
+#include "daemon/turn/feed_basis.h"
 
 struct node;
 
 struct by_member {
     struct id_table table; /* member's id -> transfer's id */
     uint64_t seq;          /* the index covers the feed up to here */
-    /* The index is built again if one of these changes. */
-    uint32_t generation;
-    uint64_t epoch, commits_failed;
+    struct feed_basis basis;
 };
 
 enum status by_member_update(struct node *node, struct by_member *index) MUST_CHECK;

@@ -15,9 +15,8 @@
 
 static bool is_outdated(const struct node *node, const struct lost_fields *state)
 {
-    return state->epoch != feeds_own_mark(node)->epoch ||
-           state->reissued != node->turn->counters.reissued ||
-           state->commits_failed != node->turn->counters.commits_failed;
+    return !feed_basis_equal(state->basis, feed_basis_own(node)) ||
+           state->reissued != node->turn->counters.reissued;
 }
 
 static struct lost_fields *current_state(struct node *node)
@@ -25,9 +24,8 @@ static struct lost_fields *current_state(struct node *node)
     struct lost_fields *state = &node->transfers->lost_fields;
 
     if (is_outdated(node, state))
-        *state = (struct lost_fields){ .epoch = feeds_own_mark(node)->epoch,
-                                       .reissued = node->turn->counters.reissued,
-                                       .commits_failed = node->turn->counters.commits_failed };
+        *state = (struct lost_fields){ .basis = feed_basis_own(node),
+                                       .reissued = node->turn->counters.reissued };
     return state;
 }
 
@@ -246,7 +244,7 @@ bool lost_fields_slice(struct node *node)
 
     if (turn_read(node) == NULL)
         return false;
-    if (state->epoch > 1)
+    if (state->basis.epoch > 1)
         more = list_members(node, state, ids, &count);
     for (size_t i = 0; i < count && !node->turn->failed && transfers_make_room(node) == OK; i++)
         examine(node, state, ids[i]);

@@ -8,13 +8,15 @@
 #ifndef CHAPTERD_TRANSFERS_LOST_FIELDS_H
 #define CHAPTERD_TRANSFERS_LOST_FIELDS_H
 
+#include "daemon/turn/feed_basis.h"
 #include "proto/record.h"
 
 struct node;
 
 /* Progress, which is only kept to save work. */
 struct lost_fields {
-    uint64_t epoch, commits_failed, reissued; /* a change of one restarts the work */
+    struct feed_basis basis;
+    uint64_t reissued;       /* a change of this counter also restarts the work */
     uint64_t seen_seq;       /* this node's members have been examined up to here */
     uint64_t history_before; /* the search of the history continues below this; 0: none */
     uint64_t asked_seq[ORIGINS_MAX]; /* by feed: the last request that has begun a search */

@@ -28,17 +28,14 @@ void history_index_done(struct history_index *index)
 static struct history_index *current(struct node *node)
 {
     struct history_index *index = node->history_index;
-    const struct node_feed *own = feeds_own(node);
-    const struct history_basis basis = {
-        .commits_failed = node->turn->counters.commits_failed,
-        .generation = own->stored.tier[TIER_FEDERATION].generation,
-        .epoch = feeds_own_mark(node)->epoch,
-        .recovered_seq = own->replica.feed.recovering ? feeds_own_mark(node)->seq : 0
-    };
+    const struct feed_basis basis = feed_basis_own(node);
+    const uint64_t recovered_seq =
+        feeds_own(node)->replica.feed.recovering ? feeds_own_mark(node)->seq : 0;
 
-    if (memcmp(&index->basis, &basis, sizeof basis) != 0)
+    if (!feed_basis_equal(index->basis, basis) || index->recovered_seq != recovered_seq)
         history_index_done(index);
     index->basis = basis;
+    index->recovered_seq = recovered_seq;
     return index;
 }
 

@@ -10,6 +10,7 @@
 
 #include "daemon/control/history/history_skips.h"
 #include "daemon/own/id_table.h"
+#include "daemon/turn/feed_basis.h"
 
 struct node;
 
@@ -33,9 +34,8 @@ struct history_index {
     struct history_table versions;
     uint64_t versions_after; /* entries up to this number are not in `versions` */
     struct history_skips skips[READER_COUNT];
-    struct history_basis { /* everything is forgotten if one of these changes */
-        uint64_t commits_failed, generation, epoch, recovered_seq;
-    } basis;
+    struct feed_basis basis;
+    uint64_t recovered_seq; /* how far a running recovery has come; 0: there is none */
 };
 
 /* Return a reader's notes, for use during this request. */

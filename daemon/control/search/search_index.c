@@ -57,7 +57,7 @@ static enum status take_id(struct reading *reading, const uint8_t id[ID_SIZE])
     struct store_row row;
     struct change change;
     const enum status status = store_get_row(
-        reading->txn, reading->feed_index->tier[TIER_FEDERATION].generation, id, &row);
+        reading->txn, reading->feed_index->tier[TIER_FEDERATION].basis.generation, id, &row);
 
     if (status != OK || !(row.tiers & TIERS_FEDERATION))
         return status == NOT_FOUND ? OK : status;
@@ -75,10 +75,10 @@ static enum status read_rows(struct reading *reading, enum tier tier)
     struct change change;
     enum status status;
 
-    if (held->generation == 0)
+    if (held->basis.generation == 0)
         return OK;
-    status =
-        store_cursor_open(reading->txn, held->generation, TIERS_BOTH, held->reached, &cursor);
+    status = store_cursor_open(reading->txn, held->basis.generation, TIERS_BOTH, held->reached,
+                               &cursor);
     while (status == OK && (status = store_cursor_next(&cursor, &change)) == OK) {
         if (!(change.tiers & (1u << tier)))
             continue;
@@ -142,12 +142,11 @@ static bool still_holds(const struct node *node, uint32_t index)
         const struct feed_mark *mark = feeds_mark(node, index, (enum tier)tier);
         const struct indexed_tier *held = &feed_index->tier[tier];
 
-        if (held->generation != node->feeds->list[index]->stored.tier[tier].generation ||
-            held->epoch != mark->epoch ||
+        if (!feed_basis_equal(held->basis, feed_basis_of(node, index, (enum tier)tier)) ||
             (mark->horizon != held->horizon && mark->horizon > held->reached))
             return false;
     }
-    return feed_index->commits_failed == node->turn->counters.commits_failed;
+    return true;
 }
 
 static enum status open_feed_index(struct reading *reading, uint32_t index)
@@ -164,15 +163,12 @@ static enum status open_feed_index(struct reading *reading, uint32_t index)
              calloc(1, sizeof *feed_index)) == NULL)
         return NO_MEMORY;
     FOR_TIERS (tier, TIERS_BOTH) {
-        feed_index->tier[tier].generation =
-            node->feeds->list[index]->stored.tier[tier].generation;
-        feed_index->tier[tier].epoch = feeds_mark(node, index, (enum tier)tier)->epoch;
+        feed_index->tier[tier].basis = feed_basis_of(node, index, (enum tier)tier);
         feed_index->tier[tier].horizon = feeds_mark(node, index, (enum tier)tier)->horizon;
     }
     /* The current contents of the other tiers are read along with the federation tier's
      * rows. */
     feed_index->tier[TIER_HQ].reached = feeds_mark(node, index, TIER_HQ)->seq;
-    feed_index->commits_failed = node->turn->counters.commits_failed;
     randombytes_buf(&feed_index->version, sizeof feed_index->version);
     return store_last_history(reading->txn, &feed_index->history);
 }
@@ -235,7 +231,7 @@ static bool has_new_rows(const struct node *node, uint32_t index)
     FOR_TIERS (tier, TIERS_BOTH) {
         const struct indexed_tier *held = &node->search_index->feed_indexes[index]->tier[tier];
 
-        if (held->generation != 0 &&
+        if (held->basis.generation != 0 &&
             held->reached < feeds_mark(node, index, (enum tier)tier)->seq)
             return true;
     }

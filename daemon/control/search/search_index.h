@@ -9,6 +9,7 @@
 #define CHAPTERD_CONTROL_SEARCH_SEARCH_INDEX_H
 
 #include "daemon/control/search/search_table.h"
+#include "daemon/turn/feed_basis.h"
 
 struct node;
 struct request;
@@ -24,13 +25,11 @@ struct request;
 struct feed_index {
     struct search_table table;
     struct indexed_tier {
-        uint32_t generation;
-        uint64_t epoch;
+        struct feed_basis basis;
         uint64_t horizon;
         uint64_t reached; /* last sequence number indexed */
     } tier[TIERS_PUBLISHED];
     uint64_t history; /* this node's feed only: last history entry indexed */
-    uint64_t commits_failed;
     uint64_t version; /* starts at random, and grows with each change of the table */
     bool looked_up;
     uint64_t lookup_version; /* at the last lookup */
