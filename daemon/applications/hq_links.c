@@ -2,6 +2,7 @@
 /* hq_links.c - Index the links in the stored rows, in slices. */
 #include "daemon/applications/hq_links.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/records/member_scan.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -84,12 +85,12 @@ static enum status read_row(struct node *node, uint32_t feed, enum tier tier,
 static enum status read_tier(struct node *node, uint32_t feed, enum tier tier,
                              size_t *rows_left, hq_links_visit *visit)
 {
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     const struct store_feed_tier *stored = &node->feeds->list[feed]->stored.tier[tier];
     struct feed_links *links = &node->hq_links->feeds[feed];
     struct links_read *read = &links->read[tier];
     const uint64_t end = feeds_mark(node, feed, tier)->seq;
-    struct change row = { .seq = 0 };
+    CLEANUP(member_scan_close)
+    struct member_scan scan = member_scan_of(&node->turn->txn, stored->generation, TIERS_BOTH);
     enum status status = OK;
 
     if (read->generation == stored->generation && read->seq >= end)
@@ -103,20 +104,16 @@ static enum status read_tier(struct node *node, uint32_t feed, enum tier tier,
         *read = (struct links_read){ .generation = stored->generation };
     if (status != OK || stored->generation == 0 || turn_read(node) == NULL)
         return status;
-    status =
-        store_cursor_open(&node->turn->txn, stored->generation, TIERS_BOTH, read->seq, &cursor);
     /* Rows beyond the end belong to a merge that is under way, and may have gaps. */
-    while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK &&
-           row.seq <= end) {
-        if (*rows_left == 0)
-            return AGAIN;
-        --*rows_left;
-        read->seq = row.seq;
-        if (row.type == RECORD_MEMBER && (row.tiers & 1u << tier))
-            status = read_row(node, feed, tier, &row, visit);
-    }
+    member_scan_limit(&scan, &read->seq, end, *rows_left);
+    scan.looks_ahead = true;
+    while (member_scan_next(&scan))
+        if (scan.row.tiers & 1u << tier)
+            scan.status = read_row(node, feed, tier, &scan.row, visit);
+    *rows_left = scan.rows_left;
+    status = member_scan_result(&scan);
     /* A damaged row must not fail the turn, because the event loop has to repair it. */
-    if (status != OK && status != NOT_FOUND && status != STORE_DAMAGED)
+    if (status != OK && status != STORE_DAMAGED)
         return status;
     read->seq = end;
     return OK;

@@ -4,6 +4,7 @@
 #include "daemon/io/store.h"
 #include "daemon/own/history.h"
 #include "daemon/records/classes.h"
+#include "daemon/records/member_scan.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -21,37 +22,34 @@ static enum status get_values(struct node *node, uint32_t feed, const struct cha
 enum status by_class_walk(struct node *node, uint32_t feed, int32_t date,
                           const struct classes *classes, by_class_visit *visit, void *context)
 {
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     const uint32_t generation =
         node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
-    struct change row;
-    enum status status = generation == 0 ? NOT_FOUND
-                                         : store_cursor_open(&node->turn->txn, generation,
-                                                             TIERS_BOTH, 0, &cursor);
+    CLEANUP(member_scan_close)
+    struct member_scan scan = member_scan_of(&node->turn->txn, generation, TIERS_BOTH);
 
-    while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK) {
+    while (member_scan_next(&scan)) {
         struct slice values[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
         struct member_facts facts;
         int32_t expires;
 
-        if (row.type != RECORD_MEMBER || !(row.tiers & TIERS_FEDERATION))
+        if (!(scan.row.tiers & TIERS_FEDERATION))
             continue;
-        member_facts_of(row.value[TIER_FEDERATION], &facts);
+        member_facts_of(scan.row.value[TIER_FEDERATION], &facts);
         if (facts.kind == KIND_NONE || facts.status != MEMBER_ACTIVE)
             continue;
-        if ((status = get_values(node, feed, &row, values)) != OK)
-            return status;
+        if ((scan.status = get_values(node, feed, &scan.row, values)) != OK)
+            return scan.status;
         const struct counted_member member = {
-            .id = row.id,
+            .id = scan.row.id,
             .kind = facts.kind,
             .link = facts.hq_link,
             .member_class = classes_of_member(classes, values[TIER_HQ]),
             .expired = date_parse(history_text(values, "expires"), &expires) && expires < date
         };
 
-        status = visit(context, &member);
+        scan.status = visit(context, &member);
     }
-    return status == NOT_FOUND ? OK : status;
+    return member_scan_result(&scan);
 }
 
 void by_class_add(struct breakdown *breakdown, const struct counted_member *member)

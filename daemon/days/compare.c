@@ -4,6 +4,7 @@
 #include "daemon/core/census.h"
 #include "daemon/io/store.h"
 #include "daemon/records/census.h"
+#include "daemon/records/member_scan.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -68,25 +69,20 @@ enum status compare_count(struct node *node, uint32_t feed, int32_t date,
 static enum status leave_unchanged(struct node *node, uint32_t generation, uint64_t seq,
                                    struct figures *figures, struct comparison *out)
 {
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    CLEANUP(member_scan_close)
+    struct member_scan scan = member_scan_of(&node->turn->txn, generation, TIERS_FEDERATION);
     struct member_facts facts;
-    struct change change;
-    enum status status =
-        store_cursor_open(&node->turn->txn, generation, TIERS_FEDERATION, seq, &cursor);
 
-    for (size_t rows = 0; status == OK && (status = store_cursor_next(&cursor, &change)) == OK;
-         rows++) {
-        if (rows == CHANGED_ROWS_MAX)
-            return TOO_LARGE;
-        if (change.type != RECORD_MEMBER)
-            continue;
+    member_scan_limit(&scan, &seq, UINT64_MAX, CHANGED_ROWS_MAX);
+    scan.looks_ahead = true;
+    while (member_scan_next(&scan)) {
         out->changed++;
-        out->removed += value_is_removal(change.value[TIER_FEDERATION]);
-        member_facts_of(change.value[TIER_FEDERATION], &facts);
+        out->removed += value_is_removal(scan.row.value[TIER_FEDERATION]);
+        member_facts_of(scan.row.value[TIER_FEDERATION], &facts);
         if (!BUG(LATER_ROWS_COMPARED))
             figures_add(figures, &facts, -1);
     }
-    return status == NOT_FOUND ? OK : status;
+    return scan.status == AGAIN ? TOO_LARGE : member_scan_result(&scan);
 }
 
 /* Check that the tally includes every unchanged member, and at most `changed` others. */

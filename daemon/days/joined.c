@@ -4,6 +4,7 @@
 #include "daemon/core/census.h"
 #include "daemon/io/store.h"
 #include "daemon/records/census.h"
+#include "daemon/records/member_scan.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -35,18 +36,16 @@ static enum status visit_counter(void *context, const uint8_t key[CENSUS_KEY_SIZ
 static enum status visit_rows(struct store_txn *txn, uint32_t generation,
                               const struct joined_walk *walk)
 {
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    CLEANUP(member_scan_close)
+    struct member_scan scan = member_scan_of(txn, generation, TIERS_FEDERATION);
     struct member_facts facts;
-    struct change change;
-    enum status status = store_cursor_open(txn, generation, TIERS_FEDERATION, 0, &cursor);
 
-    while (status == OK && (status = store_cursor_next(&cursor, &change)) == OK) {
-        member_facts_of(change.value[TIER_FEDERATION], &facts);
-        if (change.type == RECORD_MEMBER && facts.kind != KIND_NONE &&
-            facts.status == MEMBER_ACTIVE)
-            status = walk->visit(walk->context, walk->feed, &facts, 1);
+    while (member_scan_next(&scan)) {
+        member_facts_of(scan.row.value[TIER_FEDERATION], &facts);
+        if (facts.kind != KIND_NONE && facts.status == MEMBER_ACTIVE)
+            scan.status = walk->visit(walk->context, walk->feed, &facts, 1);
     }
-    return status == NOT_FOUND ? OK : status;
+    return member_scan_result(&scan);
 }
 
 enum status joined_walk(struct node *node, bool countries, joined_visit *visit, void *context)

@@ -2,6 +2,7 @@
 /* former.c - Read the dates of the former members from this node's rows and its history. */
 #include "daemon/erasure/former.h"
 #include "daemon/own/history.h"
+#include "daemon/records/member_scan.h"
 #include "daemon/records/today.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/turn/feeds.h"
@@ -82,27 +83,17 @@ static enum status add(struct node *node, struct former_survey *survey,
 
 static enum status read_rows(struct node *node, struct former_survey *survey)
 {
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
-    struct change row;
-    enum status status = generation == 0
-                             ? NOT_FOUND
-                             : store_cursor_open(&node->turn->txn, generation, TIERS_BOTH,
-                                                 survey->reached, &cursor);
+    CLEANUP(member_scan_close) struct member_scan scan = member_scan_own(node, TIERS_BOTH);
 
-    for (size_t i = 0; i < ROWS_PER_SLICE && status == OK; i++) {
-        if ((status = store_cursor_next(&cursor, &row)) != OK)
-            break;
-        if (row.seq > survey->last)
-            return OK;
-        survey->reached = row.seq;
-        if (row.type != RECORD_MEMBER || !(row.tiers & TIERS_FEDERATION))
+    member_scan_limit(&scan, &survey->reached, survey->last, ROWS_PER_SLICE);
+    while (member_scan_next(&scan)) {
+        if (!(scan.row.tiers & TIERS_FEDERATION))
             continue;
-        if (is_former(row.value[TIER_FEDERATION]))
-            status = add(node, survey, &row);
-        note_change(survey, row.value[TIER_FEDERATION]);
+        if (is_former(scan.row.value[TIER_FEDERATION]))
+            scan.status = add(node, survey, &scan.row);
+        note_change(survey, scan.row.value[TIER_FEDERATION]);
     }
-    return status == OK ? AGAIN : status == NOT_FOUND ? OK : status;
+    return member_scan_result(&scan);
 }
 
 /* --- the history and the transfers -------------------------------------------------------- */

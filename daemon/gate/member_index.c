@@ -4,6 +4,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/records/member_scan.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -49,23 +50,18 @@ bool member_index_key(enum member_key by, const struct slice values[TIERS_ALL],
 
 static enum status add_all(struct node *node, struct member_index *index, enum member_key by)
 {
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    CLEANUP(member_scan_close) struct member_scan scan = member_scan_own(node, TIERS_BOTH);
     struct slice values[TIERS_ALL];
     uint8_t key[ID_SIZE];
-    struct change row;
-    enum status status =
-        store_cursor_open(&node->turn->txn, index->basis.generation, TIERS_BOTH, 0, &cursor);
 
-    while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK)
-        if (row.type == RECORD_MEMBER &&
-            (status = store_get_values(&node->turn->txn, &row, values)) == OK &&
+    while (member_scan_next(&scan))
+        if ((scan.status = store_get_values(&node->turn->txn, &scan.row, values)) == OK &&
             member_index_key(by, values, key))
-            status = id_table_add(&index->table, key, row.id);
+            scan.status = id_table_add(&index->table, key, scan.row.id);
     index->has[by] = true;
-    if (status == NOT_FOUND)
-        return OK;
-    member_index_done(index);
-    return status;
+    if (member_scan_result(&scan) != OK)
+        member_index_done(index);
+    return member_scan_result(&scan);
 }
 
 static struct member_index *current(struct node *node)

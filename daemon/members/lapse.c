@@ -15,6 +15,7 @@
 #include "daemon/own/provisional.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/member_scan.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -76,39 +77,26 @@ static bool may_lapse(const struct lapse_job *job, struct lapse_member member)
 
 /* Scan up to ROWS_PER_SLICE of this node's rows.  If `due` is NULL, add the active members to
  * the rule.  Otherwise add those who may lapse to `due`.  Sets `*out_more` if rows remain. */
-static enum status scan(struct node *node, struct lapse_job *job, struct due_members *due,
-                        bool *out_more)
+static enum status scan_slice(struct node *node, struct lapse_job *job, struct due_members *due,
+                              bool *out_more)
 {
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
-    struct store_txn *txn = turn_read(node);
-    struct change change;
-    enum status status;
+    CLEANUP(member_scan_close) struct member_scan scan = member_scan_own(node, TIERS_BOTH);
+    struct lapse_member member;
 
     *out_more = false;
-    if (txn == NULL)
+    if (turn_read(node) == NULL)
         return node->turn->error;
-    if (generation == 0)
-        return OK;
-    status = store_cursor_open(txn, generation, TIERS_BOTH, job->reached, &cursor);
-    for (size_t rows = 0; status == OK; rows++) {
-        struct lapse_member member;
-
-        if (rows == ROWS_PER_SLICE || (due != NULL && due->count == LAPSES_PER_SLICE)) {
-            *out_more = true;
-            break;
-        }
-        if ((status = store_cursor_next(&cursor, &change)) != OK || change.seq > job->last)
-            break;
-        job->reached = change.seq;
-        if (!lapse_survey_dates(txn, &change, &member))
+    member_scan_limit(&scan, &job->reached, job->last, ROWS_PER_SLICE);
+    while ((due == NULL || due->count < LAPSES_PER_SLICE) && member_scan_next(&scan)) {
+        if (!lapse_survey_dates(scan.txn, &scan.row, &member))
             continue;
         if (due == NULL)
-            status = lapse_rule_add(&job->rule, member, 1);
+            scan.status = lapse_rule_add(&job->rule, member, 1);
         else if (may_lapse(job, member))
-            memcpy(due->ids[due->count++], change.id, ID_SIZE);
+            memcpy(due->ids[due->count++], scan.row.id, ID_SIZE);
     }
-    return status == NOT_FOUND ? OK : status;
+    *out_more = member_scan_result(&scan) == AGAIN;
+    return *out_more ? OK : member_scan_result(&scan);
 }
 
 /* Do one slice of the first pass, and close the rule after the last. */
@@ -120,7 +108,7 @@ static enum status count_members(struct node *node, struct lapse_job *job, bool 
         job->phase = LAPSE_COUNTING;
         job->last = feeds_own_mark(node)->seq;
     }
-    if ((status = scan(node, job, NULL, out_more)) != OK || *out_more)
+    if ((status = scan_slice(node, job, NULL, out_more)) != OK || *out_more)
         return status;
     return lapse_rule_close(&job->rule);
 }
@@ -330,7 +318,7 @@ static bool write_slice(struct node *node, struct lapse_job *job)
     job->kept_result = job->result;
     due.count = 0;
     if (job->rule.overdue > (job->confirmed ? 0 : job->rule.waiting) &&
-        turn_check(node, scan(node, job, &due, &more)) != OK)
+        turn_check(node, scan_slice(node, job, &due, &more)) != OK)
         return false;
     if (job->cause == CAUSE_DRY_RUN)
         list_all(job, &due);

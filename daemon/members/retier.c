@@ -9,6 +9,7 @@
 #include "daemon/own/tiers.h"
 #include "daemon/records/classes.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/member_scan.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
@@ -39,33 +40,20 @@ static enum status keep_reached(struct node *node, uint64_t reached_plus_one)
 static enum status next_members(struct node *node, uint8_t (*out_ids)[ID_SIZE],
                                 size_t *out_count, uint64_t *out_reached, bool *out_more)
 {
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
-    struct store_txn *txn = turn_read(node);
-    struct change change;
-    enum status status;
+    CLEANUP(member_scan_close)
+    struct member_scan scan = member_scan_own(node, TIERS_FEDERATION);
 
     *out_count = 0;
     *out_more = false;
     *out_reached = node->tier_config->reached_plus_one - 1;
-    if (txn == NULL)
+    if (turn_read(node) == NULL)
         return node->turn->error;
-    if (generation == 0)
-        return OK;
-    status = store_cursor_open(txn, generation, TIERS_FEDERATION, *out_reached, &cursor);
-    while (status == OK) {
-        if (*out_count == REPUTS_PER_SLICE) {
-            *out_more = true;
-            return OK;
-        }
-        if ((status = store_cursor_next(&cursor, &change)) != OK ||
-            change.seq > node->tier_config->last)
-            break;
-        *out_reached = change.seq;
-        if (change.type == RECORD_MEMBER && !value_is_removal(change.value[TIER_FEDERATION]))
-            memcpy(out_ids[(*out_count)++], change.id, ID_SIZE);
-    }
-    return status == NOT_FOUND ? OK : status;
+    member_scan_limit(&scan, out_reached, node->tier_config->last, SIZE_MAX);
+    while (*out_count < REPUTS_PER_SLICE && member_scan_next(&scan))
+        if (!value_is_removal(scan.row.value[TIER_FEDERATION]))
+            memcpy(out_ids[(*out_count)++], scan.row.id, ID_SIZE);
+    *out_more = member_scan_result(&scan) == AGAIN;
+    return *out_more ? OK : member_scan_result(&scan);
 }
 
 /* Write a record again without new fields, so that only their tiers change. */

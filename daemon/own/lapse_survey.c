@@ -2,6 +2,7 @@
 /* lapse_survey.c - Read the members' dates once, and then add and subtract each edit. */
 #include "daemon/own/lapse_survey.h"
 #include "daemon/own/batch.h"
+#include "daemon/records/member_scan.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -102,25 +103,19 @@ void lapse_survey_begin(struct node *node, int32_t today)
 
 static enum status read_slice(struct node *node, struct lapse_survey *survey)
 {
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    struct store_txn *txn = turn_read(node);
+    CLEANUP(member_scan_close)
+    struct member_scan scan =
+        member_scan_of(&node->turn->txn, survey->basis.generation, TIERS_BOTH);
     struct lapse_member member;
-    struct change row;
-    enum status status = txn == NULL ? node->turn->error : NOT_FOUND;
 
-    if (txn != NULL && survey->basis.generation != 0)
-        status = store_cursor_open(txn, survey->basis.generation, TIERS_BOTH, survey->reached,
-                                   &cursor);
-    for (size_t rows = 0; status == OK && (status = store_cursor_next(&cursor, &row)) == OK &&
-                          row.seq <= survey->last;
-         rows++) {
-        if (rows == node->self->config.rows_per_slice)
-            return AGAIN;
-        survey->reached = row.seq;
-        if (lapse_survey_dates(txn, &row, &member))
-            status = count(survey, member, 1);
-    }
-    return status == NOT_FOUND ? OK : status;
+    if (turn_read(node) == NULL)
+        return node->turn->error;
+    member_scan_limit(&scan, &survey->reached, survey->last, node->self->config.rows_per_slice);
+    scan.looks_ahead = true;
+    while (member_scan_next(&scan))
+        if (lapse_survey_dates(scan.txn, &scan.row, &member))
+            scan.status = count(survey, member, 1);
+    return member_scan_result(&scan);
 }
 
 enum status lapse_survey_update(struct node *node)

@@ -4,6 +4,7 @@
 #include "daemon/gate/trail.h"
 #include "daemon/own/history.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/member_scan.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/turn/feeds.h"
@@ -79,23 +80,18 @@ static void examine(struct node *node, struct lost_fields *state, const uint8_t 
 static bool list_members(struct node *node, struct lost_fields *state,
                          uint8_t out_ids[SLICE_MEMBERS][ID_SIZE], size_t *count)
 {
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
-    struct change row;
-    enum status status =
-        store_cursor_open(&node->turn->txn, generation, TIERS_BOTH, state->seen_seq, &cursor);
+    CLEANUP(member_scan_close) struct member_scan scan = member_scan_own(node, TIERS_BOTH);
 
-    for (size_t rows = 0; rows < SLICE_READS && *count < SLICE_MEMBERS && status == OK &&
-                          (status = store_cursor_next(&cursor, &row)) == OK;
-         rows++) {
-        state->seen_seq = row.seq;
-        if (row.type == RECORD_MEMBER && !value_is_removal(row.value[TIER_FEDERATION]) &&
-            mp_map_get(row.value[TIER_HQ], "name").size == 0)
-            memcpy(out_ids[(*count)++], row.id, ID_SIZE);
-    }
-    if (status != OK && state->seen_seq < feeds_own_mark(node)->seq)
+    member_scan_limit(&scan, &state->seen_seq, UINT64_MAX, SLICE_READS);
+    while (*count < SLICE_MEMBERS && member_scan_next(&scan))
+        if (!value_is_removal(scan.row.value[TIER_FEDERATION]) &&
+            mp_map_get(scan.row.value[TIER_HQ], "name").size == 0)
+            memcpy(out_ids[(*count)++], scan.row.id, ID_SIZE);
+    if (member_scan_result(&scan) == AGAIN)
+        return true;
+    if (state->seen_seq < feeds_own_mark(node)->seq)
         state->seen_seq = feeds_own_mark(node)->seq;
-    return status == OK;
+    return false;
 }
 
 /* --- at the old chapter ------------------------------------------------------------------- */
