@@ -59,6 +59,9 @@ def test_every_code_has_a_text():
         known = re.findall(r'"([a-z-]+)": (?:_\(|\(count\)|\[)', read("client/web/page/" + files))
         check(len(codes) > 20, "the codes are found")
         check(set(codes) <= set(known), "%s lacks %s" % (files, set(codes) - set(known)))
+    rows = re.findall(r'{ "([^"]+)", \.level', read("daemon/control/diagnosis/alarm_code.c"))
+    check(sorted(rows) == sorted(set(re.findall(r'ALARM\(\s*"([^"]+)"', sources))),
+          "each alarm has one row in the table of levels, and each row is used")
     check('"remedy"' not in read("daemon/control/diagnosis/alarms.c",
                                  "daemon/control/diagnosis/notices.c"), "an alarm without a code")
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* alarm_code.h - Write one alarm or notice, with a code from which a program can word its own.
  *
- * A code never changes its meaning.  Each one needs a text in the web UI
- * (client/web/page/alarm_texts.js). */
+ * A code never changes its meaning.  Each one needs a row in alarm_code.c, which gives its
+ * level, and a text in the web UI (client/web/page/alarm_texts.js). */
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_ALARM_CODE_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_ALARM_CODE_H
 
-#include "proto/base/mp.h"
+#include "daemon/control/listing.h"
 
 /* A member that does not apply is NULL or 0. */
 struct alarm_code {
@@ -16,14 +16,16 @@ struct alarm_code {
     const char *date;   /* YYYY-MM-DD */
     const char *member; /* the id of the first member concerned */
     uint64_t count;
+    bool mild; /* use the lower level of a code that has two */
 };
 
 /* Example: ALARM("lapses-waiting", .count = 40).  A test finds the codes by looking for this
  * macro. */
 #define ALARM(...) ((struct alarm_code){ .code = __VA_ARGS__ })
 
-/* Write {code, level, remedy, text, values}.  A notice has no level, so pass NULL. */
-void alarm_code_write(struct mp_writer *writer, struct alarm_code code, const char *level,
-                      const char *text, const char *remedy);
+/* Add {code, level, remedy, text, values} to a list.  A notice has no level. */
+__attribute__((format(printf, 4, 5))) void alarm_add(struct listing *list,
+                                                     struct alarm_code code, const char *remedy,
+                                                     const char *format, ...);
 
 #endif

@@ -41,49 +41,12 @@
 #include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
 #define STORE_FULL_PERCENT 85 /* a small store is full at 87.5 % (io/store/space.c) */
 #define HQ_AWAY_TOLD_MS 5000  /* longer than a restart of HQ takes */
 #define RECOVERED_TOLD_S (7 * 24 * 3600)
-
-/* The severity of an alarm, for monitoring systems. */
-enum alarm_level {
-    ALARM_WARNING,  /* needs attention */
-    ALARM_CRITICAL, /* this node cannot do its work */
-    ALARM_PASSING   /* may clear by itself, and matters only if it lasts */
-};
-
-struct alarms {
-    struct mp_writer list;
-    size_t count;
-};
-
-static void alarms_done(struct alarms *alarms)
-{
-    mp_writer_done(&alarms->list);
-}
-
-static void alarm_add_as(struct alarms *alarms, enum alarm_level level, struct alarm_code code,
-                         const char *remedy, const char *format, ...)
-    __attribute__((format(printf, 5, 6)));
-#define alarm_add(alarms, ...) alarm_add_as(alarms, ALARM_WARNING, __VA_ARGS__)
-
-static void alarm_add_as(struct alarms *alarms, enum alarm_level level, struct alarm_code code,
-                         const char *remedy, const char *format, ...)
-{
-    static const char *const levels[] = { "warning", "critical", "passing" };
-    char text[2 * CONTROL_TEXT_SIZE + RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1)];
-    va_list arguments;
-
-    va_start(arguments, format);
-    (void)vsnprintf(text, sizeof text, format, arguments);
-    va_end(arguments);
-    alarm_code_write(&alarms->list, code, levels[level], text, remedy);
-    alarms->count++;
-}
 
 static struct alarm_code of_chapter(const struct node *node, const char *chapter,
                                     struct alarm_code code)
@@ -96,7 +59,7 @@ static struct alarm_code of_chapter(const struct node *node, const char *chapter
 /* --- this node ---------------------------------------------------------------------------- */
 
 /* Report the reason for a recovery, its progress, and anything that blocks it. */
-static void about_recovery(struct node *node, struct alarms *alarms)
+static void about_recovery(struct node *node, struct listing *alarms)
 {
     const struct feed_mark *mine = feeds_own_mark(node);
     const struct roster_node *place = roster_find(node, node->self->code);
@@ -177,7 +140,7 @@ static size_t list_ids(struct slice report, const char *key,
 }
 
 /* Warn that local-only fields may be outdated for members that changed after the backup. */
-static void about_own_fields(struct slice report, uint64_t unsure, struct alarms *alarms)
+static void about_own_fields(struct slice report, uint64_t unsure, struct listing *alarms)
 {
     char ids[RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1)];
     const size_t count = list_ids(report, "ids", ids);
@@ -199,7 +162,7 @@ static void about_own_fields(struct slice report, uint64_t unsure, struct alarms
         unsure > count ? " ..." : "");
 }
 
-static void about_recovered(struct request *request, struct alarms *alarms)
+static void about_recovered(struct request *request, struct listing *alarms)
 {
     struct store_txn *txn = turn_read(request->node);
     struct slice report;
@@ -244,7 +207,7 @@ static void about_recovered(struct request *request, struct alarms *alarms)
 }
 
 /* Report the fields whose tier was inferred from recovered data and is not confirmed yet. */
-static void about_followed(const struct node *node, struct alarms *alarms)
+static void about_followed(const struct node *node, struct listing *alarms)
 {
     const struct tier_config *tier_config = node->tier_config;
     char names[2 * CONTROL_TEXT_SIZE] = "";
@@ -273,7 +236,7 @@ static void about_followed(const struct node *node, struct alarms *alarms)
                   words_plural(count, "it", "them"), names);
 }
 
-static void about_surplus(struct node *node, struct alarms *alarms)
+static void about_surplus(struct node *node, struct listing *alarms)
 {
     if (reissue_waits(node))
         alarm_add(alarms, ALARM("surplus"),
@@ -284,7 +247,7 @@ static void about_surplus(struct node *node, struct alarms *alarms)
 }
 
 /* R16.6 */
-static void about_tokens(struct node *node, struct alarms *alarms)
+static void about_tokens(struct node *node, struct listing *alarms)
 {
     struct token_use uses[TOKEN_USES_TOLD];
     const size_t count = node->self->is_hq ? token_use_told(node, uses) : 0;
@@ -307,7 +270,7 @@ static void about_tokens(struct node *node, struct alarms *alarms)
     }
 }
 
-static void about_lapses(const struct node *node, struct alarms *alarms)
+static void about_lapses(const struct node *node, struct listing *alarms)
 {
     const uint64_t asked = node->lapse->asked;
 
@@ -331,25 +294,25 @@ static void about_lapses(const struct node *node, struct alarms *alarms)
 }
 
 /* R4.5 */
-static void about_standing(struct node *node, struct alarms *alarms)
+static void about_standing(struct node *node, struct listing *alarms)
 {
     const enum standing standing = standing_of(node);
     struct cut_off_erasures erasures;
 
     if (standing == STANDING_SUSPENDED)
-        alarm_add_as(alarms, ALARM_CRITICAL, ALARM("suspended"),
-                     "contact HQ. You can still view and erase members here, and record "
-                     "unsubscriptions. They reach HQ when the suspension ends.",
-                     "%s", standing_text(standing));
+        alarm_add(alarms, ALARM("suspended"),
+                  "contact HQ. You can still view and erase members here, and record "
+                  "unsubscriptions. They reach HQ when the suspension ends.",
+                  "%s", standing_text(standing));
     if (roster_is_dissolved(node, node->self->code))
-        alarm_add_as(alarms, ALARM_CRITICAL, ALARM("dissolved"),
-                     "ask HQ when to delete this node's data directory. Until then, you can "
-                     "view, export and erase members here.",
-                     "HQ has dissolved this chapter");
+        alarm_add(alarms, ALARM("dissolved"),
+                  "ask HQ when to delete this node's data directory. Until then, you can "
+                  "view, export and erase members here.",
+                  "HQ has dissolved this chapter");
     else if (standing == STANDING_REVOKED)
-        alarm_add_as(alarms, ALARM_CRITICAL, ALARM("revoked"),
-                     "contact HQ. You can still view, export and erase members here.", "%s",
-                     standing_text(standing));
+        alarm_add(alarms, ALARM("revoked"),
+                  "contact HQ. You can still view, export and erase members here.", "%s",
+                  standing_text(standing));
     if (standing == STANDING_ENROLLED || cut_off_find(node, &erasures) != OK ||
         erasures.count == 0)
         return;
@@ -365,7 +328,7 @@ static void about_standing(struct node *node, struct alarms *alarms)
               erasures.ids);
 }
 
-static void about_own_feed(struct node *node, struct alarms *alarms)
+static void about_own_feed(struct node *node, struct listing *alarms)
 {
     const char *error;
     const char *remedy;
@@ -374,8 +337,8 @@ static void about_own_feed(struct node *node, struct alarms *alarms)
     if (!signing_own_key_in_force(node) && !signing_waits(node) &&
         (!node->signing->recovering || node->self->is_hq)) {
         signing_explain_former(node, &error, &remedy);
-        alarm_add_as(alarms, ALARM_CRITICAL, ALARM("old-key"), remedy,
-                     "%s, so this node cannot sign changes", error);
+        alarm_add(alarms, ALARM("old-key"), remedy, "%s, so this node cannot sign changes",
+                  error);
     }
     about_standing(node, alarms);
     if (node->enrolment->waiting != 0)
@@ -395,7 +358,7 @@ static void about_own_feed(struct node *node, struct alarms *alarms)
                   REMOVALS_PERCENT_MAX);
 }
 
-static void about_days(struct node *node, struct alarms *alarms)
+static void about_days(struct node *node, struct listing *alarms)
 {
     struct finding finding = { .cause = CAUSE_NONE };
 
@@ -410,7 +373,7 @@ static void about_days(struct node *node, struct alarms *alarms)
                   node->self->code);
 }
 
-static void about_compaction(const struct node *node, struct alarms *alarms)
+static void about_compaction(const struct node *node, struct listing *alarms)
 {
     if (node->compaction->compactions != 0 && node->compaction->status != OK)
         alarm_add(alarms, ALARM("not-compacted"),
@@ -419,7 +382,7 @@ static void about_compaction(const struct node *node, struct alarms *alarms)
                   "the store could not be compacted, so erased data is still in its file");
 }
 
-static void about_store(const struct node *node, struct alarms *alarms)
+static void about_store(const struct node *node, struct listing *alarms)
 {
     const uint64_t size =
         node->self->config.store_size != 0 ? node->self->config.store_size : STORE_SIZE_DEFAULT;
@@ -428,9 +391,8 @@ static void about_store(const struct node *node, struct alarms *alarms)
     const char *effect = full_effect(node);
 
     if (effect != NULL)
-        alarm_add_as(alarms, ALARM_CRITICAL,
-                     cause == FULL_DAMAGED ? ALARM("store-damaged") : ALARM("store-full"),
-                     full_remedy(cause), "%s. %s.", full_text(cause), effect);
+        alarm_add(alarms, cause == FULL_DAMAGED ? ALARM("store-damaged") : ALARM("store-full"),
+                  full_remedy(cause), "%s. %s.", full_text(cause), effect);
     else if (used >= size / 100 * STORE_FULL_PERCENT)
         alarm_add(alarms, ALARM("store-nearly-full"),
                   size < STORE_SIZE_MAX
@@ -454,14 +416,13 @@ static struct alarm_code code_of_delivery(enum cause cause)
     }
 }
 
-static void about_delivery(const struct node *node, struct alarms *alarms)
+static void about_delivery(const struct node *node, struct listing *alarms)
 {
     struct finding finding = { .cause = CAUSE_NONE };
 
     if (at_hq_find(node, &finding) && finding.cause != CAUSE_BEHIND &&
         finding.cause != CAUSE_SLOW)
-        alarm_add_as(alarms, ALARM_PASSING, code_of_delivery(finding.cause), finding.remedy,
-                     "%s", finding.text);
+        alarm_add(alarms, code_of_delivery(finding.cause), finding.remedy, "%s", finding.text);
 }
 
 /* --- other nodes -------------------------------------------------------------------------- */
@@ -469,8 +430,10 @@ static void about_delivery(const struct node *node, struct alarms *alarms)
 static struct alarm_code code_of_trouble(const struct node *node,
                                          const struct path_trouble *trouble)
 {
+    const bool is_new = turn_now(node) - trouble->since_ms < BEAT_FRESH_MS;
+
     if (trouble->place.second)
-        return of_chapter(node, trouble->place.peer, ALARM("port-blocked"));
+        return of_chapter(node, trouble->place.peer, ALARM("port-blocked", .mild = is_new));
     switch (trouble->kind) {
     case TROUBLE_NO_ROUTE:
     case TROUBLE_NAME_SILENT:
@@ -490,13 +453,9 @@ static struct alarm_code code_of_trouble(const struct node *node,
 
 /* Report that a peer's second port is blocked, or that HQ is unreachable. */
 static void about_trouble(const struct node *node, const struct link *link,
-                          struct alarms *alarms)
+                          struct listing *alarms)
 {
     const struct path_trouble trouble = path_trouble_of(node, link);
-    const enum alarm_level level =
-        trouble.place.second && turn_now(node) - trouble.since_ms >= BEAT_FRESH_MS
-            ? ALARM_WARNING
-            : ALARM_PASSING;
     char text[TROUBLE_TEXT_SIZE];
     char remedy[TROUBLE_TEXT_SIZE];
 
@@ -507,11 +466,11 @@ static void about_trouble(const struct node *node, const struct link *link,
                                   turn_now(node) - trouble.since_ms < HQ_AWAY_TOLD_MS))
         return;
     trouble_explain(trouble.kind, &trouble.place, text, remedy);
-    alarm_add_as(alarms, level, code_of_trouble(node, &trouble), remedy, "%s%s",
-                 trouble.place.second ? "" : "HQ is unreachable: ", text);
+    alarm_add(alarms, code_of_trouble(node, &trouble), remedy, "%s%s",
+              trouble.place.second ? "" : "HQ is unreachable: ", text);
 }
 
-static void about_links(const struct node *node, struct alarms *alarms)
+static void about_links(const struct node *node, struct listing *alarms)
 {
     const struct roster_node *place = roster_find(node, node->self->code);
     const int64_t now = turn_now(node);
@@ -528,24 +487,23 @@ static void about_links(const struct node *node, struct alarms *alarms)
             continue;
         code = node->feeds->peers[link->peer]->code;
         if (strcmp(code, "hq") == 0)
-            alarm_add_as(
-                alarms, ALARM_PASSING, ALARM("hq-refuses"),
+            alarm_add(
+                alarms, ALARM("hq-refuses"),
                 "ask HQ whether this chapter was suspended or revoked, or has joined again "
                 "from another machine",
                 "HQ refuses the connection because it does not recognize this node's key");
         else
-            alarm_add_as(
-                alarms, ALARM_PASSING, of_chapter(node, code, ALARM("chapter-refuses")),
-                in_sync_explain_command(code, remedy),
-                "%s refuses the connection because it does not recognize this node's key",
-                code);
+            alarm_add(alarms, of_chapter(node, code, ALARM("chapter-refuses")),
+                      in_sync_explain_command(code, remedy),
+                      "%s refuses the connection because it does not recognize this node's key",
+                      code);
     }
     if (!node->self->is_hq && now - node->self->started_ms >= BEAT_FRESH_MS &&
         !freshness_hq_heard(&node->feeds->hq_beats, now))
-        alarm_add_as(alarms, ALARM_PASSING, ALARM("hq-offline"), "chapterctl explain hq",
-                     "HQ has not been heard from for at least %d seconds. Chapters shown as "
-                     "current may have newer changes that have not arrived.",
-                     BEAT_FRESH_MS / 1000);
+        alarm_add(alarms, ALARM("hq-offline"), "chapterctl explain hq",
+                  "HQ has not been heard from for at least %d seconds. Chapters shown as "
+                  "current may have newer changes that have not arrived.",
+                  BEAT_FRESH_MS / 1000);
 }
 
 static bool somebody_has_more(const struct node *node, uint32_t index)
@@ -564,7 +522,7 @@ static bool somebody_has_more(const struct node *node, uint32_t index)
     return false;
 }
 
-static void about_databases(struct node *node, struct alarms *alarms)
+static void about_databases(struct node *node, struct listing *alarms)
 {
     struct store_txn *txn = turn_read(node);
     struct database database = { .name = "" };
@@ -579,7 +537,7 @@ static void about_databases(struct node *node, struct alarms *alarms)
 }
 
 static void about_frozen(const struct node *node, const struct node_feed *feed,
-                         struct alarms *alarms)
+                         struct listing *alarms)
 {
     const char *code = feed->replica.feed.origin;
 
@@ -605,7 +563,7 @@ static void about_frozen(const struct node *node, const struct node_feed *feed,
                   code);
 }
 
-static void about_removals(const struct node *node, uint32_t index, struct alarms *alarms)
+static void about_removals(const struct node *node, uint32_t index, struct listing *alarms)
 {
     const char *code = node->feeds->list[index]->replica.feed.origin;
     char remedy[CONTROL_TEXT_SIZE];
@@ -624,7 +582,7 @@ static void about_removals(const struct node *node, uint32_t index, struct alarm
               words_plural(records, "member", "members"));
 }
 
-static void about_feed(const struct node *node, uint32_t index, struct alarms *alarms)
+static void about_feed(const struct node *node, uint32_t index, struct listing *alarms)
 {
     const struct node_feed *feed = node->feeds->list[index];
     const char *code = feed->replica.feed.origin;
@@ -648,31 +606,31 @@ static void about_feed(const struct node *node, uint32_t index, struct alarms *a
     if (freshness_state(&feed->replica, &node->feeds->hq_beats, node->self->is_hq,
                         turn_now(node)) == STATE_BEHIND &&
         !somebody_has_more(node, index) && !fetch_progress_is_arriving(node, index))
-        alarm_add_as(alarms, ALARM_PASSING, of_chapter(node, code, ALARM("chapter-ahead")),
-                     in_sync_explain_command(code, remedy),
-                     "%s has newer changes, but no connected node has them yet", code);
+        alarm_add(alarms, of_chapter(node, code, ALARM("chapter-ahead")),
+                  in_sync_explain_command(code, remedy),
+                  "%s has newer changes, but no connected node has them yet", code);
 }
 
 enum status alarms_write(struct request *request, struct mp_writer *writer)
 {
-    CLEANUP(alarms_done) struct alarms alarms = { 0 };
+    CLEANUP(listing_done) struct listing alarms = { 0 };
     const struct node *node = request->node;
     uint32_t order[ORIGINS_MAX];
     const size_t count = feeds_order(node, order);
 
-    mp_writer_init_heap(&alarms.list, CONTROL_SIZE_MAX);
+    listing_init(&alarms);
     about_own_feed(request->node, &alarms);
     about_tokens(request->node, &alarms);
     about_recovered(request, &alarms);
-    alarms.count += losses_write_alarms(request->node, &alarms.list);
+    losses_add_alarms(request->node, &alarms);
     about_followed(node, &alarms);
     about_surplus(request->node, &alarms);
     about_days(request->node, &alarms);
-    alarms.count += audit_report_write_alarms(request->node, AUDIT_SHOW_ALL, &alarms.list);
+    audit_report_add_alarms(request->node, AUDIT_SHOW_ALL, &alarms);
     about_store(node, &alarms);
-    alarms.count += backups_write_alarms(request->node, &alarms.list);
-    alarms.count += sources_write_alarms(request->node, &alarms.list);
-    alarms.count += applications_write_alarms(node, &alarms.list);
+    backups_add_alarms(request->node, &alarms);
+    sources_add_alarms(request->node, &alarms);
+    applications_add_alarms(node, &alarms);
     if (join_form_is_closed(request->node))
         alarm_add(&alarms, ALARM("join-form-closed"), "chapterctl members applications",
                   "the join form refuses new applicants, because %d or more are waiting",
@@ -684,6 +642,6 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
     for (size_t i = 0; i < count; i++)
         about_feed(node, order[i], &alarms);
     mp_write_array(writer, alarms.count);
-    mp_write_part(writer, &alarms.list);
-    return alarms.list.status;
+    mp_write_part(writer, &alarms.items);
+    return alarms.items.status;
 }

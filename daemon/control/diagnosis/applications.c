@@ -82,17 +82,13 @@ static uint64_t count_in_review(struct node *node)
 
 static void note_uncounted(uint64_t count, struct listing *notices)
 {
-    struct finding finding = { .cause = CAUSE_NONE };
-
-    finding_adds(&finding,
-                 "%" PRIu64 " active %s no vote and %s not in the federation's total, because "
-                 "their record at HQ is not active",
-                 count, words_plural(count, "member has", "members have"),
-                 words_plural(count, "is", "are"));
-    alarm_code_write(listing_add(notices), ALARM("inactive-at-hq", .count = count), NULL,
-                     finding.text,
-                     "ask HQ to renew them, or to take this chapter out of their "
-                     "applies_to");
+    alarm_add(notices, ALARM("inactive-at-hq", .count = count),
+              "ask HQ to renew them, or to take this chapter out of their "
+              "applies_to",
+              "%" PRIu64 " active %s no vote and %s not in the federation's total, because "
+              "their record at HQ is not active",
+              count, words_plural(count, "member has", "members have"),
+              words_plural(count, "is", "are"));
 }
 
 void applications_add_notices(struct node *node, struct listing *notices)
@@ -104,20 +100,18 @@ void applications_add_notices(struct node *node, struct listing *notices)
     if (node->endings->found.uncounted != 0)
         note_uncounted(node->endings->found.uncounted, notices);
     if (count != 0) {
-        alarm_code_write(listing_add(notices),
-                         ALARM("applicants-need-upgrade", .count = count, .name = names.text),
-                         NULL, finding.text, finding.remedy);
+        alarm_add(notices, ALARM("applicants-need-upgrade", .count = count, .name = names.text),
+                  finding.remedy, "%s", finding.text);
     } else if ((count = count_in_review(node)) != 0) {
-        finding_adds(&finding,
-                     "%" PRIu64 " %s from HQ may already be in this chapter, and %s for review",
-                     count, words_plural(count, "applicant", "applicants"),
-                     words_plural(count, "waits", "wait"));
-        alarm_code_write(listing_add(notices), ALARM("applicants-in-review", .count = count),
-                         NULL, finding.text, "chapterctl import review");
+        alarm_add(notices, ALARM("applicants-in-review", .count = count),
+                  "chapterctl import review",
+                  "%" PRIu64 " %s from HQ may already be in this chapter, and %s for review",
+                  count, words_plural(count, "applicant", "applicants"),
+                  words_plural(count, "waits", "wait"));
     }
 }
 
-static void write_held(const struct endings_found *found, struct mp_writer *writer)
+static void add_held(const struct endings_found *found, struct listing *alarms)
 {
     struct finding finding = { .cause = CAUSE_NONE };
 
@@ -129,38 +123,35 @@ static void write_held(const struct endings_found *found, struct mp_writer *writ
         finding_adds(&finding,
                      " Confirming erases %" PRIu64 " of them, which cannot be undone.",
                      found->erasures);
-    alarm_code_write(writer, ALARM("endings-waiting", .count = found->due), "warning",
-                     finding.text,
-                     "chapterctl members lapse --confirm   (first ask HQ whether this was "
-                     "intended)");
+    alarm_add(alarms, ALARM("endings-waiting", .count = found->due),
+              "chapterctl members lapse --confirm   (first ask HQ whether this was "
+              "intended)",
+              "%s", finding.text);
 }
 
-static void write_erased(const struct endings_found *found, struct mp_writer *writer)
+static void add_erased(const struct endings_found *found, struct listing *alarms)
 {
     struct finding finding = { .cause = CAUSE_NONE };
     char id[UUID_TEXT_SIZE];
 
     uuid_format(found->example, id);
-    finding_adds(&finding,
-                 "HQ has erased %" PRIu64 " %s whom this chapter had before they applied, "
-                 "such as %s. Decide whether the request for erasure covers this chapter too.",
-                 found->erased_at_hq, words_plural(found->erased_at_hq, "member", "members"),
-                 id);
     finding_remedy(&finding,
                    "chapterctl members erase %s   (or keep the member: chapterctl members edit "
                    "%s " HQ_ERASED_FIELD "=)",
                    id, id);
-    alarm_code_write(writer, ALARM("erased-at-hq", .count = found->erased_at_hq, .member = id),
-                     "warning", finding.text, finding.remedy);
+    alarm_add(alarms, ALARM("erased-at-hq", .count = found->erased_at_hq, .member = id),
+              finding.remedy,
+              "HQ has erased %" PRIu64 " %s whom this chapter had before they applied, "
+              "such as %s. Decide whether the request for erasure covers this chapter too.",
+              found->erased_at_hq, words_plural(found->erased_at_hq, "member", "members"), id);
 }
 
-size_t applications_write_alarms(const struct node *node, struct mp_writer *writer)
+void applications_add_alarms(const struct node *node, struct listing *alarms)
 {
     const struct endings *endings = node->endings;
 
     if (endings->held)
-        write_held(&endings->found, writer);
+        add_held(&endings->found, alarms);
     if (endings->found.erased_at_hq != 0)
-        write_erased(&endings->found, writer);
-    return (size_t)endings->held + (endings->found.erased_at_hq != 0);
+        add_erased(&endings->found, alarms);
 }

@@ -12,7 +12,6 @@ struct node;
 /* At HQ, describe the chapters that are too old to get applicants, and return their number. */
 size_t applications_find_older(struct node *node, struct finding *out);
 void applications_add_notices(struct node *node, struct listing *notices);
-/* Write the alarms, and return their number. */
-size_t applications_write_alarms(const struct node *node, struct mp_writer *writer);
+void applications_add_alarms(const struct node *node, struct listing *alarms);
 
 #endif

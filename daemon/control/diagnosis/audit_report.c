@@ -103,8 +103,8 @@ static void format_remedy(const struct node *node, const struct audit_item *item
 }
 
 /* `examples` has the first findings of a group of `count`. */
-static void write_alarm(const struct node *node, const struct audit_item *const *examples,
-                        size_t count, struct mp_writer *writer)
+static void add_alarm(const struct node *node, const struct audit_item *const *examples,
+                      size_t count, struct listing *alarms)
 {
     struct wording wording = wording_of(examples[0]->rule);
     const char *chapter = code_of(node, examples[0]->feed);
@@ -133,19 +133,18 @@ static void write_alarm(const struct node *node, const struct audit_item *const 
     if (examples[0]->rule < AUDIT_TRANSFER_STUCK)
         wording.code.member = first;
     format_remedy(node, examples[0], remedy);
-    alarm_code_write(writer, wording.code, "warning", text, remedy);
+    alarm_add(alarms, wording.code, remedy, "%s", text);
 }
 
-size_t audit_report_write_alarms(struct node *node, enum audit_selection selection,
-                                 struct mp_writer *writer)
+void audit_report_add_alarms(struct node *node, enum audit_selection selection,
+                             struct listing *alarms)
 {
     const struct audit_list *findings = &node->audit->findings;
     const struct audit_item *examples[EXAMPLES_MAX];
-    size_t alarms = 0;
     size_t count = 0;
 
     if (selection == AUDIT_SHOW_NONE)
-        return 0;
+        return;
     for (size_t i = 0; i < findings->count; i++) {
         const struct audit_item *item = &findings->items[i];
 
@@ -156,12 +155,11 @@ size_t audit_report_write_alarms(struct node *node, enum audit_selection selecti
         }
         if (count != 0 && (i + 1 == findings->count || item[1].rule != item->rule ||
                            item[1].feed != item->feed)) {
-            write_alarm(node, examples, count, writer);
-            alarms++;
+            add_alarm(node, examples, count, alarms);
             count = 0;
         }
     }
-    return alarms + notices_write_alarms(node, writer);
+    notices_add_alarms(node, alarms);
 }
 
 void audit_report_write(struct node *node, enum audit_selection selection,
@@ -170,7 +168,7 @@ void audit_report_write(struct node *node, enum audit_selection selection,
     CLEANUP(listing_done) struct listing alarms = { 0 };
 
     listing_init(&alarms);
-    alarms.count = audit_report_write_alarms(node, selection, &alarms.items);
+    audit_report_add_alarms(node, selection, &alarms);
     listing_write(writer, "alarms", &alarms);
 }
 

@@ -8,6 +8,7 @@
 
 #include "proto/base/mp.h"
 
+struct listing;
 struct node;
 struct request;
 
@@ -15,9 +16,9 @@ enum audit_selection { AUDIT_SHOW_NONE, AUDIT_SHOW_MISCOUNTED, AUDIT_SHOW_ALL };
 
 /* Start a pass for the request, unless it has one.  Returns true once that pass has ended. */
 bool audit_report_is_fresh(struct request *request);
-/* Write the alarms, including those of notices_write_alarms().  Returns their number. */
-size_t audit_report_write_alarms(struct node *node, enum audit_selection selection,
-                                 struct mp_writer *writer);
+/* Add the alarms, including those of notices_add_alarms(). */
+void audit_report_add_alarms(struct node *node, enum audit_selection selection,
+                             struct listing *alarms);
 /* Write the key "alarms" and their list. */
 void audit_report_write(struct node *node, enum audit_selection selection,
                         struct mp_writer *writer);

@@ -235,51 +235,44 @@ void backups_write(struct node *node, struct mp_writer *writer)
 
 /* --- alarms and notices ------------------------------------------------------------------- */
 
-/* Returns the number of reports.  losses.c has the notice about a roll. */
-static size_t write_due(struct node *node, bool is_alarm, struct mp_writer *writer)
+/* losses.c has the notice about a roll. */
+static void add_due(struct node *node, bool is_alarm, struct listing *list)
 {
     char text[BACKUPS_TEXT_SIZE];
     struct verdict verdict;
 
     if (is_alarm != holds_federation(node))
-        return 0;
+        return;
     verdict = judge(node, &node->last_backup->any);
     if (verdict.reason == NOT_DUE || verdict.reason == DUE_ROLL)
-        return 0;
+        return;
     describe(node, &verdict, text);
-    alarm_code_write(writer, ALARM("backup-due"), is_alarm ? "warning" : NULL, text,
-                     BACKUPS_REMEDY);
-    return 1;
+    alarm_add(list, ALARM("backup-due", .mild = !is_alarm), BACKUPS_REMEDY, "%s", text);
 }
 
-size_t backups_write_alarms(struct node *node, struct mp_writer *writer)
+void backups_add_alarms(struct node *node, struct listing *alarms)
 {
-    const size_t count = write_due(node, true, writer);
-
+    add_due(node, true, alarms);
     if (!backup_runs(node) || clock_boot_ms() - node->jobs->backup->began_ms < STUCK_MS)
-        return count;
-    alarm_code_write(
-        writer, ALARM("backup-stuck"), "warning",
-        "a backup has been running for more than an hour. Erasures and key changes "
-        "cannot finish until it ends.",
-        "check the disk or network share to which the backup is written (dmesg)");
-    return count + 1;
+        return;
+    alarm_add(alarms, ALARM("backup-stuck"),
+              "check the disk or network share to which the backup is written (dmesg)",
+              "a backup has been running for more than an hour. Erasures and key changes "
+              "cannot finish until it ends.");
 }
 
 void backups_add_notices(struct node *node, struct listing *notices)
 {
-    notices->count += write_due(node, false, &notices->items);
+    add_due(node, false, notices);
     if (needs_copy(node))
-        alarm_code_write(
-            listing_add(notices), ALARM("backup-not-away"), NULL,
+        alarm_add(
+            notices, ALARM("backup-not-away"),
+            "download a backup under Settings in the web UI, or write one to another disk",
             "no current backup is known to be anywhere but on this node's disk. "
-            "If your own job copies the backups away, you need not do anything.",
-            "download a backup under Settings in the web UI, or write one to another disk");
+            "If your own job copies the backups away, you need not do anything.");
     if (node->self->config.live_copy && !node->last_backup->of_this_run)
-        alarm_code_write(
-            listing_add(notices), ALARM("live-copy"), NULL,
-            "this directory is a file copy of a running node. Its shared records are "
-            "intact, but data that only this node has, such as phone numbers and "
-            "notes, may be wrong or missing. The next such copy may be unusable.",
-            BACKUPS_REMEDY);
+        alarm_add(notices, ALARM("live-copy"), BACKUPS_REMEDY,
+                  "this directory is a file copy of a running node. Its shared records are "
+                  "intact, but data that only this node has, such as phone numbers and "
+                  "notes, may be wrong or missing. The next such copy may be unusable.");
 }

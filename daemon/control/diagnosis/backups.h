@@ -19,8 +19,7 @@ struct node;
 bool backups_describe(struct node *node, char out_text[BACKUPS_TEXT_SIZE]);
 /* Write {age_seconds, away, due, place, reason, time}. */
 void backups_write(struct node *node, struct mp_writer *writer);
-/* Write the alarms, and return their number. */
-size_t backups_write_alarms(struct node *node, struct mp_writer *writer);
+void backups_add_alarms(struct node *node, struct listing *alarms);
 void backups_add_notices(struct node *node, struct listing *notices);
 
 #endif

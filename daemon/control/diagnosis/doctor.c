@@ -208,7 +208,7 @@ static void look_members(struct diagnosis *diagnosis)
     struct mp_reader reader;
 
     listing_init(&alarms);
-    alarms.count = audit_report_write_alarms(diagnosis->node, AUDIT_SHOW_ALL, &alarms.items);
+    audit_report_add_alarms(diagnosis->node, AUDIT_SHOW_ALL, &alarms);
     if (alarms.items.status != OK) {
         diagnosis->list.status = alarms.items.status;
         return;

@@ -160,12 +160,12 @@ static void add_notice(const struct node *node, struct listing *notices,
 {
     char remedy[EXPLAIN_COMMAND_SIZE];
 
-    alarm_code_write(listing_add(notices),
-                     node->self->is_hq ? ALARM("chapter-syncing", .chapter = code,
-                                               .name = roster_name_of(node, code))
-                                       : ALARM("long-sync"),
-                     NULL, finding->text,
-                     code != NULL ? in_sync_explain_command(code, remedy) : "chapterctl wait");
+    alarm_add(notices,
+              node->self->is_hq ? ALARM("chapter-syncing", .chapter = code,
+                                        .name = roster_name_of(node, code))
+                                : ALARM("long-sync"),
+              code != NULL ? in_sync_explain_command(code, remedy) : "chapterctl wait", "%s",
+              finding->text);
 }
 
 /* Return whether the fetch got a notice. */

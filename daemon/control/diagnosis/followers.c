@@ -26,7 +26,7 @@ static void add_notice(struct node *node, enum key_change_standing standing,
     }
     code.name = names.text;
     if (code.count != 0)
-        alarm_code_write(listing_add(notices), code, NULL, codes.text, remedy);
+        alarm_add(notices, code, remedy, "%s", codes.text);
 }
 
 void followers_add_notices(struct node *node, struct listing *notices)

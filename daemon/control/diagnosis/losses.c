@@ -13,9 +13,6 @@
 #include "proto/base/words.h"
 #include "proto/members/governance.h"
 
-#include <stdio.h>
-
-#define TEXT_SIZE 512
 /* A lost roll may be beyond repair, so it is an alarm for this long and then a notice. */
 #define ROLL_ALARM_S (7 * DATE_SECONDS)
 
@@ -27,46 +24,39 @@ static bool has_just_recovered(struct node *node)
            today_stamp_s(node) <= draft_recovered_s(node) + ROLL_ALARM_S;
 }
 
-static size_t write_lost_rolls(struct node *node, const char *level, struct mp_writer *writer)
+static void add_lost_rolls(struct node *node, bool is_alarm, struct listing *list)
 {
     const struct calendar *calendar = calendar_of(node);
-    size_t count = 0;
 
     for (size_t i = 0; i < calendar->count; i++) {
         char date[DATE_TEXT_SIZE];
-        char text[TEXT_SIZE];
 
         if (roll_custody_of(node, &calendar->list[i]) != ROLL_LOST)
             continue;
-        (void)snprintf(text, sizeof text,
-                       "the voter roll of %s is lost. No other node has a copy, so this node "
-                       "cannot list the voters or make proofs for them. The signed count and "
-                       "the proofs that were already handed out remain valid.",
-                       date_format(calendar->list[i].date, date));
-        alarm_code_write(writer, ALARM("roll-lost", .date = date), level, text,
-                         "restore a backup that was made after the count, if you have one. "
-                         "Otherwise tell the organizers of the election.");
-        count++;
+        alarm_add(list, ALARM("roll-lost", .date = date, .mild = !is_alarm),
+                  "restore a backup that was made after the count, if you have one. "
+                  "Otherwise tell the organizers of the election.",
+                  "the voter roll of %s is lost. No other node has a copy, so this node "
+                  "cannot list the voters or make proofs for them. The signed count and "
+                  "the proofs that were already handed out remain valid.",
+                  date_format(calendar->list[i].date, date));
     }
-    return count;
 }
 
 void losses_add_notices(struct node *node, struct listing *notices)
 {
     const int32_t unsaved = roll_custody_unsaved(node);
     char date[DATE_TEXT_SIZE];
-    char text[TEXT_SIZE];
 
     if (!has_just_recovered(node))
-        notices->count += write_lost_rolls(node, NULL, &notices->items);
+        add_lost_rolls(node, false, notices);
     if (unsaved == 0)
         return;
-    (void)snprintf(text, sizeof text,
-                   "the voter roll of %s needs a backup. No other node has a copy, and this "
-                   "node has no record of a backup that contains it.",
-                   date_format(unsaved, date));
-    alarm_code_write(listing_add(notices), ALARM("roll-unsaved", .date = date), NULL, text,
-                     "chapterctl backup FILE   (then copy the file to another machine)");
+    alarm_add(notices, ALARM("roll-unsaved", .date = date),
+              "chapterctl backup FILE   (then copy the file to another machine)",
+              "the voter roll of %s needs a backup. No other node has a copy, and this "
+              "node has no record of a backup that contains it.",
+              date_format(unsaved, date));
 }
 
 /* --- income and offices ------------------------------------------------------------------- */
@@ -101,31 +91,27 @@ static const struct loss {
       "with offices remove ID, then enter it again with offices add)" },
 };
 
-static bool write_loss(struct node *node, const struct loss *loss, struct mp_writer *writer)
+static void add_loss(struct node *node, const struct loss *loss, struct listing *alarms)
 {
     struct typed_records records = typed_records_of(node, node->feeds->own, loss->type);
-    char text[TEXT_SIZE];
     struct change record;
     size_t count = 0;
 
     while (typed_records_next(&records, &record))
         count += loss->is_lost(&record);
     if (count == 0)
-        return false;
-    (void)snprintf(text, sizeof text, "%zu %s in a recovery. %s", count,
-                   words_plural(count, loss->one, loss->many), loss->effect);
-    alarm_code_write(
-        writer, loss->type == RECORD_INCOME ? ALARM("amounts-lost") : ALARM("officers-lost"),
-        "warning", text, loss->remedy);
-    return true;
+        return;
+    alarm_add(alarms,
+              loss->type == RECORD_INCOME ? ALARM("amounts-lost") : ALARM("officers-lost"),
+              loss->remedy, "%zu %s in a recovery. %s", count,
+              words_plural(count, loss->one, loss->many), loss->effect);
 }
 
-size_t losses_write_alarms(struct node *node, struct mp_writer *writer)
+void losses_add_alarms(struct node *node, struct listing *alarms)
 {
-    size_t count = has_just_recovered(node) ? write_lost_rolls(node, "warning", writer) : 0;
-
+    if (has_just_recovered(node))
+        add_lost_rolls(node, true, alarms);
     /* Until a recovery has finished, the missing fields may still arrive. */
     for (size_t i = 0; i < COUNT_OF(losses) && !node->signing->recovering; i++)
-        count += write_loss(node, &losses[i], writer);
-    return count;
+        add_loss(node, &losses[i], alarms);
 }

@@ -11,8 +11,8 @@
 
 struct node;
 
-/* Write an alarm for each loss.  Returns their number. */
-size_t losses_write_alarms(struct node *node, struct mp_writer *writer);
+/* Add an alarm for each loss. */
+void losses_add_alarms(struct node *node, struct listing *alarms);
 /* Add a notice for a roll that lacks a backup, and for each roll that was lost a while ago. */
 void losses_add_notices(struct node *node, struct listing *notices);
 

@@ -22,41 +22,33 @@
 
 #include <stdio.h>
 
-#define TEXT_SIZE (3 * SEAT_TEXT_MAX + 256)
 #define TOLD_MAX 20 /* notices of each kind */
 #define UNANSWERED_TOLD_S (7 * 86400)
 #define NOWHERE_TOLD_S (TRANSFER_HEARD_MS / 1000)
 #define TRANSFERS "chapterctl members transfers"
-
-static void add(struct listing *notices, struct alarm_code code, const char *text,
-                const char *remedy)
-{
-    alarm_code_write(listing_add(notices), code, NULL, text, remedy);
-}
 
 static void about_term(const struct office *office, int32_t today, struct listing *notices)
 {
     char seat[SEAT_TEXT_MAX + 1] = "";
     char by[SEAT_TEXT_MAX + 1];
     char date[DATE_TEXT_SIZE];
-    char text[TEXT_SIZE];
     char remedy[64];
 
     date_format(office->ends, date);
     (void)slice_copy_text(office->seat, seat, sizeof seat);
     (void)slice_copy_text(office->appointed_by, by, sizeof by);
-    (void)snprintf(text, sizeof text, "the term of %.*s (%.*s) %s on %s; %s%s",
-                   (int)office->seat.size, (const char *)office->seat.data,
-                   (int)office->body.size, (const char *)office->body.data,
-                   office_has_ended(office, today) ? "ended" : "ends", date,
-                   by[0] != '\0' ? "the successor is to be appointed by "
-                                 : "no successor has been recorded",
-                   by);
     (void)snprintf(remedy, sizeof remedy, "chapterctl offices list --expiring %.4s", date);
-    add(notices,
-        office_has_ended(office, today) ? ALARM("term-ended", .date = date, .name = seat)
-                                        : ALARM("term-ending", .date = date, .name = seat),
-        text, remedy);
+    alarm_add(notices,
+              office_has_ended(office, today)
+                  ? ALARM("term-ended", .date = date, .name = seat)
+                  : ALARM("term-ending", .date = date, .name = seat),
+              remedy, "the term of %.*s (%.*s) %s on %s; %s%s", (int)office->seat.size,
+              (const char *)office->seat.data, (int)office->body.size,
+              (const char *)office->body.data,
+              office_has_ended(office, today) ? "ended" : "ends", date,
+              by[0] != '\0' ? "the successor is to be appointed by "
+                            : "no successor has been recorded",
+              by);
 }
 
 static enum status about_terms(struct node *node, struct listing *notices)
@@ -92,108 +84,90 @@ static void count_transfer(struct transfer_counts *counts, const struct transfer
 static void about_transfers(struct alarm_code code, const char *one, const char *many,
                             struct listing *notices)
 {
-    char text[TEXT_SIZE];
-
-    (void)snprintf(text, sizeof text, "%llu %s", (unsigned long long)code.count,
-                   words_plural(code.count, one, many));
     if (code.count != 0)
-        add(notices, code, text, TRANSFERS);
+        alarm_add(notices, code, TRANSFERS, "%llu %s", (unsigned long long)code.count,
+                  words_plural(code.count, one, many));
 }
 
 static void about_lapses(const struct lapse *lapse, struct listing *notices)
 {
     char date[DATE_TEXT_SIZE];
-    char text[TEXT_SIZE];
 
     if (lapse->foreseen == 0)
         return;
-    (void)snprintf(
-        text, sizeof text,
+    alarm_add(
+        notices, ALARM("lapses-foreseen", .count = lapse->foreseen, .date = date),
+        "renew the members who have paid. For the others: chapterctl members edit ID "
+        "status=lapsed. To let them lapse without confirmation, set the day on which "
+        "memberships end with chapterctl members year.",
         "%llu %s before the count date %s and would still be counted as active. If more than "
         "%d%% expire at once, they are not marked as lapsed until you confirm.",
         (unsigned long long)lapse->foreseen,
         words_plural(lapse->foreseen, "membership expires", "memberships expire"),
         date_format(lapse->foreseen_date, date), LAPSE_PERCENT_MAX);
-    add(notices, ALARM("lapses-foreseen", .count = lapse->foreseen, .date = date), text,
-        "renew the members who have paid. For the others: chapterctl members edit ID "
-        "status=lapsed. To let them lapse without confirmation, set the day on which "
-        "memberships end with chapterctl members year.");
 }
 
 static void about_grace(const struct node *node, struct listing *notices)
 {
     const uint64_t count = node->lapse->in_grace;
     const int32_t days = year_of(node).grace_days;
-    char text[TEXT_SIZE];
 
     if (count == 0 || days == YEAR_NO_GRACE)
         return;
-    (void)snprintf(text, sizeof text,
-                   "%llu expired %s in the grace period of %d %s and still "
-                   "counted as active. No confirmation is needed when the grace period ends.",
-                   (unsigned long long)count,
-                   words_plural(count, "membership is", "memberships are"), (int)days,
-                   words_plural((uint64_t)days, "day", "days"));
-    add(notices, ALARM("in-grace", .count = count), text, "renew the members who have paid");
+    alarm_add(notices, ALARM("in-grace", .count = count), "renew the members who have paid",
+              "%llu expired %s in the grace period of %d %s and still "
+              "counted as active. No confirmation is needed when the grace period ends.",
+              (unsigned long long)count,
+              words_plural(count, "membership is", "memberships are"), (int)days,
+              words_plural((uint64_t)days, "day", "days"));
 }
 
 static void about_year(const struct node *node, struct listing *notices)
 {
     char day[YEAR_DAY_TEXT_SIZE];
     char remedy[64];
-    char text[TEXT_SIZE];
 
     if (node->lapse->suggested_ends == 0 || year_of(node).ends != 0)
         return;
-    (void)snprintf(text, sizeof text,
-                   "most memberships end on %s (month and day). If you set that as the end of "
-                   "the membership year, new and renewed memberships end on it too.",
+    (void)snprintf(remedy, sizeof remedy, "chapterctl members year ends=%s",
                    year_day_format(node->lapse->suggested_ends, day));
-    (void)snprintf(remedy, sizeof remedy, "chapterctl members year ends=%s", day);
-    add(notices, ALARM("year-suggested"), text, remedy);
+    alarm_add(notices, ALARM("year-suggested"), remedy,
+              "most memberships end on %s (month and day). If you set that as the end of "
+              "the membership year, new and renewed memberships end on it too.",
+              day);
 }
 
 static void about_retention(struct node *node, struct listing *notices)
 {
     struct former_rule rule;
-    char text[TEXT_SIZE];
     char remedy[64];
 
     if (former_rule_get(node, &rule) != OK)
         return;
-    if (former_rule_is_paused(node, &rule))
-        (void)snprintf(text, sizeof text,
-                       "the rule that erases former members is paused, because this node was "
-                       "recovered. Check that no renewal is missing, then set the rule again.");
-    else if (rule.unconfirmed != 0)
-        (void)snprintf(
-            text, sizeof text,
-            "%llu former %s entered with an old expiry date. The retention rule "
-            "erases by that date only after you have seen the list and confirmed it.",
-            (unsigned long long)rule.unconfirmed,
-            words_plural(rule.unconfirmed, "member was", "members were"));
-    else
-        return;
     (void)snprintf(remedy, sizeof remedy, "chapterctl retention set %u", (unsigned)rule.years);
-    add(notices,
-        former_rule_is_paused(node, &rule) ? ALARM("retention-paused")
-                                           : ALARM("retention-unconfirmed"),
-        text, remedy);
+    if (former_rule_is_paused(node, &rule))
+        alarm_add(notices, ALARM("retention-paused"), remedy,
+                  "the rule that erases former members is paused, because this node was "
+                  "recovered. Check that no renewal is missing, then set the rule again.");
+    else if (rule.unconfirmed != 0)
+        alarm_add(notices, ALARM("retention-unconfirmed"), remedy,
+                  "%llu former %s entered with an old expiry date. The retention rule "
+                  "erases by that date only after you have seen the list and confirmed it.",
+                  (unsigned long long)rule.unconfirmed,
+                  words_plural(rule.unconfirmed, "member was", "members were"));
 }
 
 static void about_log(struct listing *notices)
 {
     const uint64_t count = log_queue_dropped();
-    char text[TEXT_SIZE];
 
     if (count == 0)
         return;
-    (void)snprintf(text, sizeof text,
-                   "%llu log %s dropped since the daemon started, because the program or disk "
-                   "that receives the log took no more. No member data is affected.",
-                   (unsigned long long)count, words_plural(count, "line was", "lines were"));
-    add(notices, ALARM("log-dropped"), text,
-        "chapterctl report FILE   (saves the latest lines, also dropped ones)");
+    alarm_add(notices, ALARM("log-dropped"),
+              "chapterctl report FILE   (saves the latest lines, also dropped ones)",
+              "%llu log %s dropped since the daemon started, because the program or disk "
+              "that receives the log took no more. No member data is affected.",
+              (unsigned long long)count, words_plural(count, "line was", "lines were"));
 }
 
 enum status notices_write(struct node *node, struct mp_writer *writer)
@@ -247,30 +221,27 @@ struct miscounted {
     struct transfer first;
 };
 
-static size_t write_miscounted(struct mp_writer *writer, const struct miscounted *miscounted,
-                               struct alarm_code code, const char *how)
+static void add_miscounted(struct listing *alarms, const struct miscounted *miscounted,
+                           struct alarm_code code, const char *how)
 {
     const struct transfer *first = &miscounted->first;
     char id[UUID_TEXT_SIZE];
-    char text[TEXT_SIZE];
 
     if (miscounted->count == 0)
-        return 0;
+        return;
     uuid_format(first->id, id);
     if (miscounted->count == 1)
-        (void)snprintf(text, sizeof text,
-                       "the member in transfer %s from %s to %s is counted %s", id, first->from,
-                       first->to, how);
+        alarm_add(alarms, code, TRANSFERS,
+                  "the member in transfer %s from %s to %s is counted %s", id, first->from,
+                  first->to, how);
     else
-        (void)snprintf(
-            text, sizeof text,
+        alarm_add(
+            alarms, code, TRANSFERS,
             "in each of %zu transfers, such as %s from %s to %s, the member is counted %s",
             miscounted->count, id, first->from, first->to, how);
-    alarm_code_write(writer, code, "warning", text, TRANSFERS);
-    return 1;
 }
 
-size_t notices_write_alarms(struct node *node, struct mp_writer *writer)
+void notices_add_alarms(struct node *node, struct listing *alarms)
 {
     struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
     struct miscounted twice = { .count = 0 };
@@ -278,7 +249,6 @@ size_t notices_write_alarms(struct node *node, struct mp_writer *writer)
     struct transfer transfer;
     struct transfer_view view;
     struct change record;
-    size_t count;
 
     while (typed_records_next(&records, &record)) {
         /* Thousands of offers may be waiting, and their members are counted once. */
@@ -291,10 +261,9 @@ size_t notices_write_alarms(struct node *node, struct mp_writer *writer)
         if ((kind == &twice || is_nowhere(&view)) && kind->count++ == 0)
             kind->first = view.old;
     }
-    count = write_miscounted(writer, &twice, ALARM("counted-twice", .count = twice.count),
-                             "in both chapters, so one of them must remove the member");
-    return count +
-           write_miscounted(writer, &nowhere, ALARM("counted-nowhere", .count = nowhere.count),
-                            "in neither chapter until the new chapter is back online or "
-                            "the old chapter withdraws the transfer");
+    add_miscounted(alarms, &twice, ALARM("counted-twice", .count = twice.count),
+                   "in both chapters, so one of them must remove the member");
+    add_miscounted(alarms, &nowhere, ALARM("counted-nowhere", .count = nowhere.count),
+                   "in neither chapter until the new chapter is back online or "
+                   "the old chapter withdraws the transfer");
 }

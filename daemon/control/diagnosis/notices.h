@@ -9,12 +9,12 @@
 
 #include "proto/base/mp.h"
 
+struct listing;
 struct node;
 
 /* Write the key "notices" and its list of {remedy, text}. */
 enum status notices_write(struct node *node, struct mp_writer *writer) MUST_CHECK;
-/* Write an alarm for each transfer that left a member in two chapters or in none.  Returns the
- * number of alarms. */
-size_t notices_write_alarms(struct node *node, struct mp_writer *writer);
+/* Add an alarm for each transfer that left a member in two chapters or in none. */
+void notices_add_alarms(struct node *node, struct listing *alarms);
 
 #endif

@@ -13,7 +13,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define TEXT_SIZE 256
 #define LAST_READ_SIZE (SPAN_SIZE + 40)
 
 const char *sources_state_name(enum list_state state)
@@ -96,79 +95,67 @@ static struct alarm_code code_of(enum source_stop stop)
     }
 }
 
-static void write_own(struct node *node, struct list_report report, struct mp_writer *writer)
+static void add_own(struct node *node, struct list_report report, struct listing *alarms)
 {
     const enum source_stop stop = list_source_stop(node);
     char last[LAST_READ_SIZE];
-    char text[TEXT_SIZE];
 
     if (report.state == LIST_OVERDUE) {
-        (void)snprintf(text, sizeof text, "the scheduled import is overdue. %s",
-                       last_read(node, report.read_s, last));
-        alarm_code_write(writer, ALARM("source-overdue"), "warning", text,
-                         "chapterctl source run   (then check its timer: systemctl list-timers "
-                         "--all 'chapterd*')");
+        alarm_add(alarms, ALARM("source-overdue"),
+                  "chapterctl source run   (then check its timer: systemctl list-timers "
+                  "--all 'chapterd*')",
+                  "the scheduled import is overdue. %s", last_read(node, report.read_s, last));
         return;
     }
-    (void)snprintf(text, sizeof text, "the scheduled import has stopped, because %s. %s",
-                   source_stop_words(stop)->text, last_read(node, report.read_s, last));
-    alarm_code_write(writer, code_of(stop), "warning", text, source_stop_words(stop)->remedy);
+    alarm_add(alarms, code_of(stop), source_stop_words(stop)->remedy,
+              "the scheduled import has stopped, because %s. %s", source_stop_words(stop)->text,
+              last_read(node, report.read_s, last));
 }
 
-static void write_chapter(struct node *node, const char *code, struct list_report report,
-                          struct mp_writer *writer)
+static void add_chapter(struct node *node, const char *code, struct list_report report,
+                        struct listing *alarms)
 {
     char last[LAST_READ_SIZE];
-    char text[TEXT_SIZE];
 
-    (void)snprintf(text, sizeof text,
-                   "the scheduled import of %s %s, so its figures may be out of date. %s", code,
-                   report.state == LIST_STOPPED ? "has stopped" : "is overdue",
-                   last_read(node, report.read_s, last));
-    alarm_code_write(
-        writer, ALARM("chapter-source", .chapter = code, .name = roster_name_of(node, code)),
-        "warning", text, "ask that chapter's operator to run chapterctl source show");
+    alarm_add(alarms,
+              ALARM("chapter-source", .chapter = code, .name = roster_name_of(node, code)),
+              "ask that chapter's operator to run chapterctl source show",
+              "the scheduled import of %s %s, so its figures may be out of date. %s", code,
+              report.state == LIST_STOPPED ? "has stopped" : "is overdue",
+              last_read(node, report.read_s, last));
 }
 
-static size_t write_rejected(const struct node *node, struct mp_writer *writer)
+static void add_rejected(const struct node *node, struct listing *alarms)
 {
     const uint64_t count = list_source_count(node, "rejected");
-    char text[TEXT_SIZE];
 
     if (count == 0)
-        return 0;
-    (void)snprintf(text, sizeof text,
-                   "the scheduled import rejected %" PRIu64 " %s of the list", count,
-                   words_plural(count, "row", "rows"));
-    alarm_code_write(writer, ALARM("source-rejected", .count = count), "warning", text,
-                     "chapterctl source run   (shows the rows to fix)");
-    return 1;
+        return;
+    alarm_add(alarms, ALARM("source-rejected", .count = count),
+              "chapterctl source run   (shows the rows to fix)",
+              "the scheduled import rejected %" PRIu64 " %s of the list", count,
+              words_plural(count, "row", "rows"));
 }
 
 /* Members whose absence the operator has accepted are only a notice. */
-static size_t write_missing(const struct node *node, bool is_alarm, struct mp_writer *writer)
+static void add_missing(const struct node *node, bool is_alarm, struct listing *list)
 {
     const uint64_t count = list_source_count(node, "missing");
-    char text[TEXT_SIZE];
 
     if (count == 0 || is_alarm != list_source_lacks_members(node))
-        return 0;
-    (void)snprintf(text, sizeof text,
-                   "%" PRIu64
-                   " %s not in the list of the scheduled import. Add them to the list, or "
-                   "change their status here",
-                   count, words_plural(count, "member is", "members are"));
-    alarm_code_write(writer, ALARM("source-missing", .count = count),
-                     is_alarm ? "warning" : NULL, text,
-                     "chapterctl source run   (shows who is missing)");
-    return 1;
+        return;
+    alarm_add(list, ALARM("source-missing", .count = count, .mild = !is_alarm),
+              "chapterctl source run   (shows who is missing)",
+              "%" PRIu64
+              " %s not in the list of the scheduled import. Add them to the list, or "
+              "change their status here",
+              count, words_plural(count, "member is", "members are"));
 }
 
-size_t sources_write_alarms(struct node *node, struct mp_writer *writer)
+void sources_add_alarms(struct node *node, struct listing *alarms)
 {
     uint32_t order[ORIGINS_MAX];
     const size_t feeds = feeds_order(node, order);
-    size_t count = 0;
 
     for (size_t i = 0; i < feeds; i++) {
         const struct list_report report = list_reports_of(node, order[i]);
@@ -176,29 +163,25 @@ size_t sources_write_alarms(struct node *node, struct mp_writer *writer)
         if (report.state != LIST_OVERDUE && report.state != LIST_STOPPED)
             continue;
         if (order[i] == node->feeds->own)
-            write_own(node, report, writer);
+            add_own(node, report, alarms);
         else
-            write_chapter(node, node->feeds->list[order[i]]->replica.feed.origin, report,
-                          writer);
-        count++;
+            add_chapter(node, node->feeds->list[order[i]]->replica.feed.origin, report, alarms);
     }
-    count += write_rejected(node, writer);
-    return count + write_missing(node, true, writer);
+    add_rejected(node, alarms);
+    add_missing(node, true, alarms);
 }
 
 void sources_add_notices(const struct node *node, struct listing *notices)
 {
     const uint64_t count = list_source_count(node, "left_out");
-    char text[TEXT_SIZE];
 
-    notices->count += write_missing(node, false, &notices->items);
+    add_missing(node, false, notices);
     if (count == 0)
         return;
-    (void)snprintf(text, sizeof text, "the scheduled import leaves out %" PRIu64 " new %s",
-                   count, words_plural(count, "column", "columns"));
-    alarm_code_write(&notices->items, ALARM("source-columns", .count = count), NULL, text,
-                     "chapterctl source run --accept header   (imports new columns too)");
-    notices->count++;
+    alarm_add(notices, ALARM("source-columns", .count = count),
+              "chapterctl source run --accept header   (imports new columns too)",
+              "the scheduled import leaves out %" PRIu64 " new %s", count,
+              words_plural(count, "column", "columns"));
 }
 
 void sources_explain(struct node *node, uint32_t feed, struct finding *finding)

@@ -272,18 +272,15 @@ void dissolve_report_add_notices(struct node *node, struct listing *notices)
         const struct dissolution_findings *found =
             dissolution_findings(node, feeds_find(node, chapter->code));
         struct wait wait = { .cause = NULL };
-        char text[TEXT_SIZE + 64];
 
         if (chapter->dissolved != 0 && found != NULL)
             explain(node, chapter, found, &wait);
         if (wait.text[0] == '\0')
             continue;
-        (void)snprintf(text, sizeof text, "the dissolution of %s is not complete: %s",
-                       chapter->code, wait.text);
         if (wait.remedy[0] == '\0')
             SAY(wait.remedy, "chapterctl chapters dissolve %s", chapter->code);
-        alarm_code_write(listing_add(notices),
-                         ALARM("dissolving", .chapter = chapter->code, .name = chapter->name),
-                         NULL, text, wait.remedy);
+        alarm_add(notices, ALARM("dissolving", .chapter = chapter->code, .name = chapter->name),
+                  wait.remedy, "the dissolution of %s is not complete: %s", chapter->code,
+                  wait.text);
     }
 }
