@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* vcard.h - Convert the contacts in a vCard file to CSV, one row for each card.
  *
- * import/read/cards.c calls vcard_survey() and then vcard_write(), so that the rest of the
+ * import/read/open.c calls vcard_survey() and then vcard_write(), so that the rest of the
  * import reads only CSV.  Each row starts with the number of the line where its card begins.
  * Memory use does not depend on the file.  Photos and unknown properties are skipped. */
 #ifndef CHAPTERCTL_VCARD_H

@@ -11,7 +11,7 @@
 #include "client/import/questions/map.h"
 #include "client/import/view.h"
 
-/* What is known of a source's last list (questions/earlier.h).  It may be zeroed. */
+/* What is known of a source's last list (questions/remember.c).  It may be zeroed. */
 struct earlier_list {
     const char *keys;      /* see struct earlier_match */
     const json_t *answers; /* the lines that are remembered for its header */

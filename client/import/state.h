@@ -47,7 +47,7 @@ struct import_rejects {
 #define EARLIER_KEY_SIZE 9 /* a column's hash in hexadecimal digits, and a space */
 #define EARLIER_KEYS_SIZE (EARLIER_COLUMNS_MAX * EARLIER_KEY_SIZE + 1)
 
-/* See questions/earlier.h. */
+/* See questions/remember.c. */
 struct earlier_match {
     char keys[EARLIER_KEYS_SIZE]; /* of the columns that are read; "" if they have no names */
     bool fits;                    /* every column of the last list is still there */

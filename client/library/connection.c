@@ -7,12 +7,16 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 #include <time.h>
+#include <unistd.h>
 
-#include "client/library/socket.h"
+#include "chapterd/control.h"
 
 #define TIMEOUT_MS_DEFAULT 10000
 #define RETRY_MS 250 /* the pause after the daemon answered AGAIN */
@@ -32,6 +36,71 @@ static int64_t now_ms(void)
 
     (void)clock_gettime(CLOCK_MONOTONIC, &now);
     return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+/* --- finding the control socket ----------------------------------------------------------- */
+
+#define SOCKET_PATH_SIZE sizeof(((struct sockaddr_un *)NULL)->sun_path)
+
+static const char *variable(const char *name)
+{
+    const char *value = getenv(name);
+
+    return value == NULL || value[0] == '\0' ? NULL : value;
+}
+
+/* Return the socket of a daemon that runs as this user, or NULL if there is none. */
+static char *find_own_socket(void)
+{
+    const char *state = variable("XDG_STATE_HOME");
+    const char *home = variable("HOME");
+    char *path = NULL;
+    int printed = -1;
+
+    if (state != NULL)
+        printed = asprintf(&path, "%s/chapterd/" CONTROL_SOCKET_NAME, state);
+    else if (home != NULL)
+        printed = asprintf(&path, "%s/.local/state/chapterd/" CONTROL_SOCKET_NAME, home);
+    if (printed < 0)
+        return NULL;
+    if (access(path, F_OK) == 0)
+        return path;
+    free(path);
+    return NULL;
+}
+
+/* Choose the first of: given, $CHAPTERD_SOCKET, the socket of this user's daemon, and the
+ * system's socket.  The caller frees the result.  Returns NULL only if memory runs out. */
+static char *socket_find(const char *given)
+{
+    char *own;
+
+    if (given == NULL)
+        given = variable("CHAPTERD_SOCKET");
+    if (given != NULL)
+        return strdup(given);
+    own = find_own_socket();
+    return own != NULL ? own : strdup("/run/chapterd/" CONTROL_SOCKET_NAME);
+}
+
+/* Connect without blocking.  Returns 0 or an errno value.  path must fit into
+ * SOCKET_PATH_SIZE. */
+static int socket_dial(const char *path, int *out_fd)
+{
+    struct sockaddr_un address = { .sun_family = AF_UNIX };
+    const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    int error;
+
+    if (fd < 0)
+        return errno;
+    memcpy(address.sun_path, path, strlen(path) + 1);
+    if (connect(fd, (const struct sockaddr *)&address, sizeof address) == 0) {
+        *out_fd = fd;
+        return 0;
+    }
+    error = errno;
+    (void)close(fd);
+    return error;
 }
 
 /* --- opening, closing --------------------------------------------------------------------- */

@@ -3,17 +3,25 @@
  * messages. */
 #include "client/session/session.h"
 
+#include <grp.h>
+#include <limits.h>
+#include <pwd.h>
+#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include "chapterd/client.h"
 #include "client/base/interrupt.h"
 #include "client/output/report.h"
-#include "client/session/denied.h"
 #include "client/session/json_mp.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
+
+#define SOCKET_PATH_SIZE sizeof(((struct sockaddr_un *)NULL)->sun_path)
 
 struct session {
     struct options options;
@@ -123,6 +131,68 @@ const char *session_last_error(const struct session *session)
 bool session_was_denied(const struct session *session)
 {
     return session->denied;
+}
+
+/* --- access to the socket ----------------------------------------------------------------- */
+
+static void directory_of(const char *path, char out[PATH_MAX])
+{
+    const char *slash = strrchr(path, '/');
+    const size_t size = slash == NULL ? 0 : slash == path ? 1 : (size_t)(slash - path);
+
+    (void)snprintf(out, PATH_MAX, "%.*s", size == 0 ? 1 : (int)size, size == 0 ? "." : path);
+}
+
+/* Find the directory that holds the socket.  For the system service, the path in /run is a
+ * symbolic link to it. */
+static void find_directory(const char *socket_path, char out[PATH_MAX])
+{
+    char target[PATH_MAX];
+    const ssize_t size = readlink(socket_path, target, sizeof target - 1);
+
+    if (size > 0 && target[0] == '/') {
+        target[size] = '\0';
+        directory_of(target, out);
+    } else {
+        directory_of(socket_path, out);
+    }
+}
+
+static void name_group(gid_t id, char *out, size_t out_size)
+{
+    const struct group *group = getgrgid(id);
+
+    if (group != NULL)
+        (void)snprintf(out, out_size, "%s", group->gr_name);
+    else
+        (void)snprintf(out, out_size, "%lu", (unsigned long)id);
+}
+
+/* Write a remedy that suggests sudo or joining the socket's group.  If the group cannot enter
+ * the socket's directory, the remedy includes the chmod command for that. */
+static void denied_remedy(const char *socket_path, char *out, size_t out_size)
+{
+    const struct passwd *user = getpwuid(geteuid());
+    char directory[PATH_MAX];
+    char quoted[WORDS_QUOTED_SIZE(SOCKET_PATH_SIZE)];
+    char quoted_directory[WORDS_QUOTED_SIZE(SOCKET_PATH_SIZE)];
+    char group[64];
+    struct stat found;
+
+    (void)words_quote(quoted, sizeof quoted, socket_path);
+    (void)snprintf(out, out_size, "sudo chapterctl -s %s ...", quoted);
+    find_directory(socket_path, directory);
+    if (strlen(directory) >= SOCKET_PATH_SIZE || stat(directory, &found) != 0)
+        return;
+    name_group(found.st_gid, group, sizeof group);
+    (void)words_quote(quoted_directory, sizeof quoted_directory, directory);
+    text_add(out, out_size,
+             "   (or join the socket's group, which may run commands such as status, "
+             "counts and explain: run %s%s%ssudo usermod -aG %s %s, then log in again)",
+             (found.st_mode & S_IXGRP) != 0 ? "" : "sudo chmod g+x ",
+             (found.st_mode & S_IXGRP) != 0 ? "" : quoted_directory,
+             (found.st_mode & S_IXGRP) != 0 ? "" : " and ", group,
+             user != NULL ? user->pw_name : "USER");
 }
 
 /* --- failures -------------------------------------------------------------------------- */

@@ -6,7 +6,7 @@
  *   version           for a conditional request; only if the last run succeeded
  *   content           identifies the list that was imported completely, and its options
  *   header            identifies that list's columns
- *   columns, left_out the keys of those that are read (earlier.h), and the number of the others
+ *   columns, left_out the keys of those that are read (remember.c), and how many are not
  *   saved, ended_line that list's date, and whether it ended with a line break
  *   rows, rejected, missing    that list's figures
  *   missing_accepted  how many members may be missing without an alarm

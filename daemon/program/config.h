@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* config.h - Parse the configuration file into settings, and change settings in it.
  *
- * reload.c calls this module when the daemon starts and whenever it rereads or checks its
+ * run.c calls this module when the daemon starts and whenever it rereads or checks its
  * settings.  `chapterd check-config` uses it too. */
 #ifndef CHAPTERD_PROGRAM_CONFIG_H
 #define CHAPTERD_PROGRAM_CONFIG_H

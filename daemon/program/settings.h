@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* settings.h - Define the daemon's settings, and validate their values and the file's syntax.
  *
- * config.c and reload.c call this module whenever the configuration is read.  To add a setting,
+ * config.c and run.c call this module whenever the configuration is read.  To add a setting,
  * add a row to SETTING_TABLE.  Parsing, defaults, `chapterd check-config` and the test of the
  * manual page all follow from that table. */
 #ifndef CHAPTERD_SETTINGS_H

@@ -50,7 +50,7 @@
 #define META_DAYS_OWED "days_owed"     /* first date for which a tally may be due */
 #define META_DAYS_SINCE "days_since"   /* date when this node began to track count dates */
 #define META_DRAFT "draft."            /* + date: days/draft.c */
-#define META_DRAFTED "drafted."        /* + date: days/early.c */
+#define META_DRAFTED "drafted."        /* + date: days/draft.c */
 #define META_TALLY "tally."            /* prefix: days/ledger.c */
 #define META_DAY "day."                /* prefix: days/ledger.c */
 #define META_ROLL "roll."              /* prefix: days/rolls.c */

@@ -2,17 +2,19 @@
 /* member_list.c - Implement `members list`. */
 #include <limits.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "client/base/sorter.h"
 #include "client/base/spool.h"
 #include "client/commands/command.h"
-#include "client/commands/members/removed.h"
 #include "client/commands/members/withheld.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
 #include "client/session/json_mp.h"
+#include "client/session/list.h"
+#include "client/session/session.h"
 #include "proto/record.h"
 
 #define LIST_ROWS_DEFAULT 100
@@ -27,6 +29,94 @@ static const struct table_column member_columns[] = {
     { "JOINED", "joined", NULL, 0, 10 },  { "EXPIRES", "expires", NULL, 0, 9 },
     { "EMAIL", "email", NULL, 0, 7 }
 };
+
+/* --- removed members ---------------------------------------------------------------------- */
+
+static const struct table_column removed_columns[] = {
+    { "ID", "id", NULL, 0, 0 },
+    { "NAME", "name", NULL, COLUMN_SHRINKS, 0 },
+    { "RESTORABLE", "restorable", NULL, 0, 2 },
+    { "REMOVED", "removed", NULL, 0, 0 },
+    { "BY", "who", NULL, 0, 3 },
+    { "EMAIL", "email", NULL, 0, 4 }
+};
+
+static bool has_only_known_options(const struct options *options, json_t *args)
+{
+    const char *key;
+    json_t *value;
+
+    json_object_foreach(args, key, value)
+    {
+        if (strcmp(key, "chapter") == 0 || strcmp(key, "limit") == 0 ||
+            strcmp(key, "search") == 0)
+            continue;
+        report_error(options, "chapterctl members list --removed --search TEXT",
+                     "--removed can be combined only with --search, --chapter and --limit");
+        return false;
+    }
+    return true;
+}
+
+/* Fetch up to `limit` members, and find out whether there are more. */
+static enum exit_code fetch(struct list *members, json_t *args, json_int_t limit, bool *more)
+{
+    CLEANUP(pages_done)
+    struct pages pages = pages_of(members->session, "members.removed", args);
+
+    (void)json_object_del(args, "limit");
+    while (!*more && members->code == EXIT_OK && pages_next(&pages)) {
+        const json_t *rows = json_object_get(pages.reply, "members");
+
+        for (size_t i = 0; i < json_array_size(rows); i++)
+            if (members->count < (uint64_t)limit)
+                list_add(members, json_array_get(rows, i));
+            else
+                *more = true;
+    }
+    return pages.code != EXIT_OK ? pages.code : members->code;
+}
+
+/* args holds the parsed options of `members list`.  Without --limit or --json, at most
+ * rows_default members are listed. */
+static enum exit_code removed_list(struct session *session, json_t *args,
+                                   json_int_t rows_default)
+{
+    const struct options *options = session_options(session);
+    const bool limited = json_object_get(args, "limit") != NULL;
+    const json_int_t limit = limited                        ? json_count(args, "limit")
+                             : options->form == OUTPUT_JSON ? LLONG_MAX
+                                                            : rows_default;
+    CLEANUP(list_done) struct list members = { .session = session };
+    enum exit_code code;
+    bool more = false;
+
+    (void)json_object_del(args, "removed");
+    if (!has_only_known_options(options, args))
+        return EXIT_USAGE;
+    if ((code = fetch(&members, args, limit, &more)) != EXIT_OK)
+        return code;
+    code = list_print(&members, options, removed_columns, COUNT_OF(removed_columns));
+    if (more && !limited)
+        report_notice(options,
+                      "Only the last %lld removed members are shown. Use "
+                      "--limit N to see more, or --json for all.",
+                      limit);
+    if (!more && members.count == 0)
+        report_notice(options, "No removed member was found. This node lists only its own, and "
+                               "only while their history is kept.");
+    return code;
+}
+
+/* Point to --removed if args has a search. */
+static void removed_hint(const struct options *options, const json_t *args)
+{
+    if (json_object_get(args, "search") != NULL)
+        report_notice(options, "No member matches. To search this chapter's removed members, "
+                               "add --removed.");
+}
+
+/* --- present members ---------------------------------------------------------------------- */
 
 /* Keep in `undated`, for each other chapter, the number of members examined if none of them
  * showed an expiry date.  The value is null once one did. */

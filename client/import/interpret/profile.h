@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* profile.h - Describe what the cells of a column look like, whatever its header says.
  *
- * look.c passes the cells to this module.  Only the first PROFILE_VALUES different values are
+ * values.c passes the cells to this module.  Only the first PROFILE_VALUES different values are
  * examined, so a long column costs no more than a short one, and a rare status at the end of a
  * sorted list is still seen. */
 #ifndef CHAPTERCTL_PROFILE_H

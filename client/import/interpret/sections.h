@@ -2,7 +2,7 @@
 /* sections.h - Find the rows that divide a list: headings, totals and a second header.
  *
  * Such a row changes how the rows below it must be read.  "Former members" gives them a status,
- * and a second header gives them other columns.  look.c passes every row to this module, which
+ * and a second header gives them other columns.  values.c passes each row to this module, which
  * asks about the doubtful ones.  stray.c handles the rows that can simply be skipped. */
 #ifndef CHAPTERCTL_SECTIONS_H
 #define CHAPTERCTL_SECTIONS_H

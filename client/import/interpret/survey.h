@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* survey.h - Hold the statistics about the columns and rows of an imported file.
  *
- * look.c gathers them when the file is first read.  They then decide what a column really
+ * values.c gathers them when the file is first read.  They then decide what a column really
  * contains, and which rows are no members. */
 #ifndef CHAPTERCTL_SURVEY_H
 #define CHAPTERCTL_SURVEY_H

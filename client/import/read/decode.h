@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* decode.h - Choose the character encoding of a text file, or ask the user for it.
  *
- * open.c calls this module for CSV files, and cards.c for vCard files. */
+ * open.c calls this module for CSV files and vCard files. */
 #ifndef CHAPTERCTL_DECODE_H
 #define CHAPTERCTL_DECODE_H
 

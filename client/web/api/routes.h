@@ -17,7 +17,7 @@ enum route_kind {
 };
 
 /* X(method, path, handler, scope, kind, query parameters).  The first matching row is used.  A
- * row declares its handler.  parameters.c knows the type of each parameter. */
+ * row declares its handler.  api.c knows the type of each parameter. */
 #define ROUTE_TABLE(X)                                                                         \
     X("GET", "/openapi.json", api_describe, NONE, QUICK, "")                                   \
     X("POST", "/imports", api_import, WRITE, UPLOAD,                                           \

@@ -1,22 +1,25 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* notices.c - Report terms and memberships that are ending, and pending or failed transfers. */
+/* notices.c - Report ending terms and memberships, open transfers and changes of keys. */
 #include "daemon/control/diagnosis/notices.h"
 #include "daemon/control/diagnosis/alarm_code.h"
 #include "daemon/control/diagnosis/applications.h"
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/fetch_report.h"
-#include "daemon/control/diagnosis/followers.h"
+#include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/losses.h"
 #include "daemon/control/diagnosis/sources.h"
 #include "daemon/control/federation/dissolve_report.h"
 #include "daemon/control/listing.h"
 #include "daemon/erasure/former_rule.h"
 #include "daemon/governance/offices.h"
+#include "daemon/hq/key_change.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/lapse.h"
 #include "daemon/transfers/transfer_view.h"
+#include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "proto/base/log_queue.h"
 #include "proto/base/words.h"
 
@@ -26,6 +29,48 @@
 #define UNANSWERED_TOLD_S (7 * 86400)
 #define NOWHERE_TOLD_S (TRANSFER_HEARD_MS / 1000)
 #define TRANSFERS "chapterctl members transfers"
+
+/* --- chapters that lack HQ's new keys ----------------------------------------------------- */
+
+static void about_standing(struct node *node, enum key_change_standing standing,
+                           struct alarm_code code, const char *text, const char *remedy,
+                           struct listing *notices)
+{
+    struct finding codes = { .cause = CAUSE_NONE };
+    struct finding names = { .cause = CAUSE_NONE };
+
+    finding_adds(&codes, "%s", text);
+    for (size_t i = 0; i < node->roster->count; i++) {
+        const struct roster_entry *entry = &node->roster->list[i]->entry;
+
+        if (key_change_standing_of(node, entry) != standing)
+            continue;
+        finding_adds(&codes, " %s", entry->code);
+        finding_adds(&names, "%s%s", code.count++ == 0 ? "" : ", ",
+                     roster_name_of(node, entry->code));
+    }
+    code.name = names.text;
+    if (code.count != 0)
+        alarm_add(notices, code, remedy, "%s", codes.text);
+}
+
+static void about_new_keys(struct node *node, struct listing *notices)
+{
+    about_standing(
+        node, KEY_CHANGE_NOT_FOLLOWED, ALARM("keys-not-followed"),
+        "these chapters have not connected since HQ replaced its keys, and may still "
+        "trust the old ones:",
+        "chapterctl keys show   (prints the line to send to their operators)", notices);
+    about_standing(
+        node, KEY_CHANGE_TOO_OLD, ALARM("keys-need-upgrade"),
+        "these chapters have not connected since HQ replaced its keys, and their version "
+        "cannot read the line with the new ones:",
+        "ask their operators to upgrade to chapterd 0.6.0, and send them the line from "
+        "chapterctl keys show",
+        notices);
+}
+
+/* --- terms, transfers and memberships ----------------------------------------------------- */
 
 static void about_term(const struct office *office, int32_t today, struct listing *notices)
 {
@@ -198,7 +243,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
     dissolve_report_add_notices(node, &notices);
     losses_add_notices(node, &notices);
     backups_add_notices(node, &notices);
-    followers_add_notices(node, &notices);
+    about_new_keys(node, &notices);
     sources_add_notices(node, &notices);
     applications_add_notices(node, &notices);
     about_retention(node, &notices);
