@@ -196,7 +196,7 @@ static enum status derive(struct node *node, const uint8_t hq_id[ID_SIZE])
 {
     struct change record;
     struct survey survey = { .record = &record };
-    struct write_op op = { .exact = true };
+    struct write_op op = { .source = FROM_LINK };
     char answers[ANSWERS_SIZE] = "";
     const char *home;
     size_t size = 0;

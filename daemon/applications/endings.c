@@ -106,7 +106,7 @@ static enum ending ending_of(struct node *node, const struct linked_member *memb
 static enum status carry_out(struct node *node, const struct linked_member *member,
                              enum ending ending)
 {
-    const struct write_op op = { .exact = true };
+    const struct write_op op = { .source = FROM_LINK };
     const uint64_t dropped = intake_dropped(node, member->id);
     char version[24];
 
@@ -156,7 +156,7 @@ static enum status end_lost_link(struct node *node, const uint8_t id[ID_SIZE])
     if (!hq_link_is_linked(facts.hq_link) || history_text(values, HQ_ID_FIELD).size != 0)
         return OK;
     return link_write(
-        node, id, (struct write_op){ .exact = true },
+        node, id, (struct write_op){ .source = FROM_LINK },
         (struct link_field[]){ { HQ_LINK_FIELD, "ended" },
                                { "status", history_is_nameless(values) ? "left" : NULL },
                                { 0 } });

@@ -81,7 +81,7 @@ static enum status write_fields(struct node *node, const struct arrival *arrival
     if (shared.status != OK)
         return shared.status;
     return link_write(node, member->id,
-                      (struct write_op){ .listed = true,
+                      (struct write_op){ .source = FROM_HQ,
                                          .again = arrival->entry.rejoined,
                                          .fields = mp_writer_bytes(&shared) },
                       (struct link_field[]){ { HQ_ID_FIELD, arrival->hq_id },
@@ -189,10 +189,11 @@ static enum status take(struct node *node, const struct arrival *arrival, bool *
         if (id_table_add(&node->intake->dropped, member.id, version) != OK)
             return NO_MEMORY;
     }
-    return link == member.link ? OK
-                               : link_write(node, member.id, (struct write_op){ .exact = true },
-                                            (struct link_field[]){
-                                                { HQ_LINK_FIELD, hq_link_name(link) }, { 0 } });
+    return link == member.link
+               ? OK
+               : link_write(
+                     node, member.id, (struct write_op){ .source = FROM_LINK },
+                     (struct link_field[]){ { HQ_LINK_FIELD, hq_link_name(link) }, { 0 } });
 }
 
 /* --- the exchange ------------------------------------------------------------------------- */

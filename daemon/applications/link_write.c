@@ -78,8 +78,7 @@ enum status link_write(struct node *node, const uint8_t id[ID_SIZE], struct writ
     if ((status = link_fields(fields, op.fields, &writer)) != OK)
         return status;
     op.fields = mp_writer_bytes(&writer);
-    op.links = op.has_id = true;
-    op.type = RECORD_MEMBER;
+    op.has_id = true;
     memcpy(op.id, id, ID_SIZE);
     status =
         gate_apply(node, &op, node->self->is_hq ? HISTORY_BY_ANSWER : HISTORY_BY_HQ, &result);

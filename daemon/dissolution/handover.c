@@ -274,9 +274,7 @@ static enum status take_in(struct node *node, struct handover *handover,
                            const struct transfer *offer, enum handover_state *out_state)
 {
     const struct trail_stop here = trail_at(offer->dissolved, offer->member);
-    struct write_op op = {
-        .type = RECORD_MEMBER, .transfers = true, .again = handover->again, .has_id = true
-    };
+    struct write_op op = write_op_put(FROM_TRANSFER, offer->member, SLICE_NONE);
     uint8_t buffer[TRANSFER_PLAIN_MAX];
     const struct companions companions = { offer->dissolved, handover->since };
     uint8_t same[ID_SIZE];
@@ -295,7 +293,7 @@ static enum status take_in(struct node *node, struct handover *handover,
         (status = addresses_find(node, BY_ADDRESS, op.fields, companions, same)) != NOT_FOUND &&
         (status != OK || memcmp(same, offer->member, ID_SIZE) != 0))
         return status;
-    memcpy(op.id, offer->member, ID_SIZE);
+    op.again = handover->again;
     if ((status = gate_apply(node, &op, HISTORY_BY_TRANSFER, &result)) != OK)
         return status;
     if (result.status != OK)

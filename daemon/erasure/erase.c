@@ -435,9 +435,7 @@ enum status erase_prepare_office(struct node *node, const uint8_t id[ID_SIZE])
 static enum status remove_it(struct node *node, const uint8_t id[ID_SIZE], uint64_t *out_seq)
 {
     const struct write_scratch *scratch = &node->batch->scratch;
-    struct write_op op = {
-        .remove = true, .erases = true, .has_id = true, .type = RECORD_MEMBER
-    };
+    const struct write_op op = write_op_remove(FROM_ERASURE, id);
     struct write_result result;
     enum status status;
 
@@ -449,7 +447,6 @@ static enum status remove_it(struct node *node, const uint8_t id[ID_SIZE], uint6
         *out_seq = feeds_own(node)->stored.tier[TIER_FEDERATION].horizon;
         return erased_withdraw_confirmation(node, node->self->code);
     }
-    memcpy(op.id, id, ID_SIZE);
     status = gate_apply(node, &op, "", &result);
     *out_seq = result.seq;
     return status;

@@ -2,6 +2,7 @@
 /* applying.c - Validate "applies_to", and number the versions of a record that has it. */
 #include "daemon/gate/applying.h"
 #include "daemon/gate/linked.h"
+#include "daemon/gate/policy.h"
 #include "daemon/own/batch.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/state.h"
@@ -59,12 +60,13 @@ static bool may_take_part(struct write_scratch *scratch, const struct write_op *
                           struct write_result *result)
 {
     static const char *const names[] = { ANSWERS_FIELD, HOME_FIELD, APPLIES_TO_FIELD };
-    const bool from_export = op->links || fields_edit(scratch, HQ_VERSION_FIELD).given;
+    const bool sets_link = policy_of(op)->link == LINK_SET;
+    const bool from_export = sets_link || fields_edit(scratch, HQ_VERSION_FIELD).given;
 
-    for (size_t i = 0; i < (op->links ? 3u : 2u); i++) {
+    for (size_t i = 0; i < (sets_link ? 3u : 2u); i++) {
         const struct field_edit custom = fields_edit(scratch, names[i]);
 
-        if (custom.old.size != 0 ? custom.text.size != 0 || op->links
+        if (custom.old.size != 0 ? custom.text.size != 0 || sets_link
                                  : custom.text.size != 0 && !from_export)
             return fields_refuse(result, REFUSAL("automatic"), INVALID, slice_of_text(names[i]),
                                  "is set automatically for a person who applies to chapters. "
@@ -82,7 +84,7 @@ static bool begins(struct write_scratch *scratch, const struct write_op *op)
 
     if (!named.given || named.text.size == 0)
         return false;
-    if (op->exact || op->shares_number || op->transfers)
+    if (policy_of(op)->link == LINK_RESTORED || policy_of(op)->link == LINK_REFILLED)
         return fields_edit(scratch, HQ_VERSION_FIELD).text.size != 0;
     return !slice_equal(named.text, named.old) || applies_to_parse(named.text, &list) == OK;
 }
@@ -91,12 +93,13 @@ bool applying_check(struct node *node, const struct write_op *op, struct write_r
 {
     struct write_scratch *scratch = &node->batch->scratch;
     const struct field_edit named = fields_edit(scratch, APPLIES_TO_FIELD);
+    const bool sets_link = policy_of(op)->link == LINK_SET;
     const bool takes_part = application_takes_part(scratch->old);
     struct applies_to list = { .count = 0 };
     char text[APPLIES_TO_TEXT_SIZE];
     struct mp_writer room;
 
-    if (!takes_part && !op->links && !begins(scratch, op)) {
+    if (!takes_part && !sets_link && !begins(scratch, op)) {
         fields_place(scratch, HQ_VERSION_FIELD, TIER_CHAPTER);
         fields_place(scratch, HQ_LINK_FIELD, TIER_CHAPTER);
         return true;
@@ -104,14 +107,15 @@ bool applying_check(struct node *node, const struct write_op *op, struct write_r
     if (!takes_part && !may_take_part(scratch, op, result))
         return false;
     mp_writer_init(&room, scratch->routing, sizeof scratch->routing);
-    if (op->links) {
+    if (sets_link) {
         if (!takes_part)
             set_text(scratch, &room, HQ_VERSION_FIELD, "0");
         place(scratch);
         return true;
     }
     /* Fields that come back from the history after a restore (R24.15) keep their version. */
-    const bool refills = op->transfers && fields_edit(scratch, HQ_VERSION_FIELD).given;
+    const bool refills =
+        policy_of(op)->link == LINK_REFILLED && fields_edit(scratch, HQ_VERSION_FIELD).given;
 
     if (takes_part && (!linked_keep_field(scratch, op, ANSWERS_FIELD, result) ||
                        !linked_keep_field(scratch, op, HOME_FIELD, result) ||

@@ -10,6 +10,7 @@
 #include "daemon/gate/membership.h"
 #include "daemon/gate/movers.h"
 #include "daemon/gate/numbers.h"
+#include "daemon/gate/policy.h"
 #include "daemon/gate/returns.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
@@ -51,7 +52,7 @@ static void mark_mirrored(struct write_scratch *scratch, const struct write_op *
     const struct field_edit mark = fields_edit(scratch, MIRRORED_FIELD);
 
     _Static_assert(sizeof yes == 3 + 2 && sizeof no_mail == 0x11 + 2, "MessagePack sizes");
-    if (!op->mirrors && mark.text.size == 0)
+    if (policy_of(op)->facts != FACTS_MIRRORED && mark.text.size == 0)
         return;
     const struct field_edit mail = fields_edit(scratch, "mail");
     /* A list gives the mark only to a returning member who had unsubscribed here. */
@@ -59,10 +60,11 @@ static void mark_mirrored(struct write_scratch *scratch, const struct write_op *
                                ? gate_refuses_mail(mail.old) && !list_refuses_mail(scratch)
                                : mark.given;
 
-    if (op->mirrors)
+    if (policy_of(op)->facts == FACTS_MIRRORED)
         fields_set(scratch, MIRRORED_FIELD,
                    slice_of_text(gate_refuses_mail(mail.text) && !made_here ? no_mail : yes));
-    else if (list_refuses_mail(scratch) && mail.given && !op->whole_row)
+    else if (list_refuses_mail(scratch) && mail.given &&
+             policy_of(op)->status != STATUS_CHANGED)
         fields_set(scratch, MIRRORED_FIELD, slice_of_text(yes));
     else
         fields_revert(scratch, MIRRORED_FIELD);
@@ -77,7 +79,8 @@ static void keep_local_facts(struct write_scratch *scratch, const struct write_o
     if (value_is_removal(mp_map_get(op->fields, "status")))
         fields_revert(scratch, "status");
     if (!mail.given || !gate_refuses_mail(mail.old) ||
-        (list_refuses_mail(scratch) && (op->mirrors || gate_refuses_mail(mail.text))))
+        (list_refuses_mail(scratch) &&
+         (policy_of(op)->facts == FACTS_MIRRORED || gate_refuses_mail(mail.text))))
         return;
     fields_revert(scratch, "mail");
     if (!gate_refuses_mail(mail.text))
@@ -97,9 +100,10 @@ static void keep_paid_time(struct node *node, const struct write_op *op,
         return;
     const int32_t today = membership_dates(node).today;
     /* The exception for resignations does not apply to a status that an undo restores. */
-    const enum paid_time_loss loss = op->exact && paid_time_runs(stored, today)
-                                         ? PAID_TIME_LAPSED
-                                         : paid_time_loss(stored, given, today);
+    const enum paid_time_loss loss =
+        policy_of(op)->facts == FACTS_RESTORED && paid_time_runs(stored, today)
+            ? PAID_TIME_LAPSED
+            : paid_time_loss(stored, given, today);
 
     if (paid_time_stays(loss, op->age)) {
         fields_revert(scratch, "status");
@@ -120,7 +124,8 @@ static enum status store(struct node *node, const struct write_op *op, const cha
 
     if (status != OK || (status = member_index_note(node, op, result->id)) != OK)
         return status;
-    if (!op->links || !node->self->is_hq) /* the chapters' answers cannot spoil a plan */
+    /* The chapters' answers cannot spoil a plan. */
+    if (policy_of(op)->link != LINK_SET || !node->self->is_hq)
         import_lock_note(node, op, result->id);
     return movers_note(node, op);
 }
@@ -132,7 +137,8 @@ static enum status put(struct node *node, const struct write_op *op, const char 
     const bool present = fields_is_present(scratch);
     /* A member released for a transfer must always fit, so transfers may use the reserve
      * too. */
-    const bool may_use_reserve = present || (op->transfers && !op->trial);
+    const bool may_use_reserve =
+        present || (policy_of(op)->mover == MOVER_ARRIVES && !op->trial);
     bool published = false;
     bool any = false;
     enum status status;
@@ -143,22 +149,13 @@ static enum status put(struct node *node, const struct write_op *op, const char 
         (status = member_class_check(node, op, result)) != OK || result->status != OK ||
         (status = numbers_check(node, op, result)) != OK || result->status != OK)
         return status;
-    if (present && op->listed)
+    if (present && policy_is_listed(op))
         keep_local_facts(scratch, op, result);
-    if (present && !op->mirrors && (op->listed || op->age != AGE_CURRENT))
+    if (present && (policy_of(op)->facts == FACTS_KEPT || op->age != AGE_CURRENT))
         keep_paid_time(node, op, result);
-    if (!op->exact)
+    if (policy_of(op)->facts != FACTS_RESTORED)
         mark_mirrored(scratch, op);
-    if (!op->exact)
-        membership_apply(
-            node, scratch,
-            (struct membership_source){
-                .listed = op->listed,
-                .whole_row = op->whole_row,
-                .renews = op->renews,
-                .leaves_start_open = op->entered && mp_map_get(op->fields, "joined").size == 0,
-                .leaves_end_open = op->entered && mp_map_get(op->fields, "expires").size == 0 },
-            result);
+    membership_apply(node, op, result);
     if (!(node->self->is_hq ? applying_check : linked_check)(node, op, result) ||
         !fields_pack(scratch, op->updated_s != 0 ? op->updated_s : clock_wall_s(), &published,
                      &any, result))
@@ -184,7 +181,7 @@ static enum status apply(struct node *node, const struct write_op *op, const cha
     const struct write_scratch *scratch = &node->batch->scratch;
     enum status status;
 
-    if (op->screen)
+    if (op->source == FROM_SCREENING)
         return returns_check_person(node, op, result);
     if (op->has_id)
         memcpy(result->id, op->id, ID_SIZE);
@@ -207,7 +204,7 @@ static enum status apply(struct node *node, const struct write_op *op, const cha
     if (op->remove && !fields_is_present(scratch))
         return refuse(result, REFUSAL("no-member"), NOT_FOUND,
                       "this chapter has no member with that id");
-    if (scratch->exists && scratch->type != op->type)
+    if (scratch->exists && scratch->type != RECORD_MEMBER)
         return refuse(result, REFUSAL("no-member"), REFUSED,
                       "that id does not belong to a member");
     if (!op->remove)
@@ -240,9 +237,9 @@ enum status gate_reissue(struct node *node, const struct change *change, uint64_
 {
     uint8_t buffer[RECORD_SIZE_MAX];
     struct change again = *change;
-    struct write_op op = { .remove = value_is_removal(change->value[TIER_FEDERATION]),
+    struct write_op op = { .source = FROM_RECOVERY,
+                           .remove = value_is_removal(change->value[TIER_FEDERATION]),
                            .has_id = true,
-                           .type = RECORD_MEMBER,
                            .recovered = &again };
     struct write_result result;
     enum status status;

@@ -2,7 +2,8 @@
 /* gate.h - Check and make every change to this chapter's members.
  *
  * Commands, imports, undos, merges, transfers, lapses, erasures and recoveries all call
- * gate_apply(), inside the transaction that writes the change.  It applies these rules:
+ * gate_apply(), inside the transaction that writes the change.  It applies these rules, as
+ * policy.h prescribes for the source of the change:
  *
  *   a plan holds only for the state it was made for    import_lock.h, expected.h
  *   erased stays erased, and moved stays moved         returns.h

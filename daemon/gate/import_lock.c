@@ -83,7 +83,7 @@ bool import_lock_is_stale(const struct node *node, const struct write_op *op)
     uint8_t keys[KEYS_MAX][ID_SIZE];
 
     /* A change with `expect` names its own condition. */
-    if (!op->planned || changed->count == 0 || op->expect.size != 0)
+    if (op->plan == 0 || changed->count == 0 || op->expect.size != 0)
         return false;
     for (size_t left = keys_of(op, op->has_id ? op->id : NULL, keys); left > 0; left--)
         if (id_table_next(changed, keys[left - 1], NULL) != NULL)
@@ -96,7 +96,7 @@ void import_lock_note(struct node *node, const struct write_op *op, const uint8_
     struct import_lock *lock = node->import_lock;
     uint8_t keys[KEYS_MAX][ID_SIZE];
 
-    if (op->planned || !is_held(node))
+    if (op->plan != 0 || !is_held(node))
         return;
     /* The details of a recovered member are not in op->fields. */
     bool noted = op->recovered == NULL && lock->changed.count < CHANGED_MAX;

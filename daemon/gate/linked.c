@@ -2,6 +2,7 @@
 /* linked.c - Keep a member's link, and keep the fields from HQ as private as HQ does. */
 #include "daemon/gate/linked.h"
 #include "daemon/gate/membership.h"
+#include "daemon/gate/policy.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/tiers.h"
 #include "daemon/records/erased.h"
@@ -37,19 +38,13 @@ struct linked_person linked_person_of(struct node *node, const uint8_t hq_id[ID_
     return person;
 }
 
-static bool puts_back(const struct write_op *op)
-{
-    return (op->exact || op->shares_number) && !op->transfers;
-}
-
 bool linked_keep_field(struct write_scratch *scratch, const struct write_op *op,
                        const char *name, struct write_result *result)
 {
     const struct field_edit edit = fields_edit(scratch, name);
 
     fields_revert(scratch, name);
-    return slice_equal(edit.text, edit.old) || op->listed || op->whole_row || op->transfers ||
-           puts_back(op) ||
+    return slice_equal(edit.text, edit.old) || policy_of(op)->link != LINK_REFUSED ||
            fields_refuse(result, REFUSAL("automatic"), INVALID, slice_of_text(name),
                          "is set automatically and cannot be changed");
 }
@@ -72,19 +67,20 @@ static bool check_edit(struct node *node, const struct write_op *op, enum hq_lin
     const bool is_linked = hq_link_is_linked(hq_link_of(link));
     /* A mirrored list has a member again whom it had removed. */
     const bool returns =
-        op->mirrors && !fields_is_present(scratch) &&
+        policy_of(op)->facts == FACTS_MIRRORED && !fields_is_present(scratch) &&
         (scratch->removed ||
          application_made_member(node->self->code, result->id, link, person.text));
 
     /* A restore has lost tier hq, which comes back from the history (R24.15). */
-    if (op->transfers && was != HQ_LINK_NONE && person.old.size == 0 && person.given) {
+    if (policy_of(op)->link == LINK_REFILLED && was != HQ_LINK_NONE && person.old.size == 0 &&
+        person.given) {
         node->linked->ask_again = true;
         fields_drop(scratch, HQ_VERSION_FIELD);
         return linked_keep_field(scratch, op, HQ_LINK_FIELD, result);
     }
-    if (!(puts_back(op) || returns) ||
+    if (!(policy_of(op)->link == LINK_RESTORED || returns) ||
         (was != HQ_LINK_NONE && slice_equal(person.text, person.old)))
-        return fields_is_present(scratch) || !is_linked || op->transfers
+        return fields_is_present(scratch) || !is_linked || policy_of(op)->link == LINK_REFILLED
                    ? keep_link(scratch, op, result)
                    : fields_refuse(result, REFUSAL("linked-member"), REFUSED, SLICE_NONE,
                                    "this person joined at headquarters and cannot be added "
@@ -159,11 +155,13 @@ static bool follow_status(struct node *node, const struct write_op *op, bool is_
 
     if (after == before)
         return true;
-    if (!is_linked && op->listed && before == MEMBER_LEFT) /* the list does not know yet */
+    if (!is_linked && policy_is_listed(op) &&
+        before == MEMBER_LEFT) /* the list does not know yet */
         set_status(scratch, MEMBER_LEFT, result);
     if (is_linked && after == MEMBER_ACTIVE && at_hq != MEMBER_ACTIVE && at_hq != MEMBER_NONE)
         set_status(scratch, MEMBER_LAPSED, result);
-    if (!is_linked || !op->entered || after != MEMBER_LAPSED || at_hq != MEMBER_ACTIVE)
+    if (!is_linked || policy_of(op)->link != LINK_REFUSED || after != MEMBER_LAPSED ||
+        at_hq != MEMBER_ACTIVE)
         return true;
     (void)date_parse(fields_edit(scratch, "expires").text, &expires);
     return expires < membership_dates(node).ended_before ||
@@ -175,6 +173,7 @@ static bool follow_status(struct node *node, const struct write_op *op, bool is_
 bool linked_check(struct node *node, const struct write_op *op, struct write_result *result)
 {
     struct write_scratch *scratch = &node->batch->scratch;
+    const bool sets_link = policy_of(op)->link == LINK_SET;
     struct field_edit link = fields_edit(scratch, HQ_LINK_FIELD);
     const enum hq_link was = link.was_private ? HQ_LINK_NONE : hq_link_of(link.old);
     struct linked_person person = { .published = SLICE_NONE };
@@ -185,7 +184,7 @@ bool linked_check(struct node *node, const struct write_op *op, struct write_res
         fields_place(scratch, HQ_VERSION_FIELD, TIER_CHAPTER);
         return true;
     }
-    if (!op->links && !check_edit(node, op, was, result))
+    if (!sets_link && !check_edit(node, op, was, result))
         return false;
     link = fields_edit(scratch, HQ_LINK_FIELD);
     if (link.text.size == 0 || (was == HQ_LINK_NONE && !link.given))
@@ -196,16 +195,16 @@ bool linked_check(struct node *node, const struct write_op *op, struct write_res
 
     if (uuid_parse(id.text, hq_id))
         person = linked_person_of(node, hq_id);
-    if (person.erased && (matched ? is_linked && !hq_link_is_linked(was) && op->links
+    if (person.erased && (matched ? is_linked && !hq_link_is_linked(was) && sets_link
                                   : !fields_is_present(scratch)))
         return fields_refuse(result, REFUSAL("erased"), REFUSED, SLICE_NONE,
                              "headquarters has erased this person");
-    if (op->links && is_linked && hq_link_is_linked(was) && !slice_equal(id.text, id.old) &&
+    if (sets_link && is_linked && hq_link_is_linked(was) && !slice_equal(id.text, id.old) &&
         is_taken(node, id.old))
         return fields_refuse(result, REFUSAL("linked-member"), REFUSED, SLICE_NONE,
                              "that member is already linked to another record at headquarters. "
                              "If both are the same person, ask headquarters to merge them");
-    if (op->links && is_linked && !hq_link_is_linked(was))
+    if (sets_link && is_linked && !hq_link_is_linked(was))
         reopen(scratch, result);
     if (!matched && !follow_status(node, op, is_linked, person.status, result))
         return false;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* member_class.c - Admit declared classes, and keep earlier custom values private. */
 #include "daemon/gate/member_class.h"
+#include "daemon/gate/policy.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/typed_records.h"
@@ -13,8 +14,6 @@ enum status member_class_check(struct node *node, const struct write_op *op,
     struct write_scratch *scratch = &node->batch->scratch;
     const struct field_edit edit = fields_edit(scratch, CLASS_FIELD);
     const bool stays = slice_equal(edit.text, edit.old);
-    /* An undo, a restore, a transfer, a merge and a link only write what a node had stored. */
-    const bool was_stored = op->exact || op->transfers || op->shares_number || op->links;
     struct classes classes;
     enum status status;
 
@@ -23,7 +22,7 @@ enum status member_class_check(struct node *node, const struct write_op *op,
     if ((status = classes_get(node, &classes)) != OK ||
         classes_find(&classes, edit.text) != NULL)
         return status;
-    if (!stays && !was_stored)
+    if (!stays && policy_of(op)->member_class == CLASS_REFUSED)
         (void)fields_refuse(result, REFUSAL("unknown-class"), INVALID,
                             slice_of_text(CLASS_FIELD),
                             "is not one of the classes that HQ has declared");

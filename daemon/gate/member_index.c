@@ -147,7 +147,7 @@ enum status member_index_note(struct node *node, const struct write_op *op,
     struct member_index *index = node->member_index;
     enum status status = OK;
 
-    if (op->erases || op->recovered != NULL ||
+    if (op->source == FROM_ERASURE || op->recovered != NULL ||
         index->outdated > OUTDATED_MIN + index->table.count / 2)
         member_index_done(index);
     if (node->batch->scratch.exists)

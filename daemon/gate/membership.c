@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* membership.c - Derive a member's status from a write, and compute the end of a renewal. */
 #include "daemon/gate/membership.h"
+#include "daemon/gate/policy.h"
+#include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/year.h"
 #include "daemon/records/today.h"
+#include "daemon/turn/state.h"
 #include "proto/base/date.h"
 #include "proto/members/application.h"
 
@@ -120,12 +123,16 @@ static void fill_in_start(struct node *node, struct write_scratch *scratch)
     fields_set(scratch, "joined", mp_writer_bytes(&writer));
 }
 
-void membership_apply(struct node *node, struct write_scratch *scratch,
-                      struct membership_source source, struct write_result *result)
+void membership_apply(struct node *node, const struct write_op *op, struct write_result *result)
 {
-    if (source.leaves_start_open)
+    struct write_scratch *scratch = &node->batch->scratch;
+    const struct policy *policy = policy_of(op);
+
+    if (policy->status == STATUS_EXACT)
+        return;
+    if (policy->dates == DATES_FILLED && mp_map_get(op->fields, "joined").size == 0)
         fill_in_start(node, scratch);
-    if (source.leaves_end_open)
+    if (policy->dates == DATES_FILLED && mp_map_get(op->fields, "expires").size == 0)
         fill_in_end(node, scratch);
     const struct field_edit status = fields_edit(scratch, "status");
     const struct field_edit expires = fields_edit(scratch, "expires");
@@ -136,13 +143,15 @@ void membership_apply(struct node *node, struct write_scratch *scratch,
         expiry != MEMBERSHIP_NO_DATE
             ? membership_dates(node)
             : (struct membership_dates){ .by_clock = today_by_clock() };
-    const bool repeats = source.whole_row && slice_equal(status.text, status.old);
+    const bool repeats =
+        policy->status == STATUS_CHANGED && slice_equal(status.text, status.old);
     const struct membership_change change = {
         .was = member_status_of(status.old),
         .given = status.given && !repeats ? member_status_of(status.text) : MEMBER_NONE,
         .expires = expires.given ? expiry : MEMBERSHIP_NO_DATE,
-        .date_changed = source.renews || !slice_equal(expires.text, expires.old),
-        .listed = source.listed
+        .date_changed =
+            policy->status == STATUS_RENEWED || !slice_equal(expires.text, expires.old),
+        .listed = policy_is_listed(op)
     };
 
     result->status_before = change.was;

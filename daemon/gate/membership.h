@@ -11,8 +11,8 @@
 #include "proto/record.h"
 
 struct node;
+struct write_op;
 struct write_result;
-struct write_scratch;
 
 #define MEMBERSHIP_NO_DATE INT32_MIN
 #define MEMBERSHIP_YEARS_MAX 100
@@ -33,13 +33,6 @@ struct membership_change {
     int32_t expires;          /* MEMBERSHIP_NO_DATE if the write names no expiry date */
     bool date_changed;
     bool listed; /* the write is a row of an imported list */
-};
-
-/* Where a write comes from.  struct write_op explains the flags. */
-struct membership_source {
-    bool listed, whole_row, renews;
-    bool leaves_start_open; /* the write is `entered`, and does not name the join date */
-    bool leaves_end_open;   /* the write is `entered`, and does not name the expiry date */
 };
 
 /* Things that the writer should know, although the write succeeded. */
@@ -65,10 +58,10 @@ struct membership_dates membership_dates(struct node *node);
 /* Return the status that the member has after the change. */
 enum member_status membership_status(const struct membership_change *change,
                                      const struct membership_dates *dates);
-/* Apply membership_status() to the merged fields in `scratch`.  Report the status and the
- * warnings in `result`. */
-void membership_apply(struct node *node, struct write_scratch *scratch,
-                      struct membership_source source, struct write_result *result);
+/* Apply membership_status() to the merged fields in the scratch area.  Report the status and
+ * the warnings in `result`. */
+void membership_apply(struct node *node, const struct write_op *op,
+                      struct write_result *result);
 
 /* Return the expiry date after a renewal by `years`.  A new member has MEMBERSHIP_NO_DATE. */
 int32_t membership_extended(int32_t expires, unsigned years,

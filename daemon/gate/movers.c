@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* movers.c - Note a mover's last version at the removal, and earlier ones from the history. */
 #include "daemon/gate/movers.h"
+#include "daemon/gate/policy.h"
 #include "daemon/gate/trail.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
@@ -26,14 +27,17 @@ enum status movers_note(struct node *node, const struct write_op *op)
 {
     const struct write_scratch *scratch = &node->batch->scratch;
     const struct slice given[TIERS_ALL] = { op->fields };
+    const bool transfers = policy_of(op)->mover == MOVER_ARRIVES;
 
-    if (op->erases || fields_is_present(scratch) != op->remove)
+    if (op->source == FROM_ERASURE || fields_is_present(scratch) != op->remove)
         return OK;
     if (!op->remove)
-        return op->exact || op->transfers ? gone_forget(node, op->id, given) : OK;
-    if (!op->transfers && op->recovered == NULL && !has_departed(node, op->id))
+        return policy_of(op)->mover == MOVER_CHECKED || transfers
+                   ? gone_forget(node, op->id, given)
+                   : OK;
+    if (!transfers && op->recovered == NULL && !has_departed(node, op->id))
         return gone_forget(node, op->id, scratch->old);
-    const enum status status = gone_note(node, op->id, scratch->old, op->transfers);
+    const enum status status = gone_note(node, op->id, scratch->old, transfers);
 
     return status == OK ? store_delete_meta(&node->turn->txn, META_GONE_READ) : status;
 }

@@ -3,6 +3,7 @@
 #include "daemon/gate/numbers.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/gate/membership.h"
+#include "daemon/gate/policy.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
@@ -115,25 +116,28 @@ static enum status check_number(struct node *node, const struct write_op *op,
     struct write_scratch *scratch = &node->batch->scratch;
     const bool is_new = !fields_is_present(scratch);
     enum numbers_claim claim = CLAIM_NEWCOMER;
-    enum status status = op->shares_number || !gives_number(scratch)
-                             ? NOT_FOUND
-                             : numbers_find(node, op->fields, NULL, result->number_holder);
+    const enum policy_number rule = policy_of(op)->number;
+    enum status status =
+        rule == NUMBER_ANY || !gives_number(scratch) ||
+                slice_equal(op->free_number, mp_map_get(op->fields, "external_id"))
+            ? NOT_FOUND
+            : numbers_find(node, op->fields, NULL, result->number_holder);
 
     if (status == OK && is_new)
         status = numbers_judge(node, result->number_holder, op->fields, &claim);
     if (status != OK)
         return status == NOT_FOUND ? OK : status;
-    if (!(op->listed || op->exact || op->transfers)) {
+    if (rule == NUMBER_SHARED) {
         result->warnings |= 1u << WARNING_NUMBER_SHARED;
-    } else if (op->listed) {
+    } else if (rule == NUMBER_MOVES || rule == NUMBER_TAKEN) {
         const bool ruled_out = op->other_than != NULL &&
                                (claim != CLAIM_HOLDER ||
                                 memcmp(op->other_than, result->number_holder, ID_SIZE) == 0);
 
-        if (is_new && !ruled_out && !op->mirrors)
+        if (is_new && !ruled_out && rule == NUMBER_MOVES)
             return refuse(node, result, "Import the list again to match the row");
         result->warnings |= 1u << WARNING_NUMBER_MOVED;
-    } else if (claim == CLAIM_HOLDER && !op->transfers) {
+    } else if (claim == CLAIM_HOLDER && rule == NUMBER_STAYS) {
         return refuse(
             node, result,
             "The name is the same too. To get both records, first clear that member's number");
@@ -148,7 +152,8 @@ enum status numbers_check(struct node *node, const struct write_op *op,
                           struct write_result *result)
 {
     const bool decided_earlier =
-        op->has_id && !op->transfers && !op->again && (op->exact || op->other_than != NULL);
+        op->has_id && !op->again &&
+        (policy_of(op)->number == NUMBER_STAYS || op->other_than != NULL);
     char text[UUID_TEXT_SIZE];
     uint8_t twin[ID_SIZE];
     const enum status status = decided_earlier && !fields_is_present(&node->batch->scratch)

@@ -3,6 +3,7 @@
 #include "daemon/gate/returns.h"
 #include "daemon/gate/merges.h"
 #include "daemon/gate/movers.h"
+#include "daemon/gate/policy.h"
 #include "daemon/gate/trail.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/typed_records.h"
@@ -35,6 +36,11 @@ static enum status refuse(struct write_result *result, struct refusal refusal,
 {
     (void)fields_refuse(result, refusal, REFUSED, SLICE_NONE, error);
     return OK;
+}
+
+static bool refuses_movers(const struct write_op *op)
+{
+    return policy_of(op)->mover == MOVER_REFUSED || policy_of(op)->mover == MOVER_CHECKED;
 }
 
 /* --- where a former member is ------------------------------------------------------------- */
@@ -104,7 +110,7 @@ static enum status refuse_merged(const struct search *search, const struct gone_
     struct trail_stop kept;
     struct change record;
 
-    if (search->op->exact)
+    if (policy_of(search->op)->mover == MOVER_CHECKED)
         return by_id ? refuse(search->result, refusal,
                               "that record was merged into another one; to separate them, "
                               "use chapterctl members merge --undo")
@@ -129,7 +135,7 @@ static enum status refuse_moved(const struct search *search, const struct gone_n
                                 bool by_id)
 {
     struct own_batch *batch = search->node->batch;
-    const bool exact = search->op->exact;
+    const bool exact = policy_of(search->op)->mover == MOVER_CHECKED;
     char *chapter = batch->refusal_chapter;
     const enum status status = find_destination(search, note->departure, chapter);
 
@@ -174,7 +180,7 @@ static enum status check_other_feeds(struct node *node, const struct write_op *o
     struct adoption_verdict verdict = { .from = "" };
     const enum status status = op->remove ? OK
                                           : adoption_check(node, &op->cache->adoption, op->id,
-                                                           op->listed || op->exact, &verdict);
+                                                           refuses_movers(op), &verdict);
 
     if (status != OK)
         return status;
@@ -200,7 +206,8 @@ enum status returns_check_id(struct node *node, const struct write_op *op,
     enum status status;
 
     /* A recovery must be able to sign every row that the feed already has. */
-    if (!op->has_id || op->erases || (op->recovered != NULL && (present || op->remove)))
+    if (!op->has_id || op->source == FROM_ERASURE ||
+        (op->recovered != NULL && (present || op->remove)))
         return OK;
     if ((status = erased_find(node, ERASED_ID, slice_of(op->id, ID_SIZE), &erased)) != OK)
         return status;
@@ -214,7 +221,7 @@ enum status returns_check_id(struct node *node, const struct write_op *op,
         return OK;
     }
     /* The transfer protocol itself ensures that the person ends in one chapter. */
-    if (present || op->transfers || op->recovered != NULL)
+    if (present || policy_of(op)->mover == MOVER_ARRIVES || op->recovered != NULL)
         return OK;
     if (!op->remove && !op->again &&
         ((status = check_departure(&search)) != OK || result->status != OK))
@@ -242,7 +249,7 @@ static enum status find_erased(struct node *node, const struct write_op *op,
                                const char **out_field, enum erased_how *out_erased)
 {
     struct write_scratch *scratch = &node->batch->scratch;
-    const bool is_new = op->screen || !fields_is_present(scratch);
+    const bool is_new = op->source == FROM_SCREENING || !fields_is_present(scratch);
     bool told_apart = false;
     enum status status = OK;
 
@@ -253,8 +260,9 @@ static enum status find_erased(struct node *node, const struct write_op *op,
         struct slice text;
 
         if ((traits[i].kind == ERASED_NAME && (told_apart || !is_new)) ||
-            !(op->screen ? mp_map_get_text(op->fields, traits[i].field, &text)
-                         : fields_new_text(scratch, traits[i].field, &text)) ||
+            !(op->source == FROM_SCREENING
+                  ? mp_map_get_text(op->fields, traits[i].field, &text)
+                  : fields_new_text(scratch, traits[i].field, &text)) ||
             text.size == 0)
             continue;
         told_apart = true;
@@ -272,10 +280,7 @@ static enum status find_erased(struct node *node, const struct write_op *op,
 /* Someone who is entered by hand, comes from another chapter or applies has really returned. */
 static bool is_deliberate(const struct search *search)
 {
-    const struct write_op *op = search->op;
-
-    return !(op->listed || op->exact) || op->transfers || op->links ||
-           search->result->adopted_from[0] != '\0';
+    return !refuses_movers(search->op) || search->result->adopted_from[0] != '\0';
 }
 
 static bool has_record(struct node *node, enum record_type type, const struct gone_note *note)
@@ -301,7 +306,7 @@ static enum status judge_note(void *context, const struct gone_note *note)
                    ? refuse(search->result, REFUSAL("matches-erased"), MATCHES_ERASED)
                    : NOT_FOUND;
     /* A namesake must not block a restore, which has no --again. */
-    if (search->op->exact) {
+    if (policy_of(search->op)->mover == MOVER_CHECKED) {
         erased_record_id(RECORD_DEPARTURE, search->op->id, id);
         return note->match == FINGERPRINT_SAME || memcmp(id, note->departure, ID_SIZE) == 0
                    ? refuse_moved(search, note, false)
@@ -354,5 +359,7 @@ enum status returns_check_person(struct node *node, const struct write_op *op,
                   "members add --again");
         return OK;
     }
-    return op->screen || !fields_is_present(&node->batch->scratch) ? check_notes(&search) : OK;
+    return op->source == FROM_SCREENING || !fields_is_present(&node->batch->scratch)
+               ? check_notes(&search)
+               : OK;
 }

@@ -541,13 +541,10 @@ enum status imports_apply(struct node *node, struct import *import, const struct
     enum status status = apply_marked(node, import, op, who, out_result);
 
     while (status == OK && out_result->status == AGAIN) {
-        struct write_op clear = { .exact = true,
-                                  .has_id = true,
-                                  .type = RECORD_MEMBER,
-                                  .planned = op->planned,
-                                  .fields = slice_of_text(no_number) };
+        struct write_op clear =
+            write_op_put(FROM_UPKEEP, out_result->number_holder, slice_of_text(no_number));
 
-        memcpy(clear.id, out_result->number_holder, ID_SIZE);
+        clear.plan = op->plan;
         if ((status = apply_marked(node, import, &clear, who, out_result)) != OK ||
             out_result->status != OK)
             break;

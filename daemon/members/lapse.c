@@ -170,9 +170,8 @@ static enum status set_status(struct node *node, struct import *bulk, struct wri
     mp_write_map(&writer, 1);
     mp_write_key_text(&writer, "status", member_status);
     ASSERT(writer.status == OK);
-    op.exact = true;
+    op.source = FROM_UPKEEP;
     op.has_id = true;
-    op.type = RECORD_MEMBER;
     op.fields = mp_writer_bytes(&writer);
     memcpy(op.id, id, ID_SIZE);
     if ((status = imports_apply(node, bulk, &op, who, out_result)) == OK &&

@@ -37,14 +37,9 @@ static enum status refuse(struct write_result *result, struct refusal refusal,
 /* A merge and its undo write only values that the chapter has admitted before. */
 static struct write_op op_on(const uint8_t id[ID_SIZE], const struct mp_writer *fields)
 {
-    struct write_op op = { .again = true,
-                           .shares_number = true,
-                           .has_id = true,
-                           .type = RECORD_MEMBER,
-                           .remove = fields == NULL,
-                           .fields = fields == NULL ? SLICE_NONE : mp_writer_bytes(fields) };
+    struct write_op op = write_op_put(FROM_MERGE, id, mp_writer_bytes(fields));
 
-    memcpy(op.id, id, ID_SIZE);
+    op.again = true;
     return op;
 }
 
@@ -149,7 +144,8 @@ enum status merge_members(struct node *node, struct merge *merge, const uint8_t 
                       "this chapter has reached the size limit that HQ set, so it cannot "
                       "record the merge; ask HQ to raise the limit");
     /* The removal comes first, because it frees the external id. */
-    const struct write_op ops[] = { op_on(other, NULL), op_on(keep, &merge->merged) };
+    const struct write_op ops[] = { write_op_remove(FROM_MERGE, other),
+                                    op_on(keep, &merge->merged) };
 
     if (status == OK)
         status = imports_begin_bulk(node, who, BULK_MERGE, SLICE_NONE, &merge->bulk);
@@ -282,9 +278,8 @@ enum status merge_separate(struct node *node, const struct import *bulk, struct 
                       "that first.");
     struct write_op op = op_on(removal.id, &merge.other);
 
-    op.exact = true;
-    op.shares_number = slice_equal(mp_map_get(op.fields, "external_id"),
-                                   mp_map_get(mp_writer_bytes(&merge.keep), "external_id"));
+    op.source = FROM_UNDO;
+    op.free_number = mp_map_get(mp_writer_bytes(&merge.keep), "external_id");
     if ((status = merges_unlink(node, removal.id)) == OK &&
         (status = apply(node, by, op, who, out_result)) == OK && out_result->status != OK)
         status = merges_link(node, keep, removal.id);

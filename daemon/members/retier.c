@@ -60,13 +60,11 @@ static enum status next_members(struct node *node, uint8_t (*out_ids)[ID_SIZE],
 static enum status put_anew(struct node *node, const uint8_t id[ID_SIZE])
 {
     static const uint8_t no_fields[] = { 0x80 };
-    struct write_op op = { .has_id = true,
-                           .type = RECORD_MEMBER,
-                           .fields = slice_of(no_fields, sizeof no_fields) };
+    const struct write_op op =
+        write_op_put(FROM_UPKEEP, id, slice_of(no_fields, sizeof no_fields));
     struct write_result result;
     enum status status;
 
-    memcpy(op.id, id, ID_SIZE);
     if ((status = gate_apply(node, &op, "tiers", &result)) != OK)
         return status;
     if (result.status != OK) {

@@ -212,20 +212,16 @@ static enum status import_of(struct node *node, uint64_t number, const char *who
 static enum status write(struct node *node, const struct review *review, bool same,
                          const char *who, struct write_result *out_result, uint64_t *out_import)
 {
-    struct write_op op = { .listed = true,
-                           .whole_row = true,
-                           .has_id = true,
-                           .other_than = review->member,
-                           .type = RECORD_MEMBER,
-                           .fields = review->fields };
-    CLEANUP(mp_writer_done) struct mp_writer contact = { 0 };
     uint8_t hq_id[ID_SIZE];
+    const bool is_applicant = reviews_is_applicant(node, review, hq_id);
+    struct write_op op = write_op_put(is_applicant ? FROM_HQ_REVIEW : FROM_REVIEW,
+                                      same ? review->member : review->id, review->fields);
+    CLEANUP(mp_writer_done) struct mp_writer contact = { 0 };
     struct import import;
     enum status status;
 
-    memcpy(op.id, same ? review->member : review->id, ID_SIZE);
-    op.links = reviews_is_applicant(node, review, hq_id);
-    if (op.links && same) {
+    op.other_than = review->member;
+    if (is_applicant && same) {
         mp_writer_init_heap(&contact, review->fields.size + 8);
         applicant_copy_fields(&contact, review->fields, applicant_shares(true) | SHARE_LINK);
         if (contact.status != OK)

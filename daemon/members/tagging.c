@@ -116,7 +116,6 @@ enum status tagging_apply(struct node *node, const struct tagging *tagging,
     CLEANUP(mp_writer_done) struct mp_writer fields = { 0 };
     CLEANUP(mp_writer_done) struct mp_writer edit = { 0 };
     const struct write_scratch *scratch;
-    struct write_op op = { .has_id = true, .type = RECORD_MEMBER };
     enum status status;
 
     ASSERT(tagging->tag.size < IMPORT_FILE_SIZE);
@@ -139,8 +138,8 @@ enum status tagging_apply(struct node *node, const struct tagging *tagging,
         return turn_check(node, status);
     if (write_edit(&edit, tagging, mp_writer_bytes(&fields)) == 0 || edit.status != OK)
         return turn_check(node, edit.status);
-    op.fields = mp_writer_bytes(&edit);
-    memcpy(op.id, id, ID_SIZE);
+    const struct write_op op = write_op_put(FROM_HAND, id, mp_writer_bytes(&edit));
+
     status = imports_apply(node, tagging->bulk, &op, tagging->who, out_result);
     *out_changed = status == OK && out_result->status == OK;
     return status;

@@ -165,7 +165,8 @@ static enum status apply(struct node *node, struct undo *undo, struct write_op o
         op.trial = true;
         op.usage = undo->trial;
         op.assumed = reverted_version(&undo->reverted, op.id, assumed) ? assumed : NULL;
-        op.shares_number = !op.remove && is_number_freed(node, undo, &op);
+        if (!op.remove && is_number_freed(node, undo, &op))
+            op.free_number = mp_map_get(op.fields, "external_id");
     }
     if ((status = imports_apply(node, &undo->by, &op, undo->who, &result)) != OK)
         return status;
@@ -180,19 +181,10 @@ static enum status apply(struct node *node, struct undo *undo, struct write_op o
     return undo->undone.action == BULK_NONE ? note_reverted(node, undo, &op) : OK;
 }
 
-static struct write_op op_on(const uint8_t id[ID_SIZE])
-{
-    struct write_op op = { .exact = true, .has_id = true, .type = RECORD_MEMBER };
-
-    memcpy(op.id, id, ID_SIZE);
-    return op;
-}
-
 static enum status remove_added(struct node *node, struct undo *undo,
                                 const struct import_mark *mark)
 {
     const struct write_scratch *scratch = &node->batch->scratch;
-    struct write_op op = op_on(mark->id);
     uint8_t merged[ID_SIZE];
 
     if (!scratch->exists || scratch->removed)
@@ -203,8 +195,7 @@ static enum status remove_added(struct node *node, struct undo *undo,
              "was edited after the import added this member");
         return OK;
     }
-    op.remove = true;
-    return apply(node, undo, op);
+    return apply(node, undo, write_op_remove(FROM_UNDO, mark->id));
 }
 
 /* Check whether the absent member in the scratch area has been back since this removal.  That
@@ -230,7 +221,7 @@ static enum status put_removed(struct node *node, struct undo *undo,
                                const struct history_entry *change)
 {
     const struct write_scratch *scratch = &node->batch->scratch;
-    struct write_op op = op_on(change->id);
+    struct write_op op = write_op_put(FROM_UNDO, change->id, SLICE_NONE);
     struct mp_writer writer;
     enum status status;
     bool left_again;
@@ -374,7 +365,7 @@ static enum status put_fields_back(struct node *node, struct undo *undo,
 {
     const struct write_scratch *scratch = &node->batch->scratch;
     struct field_back fields[RECORD_FIELDS_MAX];
-    struct write_op op = op_on(mark->id);
+    struct write_op op = write_op_put(FROM_UNDO, mark->id, SLICE_NONE);
     struct mp_writer writer;
     size_t count;
 
@@ -486,7 +477,8 @@ static enum status find_removal(void *context, uint64_t number, uint64_t time_s,
 static enum status put_member_back(struct node *node, struct removal *removal, const char *who,
                                    struct write_result *out_result)
 {
-    struct write_op op = op_on(removal->id);
+    struct write_op op =
+        write_op_put(removal->by_transfer ? FROM_REFILL : FROM_UNDO, removal->id, SLICE_NONE);
     struct history_entry entry;
     struct mp_writer writer;
 
@@ -500,7 +492,7 @@ static enum status put_member_back(struct node *node, struct removal *removal, c
         return OK;
     }
     op.fields = mp_writer_bytes(&writer);
-    op.again = op.transfers = removal->by_transfer;
+    op.again = removal->by_transfer;
     return gate_apply(node, &op, who, out_result);
 }
 

@@ -314,6 +314,23 @@ static enum status append_history(struct node *node, const uint8_t id[ID_SIZE], 
                                 mp_writer_bytes(&writer));
 }
 
+struct write_op write_op_put(enum write_source source, const uint8_t id[ID_SIZE],
+                             struct slice fields)
+{
+    struct write_op op = { .source = source, .has_id = true, .fields = fields };
+
+    memcpy(op.id, id, ID_SIZE);
+    return op;
+}
+
+struct write_op write_op_remove(enum write_source source, const uint8_t id[ID_SIZE])
+{
+    struct write_op op = write_op_put(source, id, SLICE_NONE);
+
+    op.remove = true;
+    return op;
+}
+
 /* Record the put that is in the scratch area.  An imported member without an earlier version
  * takes much less room as part of a range. */
 static enum status record_put(struct node *node, const struct write_op *op, const char *who,
@@ -357,7 +374,7 @@ enum status write_admitted(struct node *node, const struct write_op *op, const c
     static const uint8_t nil[] = { 0xc0 };
     const struct write_scratch *scratch = &node->batch->scratch;
     const struct slice local = op->remove ? SLICE_NONE : fields_value(scratch, TIER_CHAPTER);
-    struct change change = { .type = op->type };
+    struct change change = { .type = RECORD_MEMBER };
     enum status status = OK;
 
     if (op->recovered != NULL)
@@ -365,7 +382,7 @@ enum status write_admitted(struct node *node, const struct write_op *op, const c
     result->seq = published ? node->batch->seq + 1 : scratch->old_seq;
     if (!op->remove)
         status = record_put(node, op, who, result->seq, result);
-    else if (!op->erases)
+    else if (op->source != FROM_ERASURE)
         status = append_history(node, result->id, "remove", who, result->seq);
     /* Skip an unchanged value, because LMDB would rewrite its page anyway. */
     if (status == OK && !slice_equal(local, scratch->old[TIER_CHAPTER]) && !BUG(PRIVATE_LOST))

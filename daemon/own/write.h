@@ -18,31 +18,46 @@ struct write_usage {
     uint64_t bytes[TIERS_PUBLISHED];
 };
 
-/* A change to a member, and where it comes from. */
+/* Where a change to a member comes from.  gate/policy.c says what each source may do. */
+enum write_source {
+    FROM_HAND,       /* a command, the web UI, a join form, POST or PATCH */
+    FROM_RESENT,     /* the same, with the whole member as it was read */
+    FROM_RENEWAL,    /* members renew */
+    FROM_PUT,        /* another program's record, sent under its member number */
+    FROM_PUT_RESENT, /* the same, with the whole member as it was read */
+    FROM_LIST,       /* a row of an import */
+    FROM_SCREENING,  /* part of such a row, only to look it up among former members */
+    FROM_MIRROR,     /* a row of a list that is the authority on the members */
+    FROM_REVIEW,     /* the answer to a row that waited for a review */
+    FROM_HQ,         /* the details of a person who has joined at HQ */
+    FROM_HQ_REVIEW,  /* the answer to such a person's review */
+    FROM_LINK,       /* the upkeep of a link between HQ's record and a chapter's */
+    FROM_UPKEEP,     /* a lapse, new tiers, or the loss of a number to another member */
+    FROM_UNDO,       /* an undo, or the restore of a removed member */
+    FROM_MERGE,      /* a merge of two records */
+    FROM_TRANSFER,   /* an arrival or a departure, also in a dissolution */
+    FROM_REFILL,     /* a member or fields that a transfer or a restore has lost */
+    FROM_ERASURE,    /* a removal that leaves no history */
+    FROM_RECOVERY,   /* a row that is signed again in a new epoch */
+    WRITE_SOURCES
+};
+
+/* A change to a member. */
 struct write_op {
+    enum write_source source;
     bool remove;
-    bool again;     /* allow a put even if it matches an erased or moved person */
-    bool trial;     /* only validate the change, without making it */
-    bool screen;    /* only check whether the fields of a new member match such a person */
-    bool transfers; /* part of a transfer, so the id is prescribed */
-    bool erases;    /* the removal is an erasure, and leaves no history */
-    bool exact;     /* put back an earlier state, without the rule in membership.h */
-    bool listed;    /* the put is a row of an imported list */
-    bool mirrors;   /* the list is the authority on this member (proto/members/mirrored.h) */
-    bool whole_row; /* the fields include unchanged ones, so a repeated status means nothing */
-    bool renews;    /* the put is a renewal, even if the expiry date stays the same */
-    bool entered;   /* a person or program has sent these fields, and they are no list row */
-    bool planned;   /* the change is part of the plan that has the lock (import_lock.h) */
-    bool links;     /* daemon/applications/ sets the fields that link HQ and a chapter */
-    bool shares_number; /* a merge or its undo, in which two records may have one number */
+    bool again; /* allow a put even if it matches an erased or moved person */
+    bool trial; /* only validate the change, without making it */
     enum record_age age;
     bool has_id;
     uint8_t id[ID_SIZE];
     uint64_t updated_s; /* the value for the field `updated`; 0: now */
     uint64_t import;    /* if not 0: the import whose mark a new member may get right away */
-    enum record_type type;
+    uint64_t plan;      /* if not 0: the plan that the change is part of (gate/import_lock.h) */
     struct slice fields; /* for a put: MessagePack map of name -> text | uint | nil */
     struct slice expect; /* if not empty: such a map of the values that the member must have */
+    /* if not empty: a member number, as MessagePack, that counts as free although it is held */
+    struct slice free_number;
     /* NULL, or for a series of trials: the feed's size after the earlier ones, which a
      * successful trial updates */
     struct write_usage *usage;
@@ -53,6 +68,10 @@ struct write_op {
     const struct change *recovered; /* NULL, or the row that a recovery writes again */
     struct returns_cache *cache;    /* may be NULL */
 };
+
+struct write_op write_op_put(enum write_source source, const uint8_t id[ID_SIZE],
+                             struct slice fields);
+struct write_op write_op_remove(enum write_source source, const uint8_t id[ID_SIZE]);
 
 /* Store the change to the member in the scratch area, with its history.  Only the gate may call
  * this.  `published` is false if only fields of tier chapter have changed. */

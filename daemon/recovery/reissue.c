@@ -332,9 +332,7 @@ static enum status remember(struct node *node, const struct change *row, uint64_
 static enum status remove_departed(struct node *node, const struct change *row,
                                    const struct store_retained *state)
 {
-    struct write_op op = {
-        .type = RECORD_MEMBER, .remove = true, .transfers = true, .has_id = true
-    };
+    struct write_op op = { .source = FROM_TRANSFER, .remove = true, .has_id = true };
     struct write_result result;
     struct trail_stop later;
     struct store_row offered;

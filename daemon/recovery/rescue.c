@@ -20,9 +20,6 @@ static enum status take_in(struct node *node, const struct change *departure,
 {
     const struct slice values[TIERS_ALL] = { member->value[TIER_FEDERATION],
                                              member->value[TIER_HQ], SLICE_NONE };
-    struct write_op op = {
-        .type = RECORD_MEMBER, .transfers = true, .again = true, .has_id = true
-    };
     uint8_t fields[2 * RECORD_SIZE_MAX];
     struct write_result result;
     struct mp_writer writer;
@@ -33,8 +30,9 @@ static enum status take_in(struct node *node, const struct change *departure,
         (status = typed_records_put(node, RECORD_DEPARTURE, departure->id,
                                     slice_of_text("\x80"), SLICE_NONE)) != OK)
         return status;
-    op.fields = mp_writer_bytes(&writer);
-    memcpy(op.id, id, ID_SIZE);
+    struct write_op op = write_op_put(FROM_TRANSFER, id, mp_writer_bytes(&writer));
+
+    op.again = true;
     return gate_apply(node, &op, HISTORY_BY_TRANSFER, &result);
 }
 

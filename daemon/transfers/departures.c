@@ -46,12 +46,9 @@ static bool is_left_over(struct node *node, const uint8_t member[ID_SIZE],
 
 static enum status remove_again(struct node *node, const uint8_t member[ID_SIZE])
 {
-    struct write_op op = {
-        .type = RECORD_MEMBER, .remove = true, .transfers = true, .has_id = true
-    };
+    const struct write_op op = write_op_remove(FROM_TRANSFER, member);
     struct write_result result;
 
-    memcpy(op.id, member, ID_SIZE);
     return gate_apply(node, &op, HISTORY_BY_TRANSFER, &result);
 }
 

@@ -73,8 +73,6 @@ static enum status write_member(struct node *node, struct write_op op,
 {
     enum status status;
 
-    op.type = RECORD_MEMBER;
-    op.transfers = true;
     op.has_id = true;
     memcpy(op.id, id, ID_SIZE);
     removals_pause(node, true);
@@ -255,15 +253,16 @@ static enum status release(struct node *node, const struct transfer_view *view,
 
     if (status != OK)
         return status;
-    return turn_check(node, write_member(node, (struct write_op){ .remove = true },
-                                         view->old.member, result));
+    return turn_check(
+        node, write_member(node, (struct write_op){ .source = FROM_TRANSFER, .remove = true },
+                           view->old.member, result));
 }
 
 static enum status take_back(struct node *node, const struct transfer_view *view,
                              enum transfer_state state, enum transfer_why why,
                              struct write_result *result)
 {
-    struct write_op op = { .again = true };
+    struct write_op op = { .source = FROM_TRANSFER, .again = true };
     struct transfer transfer = view->old;
     uint8_t buffer[TRANSFER_PLAIN_MAX];
     enum status status = OK;
@@ -427,10 +426,11 @@ enum status transfers_refill(struct node *node, const uint8_t member[ID_SIZE],
         }
     }
     mp_map_end(&writer, map);
-    return write_member(
-        node,
-        (struct write_op){ .again = true, .exact = true, .fields = mp_writer_bytes(&writer) },
-        member, &result);
+    return write_member(node,
+                        (struct write_op){ .source = FROM_REFILL,
+                                           .again = true,
+                                           .fields = mp_writer_bytes(&writer) },
+                        member, &result);
 }
 
 void transfers_count_awaited(struct node *node)
@@ -486,7 +486,8 @@ static bool find_known(struct node *node, const struct transfer_view *view, stru
 static enum status take_in(struct node *node, const struct transfer_view *view,
                            struct write_result *result)
 {
-    struct write_op op = { .again = true }; /* the operator confirmed this when accepting */
+    /* The operator confirmed `again` when accepting. */
+    struct write_op op = { .source = FROM_TRANSFER, .again = true };
     uint8_t buffer[TRANSFER_PLAIN_MAX];
     uint8_t member[ID_SIZE];
     struct slice values[TIERS_ALL];
@@ -535,7 +536,9 @@ enum status transfers_accept(struct node *node, const struct transfer_view *view
                              const struct transfer_acceptance *how, struct write_result *result)
 {
     struct write_usage usage = { .records = 0 };
-    struct write_op op = { .again = how->again, .trial = true, .usage = &usage };
+    struct write_op op = {
+        .source = FROM_TRANSFER, .again = how->again, .trial = true, .usage = &usage
+    };
     struct transfer_view taken = *view;
     uint8_t buffer[TRANSFER_PLAIN_MAX];
     uint8_t member[ID_SIZE];

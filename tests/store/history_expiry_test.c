@@ -49,7 +49,7 @@ static size_t history_size(struct hq *hq)
 /* Set Ann's name, or remove her if it is NULL. */
 static void write_ann(struct hq *hq, struct import *import, const char *who, const char *name)
 {
-    struct write_op op = { .has_id = true, .remove = name == NULL, .type = RECORD_MEMBER };
+    struct write_op op = { .has_id = true, .remove = name == NULL, .source = FROM_HAND };
     struct write_result result;
     struct mp_writer writer;
     uint8_t bytes[64];
@@ -132,9 +132,7 @@ static void test_an_outdated_version_is_not_restored(void **state)
 {
     struct hq *hq = *state;
     const struct slice nil = slice_of_text("\xc0");
-    struct write_op tombstone = {
-        .type = RECORD_MEMBER, .has_id = true, .remove = true, .erases = true
-    };
+    struct write_op tombstone = { .source = FROM_ERASURE, .has_id = true, .remove = true };
     struct write_result result;
     struct slice found;
 

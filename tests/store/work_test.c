@@ -80,7 +80,7 @@ static unsigned draw(unsigned limit)
 /* The ids are in no order. */
 static struct write_op op_on(unsigned member)
 {
-    struct write_op op = { .has_id = true, .exact = true, .type = RECORD_MEMBER };
+    struct write_op op = { .has_id = true, .source = FROM_UNDO };
 
     crypto_generichash(op.id, ID_SIZE, (const uint8_t *)&member, sizeof member, NULL, 0);
     op.id[6] = 0x40;
@@ -247,7 +247,7 @@ static void transfer(struct hq *hq, unsigned member)
     struct write_result result;
 
     op.remove = true;
-    op.transfers = member != 0;
+    op.source = member != 0 ? FROM_TRANSFER : FROM_UNDO;
     assert_ok(gate_apply(hq->node, &op, HISTORY_BY_TRANSFER, &result));
     assert_ok(result.status);
     if (member == 0)

@@ -86,7 +86,7 @@ enum status control_members_remove(struct request *request, struct mp_writer *wr
     listing_init(&failed);
     while (ids.left != 0) {
         struct write_op op = {
-            .remove = true, .trial = dry_run, .has_id = true, .type = RECORD_MEMBER
+            .source = FROM_HAND, .remove = true, .trial = dry_run, .has_id = true
         };
         struct write_result result;
 

@@ -130,7 +130,7 @@ static enum status add(struct request *request, bool trial, bool tagged)
 {
     CLEANUP(operation_context_done) struct op_context context = { 0 };
     CLEANUP(mp_writer_done) struct mp_writer fields = { 0 };
-    struct write_op op = { .type = RECORD_MEMBER, .trial = trial, .again = trial };
+    struct write_op op = { .source = FROM_HAND, .trial = trial, .again = trial };
     struct op_outcome outcome = { 0 };
     char who[AUTHOR_SIZE];
     enum status status;

@@ -95,7 +95,6 @@ static enum status adopt_or_write(struct request *request, struct op_context *co
     enum status status;
 
     op.cache = &context->cache;
-    op.entered = !op.listed && !op.whole_row;
     if ((status = write_one(request, context, &op, who, &out->result)) != OK)
         return status;
     if (out->result.status == OK)
@@ -128,7 +127,7 @@ enum status operation_apply(struct request *request, struct op_context *context,
                      "--confirm if this is intended");
         return OK;
     }
-    if (op.listed && !context->loaded) {
+    if (request->import != NULL && !context->loaded) {
         context->loaded = true;
         context->no_reviews = reviews_none(node);
     }

@@ -239,10 +239,6 @@ static enum status write_renewal(struct request *request, struct bulk *bulk,
                                  struct write_result *out_result)
 {
     const struct argument *paid = ARGUMENT(request, paid);
-    struct write_op op = { .has_id = true,
-                           .renews = true,
-                           .trial = ARGUMENT(request, dry_run)->flag,
-                           .type = RECORD_MEMBER };
     char date[DATE_TEXT_SIZE];
     struct mp_writer fields;
     uint8_t buffer[AMOUNT_SIZE_MAX + 96];
@@ -257,8 +253,9 @@ static enum status write_renewal(struct request *request, struct bulk *bulk,
             paid->given ? slice_of_text(date_format((int32_t)paid->number, date)) : SLICE_NONE);
     }
     mp_map_end(&fields, map);
-    op.fields = mp_writer_bytes(&fields);
-    memcpy(op.id, renewal->id, ID_SIZE);
+    struct write_op op = write_op_put(FROM_RENEWAL, renewal->id, mp_writer_bytes(&fields));
+
+    op.trial = ARGUMENT(request, dry_run)->flag;
     return imports_apply(request->node, bulk_record(bulk), &op, bulk->who, out_result);
 }
 

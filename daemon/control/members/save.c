@@ -60,7 +60,7 @@ static enum status read_fields(struct save *save)
         const struct slice value = mp_read_raw(&reader, SIZE_MAX);
 
         if (fields_is_supplied(name) || slice_is_text(name, "updated")) {
-            save->op.whole_row = true;
+            save->op.source = FROM_RESENT;
         } else {
             mp_write_str(&save->fields, name);
             mp_write_raw(&save->fields, value);
@@ -105,7 +105,7 @@ static enum status check_identity(const struct save *save)
 
 static void choose(struct save *save, struct found_member *member)
 {
-    if (save->op.listed && !save->found)
+    if (ARGUMENT(save->request, by)->given && !save->found)
         record_view_write_fields(&member->view, &save->before);
     save->found = save->op.has_id = true;
     memcpy(save->op.id, member->change.id, ID_SIZE);
@@ -178,7 +178,7 @@ static enum status find_by_external_id(struct save *save)
         text_trim(number).size == 0)
         return request_refuse(request, REFUSAL("required", .field = "external_id"), INVALID, "",
                               "external_id: is required");
-    save->op.listed = true;
+    save->op.source = save->op.source == FROM_RESENT ? FROM_PUT_RESENT : FROM_PUT;
     save->op.age = names_version(request) ? AGE_CURRENT : AGE_UNKNOWN;
     mp_writer_init_heap(&save->before, CONTROL_SIZE_MAX);
     if ((status = members_find_holder(request, save->op.fields, save->holder)) != OK)
@@ -332,7 +332,7 @@ static enum status write_saved(const struct save *save, const struct op_outcome 
     if (status != OK)
         return turn_check(node, status);
     const size_t map = mp_map_begin(writer);
-    if (save->op.listed && save->found && save->before.status == OK)
+    if (ARGUMENT(save->request, by)->given && save->found && save->before.status == OK)
         write_cleared(save, &member.view, writer);
     mp_write_key_bool(writer, "created", !save->found);
     value_write_key_uuid(writer, "id", outcome->id);
@@ -365,7 +365,7 @@ enum status control_members_save(struct request *request, struct mp_writer *writ
     const bool confirmed = ARGUMENT(request, confirm)->flag;
     CLEANUP(save_done)
     struct save save = { .request = request,
-                         .op = { .type = RECORD_MEMBER,
+                         .op = { .source = FROM_HAND,
                                  .has_id = ARGUMENT(request, id)->given,
                                  .remove = ARGUMENT(request, remove)->flag,
                                  .again = ARGUMENT(request, again)->flag,

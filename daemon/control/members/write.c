@@ -76,9 +76,11 @@ static const char *read_op_field(struct slice name, struct mp_reader *reader,
 
         out->has_op = true;
         out->op.remove = slice_is_text(text, "remove");
-        out->op.screen = out->op.trial && slice_is_text(text, "screen");
-        out->op.mirrors = slice_is_text(text, "mirror");
-        return out->op.remove || out->op.screen || out->op.mirrors || slice_is_text(text, "put")
+        if (out->op.trial && slice_is_text(text, "screen"))
+            out->op.source = FROM_SCREENING;
+        else if (slice_is_text(text, "mirror"))
+            out->op.source = FROM_MIRROR;
+        return out->op.remove || out->op.source != FROM_HAND || slice_is_text(text, "put")
                    ? NULL
                    : "\"op\" must be put or remove";
     }
@@ -93,7 +95,7 @@ static void read_op(struct slice raw, bool trial, struct op_read *out)
     size_t count;
 
     memset(out, 0, sizeof *out);
-    out->op.type = RECORD_MEMBER;
+    out->op.source = FROM_HAND;
     out->op.trial = trial;
     mp_reader_init_validated(&reader, raw);
     if (mp_peek(&reader) != MP_MAP) {
@@ -132,10 +134,12 @@ static enum status apply_one(struct request *request, struct op_context *context
 
     read_op(raw, request->trial != NULL, &read);
     read.op.usage = request->trial;
-    read.op.listed = ARGUMENT(request, import)->given || read.op.trial || read.op.mirrors;
+    if (read.op.source == FROM_HAND && (ARGUMENT(request, import)->given || read.op.trial))
+        read.op.source = FROM_LIST;
     /* An unsubscription holds for any state of the member. */
-    read.op.planned = ARGUMENT(request, plan)->given && read.error == NULL &&
-                      !operation_only_unsubscribes(&read.op);
+    if (ARGUMENT(request, plan)->given && read.error == NULL &&
+        !operation_only_unsubscribes(&read.op))
+        read.op.plan = ARGUMENT(request, plan)->number;
     if (read.error == NULL && read.op.trial && read.op.remove)
         read.error = "only a put can be checked";
     /* Only a member who exists can have the expected values. */
