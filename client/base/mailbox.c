@@ -2,6 +2,7 @@
 /* mailbox.c - Convert an address's domain to ASCII with libidn2, and hash the address. */
 #include "client/base/mailbox.h"
 #include "proto/base/text_key.h"
+#include "proto/members/person.h"
 
 #include <idn2.h>
 #include <stdio.h>
@@ -19,7 +20,7 @@ bool mailbox_key(struct slice address, uint64_t *out_key)
 
     if (!slice_copy_text(text_trim(address), text, ADDRESS_SIZE) ||
         (domain = strrchr(text, '@')) == NULL)
-        return text_key_normalised(address, out_key);
+        return person_address_key(address, out_key);
     domain++;
     /* A domain that is not a valid name is compared as it is written. */
     result = idn2_to_ascii_8z(domain, &ascii, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL);
@@ -30,5 +31,5 @@ bool mailbox_key(struct slice address, uint64_t *out_key)
         idn2_free(ascii);
     }
     size = strlen(text);
-    return text_key_normalised(slice_of(text, size - (text[size - 1] == '.')), out_key);
+    return person_address_key(slice_of(text, size - (text[size - 1] == '.')), out_key);
 }

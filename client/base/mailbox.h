@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* mailbox.h - Recognize e-mail addresses that are spellings of one mailbox.
  *
- * The rule is that of proto/base/text_key.h, which ignores case, surrounding white space and
+ * The rule is that of proto/members/person.h, which ignores case, surrounding white space and
  * Unicode normalization.  In addition, an international domain name equals its ASCII form.  The
  * export of voters uses this module to send each mailbox one ballot. */
 #ifndef CHAPTERCTL_MAILBOX_H

@@ -2,11 +2,9 @@
 /* mailboxes.c - Sort the members by address and rank, and keep the first of each address. */
 #include "client/export/mailboxes.h"
 
-#include <strings.h>
-
 #include "client/base/interrupt.h"
 #include "client/base/sorter.h"
-#include "proto/base/text_key.h"
+#include "proto/members/person.h"
 #include "proto/record.h"
 
 /* The member with the lowest rank decides for the address.  RANK_VETO is an unsubscription
@@ -29,9 +27,7 @@ struct scan {
 
 bool mailboxes_wants_no_mail(struct slice member)
 {
-    const struct slice mail = own_field(member, "mail");
-
-    return mail.size == 2 && strncasecmp((const char *)mail.data, "no", 2) == 0;
+    return mail_is_refused(own_field(member, "mail"));
 }
 
 static enum rank rank_of(const struct scan *scan, struct slice member)
@@ -61,7 +57,7 @@ static enum exit_code take_member(void *context, struct slice member)
             scan->skip(scan->context, member, &scan->counts->without_address);
         return EXIT_OK;
     }
-    if (!text_key_normalised(address, &record.high))
+    if (!person_address_key(address, &record.high))
         return stable_scan_report(scan->session, NO_MEMORY);
     record.value = scan->members.size;
     if ((status = spool_add_item(&scan->members, member)) == OK)
@@ -78,8 +74,8 @@ static enum exit_code take_veto(void *context, struct slice member)
 
     if (address.size == 0 || !mailboxes_wants_no_mail(member))
         return EXIT_OK;
-    status = text_key_normalised(address, &record.high) ? sorter_add(scan->by_address, record)
-                                                        : NO_MEMORY;
+    status = person_address_key(address, &record.high) ? sorter_add(scan->by_address, record)
+                                                       : NO_MEMORY;
     return status == OK ? EXIT_OK : stable_scan_report(scan->session, status);
 }
 

@@ -11,6 +11,7 @@
 #include "client/session/json_mp.h"
 #include "proto/base/mp_fields.h"
 #include "proto/members/day.h"
+#include "proto/members/person.h"
 
 /* --- taking fields from a record ---------------------------------------------------------- */
 
@@ -202,7 +203,7 @@ static void take_unsubscribed(struct fields *fields)
     struct mp_reader reader;
     struct field *field = open_field(fields, "mail", &reader);
     const struct slice text = mp_read_str(&reader, RECORD_SIZE_MAX);
-    const bool no = text.size == 2 && strncasecmp((const char *)text.data, "no", 2) == 0;
+    const bool no = mail_is_refused(text);
 
     if (field != NULL)
         field->taken = no;

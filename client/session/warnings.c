@@ -9,6 +9,7 @@
 #include "client/output/report.h"
 #include "proto/base/words.h"
 #include "proto/fields.h"
+#include "proto/members/person.h"
 #include "proto/record.h"
 
 void warnings_report_unknown(const struct options *options, const json_t *fields,
@@ -39,7 +40,8 @@ void warnings_report_fields(const struct options *options, const json_t *fields)
     const char *mail = json_text(fields, "mail");
 
     warnings_report_unknown(options, fields, "it stays in this chapter");
-    if (mail[0] != '\0' && strcasecmp(mail, "no") != 0 && strcasecmp(mail, "yes") != 0)
+    if (mail[0] != '\0' && !mail_is_refused(slice_of_text(mail)) &&
+        strcasecmp(mail, "yes") != 0)
         report_warning(options, "the field \"mail\" is only for unsubscribing (mail=no). Put "
                                 "an e-mail address in the field \"email\".");
 }

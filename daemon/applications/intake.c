@@ -20,6 +20,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/members/mirrored.h"
+#include "proto/members/person.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -104,7 +105,7 @@ static enum status find_address(struct node *node, struct slice fields, uint8_t 
         member_facts_of(search.values[TIER_FEDERATION], &facts);
         if (!hq_link_is_linked(facts.hq_link) ||
             history_text(search.values, HQ_ID_FIELD).size == 0 ||
-            slice_equal(history_text(search.values, "name"), name)) {
+            person_same_name(history_text(search.values, "name"), name)) {
             memcpy(out, search.member.id, ID_SIZE);
             return OK;
         }

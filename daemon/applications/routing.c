@@ -79,11 +79,8 @@ static enum status accept_same(void *context, const struct gone_note *note)
 /* The retention rule keeps only such a note, but the chapters follow it with a full erasure. */
 static bool was_here_before(struct node *node, const struct slice values[TIERS_ALL])
 {
-    if (!node->erased->any || !gone_any(node))
-        return false;
-    const struct fingerprint person = fingerprint_of(node, values);
-
-    return gone_find(node, &person, accept_same, NULL) == OK;
+    return node->erased->any && gone_any(node) &&
+           gone_find(node, values, accept_same, NULL) == OK;
 }
 
 static enum status add_with_fields(struct node *node, struct reply *reply,

@@ -20,9 +20,9 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/members/mirrored.h"
+#include "proto/members/person.h"
 
 #include <string.h>
-#include <strings.h>
 
 static enum status refuse(struct write_result *result, struct refusal refusal,
                           enum status status, const char *error)
@@ -32,11 +32,6 @@ static enum status refuse(struct write_result *result, struct refusal refusal,
 }
 
 /* --- older facts -------------------------------------------------------------------------- */
-
-bool gate_refuses_mail(struct slice mail)
-{
-    return mail.size == 2 && strncasecmp((const char *)mail.data, "no", 2) == 0;
-}
 
 static bool list_refuses_mail(struct write_scratch *scratch)
 {
@@ -57,12 +52,12 @@ static void mark_mirrored(struct write_scratch *scratch, const struct write_op *
     const struct field_edit mail = fields_edit(scratch, "mail");
     /* A list gives the mark only to a returning member who had unsubscribed here. */
     const bool made_here = fields_is_present(scratch)
-                               ? gate_refuses_mail(mail.old) && !list_refuses_mail(scratch)
+                               ? mail_is_refused(mail.old) && !list_refuses_mail(scratch)
                                : mark.given;
 
     if (policy_of(op)->facts == FACTS_MIRRORED)
         fields_set(scratch, MIRRORED_FIELD,
-                   slice_of_text(gate_refuses_mail(mail.text) && !made_here ? no_mail : yes));
+                   slice_of_text(mail_is_refused(mail.text) && !made_here ? no_mail : yes));
     else if (list_refuses_mail(scratch) && mail.given &&
              policy_of(op)->status != STATUS_CHANGED)
         fields_set(scratch, MIRRORED_FIELD, slice_of_text(yes));
@@ -78,12 +73,12 @@ static void keep_local_facts(struct write_scratch *scratch, const struct write_o
 
     if (value_is_removal(mp_map_get(op->fields, "status")))
         fields_revert(scratch, "status");
-    if (!mail.given || !gate_refuses_mail(mail.old) ||
+    if (!mail.given || !mail_is_refused(mail.old) ||
         (list_refuses_mail(scratch) &&
-         (policy_of(op)->facts == FACTS_MIRRORED || gate_refuses_mail(mail.text))))
+         (policy_of(op)->facts == FACTS_MIRRORED || mail_is_refused(mail.text))))
         return;
     fields_revert(scratch, "mail");
-    if (!gate_refuses_mail(mail.text))
+    if (!mail_is_refused(mail.text))
         result->warnings |= 1u << WARNING_MAIL_KEPT;
 }
 

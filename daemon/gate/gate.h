@@ -34,7 +34,5 @@ enum status gate_apply(struct node *node, const struct write_op *op, const char 
  * point into the store's map.  The sequence number is 0 if the gate refuses the record. */
 enum status gate_reissue(struct node *node, const struct change *change,
                          uint64_t *out_seq) MUST_CHECK;
-/* Check whether this value of the field "mail" is an unsubscription. */
-bool gate_refuses_mail(struct slice mail);
 
 #endif

@@ -9,6 +9,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/text_key.h"
+#include "proto/members/person.h"
 
 #include <string.h>
 
@@ -33,10 +34,11 @@ static bool key_of(enum member_key by, struct slice text, struct slice name,
     if (text.size == 0 || (text = text_trim(text)).size == 0)
         return false;
     if (by == BY_NUMBER)
-        key = text_key_of(text);
-    else if (!text_key_normalised(text, &key.low) ||
-             (by == BY_PERSON && (name.size == 0 || !text_key_name(name, &key.high))))
+        key = person_number_key(text);
+    else if (!person_address_key(text, &key.low) || (by == BY_PERSON && name.size == 0))
         return false;
+    if (by == BY_PERSON)
+        key.high = person_name_key(name);
     memcpy(out_key, &key, ID_SIZE);
     return true;
 }
@@ -96,6 +98,7 @@ void member_index_search(struct node *node, enum member_key by, struct slice fie
 
     out_search->node = node;
     out_search->by = by;
+    out_search->name = by == BY_PERSON ? history_text(values, "name") : SLICE_NONE;
     out_search->entry = NULL;
     out_search->status =
         member_index_key(by, values, out_search->key) ? update(node, by) : NOT_FOUND;
@@ -116,7 +119,9 @@ bool member_index_next(struct member_search *search)
             (status = store_get_values(&node->turn->txn, &search->member, search->values)) ==
                 OK &&
             member_index_key(search->by, search->values, key) &&
-            memcmp(key, search->key, ID_SIZE) == 0)
+            memcmp(key, search->key, ID_SIZE) == 0 &&
+            (search->by != BY_PERSON ||
+             person_same_name(search->name, history_text(search->values, "name"))))
             return true;
         if (status != NOT_FOUND)
             search->status = status;

@@ -33,6 +33,7 @@ struct member_search {
     struct node *node;
     enum member_key by;
     uint8_t key[ID_SIZE];
+    struct slice name;
     const struct id_entry *entry;
     enum status status; /* NOT_FOUND after the last member */
     struct change member;

@@ -9,8 +9,8 @@
 #include "daemon/own/typed_records.h"
 #include "daemon/records/fingerprint.h"
 #include "daemon/turn/state.h"
-#include "proto/base/spelling.h"
 #include "proto/base/text_key.h"
+#include "proto/members/person.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -52,7 +52,7 @@ static uint64_t phone_of(const struct slice values[TIERS_ALL])
 {
     const struct slice phone = history_text(values, "phone");
 
-    return phone.size == 0 ? 0 : spelling_phone_key(phone);
+    return phone.size == 0 ? 0 : person_phone_key(phone);
 }
 
 enum status numbers_judge(struct node *node, const uint8_t holder[ID_SIZE], struct slice fields,
@@ -68,7 +68,7 @@ enum status numbers_judge(struct node *node, const uint8_t holder[ID_SIZE], stru
     const uint64_t phone = phone_of(given);
 
     if (a.keys[FINGERPRINT_NAME] == 0 || b.keys[FINGERPRINT_NAME] == 0 ||
-        a.keys[FINGERPRINT_NAME] == b.keys[FINGERPRINT_NAME])
+        person_same_name(history_text(given, "name"), history_text(stored, "name")))
         *out_claim = CLAIM_HOLDER;
     else if (fingerprint_compare(&a, &b) == FINGERPRINT_SAME ||
              (phone != 0 ? phone == phone_of(stored) : a.keys[FINGERPRINT_EMAIL] == 0))

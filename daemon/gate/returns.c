@@ -332,8 +332,7 @@ static enum status check_notes(struct search *search)
     }
     if (!cache->any_notes)
         return OK;
-    const struct fingerprint person = fingerprint_of(search->node, values);
-    status = gone_find(search->node, &person, judge_note, search);
+    status = gone_find(search->node, values, judge_note, search);
     return status == NOT_FOUND ? OK : status;
 }
 

@@ -14,6 +14,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/members/person.h"
 
 #include <string.h>
 
@@ -187,7 +188,7 @@ static bool may_be_one_person(struct node *node, const uint8_t one[ID_SIZE],
     return memcmp(one, other, ID_SIZE) != 0 && typed_records_get_member(node, one, values[0]) &&
            typed_records_get_member(node, other, values[1]) &&
            (history_is_nameless(values[0]) || history_is_nameless(values[1]) ||
-            slice_equal(history_text(values[0], "name"), history_text(values[1], "name")));
+            person_same_name(history_text(values[0], "name"), history_text(values[1], "name")));
 }
 
 enum status merge_second_arrival(struct node *node, const uint8_t arrived[ID_SIZE])

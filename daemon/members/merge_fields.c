@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* merge_fields.c - Choose the value of each field when two records become one. */
 #include "daemon/members/merge_fields.h"
-#include "daemon/gate/gate.h"
 #include "proto/base/date.h"
 #include "proto/members/application.h"
+#include "proto/members/person.h"
 
 /* One of the two maps, and its next field in order of name. */
 struct side {
@@ -50,7 +50,7 @@ static struct side side_of(struct slice fields)
     struct side side = { .status = member_status_of(text_in(fields, "status")),
                          .joined = date_in(fields, "joined", INT32_MAX),
                          .expires = date_in(fields, "expires", MEMBERSHIP_NO_DATE),
-                         .unsubscribed = gate_refuses_mail(text_in(fields, "mail")),
+                         .unsubscribed = mail_is_refused(text_in(fields, "mail")),
                          .name = SLICE_NONE };
 
     mp_reader_init_validated(&side.reader, fields);

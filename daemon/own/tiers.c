@@ -6,6 +6,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/members/classes.h"
+#include "proto/members/person.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -56,16 +57,20 @@ enum tier tiers_of_field(const struct tier_config *tier_config, struct slice fie
 
 /* Only the value "no" is shared.  Any other value of the field `mail` is the chapter's own
  * business. */
-bool tiers_says_no_mail(struct slice field, struct slice raw)
+static bool says_no_mail(struct slice field, struct slice raw)
 {
-    return slice_is_text(field, "mail") && raw.size == 3 && raw.data[0] == 0xa2 &&
-           strncasecmp((const char *)raw.data + 1, "no", 2) == 0;
+    struct mp_reader reader;
+
+    if (!slice_is_text(field, "mail"))
+        return false;
+    mp_reader_init(&reader, raw);
+    return mail_is_refused(mp_read_str(&reader, RECORD_SIZE_MAX));
 }
 
 enum tier tiers_of_value(const struct tier_config *tier_config, struct slice field,
                          struct slice raw, bool organization)
 {
-    bool with_address = tiers_says_no_mail(field, raw);
+    bool with_address = says_no_mail(field, raw);
 
     for (size_t i = 0; with_address && i < tier_config->count; i++)
         with_address = !slice_is_text(field, tier_config->choices[i].field);

@@ -57,7 +57,5 @@ enum status tiers_choose(struct node *node, struct slice field, bool tier_given,
 /* Set a field's tier on behalf of a recovery.  The operator is reminded until they set it. */
 enum status tiers_choose_followed(struct node *node, struct slice field, enum tier tier,
                                   const char **out_error) MUST_CHECK;
-/* Check whether a field and its raw value say that the member has unsubscribed. */
-bool tiers_says_no_mail(struct slice field, struct slice raw);
 
 #endif

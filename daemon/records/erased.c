@@ -366,13 +366,27 @@ static const struct trait {
 
 #define TRAITS COUNT_OF(traits)
 
+/* erased_find_respelled() cannot guess letters such as "ø" and "ß", so also hash the name
+ * without them. */
+static enum status name_keys(struct node *node, struct slice name, char out[2][NAME_KEY_SIZE])
+{
+    uint8_t buffer[SPELLING_TEXT_SIZE];
+    struct slice plain;
+    const enum status status = name_key(node, name, out[0]);
+
+    return status == OK
+               ? name_key(node, spelling_variant(name, 1, buffer, &plain) ? plain : name,
+                          out[1])
+               : status;
+}
+
 enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
                                const struct slice values[TIERS_ALL], const char *who)
 {
     uint8_t normal[PERSON_HASH_SIZE];
     struct note notes[TRAITS * TIERS_ALL];
     enum erased_kind kind[TRAITS * TIERS_ALL];
-    char name[NAME_KEY_SIZE] = "";
+    char names[2][NAME_KEY_SIZE] = { "", "" };
     size_t count = 0;
     enum status status = OK;
 
@@ -386,12 +400,14 @@ enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
             kind[count] = traits[i].kind;
             notes[count] = (struct note){ .time_s = clock_wall_s(), .who = slice_of_text(who) };
             hash_of(node, kind[count], normal_of(kind[count], text, normal), notes[count].hash);
-            if (kind[count++] == ERASED_NAME && (status = name_key(node, text, name)) != OK)
+            if (kind[count++] == ERASED_NAME && (status = name_keys(node, text, names)) != OK)
                 return status;
         }
     for (size_t i = 0; i < count && status == OK; i++)
         status = put_note(node, kind[i], &notes[i]);
-    return status == OK && name[0] != '\0' ? note_name(node, id, name) : status;
+    if (status == OK && strcmp(names[0], names[1]) != 0)
+        status = note_name(node, id, names[1]);
+    return status == OK && names[0][0] != '\0' ? note_name(node, id, names[0]) : status;
 }
 
 void erased_draw_key(struct node *node)

@@ -37,6 +37,7 @@ static void hash_name(const struct node *node, struct slice name,
     struct spelling spelling;
     uint32_t *const letters = spelling.letters;
 
+    keys[FINGERPRINT_NAME] = keys[FINGERPRINT_INITIALS] = 0;
     spelling_of(name, UMLAUTS_DROPPED, &spelling);
     for (size_t start = 0, end = 0; start < spelling.count; start = ++end) {
         for (; end < spelling.count && letters[end] != ' '; end++)
@@ -65,6 +66,18 @@ struct fingerprint fingerprint_of(const struct node *node, const struct slice va
     if (name.size != 0)
         hash_name(node, name, fingerprint.keys);
     return fingerprint;
+}
+
+bool fingerprint_respell(const struct node *node, const struct slice values[TIERS_ALL],
+                         unsigned index, struct fingerprint *fingerprint)
+{
+    uint8_t buffer[SPELLING_TEXT_SIZE];
+    struct slice name;
+
+    if (!spelling_variant(text_of(values, "name"), index, buffer, &name))
+        return false;
+    hash_name(node, name, fingerprint->keys);
+    return true;
 }
 
 static bool agree(const struct fingerprint *a, const struct fingerprint *b,

@@ -36,6 +36,10 @@ enum fingerprint_match {
 /* Hash a record under the key of records/erased.h.  Any of the values may be empty. */
 struct fingerprint fingerprint_of(const struct node *node,
                                   const struct slice values[TIERS_ALL]);
+/* Replace the hashes of the name by those of a spelling_variant().  Return false after the
+ * last. */
+bool fingerprint_respell(const struct node *node, const struct slice values[TIERS_ALL],
+                         unsigned index, struct fingerprint *fingerprint);
 enum fingerprint_match fingerprint_compare(const struct fingerprint *a,
                                            const struct fingerprint *b);
 

@@ -120,13 +120,28 @@ static enum status find_by_key(struct node *node, const struct fingerprint *pers
     return NOT_FOUND;
 }
 
-enum status gone_find(struct node *node, const struct fingerprint *person, gone_visit *visit,
-                      void *context)
+static enum status find_by_keys(struct node *node, const struct fingerprint *person,
+                                gone_visit *visit, void *context)
 {
     enum status status = NOT_FOUND;
 
     for (int key = 0; key < FINGERPRINT_LOOKUPS && status == NOT_FOUND; key++)
         if (person->keys[key] != 0)
             status = find_by_key(node, person, person->keys[key], visit, context);
+    return status;
+}
+
+/* A note has only the hashes of one spelling, so try each form that the name may have had. */
+enum status gone_find(struct node *node, const struct slice values[TIERS_ALL],
+                      gone_visit *visit, void *context)
+{
+    struct fingerprint person = fingerprint_of(node, values);
+    const uint64_t as_given = person.keys[FINGERPRINT_NAME];
+    enum status status = find_by_keys(node, &person, visit, context);
+
+    for (unsigned i = 0; status == NOT_FOUND && fingerprint_respell(node, values, i, &person);
+         i++)
+        if (person.keys[FINGERPRINT_NAME] != as_given)
+            status = find_by_keys(node, &person, visit, context);
     return status;
 }

@@ -30,7 +30,7 @@ enum status gone_forget(struct node *node, const uint8_t id[ID_SIZE],
 bool gone_any(struct node *node);
 /* Visit the notes that may be about this person, while the visitor returns NOT_FOUND. */
 typedef enum status gone_visit(void *context, const struct gone_note *note);
-enum status gone_find(struct node *node, const struct fingerprint *person, gone_visit *visit,
-                      void *context) MUST_CHECK;
+enum status gone_find(struct node *node, const struct slice values[TIERS_ALL],
+                      gone_visit *visit, void *context) MUST_CHECK;
 
 #endif

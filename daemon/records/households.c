@@ -4,16 +4,19 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/array.h"
-#include "proto/base/text_key.h"
+#include "proto/members/person.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* Sorting these bytes groups the memberships by address, then by chapter, then by name. */
+#define SPELLINGS_MAX 16 /* of the names with one key, so many are compared with each name */
+
+/* Sorting these groups the memberships by address, then by chapter, then by name. */
 struct resident {
     uint8_t address[PERSON_HASH_SIZE];
     uint64_t feed;
-    uint64_t name;
+    uint64_t name_key;
+    struct slice name; /* points into the store */
 };
 
 struct residents {
@@ -76,12 +79,33 @@ static enum status add_resident(void *context, const struct store_membership *me
     resident = &residents->list[residents->count++];
     memcpy(resident->address, membership->hash, PERSON_HASH_SIZE);
     resident->feed = feed;
-    return text_key_name(name, &resident->name) ? OK : NO_MEMORY;
+    resident->name_key = person_name_key(name);
+    resident->name = name;
+    return OK;
+}
+
+static int compare_keys(const struct resident *a, const struct resident *b)
+{
+    return memcmp(a, b, offsetof(struct resident, name));
 }
 
 static int compare_residents(const void *a, const void *b)
 {
-    return memcmp(a, b, sizeof(struct resident));
+    const struct resident *left = a;
+    const struct resident *right = b;
+    const int order = compare_keys(left, right);
+
+    return order != 0 ? order : slice_compare(left->name, right->name);
+}
+
+/* Check whether an earlier membership in the sorted list is the same person's. */
+static bool is_repeated(const struct resident *list, size_t at)
+{
+    for (size_t back = 1; back <= at && back <= SPELLINGS_MAX; back++)
+        if (compare_keys(&list[at - back], &list[at]) == 0 &&
+            person_same_name(list[at - back].name, list[at].name))
+            return true;
+    return false;
 }
 
 static uint64_t count_others(struct residents *residents)
@@ -100,7 +124,7 @@ static uint64_t count_others(struct residents *residents)
             names = most = 1;
         } else if (before->feed != now->feed) {
             names = 1;
-        } else if (before->name != now->name && ++names > most) {
+        } else if (!is_repeated(residents->list, i) && ++names > most) {
             most = names;
             others++;
         }

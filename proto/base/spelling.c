@@ -16,8 +16,6 @@
 #define DIAERESIS 0x308
 #define RING 0x30a
 #define VARIED_UMLAUTS_MAX 3
-#define PHONE_DIGITS 8
-#define PHONE_DIGITS_MIN 7
 
 /* Letters that Unicode does not decompose, and what people type in their place. */
 static const uint32_t variants[][3] = {
@@ -174,9 +172,7 @@ static bool begins_word(uint32_t letter)
            letter >= 0x20000;
 }
 
-/* Mix a number with a secret of this process.  A collision only adds a candidate, so speed
- * matters more than strength. */
-static uint64_t mix(uint64_t number)
+uint64_t spelling_mix(uint64_t number)
 {
     static uint64_t secret;
 
@@ -192,7 +188,8 @@ static uint64_t hash_of(const uint32_t *letters, size_t count)
     uint64_t hash = 0;
 
     for (size_t i = 0; i < count; i += 2)
-        hash = mix(hash + letters[i] + (i + 1 < count ? (uint64_t)letters[i + 1] << 32 : 0));
+        hash = spelling_mix(hash + letters[i] +
+                            (i + 1 < count ? (uint64_t)letters[i + 1] << 32 : 0));
     return hash;
 }
 
@@ -237,18 +234,7 @@ uint64_t spelling_unspaced_key(struct slice name)
     /* Add up all runs of three letters, wrapping around at the end. */
     for (size_t i = 0; i < count + 2; i++) {
         three = (three << 21 | letters[i < count ? i : i % count]) & ~(1ull << 63);
-        sum += i < 2 ? 0 : mix(three);
+        sum += i < 2 ? 0 : spelling_mix(three);
     }
     return sum | 1;
-}
-
-uint64_t spelling_phone_key(struct slice phone)
-{
-    uint32_t digits[PHONE_DIGITS];
-    size_t count = 0;
-
-    for (size_t at = phone.size; at > 0 && count < PHONE_DIGITS; at--)
-        if (phone.data[at - 1] >= '0' && phone.data[at - 1] <= '9')
-            digits[count++] = phone.data[at - 1];
-    return count < PHONE_DIGITS_MIN ? 0 : hash_of(digits, count) | 1;
 }

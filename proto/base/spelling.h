@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* spelling.h - Remove the differences between the usual spellings of a name or a phone number.
+/* spelling.h - Remove the differences between the usual spellings of a name.
  *
- * The importer uses these keys to find the members that a row may describe, and the daemon uses
+ * daemon/records/fingerprint.c stores hashes of what spelling_of() returns.  If its results
+ * change, chapters forget who has left.
+ *
+ * The importer uses the keys to find the members that a row may describe, and the daemon uses
  * them for the "like" argument of members.list.  Different people can have the same key, so the
- * importer compares the names afterward.  Keys are never stored, and the functions are not
- * thread-safe. */
+ * importer compares the names afterward.  The functions are not thread-safe. */
 #ifndef CHAPTERD_PROTO_SPELLING_H
 #define CHAPTERD_PROTO_SPELLING_H
 
@@ -36,7 +38,8 @@ uint64_t spelling_name_key(struct slice name);
 /* Hash a name, ignoring its spaces and where it begins.  "Jan de Vries" gets the same key as
  * "Devries Jan".  Return 0 if the name has no letters. */
 uint64_t spelling_unspaced_key(struct slice name);
-/* Hash the last digits of a phone number.  Return 0 if it is too short to identify anyone. */
-uint64_t spelling_phone_key(struct slice phone);
+/* Mix a number with a secret of this process.  A collision only adds a candidate, so speed
+ * matters more than strength. */
+uint64_t spelling_mix(uint64_t number);
 
 #endif

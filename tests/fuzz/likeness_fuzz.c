@@ -9,6 +9,7 @@
 #include "client/import/match/recency.h"
 #include "fuzz.h"
 #include "proto/base/spelling.h"
+#include "proto/members/person.h"
 
 static struct recency read_all(struct slice text)
 {
@@ -20,7 +21,7 @@ static struct recency read_all(struct slice text)
         recency_read(&recency, (enum recency_key)key, text, DATES_DAY_FIRST);
     (void)recency_seconds(text, DATES_MONTH_FIRST);
     (void)spelling_unspaced_key(text);
-    (void)spelling_phone_key(text);
+    (void)person_phone_key(text);
     for (unsigned i = 0; spelling_variant(text, i, buffer, &variant); i++)
         ASSERT(i < 9 && u8_check(variant.data, variant.size) == NULL);
     (void)names_family_first_in(slice_of_text("CN"), text);

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "proto/base/spelling.h"
+#include "proto/members/person.h"
 
 static void test_name_keys(void **state)
 {
@@ -95,12 +96,12 @@ static void test_variants(void **state)
 
 static void test_phone_keys(void **state)
 {
-    const uint64_t key = spelling_phone_key(slice_of_text("+33 6 39 98 00 12"));
+    const uint64_t key = person_phone_key(slice_of_text("+33 6 39 98 00 12"));
 
     (void)state;
-    assert_int_equal(spelling_phone_key(slice_of_text("06.39.98.00.12")), key);
-    assert_int_not_equal(spelling_phone_key(slice_of_text("06.39.98.00.13")), key);
-    assert_int_equal(spelling_phone_key(slice_of_text("ext. 12")), 0);
+    assert_int_equal(person_phone_key(slice_of_text("06.39.98.00.12")), key);
+    assert_int_not_equal(person_phone_key(slice_of_text("06.39.98.00.13")), key);
+    assert_int_equal(person_phone_key(slice_of_text("ext. 12")), 0);
 }
 
 int main(void)

@@ -7,6 +7,7 @@
 
 #include "client/import/match/recency.h"
 #include "client/import/text.h"
+#include "proto/members/person.h"
 
 #define GENERATION_YEARS 15
 #define LIFE_YEARS 100 /* a greater difference comes from another calendar */
@@ -18,7 +19,7 @@ bool compare_same_email(struct slice a, struct slice b)
 
     return a.size > 0 && b.size > 0 &&
            (slice_equal(a, b) ||
-            (text_key_normalised(a, &left) && text_key_normalised(b, &right) && left == right));
+            (person_address_key(a, &left) && person_address_key(b, &right) && left == right));
 }
 
 bool compare_names_fit(enum name_likeness names, struct slice email, struct slice other_email,

@@ -11,6 +11,7 @@
 #include "client/base/interrupt.h"
 #include "client/import/text.h"
 #include "proto/base/spelling.h"
+#include "proto/members/person.h"
 
 #define ROW_BIT (1ull << 63) /* set in a key's value if it is a line, not a member's number */
 #define FINDING_SHIFT 60     /* a finding's value has its type above the first row's line */
@@ -34,7 +35,7 @@ static uint64_t without_name(uint64_t value)
 static enum status add_external_id(struct import_join *join, struct slice text, uint64_t name,
                                    uint64_t value)
 {
-    const struct text_key key = text_key_of(text);
+    const struct text_key key = person_number_key(text);
 
     return sorter_add(join->external_ids,
                       (struct sort_record){ key.high, key.low, with_name(value, name) });
@@ -54,7 +55,7 @@ static enum status add_person(struct import_join *join, struct slice email, uint
     struct sort_record key = { 0, 0, value };
     enum status status;
 
-    if (!text_key_normalised(email, &key.high))
+    if (!person_address_key(email, &key.high))
         return NO_MEMORY;
     if ((value & ROW_BIT) == 0 && (status = sorter_add(join->persons, key)) != OK)
         return status;
@@ -202,7 +203,7 @@ enum status join_add_row(struct import_join *join, const struct row_keys *keys, 
         keys->traits.key[TRAIT_CITY] != 0 && keys->traits.key[TRAIT_PHONE] == 0;
     place = with_name(line | ROW_BIT, name);
     if (join->has_members &&
-        ((status = add_hint(join, spelling_phone_key(keys->phone), place)) != OK ||
+        ((status = add_hint(join, person_phone_key(keys->phone), place)) != OK ||
          (!keys->has_email &&
           (status = add_hint(join, spelling_unspaced_key(keys->name), place)) != OK)))
         return status;
@@ -453,7 +454,7 @@ static enum status add_names_of_member(struct import_join *join,
         return NO_MEMORY;
     key.value = pack_traits(&traits) | (member->contested ? CONTESTED_BIT : 0);
     if ((status = sorter_add(join->names, key)) != OK ||
-        (status = add_hint(join, spelling_phone_key(phone), number)) != OK)
+        (status = add_hint(join, person_phone_key(phone), number)) != OK)
         return status;
     return add_hint(join, spelling_unspaced_key(name), number);
 }

@@ -14,7 +14,7 @@ enum name_likeness {
     NAMES_OTHER_SCRIPT, /* the names cannot be compared */
     NAMES_RENAMED,      /* the given name is the same, as after a marriage */
     NAMES_CLOSE,        /* a typing error, an initial, a short form or a further name */
-    NAMES_SAME          /* only the order, the spaces or the spelling (spelling.h) differ */
+    NAMES_SAME          /* as person_same_name() decides */
 };
 enum name_likeness names_compare(struct slice a, struct slice b);
 /* Check whether a name in Latin letters may begin with the family name, as is usual in this

@@ -14,6 +14,7 @@
 #include "proto/base/date.h"
 #include "proto/base/text_key.h"
 #include "proto/fields.h"
+#include "proto/members/person.h"
 
 /* The fields that the latest row takes from an earlier one if its own cell is empty. */
 static const char *const details[] = { FIELDS_INHERITED };
@@ -190,7 +191,7 @@ static void summarize(const struct repeats *repeats, const struct csv_row *row,
         if (text.size > 0 && plan_objection(&columns->column[repeats->detail[i]], text) == NULL)
             entry->has |= 1u << i;
     }
-    entry->no_mail = slice_is_text(columns_cell(row, repeats->mail), "no");
+    entry->no_mail = mail_is_refused(columns_cell(row, repeats->mail));
     entry->ended = status == MEMBER_LEFT || status == MEMBER_SUSPENDED;
     if (entry->no_mail || answers_about_mail(repeats->import))
         entry->has |= ANSWERED;

@@ -3,14 +3,15 @@
 #include "client/import/plan/consent.h"
 
 #include "proto/members/mirrored.h"
+#include "proto/members/person.h"
 
 /* Return the column "mail" if the row unsubscribes, and otherwise COLUMN_NONE. */
 static size_t unsubscribes(const struct import *import, const struct csv_row *row)
 {
     const size_t mail = import->columns.mail;
 
-    return row->broken[0] == '\0' && slice_is_text(columns_cell(row, mail), "no") ? mail
-                                                                                  : COLUMN_NONE;
+    return row->broken[0] == '\0' && mail_is_refused(columns_cell(row, mail)) ? mail
+                                                                              : COLUMN_NONE;
 }
 
 /* Replace the plan by the unsubscription of this member. */
@@ -25,7 +26,7 @@ static enum status plan_for(struct import *import, uint64_t number,
         return status;
     existing_values(out_member, &import->columns, import->values);
     plan_only_unsubscribe(plan, mail, import->values[mail]);
-    plan->change_count = !slice_is_text(import->values[mail], "no");
+    plan->change_count = !mail_is_refused(import->values[mail]);
     plan->action = plan->change_count == 0 ? PLAN_SAME : PLAN_CHANGE;
     return OK;
 }

@@ -16,6 +16,7 @@
 #include "client/import/match/alike.h"
 #include "client/import/questions/map.h"
 #include "client/import/text.h"
+#include "proto/members/person.h"
 
 #define UNEXPLAINED N_("has an unknown value. Answer the question about it, or correct the row")
 
@@ -112,7 +113,7 @@ const char *plan_objection(const struct import_column *column, struct slice text
  * may not know about the others. */
 static bool stays(const struct import_column *column, struct slice old, const struct plan *plan)
 {
-    return !plan->may_get_mail && slice_is_text(old, "no") && strcmp(column->name, "mail") == 0;
+    return !plan->may_get_mail && mail_is_refused(old) && strcmp(column->name, "mail") == 0;
 }
 
 /* Check whether a date may be only the year or the month of the stored date. */

@@ -10,6 +10,7 @@
 #include "client/import/state.h"
 #include "client/import/text.h"
 #include "proto/members/mirrored.h"
+#include "proto/members/person.h"
 
 #define SAMPLES_SHOWN 3
 #define SAMPLES_MAX 12
@@ -131,7 +132,7 @@ static struct facts facts_of(const struct import *import, uint64_t line,
         facts.status = (uint16_t)member_status_of(status);
     if (country.size == 2 && is_letter(country.data[0]) && is_letter(country.data[1]))
         facts.country = (uint16_t)(1 + (country.data[0] - 'A') * 26 + (country.data[1] - 'A'));
-    facts.no_mail = slice_is_text(value_after(import, member, preview->mail, "mail"), "no");
+    facts.no_mail = mail_is_refused(value_after(import, member, preview->mail, "mail"));
     return facts;
 }
 

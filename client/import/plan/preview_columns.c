@@ -14,6 +14,7 @@
 #include "client/import/state.h"
 #include "client/import/text.h"
 #include "proto/base/words.h"
+#include "proto/members/person.h"
 
 #define VALUES_MAX 32     /* counted separately in one column */
 #define TEXT_SIZE 200     /* a longer cell is cut */
@@ -175,7 +176,7 @@ static unsigned effects_of(const struct preview_columns *columns, const struct i
     const enum member_status status = text.size == 0 ? MEMBER_NONE : member_status_of(text);
 
     return (status == MEMBER_NONE ? 0 : 1U << status) |
-           (slice_is_text(raw_cell(row, columns->mail), "no") ? EFFECT_NO_MAIL : 0);
+           (mail_is_refused(raw_cell(row, columns->mail)) ? EFFECT_NO_MAIL : 0);
 }
 
 static struct value *find_value(struct column *column, struct slice cell)
@@ -337,7 +338,7 @@ static void explain_value(const struct preview_columns *columns, const struct im
         row_status_of_cell(values_status_columns(import->row_values), at, cell);
     const bool is_status = field != NULL && column->place == import->columns.status;
     const bool is_mail = field != NULL && column->place == columns->mail;
-    const bool no_mail = says.no_mail || (is_mail && slice_is_text(cell, "no"));
+    const bool no_mail = says.no_mail || (is_mail && mail_is_refused(cell));
 
     out[0] = '\0';
     if (field != NULL && field->rule != NULL && !is_status && cell.size > 0 &&

@@ -10,6 +10,7 @@
 #include "client/output/json.h"
 #include "proto/base/fold.h"
 #include "proto/members/mirrored.h"
+#include "proto/members/person.h"
 
 static const char *number_of(const json_t *member)
 {
@@ -118,7 +119,7 @@ enum status removed_bring_back(struct import *import, uint64_t line, json_t *mem
 {
     const struct import_columns *columns = &import->columns;
     json_t *kept = json_object_get(member, "fields");
-    const bool made_here = strcmp(json_text(kept, "mail"), "no") == 0 &&
+    const bool made_here = mail_is_refused(slice_of_text(json_text(kept, "mail"))) &&
                            strcmp(json_text(kept, MIRRORED_FIELD), MIRRORED_NO_MAIL) != 0;
     uint8_t id[ID_SIZE];
     const char *name;

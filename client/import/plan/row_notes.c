@@ -7,6 +7,7 @@
 #include "client/base/language.h"
 #include "client/import/interpret/reading.h"
 #include "proto/members/application.h"
+#include "proto/members/person.h"
 
 static void count_if(struct row_notes *notes, enum row_note note, bool holds,
                      const struct import *import)
@@ -53,9 +54,8 @@ void row_notes_count(struct row_notes *notes, const struct import *import,
         return;
     count_if(notes, ROW_WITHDRAWN, drops_chapter(import), import);
     count_if(notes, ROW_UNSUBSCRIBED,
-             columns->mail != COLUMN_NONE &&
-                 slice_is_text(import->values[columns->mail], "no") &&
-                 !slice_is_text(columns_cell(row, columns->mail), "no") &&
+             columns->mail != COLUMN_NONE && mail_is_refused(import->values[columns->mail]) &&
+                 !mail_is_refused(columns_cell(row, columns->mail)) &&
                  plan_change_of(plan, columns->mail) == NULL,
              import);
     if (member->active || import->mode == PLAN_MIRROR || !keeps_status(import))

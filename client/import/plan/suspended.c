@@ -4,6 +4,7 @@
 
 #include "client/base/language.h"
 #include "client/output/report.h"
+#include "proto/members/person.h"
 
 enum status suspended_check_row(struct import *import, const struct csv_row *row,
                                 const struct import_member *member)
@@ -16,7 +17,7 @@ enum status suspended_check_row(struct import *import, const struct csv_row *row
     if (!import->suspended || (plan->action != PLAN_ADD && plan->action != PLAN_CHANGE))
         return OK;
     mail = plan_change_of(plan, import->columns.mail);
-    if (plan->action == PLAN_ADD || mail == NULL || !slice_is_text(mail->text, "no")) {
+    if (plan->action == PLAN_ADD || mail == NULL || !mail_is_refused(mail->text)) {
         import->suspended_rows++;
         plan_reject(plan, N_("HQ has suspended this chapter, so only unsubscriptions of its "
                              "members can be imported"));

@@ -57,7 +57,7 @@ function drawSummary(member, own) {
     return el("p", { class: "member-summary" }, drawStatus(member.status),
               member.expires ? el("strong", {}, fill(_("Paid until {date}"), { date: date(member.expires) }))
                              : own && el("span", {}, _("No expiry date")),
-              member.mail?.toLowerCase() === "no" && el("span", {}, _("Unsubscribed from mailings")));
+              member.mail?.trim().toLowerCase() === "no" && el("span", {}, _("Unsubscribed from mailings")));
 }
 
 function drawPendingTransfer(report, nameOf) {

@@ -19,6 +19,7 @@
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
+#include "proto/members/person.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -171,7 +172,6 @@ static void survey(struct node *node, uint32_t feed, struct preview *preview)
     const uint32_t generation =
         node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
     struct store_txn *txn = generation == 0 ? NULL : turn_read(node);
-    const struct slice mail = slice_of_text("mail");
     uint8_t after[ID_SIZE] = { 0 };
     uint8_t id[ID_SIZE];
     struct receivers receivers;
@@ -198,7 +198,7 @@ static void survey(struct node *node, uint32_t feed, struct preview *preview)
         }
         memcpy(values, member.value, sizeof member.value);
         preview->nameless += history_text(values, "name").size == 0;
-        preview->unsubscribed += tiers_says_no_mail(mail, history_field(values, mail));
+        preview->unsubscribed += mail_is_refused(history_text(values, "mail"));
     }
 }
 

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* operation.c - Check one change against the guard on removals, then pass it to the gate. */
 #include "daemon/control/members/operation.h"
-#include "daemon/gate/gate.h"
 #include "daemon/gate/membership.h"
 #include "daemon/members/reviews.h"
 #include "daemon/records/removals.h"
 #include "daemon/trust/standing.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/members/person.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -16,7 +16,7 @@ static bool unsubscribes(const struct write_op *op)
 {
     struct slice mail;
 
-    return !op->remove && mp_map_get_text(op->fields, "mail", &mail) && gate_refuses_mail(mail);
+    return !op->remove && mp_map_get_text(op->fields, "mail", &mail) && mail_is_refused(mail);
 }
 
 bool operation_only_unsubscribes(const struct write_op *op)

@@ -6,6 +6,7 @@
 #include "proto/base/spelling.h"
 #include "proto/base/text_key.h"
 #include "proto/members/application.h"
+#include "proto/members/person.h"
 
 #include <stdlib.h>
 
@@ -65,15 +66,15 @@ static enum sort sort_of(struct slice name)
 static bool key_of(enum sort sort, struct slice value, uint64_t *out_key)
 {
     if (sort == SORT_EMAIL)
-        return text_key_normalised(value, out_key);
+        return person_address_key(value, out_key);
     if (sort == SORT_NAME)
         return text_key_name(value, out_key);
     if (sort == SORT_PHONE)
-        *out_key = spelling_phone_key(value);
+        *out_key = person_phone_key(value);
     else if (sort == SORT_SPELLING)
         *out_key = spelling_name_key(value);
     else
-        *out_key = text_key_of(sort == SORT_ID ? value : text_trim(value)).high | 1;
+        *out_key = (sort == SORT_ID ? text_key_of(value) : person_number_key(value)).high | 1;
     return true;
 }
 

@@ -11,6 +11,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/members/person.h"
 
 #include <string.h>
 
@@ -30,9 +31,16 @@ static enum trait shared_trait(const struct traits *a, const struct traits *b)
     return TRAIT_COUNT;
 }
 
+static struct slice name_of(const struct found_member *member)
+{
+    struct slice name;
+
+    return record_view_text(&member->view, "name", &name) ? name : SLICE_NONE;
+}
+
 static enum status list_by_trait(struct request *request, uint32_t feed,
-                                 const struct traits *traits, enum trait trait,
-                                 struct listing *similar)
+                                 const struct traits *traits, struct slice name,
+                                 enum trait trait, struct listing *similar)
 {
     struct lookup lookup = {
         .node = request->node, .feed = feed, .trait = trait, .key = traits->keys[trait]
@@ -46,6 +54,7 @@ static enum status list_by_trait(struct request *request, uint32_t feed,
         if (status != OK)
             return status == NOT_FOUND ? OK : status;
         if (shared_trait(traits, &lookup.traits) != trait ||
+            (trait == TRAIT_NAME && !person_same_name(name, name_of(&member))) ||
             memcmp(member.change.id, ARGUMENT(request, id)->id, ID_SIZE) == 0)
             continue;
         writer = listing_add(similar);
@@ -58,9 +67,10 @@ static enum status list_by_trait(struct request *request, uint32_t feed,
     return OK;
 }
 
-/* Get the feed and the traits of the member that the request describes. */
+/* Get the feed, the traits and the name of the member that the request describes. */
 static enum status read_member(struct request *request, struct store_txn *txn,
-                               uint32_t *out_feed, struct traits *out_traits)
+                               uint32_t *out_feed, struct traits *out_traits,
+                               struct slice *out_name)
 {
     const struct node_feed *feed = NULL;
     struct found_member member;
@@ -69,6 +79,7 @@ static enum status read_member(struct request *request, struct store_txn *txn,
 
     if (ARGUMENT(request, fields)->given) {
         *out_feed = request->node->feeds->own;
+        (void)mp_map_get_text(ARGUMENT(request, fields)->text, "name", out_name);
         return traits_of_fields(ARGUMENT(request, fields)->text, out_traits) ? OK : NO_MEMORY;
     }
     if (!ARGUMENT(request, id)->given)
@@ -79,6 +90,7 @@ static enum status read_member(struct request *request, struct store_txn *txn,
     *out_feed = feeds_find(request->node, feed->replica.feed.origin);
     if ((status = lookup_by_id(request->node, *out_feed, row.id, &member)) != OK)
         return request_store_error(request, status);
+    *out_name = name_of(&member);
     return traits_of_member(&member.view, out_traits) ? OK : NO_MEMORY;
 }
 
@@ -86,19 +98,20 @@ enum status control_members_similar(struct request *request, struct mp_writer *w
 {
     CLEANUP(listing_done) struct listing similar = { .count = 0 };
     struct traits traits = { { 0 } };
+    struct slice name = SLICE_NONE;
     struct store_txn *txn;
     uint32_t feed = 0;
     bool complete;
     enum status status;
 
     if ((status = request_read(request, &txn)) != OK ||
-        (status = read_member(request, txn, &feed, &traits)) != OK ||
+        (status = read_member(request, txn, &feed, &traits, &name)) != OK ||
         (status = search_index_await(request, feed, &complete)) != OK)
         return status;
     listing_init(&similar);
     /* Identifiers go first, so that many namesakes cannot hide them. */
     for (enum trait trait = 0; trait < TRAIT_COUNT; trait++)
-        if ((status = list_by_trait(request, feed, &traits, trait, &similar)) != OK)
+        if ((status = list_by_trait(request, feed, &traits, name, trait, &similar)) != OK)
             return request_store_error(request, status);
     const size_t map = mp_map_begin(writer);
     listing_write(writer, "similar", &similar);

@@ -3,6 +3,7 @@
 #include "daemon/control/search/traits.h"
 #include "daemon/control/members/record.h"
 #include "proto/base/text_key.h"
+#include "proto/members/person.h"
 
 const char *traits_field(enum trait trait)
 {
@@ -16,8 +17,11 @@ bool traits_key(enum trait trait, struct slice text, uint64_t *out_key)
     *out_key = 0;
     if (text.size == 0 || text_trim(text).size == 0)
         return true;
-    return trait == TRAIT_NAME ? text_key_name(text, out_key)
-                               : text_key_normalised(text, out_key);
+    if (trait != TRAIT_NAME)
+        return trait == TRAIT_EMAIL ? person_address_key(text, out_key)
+                                    : text_key_normalised(text, out_key);
+    *out_key = person_name_key(text);
+    return true;
 }
 
 bool traits_of_member(const struct record_view *member, struct traits *out)

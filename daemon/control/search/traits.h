@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* traits.h - Hash the fields that identify a person, as the importer does
- * (proto/base/text_key.h).
+/* traits.h - Hash the fields that identify a person (proto/members/person.h).
  *
  * The search index keeps these keys for every member, and lookup.h finds members by them. */
 #ifndef CHAPTERD_CONTROL_SEARCH_TRAITS_H

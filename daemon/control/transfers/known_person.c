@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* known_person.c - Choose the member to merge a transfer with, or say how the two differ. */
 #include "daemon/control/transfers/known_person.h"
-#include "daemon/gate/gate.h"
 #include "daemon/members/merge.h"
+#include "proto/members/person.h"
 
 #include <stdio.h>
 
@@ -19,7 +19,7 @@ static const char *summarize(const struct slice values[TIERS_ALL], char out[SUMM
                    request_quote(history_text(values, "status"), quoted[1]),
                    expires.size == 0 ? "no end date" : "end date ",
                    expires.size == 0 ? "" : request_quote(expires, quoted[2]),
-                   gate_refuses_mail(history_text(values, "mail")) ? ", unsubscribed" : "");
+                   mail_is_refused(history_text(values, "mail")) ? ", unsubscribed" : "");
     return out;
 }
 
