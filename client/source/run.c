@@ -27,6 +27,7 @@
 #include "client/output/json.h"
 #include "client/source/download.h"
 #include "client/source/exchange.h"
+#include "proto/members/guard.h"
 
 #define CONTENT_SIZE (2 * PASS_HASH_SIZE + 32)
 #define DETAIL_SIZE_MAX 1024
@@ -108,7 +109,7 @@ static bool lacks_many(const struct source_run *run, bool lapse)
 
     return lapse ? run->pass.many_absent
                  : absent > accepted &&
-                       absent_are_many(absent - accepted, run->pass.active - accepted);
+                       guard_is_exceeded(absent - accepted, run->pass.active - accepted);
 }
 
 static bool has_other_header(const struct source_run *run)

@@ -17,6 +17,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/members/guard.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -283,8 +284,7 @@ static bool is_too_many(struct node *node, uint64_t due, uint64_t ended)
     const uint64_t members = census_members(node, own, MEMBER_ACTIVE) +
                              census_members(node, own, MEMBER_SUSPENDED) + ended;
 
-    return due + ended > LAPSE_ALWAYS_ALLOWED &&
-           (due + ended) * 100 > members * LAPSE_PERCENT_MAX;
+    return guard_is_exceeded(due + ended, members);
 }
 
 /* A list reaches the chapter in parts, so decide only when two passes have counted the same. */

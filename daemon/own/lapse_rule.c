@@ -5,6 +5,7 @@
  * do not change its share, and lapses of later days only increase it. */
 #include "daemon/own/lapse_rule.h"
 #include "chapterd/limits.h"
+#include "proto/members/guard.h"
 
 #include <stdlib.h>
 
@@ -92,8 +93,7 @@ static bool is_large(const struct lapse_rule *rule, size_t size, int32_t day)
     const uint64_t outlasting = rule->active - count_up_to(&rule->by_expiry, order_by_expiry,
                                                            day - year_grace(rule->year));
 
-    return size > LAPSE_ALWAYS_ALLOWED &&
-           (uint64_t)size * 100 > (size + outlasting) * LAPSE_PERCENT_MAX;
+    return guard_is_exceeded(size, size + outlasting);
 }
 
 /* Many memberships are expected to end on the last day of the membership year. */

@@ -195,7 +195,7 @@ struct lapse_habit lapse_survey_habit(const struct lapse_survey *survey)
         counts[year_day_of(all->by_expiry.list[i].dates.expires)] +=
             all->by_expiry.list[i].count;
     for (int32_t day = 0; day <= YEAR_DAY_MAX && habit.has_ends; day++)
-        if (counts[day] > LAPSE_ALWAYS_ALLOWED && 2 * (uint64_t)counts[day] > all->overdue)
+        if (counts[day] > GUARD_ALWAYS_ALLOWED && 2 * (uint64_t)counts[day] > all->overdue)
             habit.ends = day;
     return habit;
 }

@@ -16,6 +16,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/members/guard.h"
 #include "proto/members/transfer.h"
 #include "proto/members/typed_records.h"
 
@@ -42,19 +43,14 @@ static bool is_over(const struct removal_window *window, uint64_t now_s)
            now_s - window->began_s >= WINDOW_S;
 }
 
-static bool are_many(uint64_t removed, uint64_t records)
-{
-    return removed > REMOVALS_ALWAYS_ALLOWED && removed * 100 > records * REMOVALS_PERCENT_MAX;
-}
-
 bool removals_need_confirm(struct node *node, uint64_t more)
 {
     const struct node_feed *own = feeds_own(node);
     const struct removal_window *window = &node->removals->windows[node->feeds->own];
 
     if (!is_over(window, clock_wall_s()))
-        return are_many(window->removed + more, window->records);
-    return more != 0 && are_many(more, census_members(node, own, MEMBER_NONE));
+        return guard_is_exceeded(window->removed + more, window->records);
+    return more != 0 && guard_is_exceeded(more, census_members(node, own, MEMBER_NONE));
 }
 
 void removals_confirmed(struct node *node)
@@ -72,7 +68,7 @@ static void tell(const char *origin, struct removal_window *window, uint64_t now
 {
     const bool told = window->told_s >= window->began_s;
 
-    if (!are_many(window->removed, window->records)) {
+    if (!guard_is_exceeded(window->removed, window->records)) {
         if (told)
             window->told_s = 0;
         return;

@@ -106,12 +106,10 @@
 #define SIGN_WAIT_MS 3000 /* wait for the first hello after a start, before signing */
 #define INVITE_TTL_S_DEFAULT (72 * 3600)
 /* Removing more than this share of a chapter's members within a day needs the operator's
- * confirmation.  So does lapsing more than this share at once.  The ALWAYS_ALLOWED numbers of
- * members never need it, so that tiny chapters are not asked every time. */
-#define REMOVALS_PERCENT_MAX 10
-#define REMOVALS_ALWAYS_ALLOWED 5
-#define LAPSE_PERCENT_MAX 10
-#define LAPSE_ALWAYS_ALLOWED 5
+ * confirmation.  So does lapsing more than this share at once.  A few members never need it, so
+ * that tiny chapters are not asked every time. */
+#define GUARD_PERCENT_MAX 10
+#define GUARD_ALWAYS_ALLOWED 5
 
 /* The store is a sparse memory-mapped file.  Compaction maps the old store and the new one at
  * the same time, so with 32-bit addresses two stores of the largest size must fit in the

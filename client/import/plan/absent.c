@@ -16,11 +16,7 @@
 #include "client/output/report.h"
 #include "proto/base/words.h"
 #include "proto/members/application.h"
-
-bool absent_are_many(uint64_t absent, uint64_t members)
-{
-    return absent > LAPSE_ALWAYS_ALLOWED && absent * 100 > members * LAPSE_PERCENT_MAX;
-}
+#include "proto/members/guard.h"
 
 static bool is_absent(const struct import_member *member)
 {
@@ -75,7 +71,8 @@ static enum status keep_or_lapse(struct import *import, const struct reverts *re
         if (import->lapse && (status = lapse(import, reverts, &member)) != OK)
             return status;
     }
-    import->many_absent = absent_are_many(import->counts.absent, import->members.active_count);
+    import->many_absent =
+        guard_is_exceeded(import->counts.absent, import->members.active_count);
     return status == NOT_FOUND ? OK : status;
 }
 
@@ -245,9 +242,9 @@ static enum exit_code remove_listed(struct import *import)
         return exit_code;
     if ((status = settle_unmarked(&mirror)) != OK)
         return state_spool_failed(import, status);
-    import->many_absent = absent_are_many(mirror.active_removed, members->active_count) ||
-                          absent_are_many(requests_count(&import->requests, REQUEST_REMOVE),
-                                          members->count - members->outdated_count);
+    import->many_absent = guard_is_exceeded(mirror.active_removed, members->active_count) ||
+                          guard_is_exceeded(requests_count(&import->requests, REQUEST_REMOVE),
+                                            members->count - members->outdated_count);
     return EXIT_OK;
 }
 

@@ -12,7 +12,5 @@ enum exit_code absent_check_daemon(struct import *import) MUST_CHECK;
 enum exit_code absent_plan(struct import *import, const struct reverts *reverts) MUST_CHECK;
 /* Check whether those changes may be made without --force.  A dry run only adds a notice. */
 enum exit_code absent_check(struct import *import) MUST_CHECK;
-/* Check whether so many absent members suggest that the list is incomplete. */
-bool absent_are_many(uint64_t absent, uint64_t members);
 
 #endif

@@ -282,7 +282,7 @@ static void about_lapses(const struct node *node, struct listing *alarms)
         "%llu %s expired. That is more than %d%% of the active members at once, so they "
         "stay active and are counted until you confirm. %s",
         (unsigned long long)asked, words_plural(asked, "membership has", "memberships have"),
-        LAPSE_PERCENT_MAX,
+        GUARD_PERCENT_MAX,
         year_of(node).grace_days != YEAR_NO_GRACE
             ? "The grace period does not apply, because these members were entered or "
               "changed after it had ended. Check their dates first."
@@ -355,7 +355,7 @@ static void about_own_feed(struct node *node, struct listing *alarms)
                   "removed within a day",
                   (unsigned long long)node->removals->refused,
                   words_plural(node->removals->refused, "removal was", "removals were"),
-                  REMOVALS_PERCENT_MAX);
+                  GUARD_PERCENT_MAX);
 }
 
 static void about_days(struct node *node, struct listing *alarms)

@@ -149,7 +149,7 @@ static void about_lapses(const struct lapse *lapse, struct listing *notices)
         "%d%% expire at once, they are not marked as lapsed until you confirm.",
         (unsigned long long)lapse->foreseen,
         words_plural(lapse->foreseen, "membership expires", "memberships expire"),
-        date_format(lapse->foreseen_date, date), LAPSE_PERCENT_MAX);
+        date_format(lapse->foreseen_date, date), GUARD_PERCENT_MAX);
 }
 
 static void about_grace(const struct node *node, struct listing *notices)
