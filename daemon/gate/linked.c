@@ -160,8 +160,8 @@ static bool follow_status(struct node *node, const struct write_op *op, bool is_
         set_status(scratch, MEMBER_LEFT, result);
     if (is_linked && after == MEMBER_ACTIVE && at_hq != MEMBER_ACTIVE && at_hq != MEMBER_NONE)
         set_status(scratch, MEMBER_LAPSED, result);
-    if (!is_linked || policy_of(op)->link != LINK_REFUSED || after != MEMBER_LAPSED ||
-        at_hq != MEMBER_ACTIVE)
+    if (!is_linked || (op->source != FROM_HAND && op->source != FROM_RESENT) ||
+        after != MEMBER_LAPSED || at_hq != MEMBER_ACTIVE)
         return true;
     (void)date_parse(fields_edit(scratch, "expires").text, &expires);
     return expires < membership_dates(node).ended_before ||

@@ -36,7 +36,7 @@ def check_adding(f: Dated) -> None:
         api.expect(200, "PATCH", "/members/" + life, {"city": "Metz"})
         equal(end_of(hq, life), None)
         copied = api.expect(201, "PUT", "/members/by-external-id/7", {"name": "Put"})["id"]
-        equal(end_of(hq, copied), None)
+        equal(end_of(hq, copied), END)
     path = os.path.join(f.dir, "list.csv")
     with open(path, "w") as file:
         file.write("name,email\nFrom List,list@example.org\n")
