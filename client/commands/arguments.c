@@ -11,7 +11,7 @@
 
 #include "client/base/money.h"
 #include "client/base/time.h"
-#include "client/import/languages/names.h"
+#include "client/import/typed_value.h"
 #include "client/output/report.h"
 #include "proto/base/size.h"
 #include "proto/base/words.h"
@@ -309,17 +309,6 @@ void arguments_done(struct arguments *arguments)
     arguments->args = NULL;
 }
 
-/* Return a field's value as typed, but convert a country (France, fr, UK) to its ISO code. */
-static json_t *value_of(const char *name, const char *text)
-{
-    char code[NAMES_CODE_SIZE];
-
-    if (*text == '\0')
-        return json_null();
-    return json_string(
-        strcmp(name, "country") == 0 && names_country(slice_of_text(text), code) ? code : text);
-}
-
 static bool take_field(const struct options *options, const char *word, json_t *fields)
 {
     const char *equals = strchr(word, '=');
@@ -334,7 +323,7 @@ static bool take_field(const struct options *options, const char *word, json_t *
     }
     if ((name = strndup(word, (size_t)(equals - word))) == NULL)
         return false;
-    value = value_of(name, equals + 1);
+    value = typed_value(name, equals + 1);
     ok = json_object_get(fields, name) == NULL && value != NULL &&
          json_object_set(fields, name, value) == 0;
     if (!ok)

@@ -253,7 +253,7 @@ const char *vocabulary_in(const char *section, struct slice text, uint64_t likel
     return found;
 }
 
-static uint64_t preferred;
+static _Thread_local uint64_t preferred; /* the API looks up countries during an import */
 
 void vocabulary_prefer(uint64_t likely)
 {

@@ -8,6 +8,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "client/import/typed_value.h"
 #include "client/output/json.h"
 #include "client/session/warnings.h"
 
@@ -106,7 +107,7 @@ static bool read_key(struct api_call *call)
     return json_object_set_new(call->args, "idempotency_key", json_string(text)) == 0;
 }
 
-/* Put the body into the argument "fields".  As in the CLI, an empty value deletes its field. */
+/* Put the body into the argument "fields".  Its values mean the same as in the CLI. */
 static bool read_fields(struct api_call *call)
 {
     json_auto_t *fields = api_call_body(call);
@@ -118,8 +119,9 @@ static bool read_fields(struct api_call *call)
         if (!json_is_string(value) && !json_is_null(value))
             return problem_say(call->out, 422, "invalid",
                                "the field \"%s\" must be a string or null", name);
-        if (json_string_length(value) == 0)
-            (void)json_object_set_new(fields, name, json_null());
+        if (json_is_string(value))
+            (void)json_object_set_new(fields, name,
+                                      typed_value(name, json_string_value(value)));
     }
     return json_object_set(call->args, "fields", fields) == 0;
 }
