@@ -293,6 +293,34 @@ static bool has_record(struct node *node, enum record_type type, const struct go
     return typed_records_get(node, node->feeds->own, type, id, &record);
 }
 
+/* Check whether a departure says nothing about the person whom the change brings back.  Either
+ * their record was still here after it, or they have returned and were then removed. */
+static bool is_outdated(const struct search *search, const struct gone_note *note)
+{
+    struct node *node = search->node;
+    const uint64_t removed_seq = policy_of(search->op)->facts == FACTS_MIRRORED
+                                     ? node->batch->scratch.old_seq
+                                     : search->op->removed_seq;
+    struct trail_stop stop;
+    struct change record;
+    uint8_t id[ID_SIZE];
+    char chapter[CODE_SIZE];
+
+    if (!typed_records_get(node, node->feeds->own, RECORD_DEPARTURE, note->departure,
+                           &record) ||
+        !trail_read_departure(&record, id, &stop))
+        return false;
+    if (record.seq < removed_seq && strcmp(stop.chapter, node->self->code) != 0)
+        return true;
+    for (int stops = 0; stops < TRAIL_STOPS_MAX; stops++)
+        if (trail_follow(node, RECORD_DEPARTURE, &stop, &stop) != OK)
+            break;
+    erased_record_id(RECORD_DEPARTURE, stop.member, id);
+    return strcmp(stop.chapter, node->self->code) == 0 &&
+           !typed_records_get(node, node->feeds->own, RECORD_MEMBER, stop.member, &record) &&
+           find_destination(search, id, chapter) == NOT_FOUND;
+}
+
 static enum status judge_note(void *context, const struct gone_note *note)
 {
     const struct search *search = context;
@@ -305,6 +333,8 @@ static enum status judge_note(void *context, const struct gone_note *note)
                        has_record(search->node, RECORD_DEPARTURE, note)
                    ? refuse(search->result, REFUSAL("matches-erased"), MATCHES_ERASED)
                    : NOT_FOUND;
+    if (!erased && is_outdated(search, note))
+        return NOT_FOUND;
     /* A namesake must not block a restore, which has no --again. */
     if (policy_of(search->op)->mover == MOVER_CHECKED) {
         erased_record_id(RECORD_DEPARTURE, search->op->id, id);
@@ -336,6 +366,20 @@ static enum status check_notes(struct search *search)
     return status == NOT_FOUND ? OK : status;
 }
 
+/* Check whether the record that comes back was still a member after the latest erasure.  It is
+ * then a relative's, or that of someone who has rejoined. */
+static bool outlasted_erasures(struct node *node, const struct write_op *op)
+{
+    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_ERASURE);
+    struct change record;
+    bool outlasted = false;
+
+    while (typed_records_next(&records, &record))
+        if (!(outlasted = record.seq < op->removed_seq))
+            break;
+    return outlasted;
+}
+
 enum status returns_check_person(struct node *node, const struct write_op *op,
                                  struct write_result *result)
 {
@@ -348,7 +392,7 @@ enum status returns_check_person(struct node *node, const struct write_op *op,
         return OK;
     if ((status = find_erased(node, op, &field, &erased)) != OK)
         return status;
-    if (erased != ERASED_NOT) {
+    if (erased == ERASED_PRESUMED || (erased == ERASED_HERE && !outlasted_erasures(node, op))) {
         (void)fields_refuse(
             result, REFUSAL("matches-erased"), REFUSED, slice_of_text(field),
             erased == ERASED_HERE

@@ -239,6 +239,7 @@ static enum status put_removed(struct node *node, struct undo *undo,
     if ((status = history_fields(change->before, &writer)) != OK)
         return status;
     op.fields = mp_writer_bytes(&writer);
+    op.removed_seq = change->seq;
     return apply(node, undo, op);
 }
 
@@ -492,6 +493,7 @@ static enum status put_member_back(struct node *node, struct removal *removal, c
         return OK;
     }
     op.fields = mp_writer_bytes(&writer);
+    op.removed_seq = entry.seq;
     op.again = removal->by_transfer;
     return gate_apply(node, &op, who, out_result);
 }

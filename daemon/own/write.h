@@ -51,9 +51,10 @@ struct write_op {
     enum record_age age;
     bool has_id;
     uint8_t id[ID_SIZE];
-    uint64_t updated_s; /* the value for the field `updated`; 0: now */
-    uint64_t import;    /* if not 0: the import whose mark a new member may get right away */
-    uint64_t plan;      /* if not 0: the plan that the change is part of (gate/import_lock.h) */
+    uint64_t updated_s;   /* the value for the field `updated`; 0: now */
+    uint64_t import;      /* if not 0: the import whose mark a new member may get right away */
+    uint64_t removed_seq; /* if not 0: the removal that the change takes back */
+    uint64_t plan; /* if not 0: the plan that the change is part of (gate/import_lock.h) */
     struct slice fields; /* for a put: MessagePack map of name -> text | uint | nil */
     struct slice expect; /* if not empty: such a map of the values that the member must have */
     /* if not empty: a member number, as MessagePack, that counts as free although it is held */

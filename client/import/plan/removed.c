@@ -2,6 +2,7 @@
 /* removed.c - Index the members of "members.removed" by name, address and number. */
 #include "client/import/plan/removed.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "client/base/interrupt.h"
@@ -17,12 +18,21 @@ static const char *number_of(const json_t *member)
     return json_text(json_object_get(member, "fields"), "external_id");
 }
 
+/* The key is "" for an empty text. */
+static void key_of(struct slice text, bool is_name, char out[FOLD_SIZE])
+{
+    if (is_name && text.size > 0)
+        (void)snprintf(out, FOLD_SIZE, "%llx", (unsigned long long)person_name_key(text));
+    else
+        fold_text(text, out);
+}
+
 /* Return false if memory runs out. */
-static bool add(struct removed *removed, json_t *member, const char *text)
+static bool add(struct removed *removed, json_t *member, const char *text, bool is_name)
 {
     char key[FOLD_SIZE];
 
-    fold_text(slice_of_text(text), key);
+    key_of(slice_of_text(text), is_name, key);
     if (key[0] == '\0')
         return true;
     if (removed->by_key == NULL)
@@ -57,9 +67,9 @@ enum exit_code removed_fetch(struct import *import, struct removed *removed)
             json_t *member = json_array_get(members, i);
 
             if (is_wanted(import, member) &&
-                !(add(removed, member, json_text(member, "name")) &&
-                  add(removed, member, json_text(member, "email")) &&
-                  add(removed, member, number_of(member))))
+                !(add(removed, member, json_text(member, "name"), true) &&
+                  add(removed, member, json_text(member, "email"), false) &&
+                  add(removed, member, number_of(member), false)))
                 return state_no_memory(import);
         }
     }
@@ -104,7 +114,7 @@ json_t *removed_match(const struct removed *removed, const struct import *import
     for (size_t at = 0; at < COUNT_OF(keys); at++) {
         char key[FOLD_SIZE];
 
-        fold_text(columns_cell(row, keys[at]), key);
+        key_of(columns_cell(row, keys[at]), keys[at] == columns->name, key);
         const json_t *members = json_object_get(removed->by_key, key);
         for (size_t i = 0; i < json_array_size(members) && i < NAMESAKES_MAX; i++)
             if (is_described(json_array_get(members, i), columns, row))
