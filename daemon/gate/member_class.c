@@ -4,9 +4,18 @@
 #include "daemon/gate/policy.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/tiers.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/classes.h"
 #include "daemon/turn/state.h"
+
+bool member_class_in_use(struct node *node)
+{
+    struct classes classes;
+
+    return node->tier_config->has_classes ||
+           (classes_get(node, &classes) == OK && classes.count != 0);
+}
 
 enum status member_class_check(struct node *node, const struct write_op *op,
                                struct write_result *result)

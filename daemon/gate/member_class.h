@@ -10,6 +10,8 @@
 #include "daemon/own/write.h"
 #include "proto/members/classes.h"
 
+/* Check whether HQ has declared any class, even if it has dropped it since. */
+bool member_class_in_use(struct node *node);
 /* Refuse a change to a class that is not declared, unless it brings back or carries over a
  * stored value.  The gate calls this after fields_merge(). */
 enum status member_class_check(struct node *node, const struct write_op *op,

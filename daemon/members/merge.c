@@ -72,7 +72,6 @@ static enum status load(struct node *node, const uint8_t id[ID_SIZE], struct mp_
 static enum status plan(struct node *node, struct merge *merge, const uint8_t keep[ID_SIZE],
                         struct write_result *result)
 {
-    const struct membership_dates dates = membership_dates(node);
     enum status status = load(node, keep, &merge->keep, result);
 
     if (status != OK || result->status != OK)
@@ -86,8 +85,8 @@ static enum status plan(struct node *node, struct merge *merge, const uint8_t ke
                       REFUSED, objection);
     mp_writer_init_heap(&merge->merged, FIELDS_SIZE_MAX);
     const unsigned warnings =
-        merge_fields(mp_writer_bytes(&merge->keep), mp_writer_bytes(&merge->other), false,
-                     &dates, &merge->merged);
+        merge_fields(node, mp_writer_bytes(&merge->keep), mp_writer_bytes(&merge->other), false,
+                     &merge->merged);
     struct write_op op = op_on(keep, &merge->merged);
 
     op.trial = true;
@@ -220,7 +219,6 @@ bool merge_is_erased(struct node *node, const uint8_t keep[ID_SIZE])
 enum status merge_row(struct node *node, struct import *import, const struct write_op *op,
                       const char *who, struct write_result *out_result)
 {
-    const struct membership_dates dates = membership_dates(node);
     CLEANUP(merge_done) struct merge merge = { 0 };
     struct write_op put = *op;
     enum status status;
@@ -231,7 +229,7 @@ enum status merge_row(struct node *node, struct import *import, const struct wri
         return status;
     mp_writer_init_heap(&merge.merged, FIELDS_SIZE_MAX);
     const unsigned warnings =
-        merge_fields(op->fields, mp_writer_bytes(&merge.keep), true, &dates, &merge.merged);
+        merge_fields(node, op->fields, mp_writer_bytes(&merge.keep), true, &merge.merged);
 
     put.fields = mp_writer_bytes(&merge.merged);
     if ((status = merge.merged.status) == OK)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* merge_fields.c - Choose the value of each field when two records become one. */
 #include "daemon/members/merge_fields.h"
+#include "daemon/gate/member_class.h"
 #include "proto/base/date.h"
 #include "proto/members/application.h"
 #include "proto/members/person.h"
@@ -9,7 +10,7 @@
 struct side {
     enum member_status status;
     int32_t joined, expires;
-    bool unsubscribed;
+    bool unsubscribed, organization;
     struct mp_reader reader;
     size_t left;
     struct slice name;
@@ -51,6 +52,8 @@ static struct side side_of(struct slice fields)
                          .joined = date_in(fields, "joined", INT32_MAX),
                          .expires = date_in(fields, "expires", MEMBERSHIP_NO_DATE),
                          .unsubscribed = mail_is_refused(text_in(fields, "mail")),
+                         .organization =
+                             member_kind_of(text_in(fields, "kind")) == KIND_ORGANIZATION,
                          .name = SLICE_NONE };
 
     mp_reader_init_validated(&side.reader, fields);
@@ -77,8 +80,20 @@ static bool outlasts(const struct side *one, const struct side *other, int32_t t
     return (dated->expires >= today) == (dated == one);
 }
 
-/* `latest` is the side whose end date the result has.  A merge lifts no suspension of the
- * preferred record. */
+static bool is_over(const struct side *side, const struct membership_dates *dates)
+{
+    return side->status == MEMBER_LAPSED || side->status == MEMBER_LEFT ||
+           (side->expires != MEMBERSHIP_NO_DATE && side->expires < dates->ended_before);
+}
+
+/* Check whether `one` describes a former membership, which `other` has replaced. */
+static bool is_replaced(const struct side *one, const struct side *other,
+                        const struct membership_dates *dates)
+{
+    return is_over(one, dates) && (!is_over(other, dates) || one->expires < other->expires);
+}
+
+/* `latest` is the side whose end date the result has. */
 static enum member_status status_of(const struct side *preferred, const struct side *other,
                                     const struct side *latest,
                                     const struct membership_dates *dates)
@@ -89,13 +104,17 @@ static enum member_status status_of(const struct side *preferred, const struct s
                                         .date_changed =
                                             !same_end || preferred->status != other->status };
 
-    if (preferred->status == MEMBER_SUSPENDED)
-        return MEMBER_SUSPENDED;
     /* A second application does not interrupt a membership. */
     if ((change.was == MEMBER_PENDING || change.was == MEMBER_LAPSED) &&
         (preferred->status == MEMBER_ACTIVE || other->status == MEMBER_ACTIVE))
         change.was = MEMBER_ACTIVE;
-    return membership_status(&change, dates);
+    const enum member_status status = membership_status(&change, dates);
+
+    /* A former member's application still needs an answer. */
+    return (status == MEMBER_LAPSED || status == MEMBER_LEFT) &&
+                   (preferred->status == MEMBER_PENDING || other->status == MEMBER_PENDING)
+               ? MEMBER_PENDING
+               : status;
 }
 
 /* --- links between HQ and chapters -------------------------------------------------------- */
@@ -141,26 +160,43 @@ static struct applies_to chapters_of(struct slice preferred, struct slice other)
 /* --- the fields --------------------------------------------------------------------------- */
 
 struct choice {
-    bool is_row;
+    bool is_row, has_classes, organization;
+    bool preferred_replaced, other_replaced;
     bool others_join, others_end, others_mail, others_link;
     struct applies_to chapters; /* empty: treat "applies_to" like any other field */
     enum member_status status;  /* NONE: treat it like any other field */
 };
 
+/* Check whether a field describes one term of the membership, rather than the person. */
+static bool is_of_term(const struct choice *choice, struct slice name)
+{
+    return (choice->has_classes && slice_is_text(name, CLASS_FIELD)) ||
+           (!choice->organization && slice_is_text(name, "kind")) ||
+           slice_is_text(name, "renewal_note_amount") ||
+           slice_is_text(name, "renewal_note_date");
+}
+
+static bool other_wins(const struct choice *choice, struct slice name, struct slice preferred,
+                       struct slice other)
+{
+    const bool is_blank = preferred.size == 0 || slice_is_text(preferred, "\xa0");
+
+    if (slice_is_text(name, "expires"))
+        return choice->others_end;
+    if (is_of_term(choice, name) && (choice->preferred_replaced || choice->other_replaced))
+        return choice->preferred_replaced;
+    return (is_blank && other.size != 0) ||
+           (choice->others_join && slice_is_text(name, "joined")) ||
+           (choice->others_mail && slice_is_text(name, "mail")) ||
+           (choice->others_link &&
+            (slice_is_text(name, HQ_ID_FIELD) || slice_is_text(name, HQ_LINK_FIELD)));
+}
+
 static void write_field(struct mp_writer *writer, const struct choice *choice,
                         struct slice name, struct slice preferred, struct slice other)
 {
-    const bool is_blank = preferred.size == 0 || slice_is_text(preferred, "\xa0");
-    const bool other_wins =
-        slice_is_text(name, "expires")
-            ? choice->others_end
-            : (is_blank && other.size != 0) ||
-                  (choice->others_join && slice_is_text(name, "joined")) ||
-                  (choice->others_mail && slice_is_text(name, "mail")) ||
-                  (choice->others_link &&
-                   (slice_is_text(name, HQ_ID_FIELD) || slice_is_text(name, HQ_LINK_FIELD)));
     char chapters[APPLIES_TO_TEXT_SIZE];
-    const struct slice raw = other_wins ? other : preferred;
+    const struct slice raw = other_wins(choice, name, preferred, other) ? other : preferred;
 
     if (choice->is_row && preferred.size == 0)
         return;
@@ -175,24 +211,34 @@ static void write_field(struct mp_writer *writer, const struct choice *choice,
         mp_write_raw(writer, raw);
 }
 
-unsigned merge_fields(struct slice preferred, struct slice other, bool is_row,
-                      const struct membership_dates *dates, struct mp_writer *writer)
+unsigned merge_fields(struct node *node, struct slice preferred, struct slice other,
+                      bool is_row, struct mp_writer *writer)
 {
+    const struct membership_dates dates = membership_dates(node);
     struct side first = side_of(preferred);
     struct side second = side_of(other);
 
     if (is_row && mp_map_get(preferred, "expires").size == 0)
         first.expires = second.expires;
-    const struct side *latest = outlasts(&second, &first, dates->today) ? &second : &first;
+    const struct side *latest = outlasts(&second, &first, dates.today) ? &second : &first;
+    /* Only a row that reports a resignation ends a suspension. */
+    const bool suspended =
+        first.status == MEMBER_SUSPENDED ||
+        (second.status == MEMBER_SUSPENDED && !(is_row && first.status == MEMBER_LEFT));
     const struct choice choice = { .is_row = is_row,
+                                   .has_classes = member_class_in_use(node),
+                                   .organization = first.organization || second.organization,
+                                   .preferred_replaced = is_replaced(&first, &second, &dates),
+                                   .other_replaced = is_replaced(&second, &first, &dates),
                                    .others_join = second.joined < first.joined,
                                    .others_end = latest == &second,
                                    .others_mail = second.unsubscribed,
                                    .others_link = is_linked(other) && !is_linked(preferred),
                                    .chapters = chapters_of(preferred, other),
-                                   .status = is_row && latest == &first
+                                   .status = suspended ? MEMBER_SUSPENDED
+                                             : is_row && latest == &first
                                                  ? MEMBER_NONE
-                                                 : status_of(&first, &second, latest, dates) };
+                                                 : status_of(&first, &second, latest, &dates) };
 
     const size_t map = mp_map_begin(writer);
     while (first.raw.size != 0 || second.raw.size != 0) {

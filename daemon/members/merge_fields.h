@@ -2,8 +2,9 @@
 /* merge_fields.h - Combine two descriptions of one person.
  *
  * The preferred one wins where both have a value.  However, the result has the earliest join
- * date, the latest end date with the status that follows from it, and any unsubscription.
- * merge.c applies this rule to two records, and reviews.c to a row and a record. */
+ * date, the latest end date with the status that follows from it, and any unsubscription or
+ * suspension.  A former membership does not decide the class or the kind.  merge.c applies this
+ * rule to two records, and reviews.c to a row and a record. */
 #ifndef CHAPTERD_MEMBERS_MERGE_FIELDS_H
 #define CHAPTERD_MEMBERS_MERGE_FIELDS_H
 
@@ -13,8 +14,8 @@
  * arguments are valid maps of fields.  If the preferred one is a row of a list, the map has
  * only the fields of the row, with its own status unless its end date loses.  Returns the
  * warnings, as in struct write_result. */
-unsigned merge_fields(struct slice preferred, struct slice other, bool is_row,
-                      const struct membership_dates *dates, struct mp_writer *writer);
+unsigned merge_fields(struct node *node, struct slice preferred, struct slice other,
+                      bool is_row, struct mp_writer *writer);
 /* Return why two records cannot be merged without breaking a link to HQ, or NULL. */
 const char *merge_fields_objection(struct slice preferred, struct slice other);
 

@@ -157,6 +157,7 @@ static enum status follow_classes(struct node *node)
         return status;
     if ((status = retier_begin(node)) != OK)
         return status;
+    node->tier_config->has_classes = true;
     return turn_check(
         node, store_put_meta(&node->turn->txn, META_TIERS_CLASSES, mp_writer_bytes(&writer)));
 }

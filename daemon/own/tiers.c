@@ -237,6 +237,7 @@ enum status tiers_load(struct node *node, struct store_txn *txn)
     tier_config->preset_checked = 0;
     tier_config->classes_checked = 0;
     tier_config->narrows = narrow != 0;
+    tier_config->has_classes = store_get_meta(txn, META_TIERS_CLASSES, &value) == OK;
     status = store_get_meta(txn, META_TIERS, &value);
     if (status == OK)
         status = read_choices(value, tier_config);

@@ -25,6 +25,7 @@ struct tier_config {
     size_t count;
     /* the preset "minimal" applies, so only the fixed fields are in tier federation */
     bool minimal;
+    bool has_classes; /* HQ has declared classes, so member_class is not a custom field */
     uint64_t preset_checked;  /* the feed's sequence number when it last matched `minimal` */
     uint64_t classes_checked; /* the sequence number of HQ's feed when its classes were read */
     /* a field is shared less widely than before, and records are being rewritten */
