@@ -5,6 +5,7 @@
 #include "daemon/gate/expected.h"
 #include "daemon/gate/import_lock.h"
 #include "daemon/gate/linked.h"
+#include "daemon/gate/local_facts.h"
 #include "daemon/gate/member_class.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/gate/membership.h"
@@ -19,8 +20,6 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/members/mirrored.h"
-#include "proto/members/person.h"
 
 #include <string.h>
 
@@ -30,87 +29,6 @@ static enum status refuse(struct write_result *result, struct refusal refusal,
     (void)fields_refuse(result, refusal, status, SLICE_NONE, error);
     return OK;
 }
-
-/* --- older facts -------------------------------------------------------------------------- */
-
-static bool list_refuses_mail(struct write_scratch *scratch)
-{
-    return slice_is_text(fields_edit(scratch, MIRRORED_FIELD).old, MIRRORED_NO_MAIL);
-}
-
-/* Record what the member has from a mirrored list.  Nobody else can claim that, so a member who
- * is transferred or merged does not bring the mark along. */
-static void mark_mirrored(struct write_scratch *scratch, const struct write_op *op)
-{
-    static const char yes[] = "\xa3" MIRRORED_YES;
-    static const char no_mail[] = "\xb1" MIRRORED_NO_MAIL;
-    const struct field_edit mark = fields_edit(scratch, MIRRORED_FIELD);
-
-    _Static_assert(sizeof yes == 3 + 2 && sizeof no_mail == 0x11 + 2, "MessagePack sizes");
-    if (policy_of(op)->facts != FACTS_MIRRORED && mark.text.size == 0)
-        return;
-    const struct field_edit mail = fields_edit(scratch, "mail");
-    /* A list gives the mark only to a returning member who had unsubscribed here. */
-    const bool made_here = fields_is_present(scratch)
-                               ? mail_is_refused(mail.old) && !list_refuses_mail(scratch)
-                               : mark.given;
-
-    if (policy_of(op)->facts == FACTS_MIRRORED)
-        fields_set(scratch, MIRRORED_FIELD,
-                   slice_of_text(mail_is_refused(mail.text) && !made_here ? no_mail : yes));
-    else if (list_refuses_mail(scratch) && mail.given &&
-             policy_of(op)->status != STATUS_CHANGED)
-        fields_set(scratch, MIRRORED_FIELD, slice_of_text(yes));
-    else
-        fields_revert(scratch, MIRRORED_FIELD);
-}
-
-/* Another program may not know that the member has unsubscribed or lapsed. */
-static void keep_local_facts(struct write_scratch *scratch, const struct write_op *op,
-                             struct write_result *result)
-{
-    const struct field_edit mail = fields_edit(scratch, "mail");
-
-    if (value_is_removal(mp_map_get(op->fields, "status")))
-        fields_revert(scratch, "status");
-    if (!mail.given || !mail_is_refused(mail.old) ||
-        (list_refuses_mail(scratch) &&
-         (policy_of(op)->facts == FACTS_MIRRORED || mail_is_refused(mail.text))))
-        return;
-    fields_revert(scratch, "mail");
-    if (!mail_is_refused(mail.text))
-        result->warnings |= 1u << WARNING_MAIL_KEPT;
-}
-
-static void keep_paid_time(struct node *node, const struct write_op *op,
-                           struct write_result *result)
-{
-    struct write_scratch *scratch = &node->batch->scratch;
-    const struct field_edit status = fields_edit(scratch, "status");
-    const struct field_edit expires = fields_edit(scratch, "expires");
-    const struct paid_term stored = { status.old, expires.old };
-    const struct paid_term given = { status.given ? status.text : SLICE_NONE, expires.text };
-
-    if (slice_equal(status.old, status.text) && slice_equal(expires.old, expires.text))
-        return;
-    const int32_t today = membership_dates(node).today;
-    /* The exception for resignations does not apply to a status that an undo restores. */
-    const enum paid_time_loss loss =
-        policy_of(op)->facts == FACTS_RESTORED && paid_time_runs(stored, today)
-            ? PAID_TIME_LAPSED
-            : paid_time_loss(stored, given, today);
-
-    if (paid_time_stays(loss, op->age)) {
-        fields_revert(scratch, "status");
-        fields_revert(scratch, "expires");
-        result->warnings |= 1u << WARNING_RENEWAL_KEPT;
-    } else if (loss != PAID_TIME_SAFE) {
-        result->warnings |=
-            1u << (loss == PAID_TIME_LAPSED ? WARNING_LAPSES_PAID : WARNING_ENDS_EARLIER);
-    }
-}
-
-/* --- one change --------------------------------------------------------------------------- */
 
 static enum status store(struct node *node, const struct write_op *op, const char *who,
                          bool published, struct write_result *result)
@@ -144,12 +62,8 @@ static enum status put(struct node *node, const struct write_op *op, const char 
         (status = member_class_check(node, op, result)) != OK || result->status != OK ||
         (status = numbers_check(node, op, result)) != OK || result->status != OK)
         return status;
-    if (present && policy_is_listed(op))
-        keep_local_facts(scratch, op, result);
-    if (present && (policy_of(op)->facts == FACTS_KEPT || op->age != AGE_CURRENT))
-        keep_paid_time(node, op, result);
-    if (policy_of(op)->facts != FACTS_RESTORED)
-        mark_mirrored(scratch, op);
+    if ((status = local_facts_keep(node, op, who, result)) != OK)
+        return status;
     membership_apply(node, op, result);
     if (!(node->self->is_hq ? applying_check : linked_check)(node, op, result) ||
         !fields_pack(scratch, op->updated_s != 0 ? op->updated_s : clock_wall_s(), &published,

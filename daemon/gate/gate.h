@@ -9,8 +9,7 @@
  *   erased stays erased, and moved stays moved         returns.h
  *   fields are valid                                   fields.h
  *   a new class is one that HQ has declared            member_class.h
- *   older facts do not replace newer ones              proto/members/paid_time.h
- *   a mirror replaces only its own facts               proto/members/mirrored.h
+ *   older facts do not replace newer ones              local_facts.h
  *   the status follows the end date                    membership.h
  *   only the daemon links HQ's records to chapters     applying.h, linked.h
  *   a number belongs to one member                     numbers.h

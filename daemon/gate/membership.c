@@ -165,8 +165,9 @@ void membership_apply(struct node *node, const struct write_op *op, struct write
     /* own/lapse_rule.h needs the day on which a past date was entered, in any tier. */
     scratch->sets_updated = change.date_changed && result->status_after == MEMBER_ACTIVE &&
                             has_ended(expiry, &dates);
-    result->warnings |=
-        expiry_warnings(&change, expires.given, expiry, result->status_after, &dates);
+    if (!(result->warnings & 1u << WARNING_SUSPENSION_KEPT))
+        result->warnings |=
+            expiry_warnings(&change, expires.given, expiry, result->status_after, &dates);
     if (joined.given && dates.by_clock != 0 && date_of(joined.text) > dates.by_clock)
         result->warnings |= 1u << WARNING_JOINS_LATER;
 }

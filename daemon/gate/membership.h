@@ -51,6 +51,7 @@ enum membership_warning {
     WARNING_NUMBER_SHARED,  /* another member has the same number */
     WARNING_NUMBER_MOVED,   /* another member has lost the number */
     WARNING_NUMBER_DROPPED, /* the member did not get their former number back */
+    WARNING_SUSPENSION_KEPT, /* another program's record did not end a suspension */
     WARNING_COUNT
 };
 

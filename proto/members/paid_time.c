@@ -34,6 +34,14 @@ enum paid_time_loss paid_time_loss(struct paid_term stored, struct paid_term giv
     return given_end < stored_end ? PAID_TIME_CORRECTED : PAID_TIME_SAFE;
 }
 
+bool paid_time_lifts_suspension(struct slice stored, struct slice given)
+{
+    const enum member_status status = member_status_of(given);
+
+    return member_status_of(stored) == MEMBER_SUSPENDED && status != MEMBER_SUSPENDED &&
+           status != MEMBER_LEFT;
+}
+
 bool paid_time_stays(enum paid_time_loss loss, enum record_age age)
 {
     /* An earlier term is itself a sign of an old record.  A status alone is not. */

@@ -28,6 +28,10 @@ enum paid_time_loss paid_time_loss(struct paid_term stored, struct paid_term giv
 /* Check whether the member is active, and has an end date that has not passed. */
 bool paid_time_runs(struct paid_term term, int32_t today);
 
+/* Check whether a new status ends a suspension in another way than by ending the membership.
+ * That takes a decision, and a payment is none. */
+bool paid_time_lifts_suspension(struct slice stored, struct slice given);
+
 /* When a record was made, compared with the member's last change. */
 enum record_age { AGE_CURRENT, AGE_UNKNOWN, AGE_OLDER };
 /* Check whether the stored status and end date stay. */

@@ -302,6 +302,18 @@ static void keep_renewal(struct import *import, const struct reverts *reverts,
     plan_row(&import->columns, import->mode, row, import->values, &import->plan);
 }
 
+/* Plan the row again without its status, if that must not end the member's suspension. */
+static void keep_suspension(struct import *import, const struct reverts *reverts,
+                            const struct csv_row *row, const struct import_member *member)
+{
+    if (!reverts_lifts_suspension(reverts, import, row, member))
+        return;
+    import->plan.may_be_suspended = true;
+    import->plan.status_as_new = false;
+    plan_row(&import->columns, import->mode, row, import->values, &import->plan);
+    row_dates_note_suspended(import, row->line);
+}
+
 /* Match and plan a row.  A row with an id comes from an export that someone has edited, so its
  * join date is meant as it is.  The same holds for every row if `literal` is set. */
 static enum status decide(struct import *import, const struct repeat *repeat, bool literal,
@@ -525,6 +537,7 @@ static enum exit_code check_row(struct import *import, const struct csv_row *row
     }
     if (!checks->lapses_accepted)
         keep_renewal(import, &checks->reverts, row, &member);
+    keep_suspension(import, &checks->reverts, row, &member);
     if ((status = suspended_check_row(import, row, &member)) != OK)
         return state_spool_failed(import, status);
     count_row(import, checks, row, &verdict, verdict.number == 0 ? NULL : &member);
@@ -592,6 +605,7 @@ static enum exit_code check_stale_row(struct import *import, const struct csv_ro
         return state_spool_failed(import, status);
     if (row->line != checks->stale.line)
         return EXIT_OK;
+    keep_suspension(import, &checks->reverts, repeat.row, &member);
     /* The other writer's change is newer than the file, even within the same second. */
     if (import->plan.loss != PAID_TIME_SAFE && !checks->lapses_accepted) {
         import->plan.age = AGE_OLDER;

@@ -109,11 +109,13 @@ const char *plan_objection(const struct import_column *column, struct slice text
     return column->rule->form == FIELD_STATUS ? UNEXPLAINED : objection;
 }
 
-/* Check whether the field records an unsubscription.  A list reverses only its own, because it
- * may not know about the others. */
+/* Check whether the field records an unsubscription or a suspension that the list may not know
+ * about. */
 static bool stays(const struct import_column *column, struct slice old, const struct plan *plan)
 {
-    return !plan->may_get_mail && mail_is_refused(old) && strcmp(column->name, "mail") == 0;
+    if (plan->may_be_suspended && strcmp(column->name, "status") == 0)
+        return member_status_of(old) == MEMBER_SUSPENDED;
+    return !plan->may_get_mail && strcmp(column->name, "mail") == 0 && mail_is_refused(old);
 }
 
 /* Check whether a date may be only the year or the month of the stored date. */
@@ -157,8 +159,6 @@ static bool keeps_old(const struct import_columns *columns, size_t at, struct sl
     if (plan->may_be_affiliate && slice_is_text(old, "affiliate") &&
         strcmp(column->name, "kind") == 0)
         return member_kind_of(text) == KIND_ORGANIZATION;
-    if (plan->may_be_suspended && at == columns->status && slice_is_text(old, "suspended"))
-        return true;
     if (column->shortens_only && date_parse(text, &given) && date_parse(old, &stored) &&
         given > stored)
         return true;

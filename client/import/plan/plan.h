@@ -40,7 +40,7 @@ struct plan {
     enum record_age age;     /* of the row */
     struct paid_term stored; /* of the member, even if the file lacks these columns */
     bool may_be_affiliate;   /* the row's "organization" also stands for an affiliate */
-    bool may_be_suspended;   /* the row's "left" also stands for a suspended member */
+    bool may_be_suspended;   /* the row's status does not replace a suspension */
     bool may_get_mail;       /* the row may take back the member's mail=no */
     bool end_withdrawn;      /* the stored end date no longer holds, even if the row has none */
     bool status_as_new;      /* the member gets the status that a new member would get */

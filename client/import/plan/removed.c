@@ -131,6 +131,11 @@ enum status removed_bring_back(struct import *import, uint64_t line, json_t *mem
     json_t *kept = json_object_get(member, "fields");
     const bool made_here = mail_is_refused(slice_of_text(json_text(kept, "mail"))) &&
                            strcmp(json_text(kept, MIRRORED_FIELD), MIRRORED_NO_MAIL) != 0;
+    const bool stays_suspended =
+        columns->status != COLUMN_NONE &&
+        values_source(import->row_values, columns->status) == COLUMN_NONE &&
+        paid_time_lifts_suspension(slice_of_text(json_text(kept, "status")),
+                                   import->plan.status);
     uint8_t id[ID_SIZE];
     const char *name;
     json_t *value;
@@ -141,6 +146,7 @@ enum status removed_bring_back(struct import *import, uint64_t line, json_t *mem
         return NO_MEMORY;
     for (size_t i = 0; i < columns->count; i++)
         if (columns->column[i].role == COLUMN_FIELD &&
+            !(stays_suspended && i == columns->status) &&
             (columns->column[i].chapters == NULL || plan_change_of(&import->plan, i) != NULL) &&
             (!made_here || strcmp(columns->column[i].name, "mail") != 0))
             (void)json_object_del(kept, columns->column[i].name);

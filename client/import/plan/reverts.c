@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "client/import/languages/headers.h"
 #include "client/import/match/recency.h"
 #include "client/import/settings.h"
 #include "client/output/json.h"
@@ -184,6 +185,65 @@ bool reverts_row_is_older(const struct reverts *reverts, const struct import *im
 
     return edits_time(&reverts->edits, member->id) > (unaware ? 0 : row_s) ||
            updated_s > row_s + (dated ? 0 : DATE_SECONDS);
+}
+
+/* Check whether only imports have suspended the member since a person last set the status.  An
+ * undo or a mirror may just have brought a person's suspension back. */
+static bool is_suspended_by_list(const struct import *import,
+                                 const struct import_member *member)
+{
+    unsigned look_ups = 0; /* the result depends on this look-up, so no limit applies */
+    json_auto_t *history = look_up(&look_ups, import, member);
+    bool suspended = true; /* after the change that is being read */
+    bool by_list = false;
+    const json_t *change;
+    const json_t *edit;
+    size_t i;
+    size_t k;
+
+    json_array_foreach(json_object_get(history, "changes"), i, change)
+    {
+        const json_t *status = NULL;
+
+        json_array_foreach(json_object_get(change, "fields"), k, edit)
+        {
+            status = strcmp(json_text(edit, "field"), "status") == 0 ? edit : status;
+        }
+        if (status == NULL && strcmp(json_text(change, "op"), "add") != 0)
+            continue;
+        if (json_count(change, "import") == 0)
+            return !suspended;
+        by_list = true;
+        if (strcmp(json_text(change, "op"), "edit") == 0)
+            suspended = strcmp(json_text(status, "before"), "suspended") == 0;
+    }
+    return by_list;
+}
+
+/* Check whether the row's status is a decision, and not only about the fee.  A program that
+ * sends its list never hears of a suspension that was made here. */
+static bool decides_status(const struct import *import, const struct csv_row *row)
+{
+    const size_t source = values_source(import->row_values, import->columns.status);
+    const struct slice word = columns_cell(import->file_row, source);
+
+    if (import->mode == PLAN_MIRROR || values_exported(import->row_values))
+        return source != COLUMN_NONE;
+    return !import->settings->undated && word.size > 0 &&
+           header_meaning(word).holds != HOLDS_PAID &&
+           member_status_of(columns_cell(row, import->columns.status)) == MEMBER_ACTIVE;
+}
+
+bool reverts_lifts_suspension(const struct reverts *reverts, const struct import *import,
+                              const struct csv_row *row, const struct import_member *member)
+{
+    const struct plan_change *status = plan_change_of(&import->plan, import->columns.status);
+
+    if (status == NULL || !paid_time_lifts_suspension(status->old, status->text))
+        return false;
+    return (import->mode != PLAN_MIRROR &&
+            reverts_row_is_older(reverts, import, row, member)) ||
+           !(decides_status(import, row) || is_suspended_by_list(import, member));
 }
 
 void reverts_check(struct reverts *reverts, struct import *import, const struct csv_row *row,

@@ -29,6 +29,9 @@ void reverts_done(struct reverts *reverts);
  * compare with the file. */
 bool reverts_row_is_older(const struct reverts *reverts, const struct import *import,
                           const struct csv_row *row, const struct import_member *member);
+/* Check whether the row in import->plan would end a suspension although nobody decided that. */
+bool reverts_lifts_suspension(const struct reverts *reverts, const struct import *import,
+                              const struct csv_row *row, const struct import_member *member);
 /* Warn about the changes in import->plan. */
 void reverts_check(struct reverts *reverts, struct import *import, const struct csv_row *row,
                    const struct import_member *member);

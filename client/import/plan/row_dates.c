@@ -15,6 +15,7 @@
 #define RENEWAL_KEPT "renewal-kept"
 #define NOT_LAPSED "not-lapsed"
 #define NOT_IN_LIST "not-in-list"
+#define STILL_SUSPENDED "still-suspended"
 #define ENDS_EARLIER "ends-earlier"
 
 bool row_dates_is_warning(const char *code)
@@ -22,7 +23,8 @@ bool row_dates_is_warning(const char *code)
     return strcmp(code, JOINS_LATER) == 0 || strcmp(code, STAYS_LAPSED) == 0 ||
            strcmp(code, LAPSES_PAID) == 0 || strcmp(code, RENEWAL_KEPT) == 0 ||
            strcmp(code, ENDS_EARLIER) == 0 || strcmp(code, REVERTS_EDIT) == 0 ||
-           strcmp(code, NOT_LAPSED) == 0 || strcmp(code, NOT_IN_LIST) == 0;
+           strcmp(code, NOT_LAPSED) == 0 || strcmp(code, NOT_IN_LIST) == 0 ||
+           strcmp(code, STILL_SUSPENDED) == 0;
 }
 
 enum exit_code row_dates_ask(struct import *import)
@@ -93,6 +95,14 @@ static void note_older_dates(struct import *import, uint64_t line)
                     "renewed, remove the row from the list",
                     (int)stored.size, (const char *)stored.data);
     }
+}
+
+void row_dates_note_suspended(struct import *import, uint64_t line)
+{
+    import->counts.warnings++;
+    notices_add(&import->notices, line, label_of(import, import->columns.status),
+                STILL_SUSPENDED,
+                "the member stays suspended. To end the suspension, edit the member");
 }
 
 void row_dates_note_spared(struct import *import, struct slice name)

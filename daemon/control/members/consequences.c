@@ -61,6 +61,9 @@ static const struct {
     [WARNING_NUMBER_DROPPED] = { "number-dropped", "external_id",
                                  "the member's former external id now belongs to someone else, "
                                  "and was not restored." },
+    [WARNING_SUSPENSION_KEPT] = { "still-suspended", "status",
+                                  "the member stays suspended. To end the suspension, edit the "
+                                  "member by id." },
 };
 
 /* The warning of a single write has a result, and its count is 0. */

@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* local_facts.c - Compare a change with the member's consent, paid time and suspension. */
+#include "daemon/gate/local_facts.h"
+#include "daemon/gate/membership.h"
+#include "daemon/gate/policy.h"
+#include "daemon/own/batch.h"
+#include "daemon/own/history.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/members/mirrored.h"
+#include "proto/members/person.h"
+
+#include <string.h>
+
+static bool list_refuses_mail(struct write_scratch *scratch)
+{
+    return slice_is_text(fields_edit(scratch, MIRRORED_FIELD).old, MIRRORED_NO_MAIL);
+}
+
+/* Record what the member has from a mirrored list.  Nobody else can claim that, so a member who
+ * is transferred or merged does not bring the mark along. */
+static void mark_mirrored(struct write_scratch *scratch, const struct write_op *op)
+{
+    static const char yes[] = "\xa3" MIRRORED_YES;
+    static const char no_mail[] = "\xb1" MIRRORED_NO_MAIL;
+    const struct field_edit mark = fields_edit(scratch, MIRRORED_FIELD);
+
+    _Static_assert(sizeof yes == 3 + 2 && sizeof no_mail == 0x11 + 2, "MessagePack sizes");
+    if (policy_of(op)->facts != FACTS_MIRRORED && mark.text.size == 0)
+        return;
+    const struct field_edit mail = fields_edit(scratch, "mail");
+    /* A list gives the mark only to a returning member who had unsubscribed here. */
+    const bool made_here = fields_is_present(scratch)
+                               ? mail_is_refused(mail.old) && !list_refuses_mail(scratch)
+                               : mark.given;
+
+    if (policy_of(op)->facts == FACTS_MIRRORED)
+        fields_set(scratch, MIRRORED_FIELD,
+                   slice_of_text(mail_is_refused(mail.text) && !made_here ? no_mail : yes));
+    else if (list_refuses_mail(scratch) && mail.given &&
+             policy_of(op)->status != STATUS_CHANGED)
+        fields_set(scratch, MIRRORED_FIELD, slice_of_text(yes));
+    else
+        fields_revert(scratch, MIRRORED_FIELD);
+}
+
+static void keep_unsubscription(struct write_scratch *scratch, const struct write_op *op,
+                                struct write_result *result)
+{
+    const struct field_edit mail = fields_edit(scratch, "mail");
+
+    if (!mail.given || !mail_is_refused(mail.old) ||
+        (list_refuses_mail(scratch) &&
+         (policy_of(op)->facts == FACTS_MIRRORED || mail_is_refused(mail.text))))
+        return;
+    fields_revert(scratch, "mail");
+    if (!mail_is_refused(mail.text))
+        result->warnings |= 1u << WARNING_MAIL_KEPT;
+}
+
+static void keep_paid_time(struct node *node, const struct write_op *op,
+                           struct write_result *result)
+{
+    struct write_scratch *scratch = &node->batch->scratch;
+    const struct field_edit status = fields_edit(scratch, "status");
+    const struct field_edit expires = fields_edit(scratch, "expires");
+    const struct paid_term stored = { status.old, expires.old };
+    const struct paid_term given = { status.given ? status.text : SLICE_NONE, expires.text };
+
+    if (slice_equal(status.old, status.text) && slice_equal(expires.old, expires.text))
+        return;
+    const int32_t today = membership_dates(node).today;
+    /* A renewal outweighs any status that an undo restores, except for a suspension. */
+    const enum paid_time_loss loss =
+        policy_of(op)->facts == FACTS_RESTORED &&
+                member_status_of(given.status) != MEMBER_SUSPENDED &&
+                paid_time_runs(stored, today)
+            ? PAID_TIME_LAPSED
+            : paid_time_loss(stored, given, today);
+
+    if (paid_time_stays(loss, op->age)) {
+        fields_revert(scratch, "status");
+        fields_revert(scratch, "expires");
+        result->warnings |= 1u << WARNING_RENEWAL_KEPT;
+    } else if (loss != PAID_TIME_SAFE) {
+        result->warnings |=
+            1u << (loss == PAID_TIME_LAPSED ? WARNING_LAPSES_PAID : WARNING_ENDS_EARLIER);
+    }
+}
+
+struct suspension {
+    const uint8_t *member;
+    const char *writer;
+    bool by_writer;
+};
+
+/* Stop at the newest change before which the member was not suspended. */
+static enum status find_suspension(void *context, uint64_t number, uint64_t time_s,
+                                   struct slice value)
+{
+    struct suspension *suspension = context;
+    struct history_entry entry;
+
+    (void)number;
+    (void)time_s;
+    if (!history_read_head(value, &entry) ||
+        memcmp(entry.id, suspension->member, ID_SIZE) != 0 || !history_read(value, &entry) ||
+        !history_tells_of_member(&entry) ||
+        member_status_of(history_text(entry.before, "status")) == MEMBER_SUSPENDED)
+        return OK;
+    suspension->by_writer = slice_is_text(entry.who, suspension->writer);
+    return AGAIN;
+}
+
+/* A website calls everybody active who has paid.  So a program that has not read the member
+ * ends only its own suspensions. */
+static enum status keep_suspension(struct node *node, const char *who,
+                                   struct write_result *result)
+{
+    struct write_scratch *scratch = &node->batch->scratch;
+    const struct field_edit edit = fields_edit(scratch, "status");
+    struct suspension suspension = { .member = result->id, .writer = who };
+
+    if (!paid_time_lifts_suspension(edit.old, edit.text))
+        return OK;
+    const enum status status =
+        store_scan_history(&node->turn->txn, UINT64_MAX, find_suspension, &suspension);
+
+    if (!suspension.by_writer) {
+        fields_revert(scratch, "status");
+        result->warnings |= 1u << WARNING_SUSPENSION_KEPT;
+    }
+    return status;
+}
+
+enum status local_facts_keep(struct node *node, const struct write_op *op, const char *who,
+                             struct write_result *result)
+{
+    struct write_scratch *scratch = &node->batch->scratch;
+    const enum policy_facts facts = policy_of(op)->facts;
+    const bool present = fields_is_present(scratch);
+
+    if (present && policy_is_listed(op)) {
+        if (value_is_removal(mp_map_get(op->fields, "status")))
+            fields_revert(scratch, "status");
+        keep_unsubscription(scratch, op, result);
+    }
+    if (present && (facts == FACTS_KEPT || op->age != AGE_CURRENT))
+        keep_paid_time(node, op, result);
+    if (facts != FACTS_RESTORED)
+        mark_mirrored(scratch, op);
+    return present && facts == FACTS_KEPT && op->age != AGE_CURRENT
+               ? keep_suspension(node, who, result)
+               : OK;
+}
