@@ -23,6 +23,7 @@
 #include "daemon/gate/import_lock.h"
 #include "daemon/gate/linked.h"
 #include "daemon/gate/member_index.h"
+#include "daemon/gate/mirror_mark.h"
 #include "daemon/hq/chapters.h"
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/epochs.h"
@@ -278,9 +279,9 @@ static enum status open_parts(struct node *node)
     if ((status = address_choose(node)) != OK || (status = boot_count(node)) != OK)
         return status;
     start_timers(node);
-    if ((status = load_node(node)) != OK || (status = census_upgrade(node)) != OK ||
-        (status = epoch_check_marker(node)) != OK || (status = found_roster(node)) != OK ||
-        (status = last_backup_load(node)) != OK)
+    if ((status = load_node(node)) != OK || (status = mirror_mark_load(node)) != OK ||
+        (status = census_upgrade(node)) != OK || (status = epoch_check_marker(node)) != OK ||
+        (status = found_roster(node)) != OK || (status = last_backup_load(node)) != OK)
         return status;
     if ((status = open_transport(node)) != OK)
         return status;

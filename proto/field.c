@@ -39,6 +39,13 @@ const struct field_rule *field_rule_of(struct slice name)
     return NULL;
 }
 
+bool field_is_internal(struct slice name)
+{
+    const size_t size = sizeof FIELD_INTERNAL_PREFIX - 1;
+
+    return name.size >= size && memcmp(name.data, FIELD_INTERNAL_PREFIX, size) == 0;
+}
+
 /* Only the notes may have several lines. */
 static bool has_control(const struct field_rule *rule, struct slice text)
 {

@@ -125,6 +125,9 @@ struct field_rule {
 /* Look up a validated field of fields.h.  Returns NULL for any other field, whose default tier
  * is chapter. */
 const struct field_rule *field_rule_of(struct slice name);
+/* The daemon's own fields begin with this, and the gate lets no user create such a field. */
+#define FIELD_INTERNAL_PREFIX "chapterd:"
+bool field_is_internal(struct slice name);
 const struct field_rule *field_rules(size_t *out_count);
 /* Validate a field's text.  Returns OK, or INVALID with a static message in *out_reason. */
 enum status field_check(const struct field_rule *rule, struct slice text,

@@ -5,6 +5,7 @@
 #include "daemon/applications/link_write.h"
 #include "daemon/gate/linked.h"
 #include "daemon/gate/member_index.h"
+#include "daemon/gate/mirror_mark.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
@@ -19,7 +20,6 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/members/mirrored.h"
 #include "proto/members/person.h"
 
 #include <sodium.h>
@@ -74,7 +74,7 @@ static enum status write_fields(struct node *node, const struct arrival *arrival
     struct slice values[TIERS_ALL];
     /* The chapter's tool has the dates and the class, and would only change them back. */
     const bool mirrored = typed_records_get_member(node, member->id, values) &&
-                          history_text(values, MIRRORED_FIELD).size != 0;
+                          history_text(values, mirror_mark_field(node)).size != 0;
 
     mp_writer_init_heap(&shared, APPLICANT_SIZE_MAX);
     applicant_copy_fields(&shared, arrival->entry.fields,

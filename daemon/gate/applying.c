@@ -4,6 +4,7 @@
 #include "daemon/gate/linked.h"
 #include "daemon/gate/policy.h"
 #include "daemon/own/batch.h"
+#include "daemon/records/classes.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/state.h"
 
@@ -12,6 +13,26 @@
 static bool refuse(struct write_result *result, struct refusal refusal, const char *error)
 {
     return fields_refuse(result, refusal, INVALID, slice_of_text(APPLIES_TO_FIELD), error);
+}
+
+static bool is_chapter(struct node *node, const char *code)
+{
+    return roster_find(node, code) != NULL && strcmp(code, "hq") != 0;
+}
+
+/* Until somebody has applied, any text but a list of chapters is a custom field. */
+static bool is_custom(struct node *node, struct slice text)
+{
+    struct applies_to list;
+
+    if (node->linked->changed || classes_have_applications(node))
+        return false;
+    if (applies_to_parse(text, &list) != OK)
+        return true;
+    for (size_t i = 0; i < list.count; i++)
+        if (!is_chapter(node, list.codes[i]))
+            return true;
+    return list.count == 0;
 }
 
 static bool read_list(struct node *node, struct slice text, struct applies_to *out,
@@ -26,7 +47,7 @@ static bool read_list(struct node *node, struct slice text, struct applies_to *o
         return refuse(result, REFUSAL("invalid"),
                       "must be the codes of chapters, such as \"de fr\", or \"none\"");
     for (size_t i = 0; i < out->count; i++) {
-        if (roster_find(node, out->codes[i]) != NULL && strcmp(out->codes[i], "hq") != 0)
+        if (is_chapter(node, out->codes[i]))
             continue;
         memcpy(node->batch->refusal_chapter, out->codes[i], CODE_SIZE);
         (void)snprintf(node->batch->refusal, sizeof node->batch->refusal,
@@ -77,8 +98,9 @@ static bool may_take_part(struct write_scratch *scratch, const struct write_op *
 
 /* Check whether the change gives "applies_to" to a record that takes no part yet.  A stored
  * value without a version was a custom field. */
-static bool begins(struct write_scratch *scratch, const struct write_op *op)
+static bool begins(struct node *node, const struct write_op *op)
 {
+    struct write_scratch *scratch = &node->batch->scratch;
     const struct field_edit named = fields_edit(scratch, APPLIES_TO_FIELD);
     struct applies_to list;
 
@@ -86,6 +108,8 @@ static bool begins(struct write_scratch *scratch, const struct write_op *op)
         return false;
     if (policy_of(op)->link == LINK_RESTORED || policy_of(op)->link == LINK_REFILLED)
         return fields_edit(scratch, HQ_VERSION_FIELD).text.size != 0;
+    if (is_custom(node, named.text))
+        return false;
     return !slice_equal(named.text, named.old) || applies_to_parse(named.text, &list) == OK;
 }
 
@@ -99,7 +123,7 @@ bool applying_check(struct node *node, const struct write_op *op, struct write_r
     char text[APPLIES_TO_TEXT_SIZE];
     struct mp_writer room;
 
-    if (!takes_part && !sets_link && !begins(scratch, op)) {
+    if (!takes_part && !sets_link && !begins(node, op)) {
         fields_place(scratch, HQ_VERSION_FIELD, TIER_CHAPTER);
         fields_place(scratch, HQ_LINK_FIELD, TIER_CHAPTER);
         return true;

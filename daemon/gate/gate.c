@@ -9,6 +9,7 @@
 #include "daemon/gate/member_class.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/gate/membership.h"
+#include "daemon/gate/mirror_mark.h"
 #include "daemon/gate/movers.h"
 #include "daemon/gate/numbers.h"
 #include "daemon/gate/policy.h"
@@ -43,6 +44,26 @@ static enum status store(struct node *node, const struct write_op *op, const cha
     return movers_note(node, op);
 }
 
+/* Let nobody create a field whose name is reserved for the daemon. */
+static bool keep_internal_fields(struct node *node, const struct write_op *op,
+                                 struct write_result *result)
+{
+    struct write_scratch *scratch = &node->batch->scratch;
+
+    for (size_t i = 0; i < scratch->field_count; i++) {
+        const struct write_field *field = &scratch->fields[i];
+        char name[FIELD_NAME_MAX + 1];
+
+        if (field_is_internal(field->name) && field->old_raw.size == 0 &&
+            policy_of(op)->facts != FACTS_RESTORED &&
+            slice_copy_text(field->name, name, sizeof name) &&
+            strcmp(name, mirror_mark_field(node)) != 0 &&
+            !linked_keep_field(scratch, op, name, result))
+            return false;
+    }
+    return mirror_mark_apply(node, op, result);
+}
+
 static enum status put(struct node *node, const struct write_op *op, const char *who,
                        struct write_result *result)
 {
@@ -62,7 +83,8 @@ static enum status put(struct node *node, const struct write_op *op, const char 
         (status = member_class_check(node, op, result)) != OK || result->status != OK ||
         (status = numbers_check(node, op, result)) != OK || result->status != OK)
         return status;
-    if ((status = local_facts_keep(node, op, who, result)) != OK)
+    if ((status = local_facts_keep(node, op, who, result)) != OK ||
+        !keep_internal_fields(node, op, result))
         return status;
     membership_apply(node, op, result);
     if (!(node->self->is_hq ? applying_check : linked_check)(node, op, result) ||

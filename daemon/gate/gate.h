@@ -10,6 +10,7 @@
  *   fields are valid                                   fields.h
  *   a new class is one that HQ has declared            member_class.h
  *   older facts do not replace newer ones              local_facts.h
+ *   a mirror replaces only its own facts               mirror_mark.h
  *   the status follows the end date                    membership.h
  *   only the daemon links HQ's records to chapters     applying.h, linked.h
  *   a number belongs to one member                     numbers.h

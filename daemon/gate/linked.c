@@ -5,6 +5,7 @@
 #include "daemon/gate/policy.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/tiers.h"
+#include "daemon/records/classes.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -179,7 +180,9 @@ bool linked_check(struct node *node, const struct write_op *op, struct write_res
     struct linked_person person = { .published = SLICE_NONE };
     uint8_t hq_id[ID_SIZE];
 
-    if (was == HQ_LINK_NONE && (!link.given || hq_link_of(link.text) == HQ_LINK_NONE)) {
+    /* Until somebody has applied, these are custom fields whatever their values. */
+    if (was == HQ_LINK_NONE && (!link.given || hq_link_of(link.text) == HQ_LINK_NONE ||
+                                (!sets_link && !classes_have_applications(node)))) {
         fields_place(scratch, HQ_LINK_FIELD, TIER_CHAPTER);
         fields_place(scratch, HQ_VERSION_FIELD, TIER_CHAPTER);
         return true;

@@ -2,55 +2,24 @@
 /* local_facts.c - Compare a change with the member's consent, paid time and suspension. */
 #include "daemon/gate/local_facts.h"
 #include "daemon/gate/membership.h"
+#include "daemon/gate/mirror_mark.h"
 #include "daemon/gate/policy.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/members/mirrored.h"
 #include "proto/members/person.h"
 
 #include <string.h>
 
-static bool list_refuses_mail(struct write_scratch *scratch)
-{
-    return slice_is_text(fields_edit(scratch, MIRRORED_FIELD).old, MIRRORED_NO_MAIL);
-}
-
-/* Record what the member has from a mirrored list.  Nobody else can claim that, so a member who
- * is transferred or merged does not bring the mark along. */
-static void mark_mirrored(struct write_scratch *scratch, const struct write_op *op)
-{
-    static const char yes[] = "\xa3" MIRRORED_YES;
-    static const char no_mail[] = "\xb1" MIRRORED_NO_MAIL;
-    const struct field_edit mark = fields_edit(scratch, MIRRORED_FIELD);
-
-    _Static_assert(sizeof yes == 3 + 2 && sizeof no_mail == 0x11 + 2, "MessagePack sizes");
-    if (policy_of(op)->facts != FACTS_MIRRORED && mark.text.size == 0)
-        return;
-    const struct field_edit mail = fields_edit(scratch, "mail");
-    /* A list gives the mark only to a returning member who had unsubscribed here. */
-    const bool made_here = fields_is_present(scratch)
-                               ? mail_is_refused(mail.old) && !list_refuses_mail(scratch)
-                               : mark.given;
-
-    if (policy_of(op)->facts == FACTS_MIRRORED)
-        fields_set(scratch, MIRRORED_FIELD,
-                   slice_of_text(mail_is_refused(mail.text) && !made_here ? no_mail : yes));
-    else if (list_refuses_mail(scratch) && mail.given &&
-             policy_of(op)->status != STATUS_CHANGED)
-        fields_set(scratch, MIRRORED_FIELD, slice_of_text(yes));
-    else
-        fields_revert(scratch, MIRRORED_FIELD);
-}
-
-static void keep_unsubscription(struct write_scratch *scratch, const struct write_op *op,
+static void keep_unsubscription(struct node *node, const struct write_op *op,
                                 struct write_result *result)
 {
+    struct write_scratch *scratch = &node->batch->scratch;
     const struct field_edit mail = fields_edit(scratch, "mail");
 
     if (!mail.given || !mail_is_refused(mail.old) ||
-        (list_refuses_mail(scratch) &&
+        (mirror_mark_refuses_mail(node) &&
          (policy_of(op)->facts == FACTS_MIRRORED || mail_is_refused(mail.text))))
         return;
     fields_revert(scratch, "mail");
@@ -143,12 +112,10 @@ enum status local_facts_keep(struct node *node, const struct write_op *op, const
     if (present && policy_is_listed(op)) {
         if (value_is_removal(mp_map_get(op->fields, "status")))
             fields_revert(scratch, "status");
-        keep_unsubscription(scratch, op, result);
+        keep_unsubscription(node, op, result);
     }
     if (present && (facts == FACTS_KEPT || op->age != AGE_CURRENT))
         keep_paid_time(node, op, result);
-    if (facts != FACTS_RESTORED)
-        mark_mirrored(scratch, op);
     return present && facts == FACTS_KEPT && op->age != AGE_CURRENT
                ? keep_suspension(node, who, result)
                : OK;

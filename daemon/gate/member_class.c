@@ -26,7 +26,10 @@ enum status member_class_check(struct node *node, const struct write_op *op,
     struct classes classes;
     enum status status;
 
-    if (edit.text.size == 0 || (stays && !edit.was_private))
+    if (edit.text.size == 0 || !member_class_in_use(node))
+        return OK;
+    fields_place(scratch, CLASS_FIELD, TIER_HQ);
+    if (stays && !edit.was_private)
         return OK;
     if ((status = classes_get(node, &classes)) != OK ||
         classes_find(&classes, edit.text) != NULL)

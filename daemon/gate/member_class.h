@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* member_class.h - Check a member's class against the classes that HQ has declared.
  *
- * A class is always in tier hq.  Earlier versions stored member_class as a custom field, with
- * any text and usually in tier chapter.  Such a value stays private unless it is the name of a
- * declared class.  retier.h looks at all members again when the classes change. */
+ * A class is always in tier hq.  Until HQ declares a class, member_class is a custom field,
+ * with any text and usually in tier chapter.  Such a value stays private unless it is the name
+ * of a declared class.  retier.h looks at all members again when the classes change. */
 #ifndef CHAPTERD_GATE_MEMBER_CLASS_H
 #define CHAPTERD_GATE_MEMBER_CLASS_H
 

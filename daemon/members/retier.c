@@ -155,9 +155,8 @@ static enum status follow_classes(struct node *node)
     if (status != NOT_FOUND &&
         (status != OK || slice_equal(followed, mp_writer_bytes(&writer))))
         return status;
-    if ((status = retier_begin(node)) != OK)
+    if ((status = tiers_begin_classes(node)) != OK || (status = retier_begin(node)) != OK)
         return status;
-    node->tier_config->has_classes = true;
     return turn_check(
         node, store_put_meta(&node->turn->txn, META_TIERS_CLASSES, mp_writer_bytes(&writer)));
 }

@@ -58,11 +58,13 @@ static void take(const struct tier_config *tier_config, enum tier tier,
     struct mp_fields field = mp_fields_of(values[tier], RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
 
     while (mp_fields_next(&field)) {
-        const enum tier wanted =
-            (tiers_is_fixed(field.name) && !slice_is_text(field.name, CLASS_FIELD)) ||
-                    (is_linked && application_has_field(field.name))
-                ? TIER_FEDERATION
-                : tiers_of_value(tier_config, field.name, field.raw, organization);
+        enum tier wanted = tiers_of_value(tier_config, field.name, field.raw, organization);
+
+        /* A restored node may not know yet that HQ has declared classes. */
+        if (slice_is_text(field.name, CLASS_FIELD))
+            wanted = wanted == TIER_CHAPTER ? TIER_HQ : wanted;
+        else if (tiers_is_fixed(field.name) || (is_linked && application_has_field(field.name)))
+            wanted = TIER_FEDERATION;
 
         if (!has(fields, *count, field.name))
             fields[(*count)++] =

@@ -31,6 +31,12 @@ bool tiers_is_fixed(struct slice field)
            slice_is_text(field, CLASS_FIELD);
 }
 
+bool tiers_may_choose(const struct tier_config *tier_config, struct slice field)
+{
+    return !tiers_is_fixed(field) ||
+           (!tier_config->has_classes && slice_is_text(field, CLASS_FIELD));
+}
+
 static enum tier without_preset(const struct tier_config *tier_config, struct slice field,
                                 bool organization)
 {
@@ -41,7 +47,8 @@ static enum tier without_preset(const struct tier_config *tier_config, struct sl
         if ((uint8_t)tier_config->choices[i].field[0] == field.data[0] &&
             slice_is_text(field, tier_config->choices[i].field))
             return tier_config->choices[i].tier;
-    if ((rule = field_rule_of(field)) == NULL)
+    if ((rule = field_rule_of(field)) == NULL ||
+        (rule->form == FIELD_CLASS && !tier_config->has_classes))
         return TIER_CHAPTER;
     return organization ? rule->organization_tier : rule->tier;
 }
@@ -51,8 +58,10 @@ enum tier tiers_of_field(const struct tier_config *tier_config, struct slice fie
 {
     const enum tier tier = without_preset(tier_config, field, organization);
 
-    return tier_config->minimal && tier == TIER_FEDERATION && !tiers_is_fixed(field) ? TIER_HQ
-                                                                                     : tier;
+    return tier_config->minimal && tier == TIER_FEDERATION &&
+                   tiers_may_choose(tier_config, field)
+               ? TIER_HQ
+               : tier;
 }
 
 /* Only the value "no" is shared.  Any other value of the field `mail` is the chapter's own
@@ -140,7 +149,7 @@ static enum status choose(struct node *node, struct slice field, bool tier_given
     struct tier_choice *choice = find(tier_config, field);
     enum status status;
 
-    if (tiers_is_fixed(field))
+    if (!tiers_may_choose(tier_config, field))
         return objection(REFUSED, "this field's tier cannot be changed", out_error);
     if (field.size == 0 || field.size > FIELD_NAME_MAX)
         return objection(INVALID, "a field name must be 1 to 64 bytes long", out_error);
@@ -180,6 +189,18 @@ enum status tiers_choose_followed(struct node *node, struct slice field, enum ti
     return choose(node, field, true, tier, true, out_error);
 }
 
+enum status tiers_begin_classes(struct node *node)
+{
+    const struct slice field = slice_of_text(CLASS_FIELD);
+    const char *error;
+    const enum status status = find(node->tier_config, field) == NULL
+                                   ? OK
+                                   : tiers_choose(node, field, false, TIER_HQ, &error);
+
+    node->tier_config->has_classes = true;
+    return status;
+}
+
 static enum status read_choices(struct slice value, struct tier_config *tier_config)
 {
     struct slice last = SLICE_NONE;
@@ -196,8 +217,8 @@ static enum status read_choices(struct slice value, struct tier_config *tier_con
             return STORE_DAMAGED;
         choice->tier = (enum tier)mp_read_uint(&reader, TIER_CHAPTER);
         choice->followed = false;
-        /* An earlier version may have taken the field for a custom one. */
-        kept += !tiers_is_fixed(slice_of_text(choice->field));
+        /* The field may have been a custom one when its tier was chosen. */
+        kept += tiers_may_choose(tier_config, slice_of_text(choice->field));
     }
     if (mp_reader_finish(&reader) != OK)
         return STORE_DAMAGED;

@@ -47,8 +47,12 @@ enum tier tiers_of_field(const struct tier_config *tier_config, struct slice fie
  * member must know that the member wants no mail. */
 enum tier tiers_of_value(const struct tier_config *tier_config, struct slice field,
                          struct slice raw, bool organization);
-/* Return true if the field's tier cannot be changed, because other nodes count by it. */
+/* Return true if other nodes count by the field. */
 bool tiers_is_fixed(struct slice field);
+/* Return false for such a field, except for member_class while it is a custom field. */
+bool tiers_may_choose(const struct tier_config *tier_config, struct slice field);
+/* Put member_class into tier hq, because HQ has declared classes. */
+enum status tiers_begin_classes(struct node *node) MUST_CHECK;
 /* Return true if a recovery chose the field's tier and the chapter has not set it since. */
 bool tiers_is_followed(const struct tier_config *tier_config, struct slice field);
 /* Set a field's tier, or reset it to the default if `tier_given` is false.  On failure,

@@ -26,3 +26,10 @@ enum status classes_get(struct node *node, struct classes *out_classes)
                  out_classes);
     return OK;
 }
+
+bool classes_have_applications(struct node *node)
+{
+    struct classes classes = { .count = 0 };
+
+    return classes_get(node, &classes) == OK && classes.applications;
+}

@@ -12,5 +12,7 @@ struct node;
 
 /* Read the classes in the current transaction.  The list is empty if HQ has declared none. */
 enum status classes_get(struct node *node, struct classes *out_classes) MUST_CHECK;
+/* Check whether any record at HQ has applied to a chapter (R29.2). */
+bool classes_have_applications(struct node *node);
 
 #endif

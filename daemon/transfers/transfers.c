@@ -110,7 +110,8 @@ const char *transfers_link_objection(const struct slice values[TIERS_ALL])
     const struct slice field = slice_of_text(APPLIES_TO_FIELD);
     struct applies_to chapters;
 
-    if (hq_link_is_linked(hq_link_of(history_text(values, HQ_LINK_FIELD))))
+    if (application_takes_part(values) &&
+        hq_link_is_linked(hq_link_of(history_text(values, HQ_LINK_FIELD))))
         return "that member is linked to a record at HQ, and cannot be transferred";
     return transfer_is_link_field(values, field) &&
                    applies_to_parse(history_text(values, APPLIES_TO_FIELD), &chapters) == OK &&

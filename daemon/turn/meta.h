@@ -42,6 +42,8 @@
 #define META_SOURCE "source"   /* records/list_source.c */
 #define META_LIST "list."      /* HQ: + code: sync/list_reports.c */
 
+#define META_MIRROR_MARK "mirror_mark" /* which name the mark has: gate/mirror_mark.c */
+
 #define META_AUTHOR "author."          /* + epoch, sequence number: members/authors.c */
 #define META_WEB_LINK "web_link."      /* + name: control/node/web.c */
 #define META_API_TOKEN "api_token."    /* + name: control/node/web.c */

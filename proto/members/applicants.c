@@ -140,12 +140,14 @@ bool applicant_next(struct wire_list *entries, struct applicant *out)
 enum applicant_share applicant_share_of(struct slice name)
 {
     static const char *const kept[] = { "external_id", "joined",        "status",
-                                        "updated",     HQ_ERASED_FIELD, MIRRORED_FIELD };
+                                        "updated",     HQ_ERASED_FIELD, MIRRORED_OLD_FIELD };
     static const char *const membership[] = {
         "expires",           "kind", "notes",    "renewal_note_amount",
         "renewal_note_date", "tags", CLASS_FIELD
     };
 
+    if (field_is_internal(name))
+        return SHARE_NOTHING;
     for (size_t i = 0; i < COUNT_OF(kept); i++)
         if (slice_is_text(name, kept[i]))
             return SHARE_NOTHING;

@@ -2,14 +2,23 @@
 /* mirrored.h - Define the field that records what a member has from a mirrored list.
  *
  * A mirror must tell its own facts from those that were entered at the node.  The daemon writes
- * the field (daemon/gate/gate.c), and the importer reads it. */
+ * this mark (daemon/gate/mirror_mark.h), and the importer reads it. */
 #ifndef CHAPTERD_PROTO_MIRRORED_H
 #define CHAPTERD_PROTO_MIRRORED_H
 
-#define MIRRORED_FIELD "mirrored"
+#include "proto/record.h"
+
+#define MIRRORED_FIELD FIELD_INTERNAL_PREFIX "mirrored"
+/* The name on a node that has marks from a version before 1.1.0. */
+#define MIRRORED_OLD_FIELD "mirrored"
 /* The member has been in the list, and is removed when the list no longer has them. */
 #define MIRRORED_YES "yes"
 /* The same, and only the list has set mail=no, so the list can also take that back. */
 #define MIRRORED_NO_MAIL "yes, with mail=no"
+
+static inline const char *mirrored_field(bool has_old_marks)
+{
+    return has_old_marks ? MIRRORED_OLD_FIELD : MIRRORED_FIELD;
+}
 
 #endif

@@ -91,14 +91,25 @@ static bool has_field(const struct slice values[TIERS_ALL], const char *name)
     return false;
 }
 
+/* With any other value, "hq_link" is a custom field. */
+static bool has_link(const struct slice values[TIERS_ALL])
+{
+    struct slice text;
+
+    for (int tier = 0; tier < TIERS_ALL; tier++)
+        if (mp_map_get_text(values[tier], HQ_LINK_FIELD, &text))
+            return hq_link_of(text) != HQ_LINK_NONE;
+    return false;
+}
+
 bool transfer_is_link_field(const struct slice values[TIERS_ALL], struct slice name)
 {
-    if (slice_is_text(name, HQ_ID_FIELD))
-        return has_field(values, HQ_LINK_FIELD);
+    if (slice_is_text(name, HQ_ID_FIELD) || slice_is_text(name, HQ_LINK_FIELD))
+        return has_link(values);
     if (slice_is_text(name, APPLIES_TO_FIELD) || slice_is_text(name, ANSWERS_FIELD) ||
         slice_is_text(name, HOME_FIELD))
-        return has_field(values, HQ_VERSION_FIELD) && !has_field(values, HQ_LINK_FIELD);
-    return slice_is_text(name, HQ_LINK_FIELD) || slice_is_text(name, HQ_VERSION_FIELD);
+        return has_field(values, HQ_VERSION_FIELD) && !has_link(values);
+    return slice_is_text(name, HQ_VERSION_FIELD);
 }
 
 /* --- records ------------------------------------------------------------------------------ */

@@ -4,7 +4,7 @@
 import os
 import shutil
 
-from applying import approve, becomes, linked, members, record, sign_up
+from applying import approve, becomes, begin_applications, linked, members, record, sign_up
 from days_test import equal
 from erase_test import files_hold
 from federation import MENDED, Federation, check, main, wait_until
@@ -131,6 +131,7 @@ def test_the_home_moves_only_after_the_former_one_has_let_go():
 def test_the_fields_are_checked():
     with Federation() as f:
         hq, de = f.hq, f.join("de")
+        begin_applications(hq, "de")
         for value, reason in (("xx", '"xx"'), ("hq", '"hq"'), ("de/fr", "codes"),
                               ("none de", "codes"), ("a b c d e f g h i", "more than 8")):
             check(reason in refusal(hq, "members", "add", "name=A", "applies_to=" + value), value)

@@ -19,6 +19,11 @@ def sign_up(hq, name, applies_to, **fields):
     return hq.add(name=name, applies_to=applies_to, **fields)["id"]
 
 
+def begin_applications(hq, code):
+    """Make applies_to more than a custom field, without leaving anybody behind."""
+    hq.ctl("members", "remove", sign_up(hq, "First Applicant", code, status="pending"))
+
+
 def linked(chapter, person, **expected):
     """Wait until the chapter has a member for the person with these fields, and return it."""
     def found():

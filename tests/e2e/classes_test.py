@@ -58,7 +58,6 @@ def test_a_members_class():
         fr, lu = f.join("fr"), f.join("lu")
         ann = add(fr, "Ann", "zip=1")
         header = fr.ctl("export")[1].splitlines()[0]
-        is_refused(fr, "HQ has declared", "members", "edit", ann, "member_class=student")
         f.hq.ctl("classes", "set", "student=no-vote", "senior=vote")
         f.agree()
         is_refused(fr, "HQ has declared", "members", "add", "name=Bo", "member_class=Student")

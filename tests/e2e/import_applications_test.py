@@ -2,7 +2,7 @@
 """HQ's list names the chapters that people apply to, and a chapter's list takes them over."""
 
 from api import api_of, equal
-from applying import members
+from applying import begin_applications, members
 from federation import Federation, check, main, wait_until
 from import_classes_test import NAMES, codes, give, listed
 from list_server import ListServer, alarms, runs, written
@@ -45,6 +45,7 @@ def test_the_list_at_hq():
         hq = f.hq
         de, dc = (f.join(code, token=f.invite(code, "--name", name))
                   for code, name in (("de", "Germany"), ("dc", "Washington, D.C.")))
+        begin_applications(hq, "de")
         check_cells(hq)
         text = listed("Chapter", '"Washington, D.C., Germany"', "Deutschland", "Global")
         result = give(hq, text, "applies_to = Chapter")

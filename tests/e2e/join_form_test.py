@@ -11,7 +11,7 @@ import urllib.parse
 import urllib.request
 
 from api import Api, add, equal, new_token, read
-from applying import members
+from applying import begin_applications, members
 from federation import SLOW, Federation, check, free_port_pair, main, wait_until
 from list_server import written
 from page_server import page_of
@@ -40,7 +40,7 @@ def check_fields(node, form):
     before = written(node)
     for name, value in {"status": "active", "id": members(node)[0]["id"], "external_id": "7",
                         "joined": "2001-01-01", "expires": "2099-01-01", "notes": "has paid",
-                        "renewal_note_amount": "10", "tags": "board", "mirrored": "yes",
+                        "renewal_note_amount": "10", "tags": "board", "chapterd:mirrored": "yes",
                         "hq_link": "home", "hq_erased": "yes", "home": "fr", " Expires": "2099",
                         "External ID": "7", "chapter": "fr", "country": "Atlantis"}.items():
         code, _, body = seen(form, "Nia New", **{name: value})
@@ -96,6 +96,7 @@ def test_the_manuals_handler():
     with Federation() as f, page_of(f.hq) as page:
         for code in "de", "fr":
             f.join(code)
+        begin_applications(f.hq, "de")
         section = read("client/doc/api.md").split("## A join form")[1]
         text = re.search("```php\n(.*?)```", section, re.S)[1]
         text = text.replace("https://members.example.org/api/v1", Api(page, None).url)

@@ -38,6 +38,13 @@ def test_classes():
         ann = add(f.hq, "Ann Lee")
         edit(browser, ann)
         check(not browser.all(FIELD), "a federation without classes has no such field")
+        bo = add(f.hq, "Bo Lee", "member_class=Gold", "applies_to=events")
+        edit(browser, bo)
+        browser.type(FIELD, "Silver")
+        browser.type("input[value=events]", "courses")
+        save(browser)
+        equal([f.hq.json("members", "show", bo)[name] for name in ("member_class", "applies_to")],
+              ["Silver", "courses"])
         change_the_list(f.hq, browser)
 
         edit(browser, ann)
@@ -54,6 +61,7 @@ def test_classes():
         browser.press("", ".classes [aria-label*=Remove][aria-label*=student]")
         finish_dialog(browser, "Remove the class")
         browser.sees(".classes", "There are no classes")
+        f.hq.ctl("classes", "set", "senior=vote")
         edit(browser, ann)
         browser.sees(FIELD, "not in use")
         browser.choose(FIELD, "")

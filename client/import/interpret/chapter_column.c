@@ -7,25 +7,6 @@
 #include "client/import/interpret/claims.h"
 #include "client/import/text.h"
 
-size_t chapter_column_find(const struct reading *reading, struct layout *layout)
-{
-    size_t at = claims_find_setting(reading->survey, APPLIES_TO_FIELD, reading->notices);
-
-    if (reading->chapters == NULL) {
-        if (at != COLUMN_NONE)
-            notices_add(
-                reading->notices, 0, NULL, "map-line-unused",
-                "only headquarters reads a column as the chapters that people apply to");
-        return COLUMN_NONE;
-    }
-    for (size_t i = 0; i < layout->count; i++)
-        if (claims_is_named(slice_of_text(layout->column[i].name), APPLIES_TO_FIELD)) {
-            memcpy(layout->column[i].name, APPLIES_TO_FIELD, sizeof APPLIES_TO_FIELD);
-            at = at == COLUMN_NONE ? layout->column[i].from : at;
-        }
-    return at;
-}
-
 /* Return the code or MAP_NONE that a text stands for, or NULL if it is unknown or ambiguous. */
 static const char *code_of(const struct reading *reading, struct slice text)
 {
@@ -110,6 +91,42 @@ static struct slice next_unknown(struct cell_reader *reader)
             return part;
     }
     return SLICE_NONE;
+}
+
+/* Until somebody has applied, a column is HQ's own field unless a cell is a list of
+ * chapters. */
+static bool is_custom(const struct reading *reading, size_t at)
+{
+    if (!reading->chapters->unused || at == COLUMN_NONE)
+        return false;
+    for (size_t i = 0; i < reading->values[at].count; i++) {
+        struct cell_reader reader = { .reading = reading,
+                                      .rest = distinct_text(&reading->values[at], i) };
+
+        if (next_unknown(&reader).size == 0 && reader.list.count != 0)
+            return false;
+    }
+    return true;
+}
+
+size_t chapter_column_find(const struct reading *reading, struct layout *layout)
+{
+    size_t at = claims_find_setting(reading->survey, APPLIES_TO_FIELD, reading->notices);
+
+    if (reading->chapters == NULL) {
+        if (at != COLUMN_NONE)
+            notices_add(
+                reading->notices, 0, NULL, "map-line-unused",
+                "only headquarters reads a column as the chapters that people apply to");
+        return COLUMN_NONE;
+    }
+    for (size_t i = 0; i < layout->count; i++)
+        if (claims_is_named(slice_of_text(layout->column[i].name), APPLIES_TO_FIELD) &&
+            (at != COLUMN_NONE || !is_custom(reading, layout->column[i].from))) {
+            memcpy(layout->column[i].name, APPLIES_TO_FIELD, sizeof APPLIES_TO_FIELD);
+            at = at == COLUMN_NONE ? layout->column[i].from : at;
+        }
+    return at;
 }
 
 enum status chapter_column_read(const struct reading *reading, struct slice cell,

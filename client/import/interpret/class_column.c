@@ -21,7 +21,7 @@ size_t class_column_find(const struct reading *reading, const struct layout *lay
 {
     const size_t at = claims_find_setting(reading->survey, CLASS_FIELD, reading->notices);
 
-    if (at != COLUMN_NONE)
+    if (at != COLUMN_NONE || count_of(reading) == 0)
         return at;
     for (size_t i = 0; i < layout->count; i++)
         if (strcmp(layout->column[i].name, CLASS_FIELD) == 0)

@@ -16,7 +16,6 @@
 #include "client/import/text.h"
 #include "proto/base/text_add.h"
 #include "proto/fields.h"
-#include "proto/members/mirrored.h"
 
 const char *const columns_canonical[] = { FIELDS_EXPORTED };
 const size_t columns_canonical_count = COUNT_OF(columns_canonical);
@@ -89,7 +88,7 @@ static void give_role(struct import_column *column)
         column->role = COLUMN_NAMELESS;
     else if (strcmp(column->folded, "id") == 0)
         column->role = COLUMN_ID;
-    else if (daemons || strcmp(column->header, MIRRORED_FIELD) == 0)
+    else if (daemons || field_is_internal(slice_of_text(column->header)))
         column->role = COLUMN_IGNORED;
     else
         column->role = COLUMN_FIELD;

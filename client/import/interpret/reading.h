@@ -21,6 +21,7 @@ struct listed_chapter {
 
 /* The chapters that a list at HQ can name. */
 struct chapter_list {
+    bool unused; /* nobody has applied to a chapter yet */
     size_t count;
     struct listed_chapter list[ORIGINS_MAX];
 };

@@ -89,7 +89,7 @@ enum status existing_add(struct import_members *members, struct slice member,
 void existing_done(struct import_members *members)
 {
     spool_done(&members->spool);
-    memset(members, 0, sizeof *members);
+    *members = (struct import_members){ .has_old_marks = members->has_old_marks };
 }
 
 enum status existing_get(struct import_members *members, uint64_t number,
@@ -107,6 +107,7 @@ enum status existing_get(struct import_members *members, uint64_t number,
     if (status != OK)
         return status;
     memcpy(out_member->id, header.id, ID_SIZE);
+    out_member->mirror_field = mirrored_field(members->has_old_marks);
     out_member->line = header.line;
     out_member->active = header.active != 0;
     out_member->outdated = header.outdated != 0;
@@ -217,7 +218,7 @@ struct paid_term existing_term(const struct import_member *member)
 
 bool existing_is_mirrored(const struct import_member *member)
 {
-    return existing_text(member, MIRRORED_FIELD).size > 0;
+    return existing_text(member, member->mirror_field).size > 0;
 }
 
 void existing_texts(const struct import_member *member, struct member_texts *out_texts)

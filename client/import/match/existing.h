@@ -16,6 +16,7 @@ struct import_members {
     uint64_t count; /* including the outdated copies */
     uint64_t active_count;
     uint64_t outdated_count;
+    bool has_old_marks; /* see mirrored_field().  existing_done() keeps this. */
 };
 
 /* One member.  It is valid until the next call into this module. */
@@ -30,6 +31,7 @@ struct import_member {
     bool contested;  /* a row with another name has its external id */
     bool mentioned;  /* a row that needs a review may be this member */
     struct slice fields;
+    const char *mirror_field;
 };
 
 /* The values that a row can be matched on.  A missing value is empty. */

@@ -8,6 +8,7 @@
 #include "client/import/plan/row_dates.h"
 #include "client/import/read/rows.h"
 #include "client/output/json.h"
+#include "proto/members/mirrored.h"
 
 static enum exit_code load_chapters(struct import *import)
 {
@@ -34,12 +35,31 @@ static enum exit_code load_chapters(struct import *import)
     return exit_code;
 }
 
+/* Ask which names are not free for custom fields.  An older daemon reserves them all. */
+static enum exit_code load_reserved_names(struct import *import)
+{
+    struct slice reply = SLICE_NONE;
+    struct slice field = SLICE_NONE;
+    struct mp_reader reader;
+    enum exit_code exit_code =
+        session_send_raw(import->session, "members.status_rule", slice_of_text("\x80"));
+
+    if (exit_code == EXIT_OK)
+        exit_code = session_receive_if_known(import->session, &reply);
+    (void)mp_map_get_text(reply, "mirror_field", &field);
+    import->members.has_old_marks = !slice_is_text(field, MIRRORED_FIELD);
+    mp_reader_init(&reader, mp_map_get(reply, "applications"));
+    import->chapters.unused = !mp_read_bool(&reader) && reader.status == OK;
+    return exit_code == EXIT_USAGE ? EXIT_OK : exit_code;
+}
+
 enum exit_code load_federation(struct import *import)
 {
     struct own_chapter own;
     enum exit_code exit_code;
 
     if ((exit_code = own_chapter(import->session, NULL, &own)) != EXIT_OK ||
+        (exit_code = load_reserved_names(import)) != EXIT_OK ||
         (exit_code = own_classes(import->session, &import->classes)) != EXIT_OK)
         return exit_code;
     memcpy(import->code, own.code, CODE_SIZE);

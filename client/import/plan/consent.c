@@ -77,7 +77,7 @@ bool consent_repeat(struct import *import, const struct csv_row *row,
 
     if (mail == COLUMN_NONE || import->mode == PLAN_MIRROR ||
         values_exported(import->row_values) || plan_change_of(plan, mail) != NULL ||
-        !slice_is_text(existing_text(member, MIRRORED_FIELD), MIRRORED_NO_MAIL))
+        !slice_is_text(existing_text(member, member->mirror_field), MIRRORED_NO_MAIL))
         return false;
     plan->changes[plan->change_count++] =
         (struct plan_change){ mail, SLICE_NONE, slice_of_text("no") };

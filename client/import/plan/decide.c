@@ -155,6 +155,8 @@ static void keep_application(struct import *import, const struct csv_row *row,
                                 : HQ_ID_FIELD " " HQ_LINK_FIELD " " HQ_VERSION_FIELD;
     struct applies_to list;
 
+    if (!at_hq && import->chapters.unused)
+        return;
     for (size_t i = 0; i < columns->count && i < row->count; i++) {
         const struct import_column *column = &columns->column[i];
 
@@ -163,7 +165,7 @@ static void keep_application(struct import *import, const struct csv_row *row,
             import->values[i] = csv_restore(row->cells[i]);
         /* An earlier version has stored the codes as a custom field, which applies nowhere. */
         else if (column->chapters != NULL && existing_text(member, mark).size == 0 &&
-                 applies_to_parse(import->values[i], &list) == OK)
+                 applies_to_parse(import->values[i], &list) == OK && list.count != 0)
             import->values[i] = SLICE_NONE;
     }
 }

@@ -31,7 +31,8 @@ static void find_in_mirror(struct import *import, bool has_status,
 {
     struct plan *plan = &import->plan;
 
-    plan->may_get_mail = slice_is_text(existing_text(member, MIRRORED_FIELD), MIRRORED_NO_MAIL);
+    plan->may_get_mail =
+        slice_is_text(existing_text(member, member->mirror_field), MIRRORED_NO_MAIL);
     plan->status_as_new =
         member_status_of(plan->stored.status) != MEMBER_SUSPENDED || has_status ||
         values_source(import->row_values, import->columns.status) != COLUMN_NONE;

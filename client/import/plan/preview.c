@@ -9,7 +9,6 @@
 #include "client/import/read/row_place.h"
 #include "client/import/state.h"
 #include "client/import/text.h"
-#include "proto/members/mirrored.h"
 #include "proto/members/person.h"
 
 #define SAMPLES_SHOWN 3
@@ -187,8 +186,7 @@ static void set_field(json_t *fields, struct slice name, struct slice value)
     char *key = text_whole(name);
     char *text = text_whole(value);
 
-    if (key != NULL && text != NULL && !column_is_daemons(key) && strcmp(key, "id") != 0 &&
-        strcmp(key, MIRRORED_FIELD) != 0)
+    if (key != NULL && text != NULL && !column_is_daemons(key) && strcmp(key, "id") != 0)
         (void)json_object_set_new(fields, key, json_string(text));
     free(key);
     free(text);
@@ -218,8 +216,10 @@ json_t *preview_fields(const struct import *import, const struct import_member *
                                     "status", member_status_name(MEMBER_ACTIVE));
     json_t *ordered = json_object();
 
-    if (member != NULL)
+    if (member != NULL) {
         set_stored_fields(fields, member->fields);
+        (void)json_object_del(fields, member->mirror_field);
+    }
     for (size_t i = 0; i < import->plan.change_count; i++) {
         const struct plan_change *change = &import->plan.changes[i];
         const char *name = import->columns.column[change->column].name;

@@ -129,8 +129,9 @@ enum status removed_bring_back(struct import *import, uint64_t line, json_t *mem
 {
     const struct import_columns *columns = &import->columns;
     json_t *kept = json_object_get(member, "fields");
+    const char *mark = mirrored_field(import->members.has_old_marks);
     const bool made_here = mail_is_refused(slice_of_text(json_text(kept, "mail"))) &&
-                           strcmp(json_text(kept, MIRRORED_FIELD), MIRRORED_NO_MAIL) != 0;
+                           strcmp(json_text(kept, mark), MIRRORED_NO_MAIL) != 0;
     const bool stays_suspended =
         columns->status != COLUMN_NONE &&
         values_source(import->row_values, columns->status) == COLUMN_NONE &&
@@ -152,7 +153,7 @@ enum status removed_bring_back(struct import *import, uint64_t line, json_t *mem
             (void)json_object_del(kept, columns->column[i].name);
     json_object_foreach_safe(kept, next, name, value)
     {
-        if (!json_is_string(value) || (!made_here && strcmp(name, MIRRORED_FIELD) == 0))
+        if (!json_is_string(value) || (!made_here && strcmp(name, mark) == 0))
             (void)json_object_del(kept, name);
     }
     return requests_add_again(&import->requests, line, id, columns, &import->plan, kept);

@@ -14,6 +14,7 @@
 #include "client/import/read/input.h"
 #include "client/import/settings.h"
 #include "client/output/report.h"
+#include "proto/members/mirrored.h"
 
 enum exit_code rows_report_columns(struct import *import, const char *reason)
 {
@@ -194,6 +195,9 @@ enum exit_code rows_decide(struct import *import)
     if (status != OK)
         return rows_report_columns(import, reason);
     for (size_t i = 0; i < import->columns.count; i++) {
+        if (import->members.has_old_marks &&
+            strcmp(import->columns.column[i].header, MIRRORED_OLD_FIELD) == 0)
+            import->columns.column[i].role = COLUMN_IGNORED;
         import->columns.column[i].for_new = values_for_new(import->row_values, i);
         import->columns.column[i].fill_only = layout->column[i].fill_only;
         import->columns.column[i].counts_rows = layout->column[i].counts_rows;

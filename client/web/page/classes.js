@@ -12,6 +12,8 @@ export async function fetchClasses() {
     return latest;
 }
 
+export const hasClasses = () => latest.length > 0;
+
 /* List [value, text] for a member's class, from the last fetchClasses().  stored is always among them. */
 export function classChoices(stored) {
     const names = ["", ...latest.map(({ name }) => name)];

@@ -118,7 +118,7 @@ export function withoutLinkFields(fields) {
     const kept = ["hq_version", ...fields.includes("hq_link") ? ["hq_link", "hq_id", "hq_erased"] : [],
                   ...fields.includes("hq_version") && fields.includes("applies_to") ? ["answers", "home"] : []];
 
-    return fields.filter((field) => !kept.includes(field));
+    return fields.filter((field) => !kept.includes(field) && !field.startsWith("chapterd:"));
 }
 
 /* The fields that a member has: those of the table first, then the chapter's own. */

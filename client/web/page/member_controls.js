@@ -3,7 +3,7 @@
  *
  * A browser alters values that it is given: it drops line breaks, and empties a date that it cannot
  * show.  So a control counts as changed only if it differs from what it first showed. */
-import { classChoices } from "./classes.js";
+import { classChoices, hasClasses } from "./classes.js";
 import { el } from "./dom.js";
 import { fieldName, isTagsField, kinds, languageName, statuses } from "./fields.js";
 import { _, countries, locale } from "./language.js";
@@ -54,7 +54,7 @@ function drawSelect(field, stored) {
 function drawInput(field, stored) {
     const lines = stored.split(/\r\n|\r|\n/).length;
 
-    if (choices.has(field)) {
+    if (choices.has(field) && (field !== "member_class" || hasClasses())) {
         return drawSelect(field, stored);
     }
     if (field === "notes" || lines > 1) {

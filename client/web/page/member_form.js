@@ -80,7 +80,8 @@ function drawGroups(draft, values, facets, classes, page) {
         return name === tags ? el("div", {}, control.element, drawTagChoices(control, facets.tags)) : control.element;
     };
 
-    const groups = groupsOf([...fields].filter((name) => isPlainField(name, page)));
+    const isCustom = (name) => name in values && !values.hq_version;
+    const groups = groupsOf([...fields].filter((name) => isCustom(name) || isPlainField(name, page)));
 
     return groups.map(({ key, title, fields: names }) => el("section", { class: `card ${key}` },
         el("h2", {}, title), el("div", { class: "controls" }, names.map(drawField), key === "own" && adder)));

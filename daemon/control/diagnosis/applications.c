@@ -19,13 +19,6 @@
 
 #define FIRST_VERSION_WITH_APPLICANTS 0x000500 /* 0.5.0 */
 
-static bool is_in_use(struct node *node)
-{
-    struct classes classes;
-
-    return classes_get(node, &classes) == OK && classes.applications;
-}
-
 static bool is_older(struct node *node, const struct roster_entry *entry)
 {
     const uint32_t version = hello_version_of(node, entry->code);
@@ -38,7 +31,7 @@ static size_t find_older(struct node *node, struct finding *out, struct finding 
 {
     size_t count = 0;
 
-    if (!node->self->is_hq || !is_in_use(node))
+    if (!node->self->is_hq || !classes_have_applications(node))
         return 0;
     finding_adds(out, "these chapters must upgrade to chapterd 0.5.0 to get their applicants:");
     finding_remedy(out, "ask their operators to upgrade. The applicants then arrive by "
@@ -71,7 +64,7 @@ static uint64_t count_in_review(struct node *node)
     struct review review;
     uint64_t count = 0;
 
-    if (txn == NULL || node->self->is_hq || !is_in_use(node))
+    if (txn == NULL || node->self->is_hq || !classes_have_applications(node))
         return 0;
     while (reviews_next(txn, after, &review) == OK) {
         count += reviews_is_applicant(node, &review, hq_id);

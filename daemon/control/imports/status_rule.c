@@ -6,6 +6,8 @@
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
 #include "daemon/gate/membership.h"
+#include "daemon/gate/mirror_mark.h"
+#include "daemon/records/classes.h"
 #include "proto/base/date.h"
 
 #define DATE_MIN (-25567) /* 1900-01-01 */
@@ -62,7 +64,9 @@ enum status control_members_status_rule(struct request *request, struct mp_write
     list_period(&cases, dates.ended_before, dates.today - 1, &dates);
     list_period(&cases, dates.today, DATE_MAX, &dates);
     const size_t map = mp_map_begin(writer);
+    mp_write_key_bool(writer, "applications", classes_have_applications(request->node));
     listing_write(writer, "cases", &cases);
+    mp_write_key_text(writer, "mirror_field", mirror_mark_field(request->node));
     if (dates.by_clock != 0)
         mp_write_key_text(writer, "today", date_format(dates.by_clock, text));
     mp_map_end(writer, map);

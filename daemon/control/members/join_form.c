@@ -16,15 +16,13 @@
 #include "proto/base/words.h"
 #include "proto/fields.h"
 #include "proto/members/application.h"
-#include "proto/members/mirrored.h"
 #include "proto/scope.h"
 
 #include <ctype.h>
 
 /* A form may set these standard fields, and any custom field that the daemon does not write. */
 #define OPEN_FIELDS "city country email kind language mail member_class name phone"
-#define RESERVED_FIELDS                                                                        \
-    FIELDS_ALL "id chapter seq " MIRRORED_FIELD " " ANSWERS_FIELD " " HOME_FIELD
+#define RESERVED_FIELDS FIELDS_ALL "id chapter seq " ANSWERS_FIELD " " HOME_FIELD
 
 static bool is_full(struct node *node)
 {
@@ -57,7 +55,8 @@ static bool is_reserved(struct slice name)
         *letter = (char)(*letter == ' ' ? '_' : tolower((uint8_t)*letter));
     return words_contain(OPEN_FIELDS, folded)
                ? !slice_is_text(name, folded)
-               : words_contain(RESERVED_FIELDS, folded) || strncmp(folded, "hq_", 3) == 0;
+               : words_contain(RESERVED_FIELDS, folded) || strncmp(folded, "hq_", 3) == 0 ||
+                     field_is_internal(slice_of_text(folded));
 }
 
 static enum status check_fields(struct request *request, struct slice fields)

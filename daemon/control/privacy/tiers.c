@@ -25,10 +25,13 @@ static void write_field(struct mp_writer *writer, const struct tier_config *tier
                         const char *field, const struct field_rule *rule)
 {
     const struct slice name = slice_of_text(field);
-    const bool fixed = tiers_is_fixed(name);
+    const bool fixed = !tiers_may_choose(tier_config, name);
 
     const size_t map = mp_map_begin(writer);
-    mp_write_key_text(writer, "default", tier_name(rule != NULL ? rule->tier : TIER_CHAPTER));
+    mp_write_key_text(writer, "default",
+                      tier_name(rule != NULL && (fixed || rule->form != FIELD_CLASS)
+                                    ? rule->tier
+                                    : TIER_CHAPTER));
     mp_write_key_text(writer, "field", field);
     mp_write_key_bool(writer, "fixed", fixed);
     mp_write_key_bool(writer, "followed", tiers_is_followed(tier_config, name));
@@ -133,7 +136,7 @@ static enum status choose_all(struct request *request, bool check_only)
             return request_error(request, USAGE, "use federation, hq or chapter",
                                  "the tier given for %s is not valid",
                                  request_quote(field, quote));
-        if (check_only && tiers_is_fixed(field))
+        if (check_only && !tiers_may_choose(request->node->tier_config, field))
             return request_error(request, REFUSED, "chapterctl tiers list",
                                  "%s is always shared with %s, and this cannot be changed",
                                  request_quote(field, quote),

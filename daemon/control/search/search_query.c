@@ -5,6 +5,7 @@
 #include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
 #include "daemon/members/tags.h"
+#include "proto/members/classes.h"
 
 #include <string.h>
 
@@ -58,7 +59,8 @@ enum status search_query_read(struct request *request, struct search_query *out_
 static bool read_free_text(const struct field_view *field, struct slice *out_text)
 {
     return field->name.size != 0 &&
-           (field_rule_of(field->name) == NULL || slice_is_text(field->name, "notes")) &&
+           (field_rule_of(field->name) == NULL || slice_is_text(field->name, "notes") ||
+            slice_is_text(field->name, CLASS_FIELD)) &&
            field_view_text(field, out_text);
 }
 
