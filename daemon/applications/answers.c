@@ -9,6 +9,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/base/text_add.h"
 #include "proto/bug.h"
 
 #include <stdio.h>
@@ -199,7 +200,6 @@ static enum status derive(struct node *node, const uint8_t hq_id[ID_SIZE])
     struct write_op op = { .source = FROM_LINK };
     char answers[ANSWERS_SIZE] = "";
     const char *home;
-    size_t size = 0;
     enum status status;
 
     if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, hq_id, &record))
@@ -208,9 +208,8 @@ static enum status derive(struct node *node, const uint8_t hq_id[ID_SIZE])
     if (survey.status != OK)
         return survey.status;
     for (size_t i = 0; i < survey.count; i++)
-        size += (size_t)snprintf(answers + size, sizeof answers - size, "%s%s:%s",
-                                 i == 0 ? "" : " ", survey.chapters[i].code,
-                                 survey.chapters[i].word);
+        text_add(answers, sizeof answers, "%s%s:%s", i == 0 ? "" : " ", survey.chapters[i].code,
+                 survey.chapters[i].word);
     const bool changes = !slice_is_text(text_of(&record, ANSWERS_FIELD), answers);
 
     if ((status = choose_home(node, &survey, changes, &home)) != OK ||

@@ -13,6 +13,7 @@
 #include "daemon/records/expiry.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
 
 #include <stdlib.h>
@@ -277,17 +278,12 @@ struct field_back {
 static bool any_field_stays(const struct import_mark *mark, const struct history_entry *change,
                             const struct slice now[TIERS_ALL])
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
+    struct mp_fields made = mp_fields_of_validated(mark->fields, RECORD_FIELDS_MAX, SIZE_MAX);
 
-    mp_reader_init_validated(&reader, mark->fields);
-    for (size_t left = mp_read_map(&reader, RECORD_FIELDS_MAX); left > 0; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
-
-        if (fate_of(name, mp_read_raw(&reader, SIZE_MAX), history_field(now, name),
-                    history_field(change->before, name)) == FIELD_STAYS)
+    while (mp_fields_next(&made))
+        if (fate_of(made.name, made.raw, history_field(now, made.name),
+                    history_field(change->before, made.name)) == FIELD_STAYS)
             return true;
-    }
     return false;
 }
 
@@ -319,25 +315,20 @@ static size_t sort_fields(struct undo *undo, const struct import_mark *mark,
                           const struct history_entry *change, const struct slice now[TIERS_ALL],
                           struct field_back out[RECORD_FIELDS_MAX])
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
+    struct mp_fields made = mp_fields_of_validated(mark->fields, RECORD_FIELDS_MAX, SIZE_MAX);
     size_t back = 0;
-    size_t count;
 
-    mp_reader_init_validated(&reader, mark->fields);
-    count = mp_read_map(&reader, RECORD_FIELDS_MAX);
-    for (size_t i = 0; i < count; i++) {
-        struct undo_left left = { .field = mp_read_key(&reader, &last),
+    while (mp_fields_next(&made)) {
+        struct undo_left left = { .field = made.name,
                                   .name = history_field(now, slice_of_text("name")),
                                   .reason = mark->bulk ? "was changed later"
                                                        : "was changed after the import",
                                   .code = "changed" };
-        const struct slice made = mp_read_raw(&reader, SIZE_MAX);
 
         memcpy(left.id, mark->id, ID_SIZE);
         left.now = history_field(now, left.field);
         left.before = history_field(change->before, left.field);
-        switch (fate_of(left.field, made, left.now, left.before)) {
+        switch (fate_of(left.field, made.raw, left.now, left.before)) {
         case FIELD_IS_BACK:
             break;
         case FIELD_STAYS:

@@ -21,6 +21,7 @@
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/mp_fields.h"
 #include "proto/bug.h"
 #include "proto/members/application.h"
 
@@ -406,26 +407,20 @@ enum status transfers_refill(struct node *node, const uint8_t member[ID_SIZE],
                              struct slice offered)
 {
     uint8_t missing[RECORD_SIZE_MAX];
-    struct slice last = SLICE_NONE;
+    struct mp_fields field = mp_fields_of_validated(offered, SIZE_MAX, RECORD_SIZE_MAX);
     struct write_result result;
-    struct mp_reader reader;
     struct mp_writer writer;
     enum status status;
 
     if ((status = batch_open(node)) != OK || (status = write_load(node, member)) != OK)
         return turn_check(node, status);
-    mp_reader_init_validated(&reader, offered);
     mp_writer_init(&writer, missing, sizeof missing);
     const size_t map = mp_map_begin(&writer);
-    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
-
-        if (history_field(node->batch->scratch.old, name).size == 0) {
-            mp_write_str(&writer, name);
-            mp_write_raw(&writer, raw);
+    while (mp_fields_next(&field))
+        if (history_field(node->batch->scratch.old, field.name).size == 0) {
+            mp_write_str(&writer, field.name);
+            mp_write_raw(&writer, field.raw);
         }
-    }
     mp_map_end(&writer, map);
     return write_member(node,
                         (struct write_op){ .source = FROM_REFILL,

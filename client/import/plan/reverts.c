@@ -11,6 +11,7 @@
 #include "client/import/settings.h"
 #include "client/output/json.h"
 #include "proto/base/date.h"
+#include "proto/base/text_add.h"
 
 #define LOOK_UPS_MAX 25 /* of each sort; each one makes the daemon search its history */
 #define FIELDS_SIZE 300
@@ -121,18 +122,15 @@ static bool was_edited(const struct import *import, const json_t *history, const
 static void list_fields(const struct import *import, const json_t *history, int64_t row_s,
                         bool copied, char out[FIELDS_SIZE])
 {
-    size_t size = 0;
-
     out[0] = '\0';
     for (size_t i = 0; i < import->plan.change_count; i++) {
         const struct plan_change *change = &import->plan.changes[i];
         const char *field = import->columns.column[change->column].name;
 
-        if (size + strlen(field) + 3 <= FIELDS_SIZE &&
+        if (strlen(out) + strlen(field) + 3 <= FIELDS_SIZE &&
             (history == NULL ? change->old.size > 0
                              : was_edited(import, history, field, change, row_s, copied)))
-            size += (size_t)snprintf(out + size, FIELDS_SIZE - size, "%s%s",
-                                     size == 0 ? "" : ", ", field);
+            text_add_item(out, FIELDS_SIZE, ", ", field);
     }
 }
 

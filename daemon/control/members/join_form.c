@@ -12,6 +12,7 @@
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/mp_fields.h"
 #include "proto/base/text_key.h"
 #include "proto/base/words.h"
 #include "proto/fields.h"
@@ -61,21 +62,17 @@ static bool is_reserved(struct slice name)
 
 static enum status check_fields(struct request *request, struct slice fields)
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
+    struct mp_fields field = mp_fields_of_validated(fields, SIZE_MAX, SIZE_MAX);
     struct slice text;
 
-    mp_reader_init_validated(&reader, fields);
-    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const struct slice value = mp_read_raw(&reader, SIZE_MAX);
+    while (mp_fields_next(&field)) {
         char quote[CONTROL_QUOTE_SIZE];
 
-        if (is_reserved(name) && !value_is_removal(value) &&
-            !(slice_is_text(name, "status") && slice_is_text(value, "\xa7pending")))
+        if (is_reserved(field.name) && !value_is_removal(field.raw) &&
+            !(slice_is_text(field.name, "status") && slice_is_text(field.raw, "\xa7pending")))
             return request_refuse(
-                request, REFUSAL("automatic", .field = request_quote(name, quote)), INVALID,
-                "leave it out", "%s: cannot be set by a join form", quote);
+                request, REFUSAL("automatic", .field = request_quote(field.name, quote)),
+                INVALID, "leave it out", "%s: cannot be set by a join form", quote);
     }
     if (!mp_map_get_text(fields, "email", &text) || text_trim(text).size == 0)
         return request_refuse(request, REFUSAL("required", .field = "email"), INVALID, "",
@@ -90,20 +87,15 @@ static void write_fields(struct slice form, bool tagged, struct mp_writer *write
                                           { "tags", KNOWN_ADDRESS_TAG } };
     const size_t own_count = tagged ? 2 : 1;
     const size_t map = mp_map_begin(writer);
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
+    struct mp_fields field = mp_fields_of_validated(form, SIZE_MAX, SIZE_MAX);
     size_t at = 0;
 
-    mp_reader_init_validated(&reader, form);
-    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const struct slice value = mp_read_raw(&reader, SIZE_MAX);
-
-        for (; at < own_count && slice_compare(slice_of_text(own[at][0]), name) < 0; at++)
+    while (mp_fields_next(&field)) {
+        for (; at < own_count && slice_compare(slice_of_text(own[at][0]), field.name) < 0; at++)
             mp_write_key_text(writer, own[at][0], own[at][1]);
-        if (!value_is_removal(value) && !is_reserved(name)) {
-            mp_write_str(writer, name);
-            mp_write_raw(writer, value);
+        if (!value_is_removal(field.raw) && !is_reserved(field.name)) {
+            mp_write_str(writer, field.name);
+            mp_write_raw(writer, field.raw);
         }
     }
     for (; at < own_count; at++)

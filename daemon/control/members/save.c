@@ -19,6 +19,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/mp_fields.h"
 #include "proto/base/text_key.h"
 #include "proto/scope.h"
 
@@ -49,21 +50,16 @@ static void save_done(struct save *save)
 /* Take the fields without those that the daemon adds to a member. */
 static enum status read_fields(struct save *save)
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
+    struct mp_fields field = mp_fields_of_validated(save->op.fields, SIZE_MAX, SIZE_MAX);
 
     mp_writer_init_heap(&save->fields, CONTROL_SIZE_MAX);
-    mp_reader_init_validated(&reader, save->op.fields);
     const size_t map = mp_map_begin(&save->fields);
-    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const struct slice value = mp_read_raw(&reader, SIZE_MAX);
-
-        if (fields_is_supplied(name) || slice_is_text(name, "updated")) {
+    while (mp_fields_next(&field)) {
+        if (fields_is_supplied(field.name) || slice_is_text(field.name, "updated")) {
             save->op.source = FROM_RESENT;
         } else {
-            mp_write_str(&save->fields, name);
-            mp_write_raw(&save->fields, value);
+            mp_write_str(&save->fields, field.name);
+            mp_write_raw(&save->fields, field.raw);
         }
     }
     mp_map_end(&save->fields, map);
