@@ -20,7 +20,7 @@ bool text_add(char *text, size_t size, const char *format, ...)
     return added >= 0 && (size_t)added < size - used;
 }
 
-bool text_add_item(char *text, size_t size, const char *separator, const char *item)
+bool text_add_item(char *list, size_t size, const char *separator, const char *item)
 {
-    return text_add(text, size, "%s%s", text[0] == '\0' ? "" : separator, item);
+    return text_add(list, size, "%s%s", list[0] == '\0' ? "" : separator, item);
 }

@@ -14,6 +14,6 @@
 __attribute__((format(printf, 3, 4))) bool text_add(char *text, size_t size, const char *format,
                                                     ...);
 /* Append an item to a list, after the separator unless the list is empty. */
-bool text_add_item(char *text, size_t size, const char *separator, const char *item);
+bool text_add_item(char *list, size_t size, const char *separator, const char *item);
 
 #endif
