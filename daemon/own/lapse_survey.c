@@ -163,9 +163,11 @@ void lapse_survey_note(struct node *node, const struct change *row)
 bool lapse_survey_is_outdated(const struct node *node)
 {
     const struct lapse_survey *survey = node->lapse_survey;
+    struct feed_basis basis = feed_basis_own(node);
 
-    return survey->seq != newest_seq(node) ||
-           !feed_basis_equal(survey->basis, feed_basis_own(node));
+    /* A new epoch alone needs no scan, because the survey accounts for every new row. */
+    basis.epoch = survey->basis.epoch;
+    return survey->seq != newest_seq(node) || !feed_basis_equal(survey->basis, basis);
 }
 
 /* --- figures ------------------------------------------------------------------------------ */
