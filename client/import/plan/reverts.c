@@ -219,15 +219,16 @@ static bool is_suspended_by_list(const struct import *import,
 }
 
 /* Check whether the row's status is a decision, and not only about the fee.  A program that
- * sends its list never hears of a suspension that was made here. */
+ * sends its list never hears of a suspension that was made here, so it decides only in a
+ * mirror. */
 static bool decides_status(const struct import *import, const struct csv_row *row)
 {
     const size_t source = values_source(import->row_values, import->columns.status);
     const struct slice word = columns_cell(import->file_row, source);
 
-    if (import->mode == PLAN_MIRROR || values_exported(import->row_values))
+    if (values_exported(import->row_values))
         return source != COLUMN_NONE;
-    return !import->settings->undated && word.size > 0 &&
+    return (import->mode == PLAN_MIRROR || !import->settings->undated) && word.size > 0 &&
            header_meaning(word).holds != HOLDS_PAID &&
            member_status_of(columns_cell(row, import->columns.status)) == MEMBER_ACTIVE;
 }
