@@ -28,7 +28,7 @@
     X("kind",        AT(2),  AT(2),  YES, YES, YES, FEDERATION, FEDERATION, KIND,     16)      \
     X("language",    AT(7),  AT(9),  YES, YES, YES, HQ,         HQ,         LANGUAGE, 35)      \
     X("mail",        NO,     NO,     NO,  NO,  NO,  -)                                         \
-    X("member_class", NO,    NO,     YES, YES, YES, HQ,         HQ,         CLASS,    4096)    \
+    X("member_class", NO,    NO,     NO,  YES, YES, HQ,         HQ,         CLASS,    4096)    \
     X("name",        AT(3),  AT(4),  NO,  YES, YES, HQ,         FEDERATION, TEXT,     256)     \
     X("notes",       AT(12), NO,     YES, NO,  YES, CHAPTER,    CHAPTER,    TEXT,     8192)    \
     X("phone",       AT(8),  AT(8),  YES, YES, YES, CHAPTER,    CHAPTER,    TEXT,     64)      \

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* local_facts.c - Compare a change with the member's consent, paid time and suspension. */
 #include "daemon/gate/local_facts.h"
+#include "daemon/gate/member_class.h"
 #include "daemon/gate/membership.h"
 #include "daemon/gate/mirror_mark.h"
 #include "daemon/gate/policy.h"
@@ -50,6 +51,8 @@ static void keep_paid_time(struct node *node, const struct write_op *op,
     if (paid_time_stays(loss, op->age)) {
         fields_revert(scratch, "status");
         fields_revert(scratch, "expires");
+        if (policy_is_listed(op) && member_class_in_use(node))
+            fields_revert(scratch, CLASS_FIELD);
         result->warnings |= 1u << WARNING_RENEWAL_KEPT;
     } else if (loss != PAID_TIME_SAFE) {
         result->warnings |=

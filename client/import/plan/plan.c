@@ -201,6 +201,9 @@ static bool plan_cell(const struct import_columns *columns, enum plan_mode mode,
                                                        column->rule->form == FIELD_COUNTRY));
         return false;
     }
+    /* An earlier term does not decide the class, even if the member has none now. */
+    if (column->classes != NULL && plan->kept_expires)
+        return true;
     if (mode == PLAN_LEAVE || stays(column, old, plan) ||
         (old.size > 0 && !copies &&
          (mode == PLAN_FILL || keeps_old(columns, at, text, old, plan))))
