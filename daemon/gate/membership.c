@@ -83,22 +83,23 @@ static unsigned expiry_warnings(const struct membership_change *change, bool dat
     return change->date_changed && is_paid_up(expires, dates) ? 1u << WARNING_STATUS_KEPT : 0;
 }
 
-/* Let the first term of a new member, or of an applicant who is accepted, end with the
- * membership year. */
+/* Let the term of a new member, an approved applicant or someone who had left end with the
+ * membership year.  An applicant may still have the end date of a former membership. */
 static void fill_in_end(struct node *node, struct write_scratch *scratch)
 {
     char text[DATE_TEXT_SIZE];
     struct mp_writer writer;
     const struct field_edit status = fields_edit(scratch, "status");
-    const bool begins =
-        !fields_is_present(scratch) || member_status_of(status.old) == MEMBER_PENDING;
+    const enum member_status was = member_status_of(status.old);
+    const struct slice expires = fields_edit(scratch, "expires").text;
+    const bool begins = !fields_is_present(scratch) || was == MEMBER_PENDING ||
+                        (was == MEMBER_LEFT && expires.size == 0);
 
-    if (!begins || member_status_of(status.text) != MEMBER_ACTIVE || year_of(node).ends == 0 ||
-        fields_edit(scratch, "expires").text.size != 0)
+    if (!begins || member_status_of(status.text) != MEMBER_ACTIVE || year_of(node).ends == 0)
         return;
     const struct membership_dates dates = membership_dates(node);
 
-    if (dates.today == 0)
+    if (dates.today == 0 || (expires.size != 0 && !has_ended(date_of(expires), &dates)))
         return;
     mp_writer_init(&writer, scratch->expires, sizeof scratch->expires);
     mp_write_text(&writer,

@@ -70,6 +70,7 @@ def test_paying_ends_no_suspension():
                 mirror_misses_her, undo, put, lapse_first, review,
                 lambda: hq.ctl("members", "renew", ann, "--until", LATE),
                 lambda: imported(hq, [active]),
+                lambda: mirror(hq, [{**paid, "status": "Paid"}]),
                 lambda: api.expect(200, "POST", "/imports", text_of([active]).encode(), apply=True),
                 lambda: hq.ctl("members", "merge", ann, add(hq, name=BOB, expires=LATE)),
                 lambda: hq.ctl("members", "merge", add(hq, name=CID, expires=LATE), ann))):
@@ -93,7 +94,9 @@ def test_a_program_ends_its_own_suspension():
 def test_a_removed_returner_comes_back():
     with Federation() as f:
         be, lu = f.join("be"), f.join("lu")
-        ann = move(lu, be, move(be, lu, add(be, **person(ANN, 1))))
+        ann = add(be, **person(ANN, 1))
+        be.ctl("members", "merge", ann, add(be, **person(ANN)))
+        ann = move(lu, be, move(be, lu, ann))
         twin = add(be, **person(BOB))
         be.ctl("members", "remove", twin)
         move(be, lu, add(be, **person(BOB)))
@@ -153,7 +156,40 @@ def test_a_merge_keeps_the_current_class():
                       (order, wanted, "individual"))
 
 
+def test_a_former_member_applies_again():
+    with Federation() as f:
+        hq = f.hq
+        hq.ctl("members", "year", "ends=12-31")
+        end = record(hq, add(hq, name=ANN))["expires"]
+        for status in ("pending", "active"):
+            club = add(hq, name="Club", kind="organization", status="lapsed", expires=PAST)
+            hq.ctl("members", "merge", club, add(hq, name="Club", status=status))
+            if status == "pending":
+                hq.ctl("members", "applications", "approve", club)
+            equal([record(hq, club)[name] for name in ("kind", "status", "expires")],
+                  ["organization", "active", end])
+            for _ in range(2):
+                hq.ctl("members", "renew", club)
+                equal(record(hq, club)["expires"], "%d-12-31" % (int(end[:4]) + 1))
+        declined = add(hq, name=BOB, status="left")
+        hq.ctl("members", "edit", declined, "status=active")
+        equal(record(hq, declined).get("expires"), end)
+
+
+def test_an_earlier_term_gives_no_class():
+    with Federation() as f, api_of(f.hq) as api:
+        f.hq.ctl("classes", "set", "student=no-vote")
+        earlier = person(ANN, 1, expires=PAST, member_class="student")
+        current = person(ANN, 1, expires=SOON, member_class="")
+        for way in (lambda: imported(f.hq, [earlier, current]),
+                    lambda: imported(f.hq, [earlier]),
+                    lambda: api.expect(200, "PUT", BY + "M1", earlier)):
+            way()
+            equal(named(f.hq, ANN).get("member_class"), None)
+
+
 if __name__ == "__main__":
     main(test_any_spelling_unsubscribes, test_paying_ends_no_suspension,
          test_a_program_ends_its_own_suspension, test_a_removed_returner_comes_back,
-         test_every_request_follows_the_year, test_a_merge_keeps_the_current_class)
+         test_every_request_follows_the_year, test_a_merge_keeps_the_current_class,
+         test_a_former_member_applies_again, test_an_earlier_term_gives_no_class)

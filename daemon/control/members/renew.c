@@ -35,6 +35,7 @@ struct renewal {
 };
 
 struct renewals {
+    struct store_txn *txn;
     struct membership_dates dates;
     unsigned years; /* 0: renew until `until` */
     int32_t until;
@@ -149,6 +150,24 @@ static enum status look_up(struct node *node, struct store_txn *txn, struct rene
     return OK;
 }
 
+/* An approval or a merge can give the same date as a renewal. */
+static bool is_approval_or_merge(struct store_txn *txn, uint64_t number,
+                                 const struct history_entry *edit,
+                                 const struct renewal *renewal)
+{
+    struct store_history_entry next;
+    struct history_entry entry;
+    struct import_mark mark;
+    struct import bulk = { .action = BULK_NONE };
+
+    if (store_next_history(txn, number, &next) == OK && history_read(next.value, &entry) &&
+        import_mark_read(&entry, &mark) && mark.bulk &&
+        imports_get_bulk(txn, mark.import, &bulk) == OK && bulk.action != BULK_EDIT)
+        return bulk.action == BULK_MERGE;
+    return renewal->status != MEMBER_PENDING &&
+           member_status_of(history_text(edit->before, "status")) == MEMBER_PENDING;
+}
+
 /* Mark the member if this edit is the one that the request would make again. */
 static enum status note_repeat(void *context, uint64_t number, uint64_t time_s,
                                struct slice value)
@@ -161,9 +180,9 @@ static enum status note_repeat(void *context, uint64_t number, uint64_t time_s,
     struct renewal *renewal;
     struct slice text;
 
-    (void)number;
     if (!history_read(value, &entry) || (renewal = find(renewals, entry.id)) == NULL ||
-        renewal->status == MEMBER_LAPSED)
+        renewal->status == MEMBER_LAPSED ||
+        is_approval_or_merge(renewals->txn, number, &entry, renewal))
         return OK;
     for (int tier = 0; tier < TIERS_ALL; tier++)
         if (mp_map_get_text(entry.before[tier], "expires", &text) && date_parse(text, &expires))
@@ -184,6 +203,7 @@ static enum status look_up_all(struct request *request, struct renewals *renewal
         return status;
     for (size_t i = 0; i < renewals->count && status == OK; i++)
         status = look_up(request->node, txn, &renewals->list[i]);
+    renewals->txn = txn;
     const uint64_t since_s = today_stamp_s(request->node) - REPEAT_SECONDS;
     const bool may_repeat = renewals->years != 0 && !ARGUMENT(request, confirm)->flag;
 
