@@ -21,6 +21,7 @@
 #include "daemon/erasure/purge.h"
 #include "daemon/erasure/remind.h"
 #include "daemon/gate/import_lock.h"
+#include "daemon/gate/layered.h"
 #include "daemon/gate/linked.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/gate/mirror_mark.h"

@@ -32,7 +32,9 @@ enum record_type {
     RECORD_PRIVACY = 12,
     RECORD_REMINDER = 13,
     RECORD_CLASSES = 14,
-    RECORD_PAYMENT = 15
+    RECORD_PAYMENT = 15,
+    RECORD_SHARE = 16,
+    RECORD_SETTINGS = 17
 };
 
 enum tier { TIER_FEDERATION = 0, TIER_HQ = 1, TIER_CHAPTER = 2 };

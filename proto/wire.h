@@ -61,6 +61,7 @@ struct wire_list {
 #define WIRE_ONE_PORT 1u         /* the sender cannot subscribe to the receiver */
 #define WIRE_TRIES 2u            /* the sender answers reachability probes (WIRE_TRIAL) */
 #define WIRE_SUMMARIES 4u        /* the sender exchanges summaries instead of vectors */
+#define WIRE_LAYERS 8u           /* the sender keeps linked members in layers */
 #define WIRE_DAYS 16u            /* the sender supports count dates */
 #define WIRE_VOUCHES 32u         /* HQ sends heartbeats only while no count date is due */
 #define WIRE_BRIEF 64u           /* this hello lists only HQ and the link's two ends */

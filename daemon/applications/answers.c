@@ -3,14 +3,14 @@
 #include "daemon/applications/answers.h"
 #include "daemon/applications/hq_links.h"
 #include "daemon/applications/link_write.h"
+#include "daemon/gate/link_facts.h"
 #include "daemon/own/typed_records.h"
-#include "daemon/records/erased.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "proto/base/text_add.h"
-#include "proto/bug.h"
 
 #include <stdio.h>
 
@@ -27,7 +27,6 @@ struct survey {
         const char *code;
         const char *word;
         bool named;
-        bool is_home;   /* according to the chapter's feed */
         bool qualifies; /* it has an active linked member, and is no interest group */
     } chapters[CHAPTERS_MAX];
 };
@@ -36,9 +35,6 @@ void answers_done(struct answers *answers)
 {
     id_table_done(&answers->queue);
     answers->next = 0;
-    memset(answers->confirmed, 0, sizeof answers->confirmed);
-    for (size_t i = 0; i < ORIGINS_MAX; i++)
-        id_table_done(&answers->waiting[i]);
 }
 
 enum status answers_queue(struct node *node, const uint8_t hq_id[ID_SIZE])
@@ -51,20 +47,6 @@ enum status answers_queue(struct node *node, const uint8_t hq_id[ID_SIZE])
                : id_table_add(queue, hq_id, hq_id);
 }
 
-enum status answers_confirm(struct node *node, uint32_t feed, uint64_t seq)
-{
-    struct id_table *waiting = &node->answers->waiting[feed];
-    enum status status = OK;
-
-    if (seq <= node->answers->confirmed[feed])
-        return OK;
-    node->answers->confirmed[feed] = seq;
-    for (uint32_t i = 0; i < waiting->count && status == OK; i++)
-        status = answers_queue(node, waiting->entries[i].key);
-    id_table_done(waiting);
-    return status;
-}
-
 /* --- the answers -------------------------------------------------------------------------- */
 
 static struct slice text_of(const struct change *record, const char *name)
@@ -75,23 +57,12 @@ static struct slice text_of(const struct change *record, const char *name)
     return text;
 }
 
-/* A tombstone expires, so the former answer remembers a removal. */
-static bool was_removed(struct node *node, const struct survey *survey, uint32_t feed,
-                        const char *code)
-{
-    uint8_t made[ID_SIZE];
-    struct slice erasure;
-
-    application_member_id(survey->record->id, code, made);
-    return application_answer(text_of(survey->record, ANSWERS_FIELD), code).size != 0 ||
-           erased_record(node, feed, made, &erasure) == OK;
-}
-
 static void add_chapter(struct node *node, struct survey *survey, const char *code, bool named)
 {
     const struct roster_node *place = roster_find(node, code);
     struct chapter_answer answer = { .feed = feeds_find(node, code), .named = named };
     struct linked_member member;
+    struct change row;
 
     if (place == NULL || place->entry.state == CHAPTER_REVOKED || answer.feed == NO_PEER ||
         survey->count == CHAPTERS_MAX)
@@ -106,10 +77,14 @@ static void add_chapter(struct node *node, struct survey *survey, const char *co
         if (survey->status == OK)
             survey->status = hq_links_add(node, answer.feed, member.id, survey->record->id);
         answer.word = member_status_name(member.status);
-        answer.is_home = member.link == HQ_LINK_HOME;
-        answer.qualifies = hq_link_is_linked(member.link) && member.status == MEMBER_ACTIVE &&
-                           !place->entry.is_group;
-    } else if (named && was_removed(node, survey, answer.feed, code)) {
+        answer.qualifies =
+            named && !place->entry.is_group &&
+            typed_records_get(node, answer.feed, RECORD_MEMBER, member.id, &row) &&
+            link_facts_status(survey->record, &row, year_of_feed(node, answer.feed),
+                              today_begun(node)) == MEMBER_ACTIVE;
+    } else if (named &&
+               application_answer(text_of(survey->record, ANSWERS_FIELD), code).size != 0) {
+        /* A tombstone expires, so the former answer remembers a removal. */
         answer.word = ANSWER_REMOVED;
     } else {
         return;
@@ -129,7 +104,7 @@ static void collect(struct node *node, struct survey *survey)
     const struct id_table *chapters = &node->hq_links->chapters;
     struct applies_to named;
 
-    (void)hq_links_named(node, survey->record->value[TIER_HQ], &named);
+    (void)link_facts_named(node, survey->record->value[TIER_HQ], &named);
     for (size_t i = 0; i < named.count; i++)
         add_chapter(node, survey, named.codes[i], true);
     for (const struct id_entry *entry = NULL;
@@ -141,56 +116,6 @@ static void collect(struct node *node, struct survey *survey)
             add_chapter(node, survey, node->feeds->list[feed]->stored.origin, false);
 }
 
-/* --- the home ----------------------------------------------------------------------------- */
-
-/* A chapter that is not named is about to end its link, or a restored HQ has forgotten it. */
-static const struct chapter_answer *wanted_home(const struct survey *survey)
-{
-    const struct chapter_answer *first = NULL;
-
-    for (size_t i = 0; i < survey->count; i++) {
-        const struct chapter_answer *chapter = &survey->chapters[i];
-
-        if (chapter->qualifies && (chapter->named || chapter->is_home))
-            return chapter;
-        if (chapter->qualifies && first == NULL)
-            first = chapter;
-    }
-    return first;
-}
-
-/* R29.8: another chapter can be the home if its feed says so, or if an earlier answer that made
- * it the home may still reach an active member there. */
-static enum status choose_home(struct node *node, const struct survey *survey, bool changes,
-                               const char **out_home)
-{
-    const struct chapter_answer *wanted = wanted_home(survey);
-    const struct slice before = text_of(survey->record, HOME_FIELD);
-
-    *out_home = "";
-    if (wanted == NULL)
-        return OK;
-    /* A home that is named already was checked then, unless HQ has been restored since. */
-    const uint64_t needed = slice_is_text(before, wanted->code) ? 1
-                            : changes || before.size != 0       ? UINT64_MAX
-                                                                : survey->record->seq;
-
-    for (size_t i = 0; i < survey->count && !BUG(HOME_NOT_AWAITED); i++) {
-        const struct chapter_answer *other = &survey->chapters[i];
-        struct id_table *waiting = &node->answers->waiting[other->feed];
-
-        if (other != wanted && other->is_home)
-            return OK;
-        if (other != wanted && other->qualifies && !wanted->is_home &&
-            node->answers->confirmed[other->feed] < needed)
-            return id_table_next(waiting, survey->record->id, NULL) != NULL
-                       ? OK
-                       : id_table_add(waiting, survey->record->id, survey->record->id);
-    }
-    *out_home = wanted->code;
-    return OK;
-}
-
 /* --- one person --------------------------------------------------------------------------- */
 
 static enum status derive(struct node *node, const uint8_t hq_id[ID_SIZE])
@@ -199,8 +124,7 @@ static enum status derive(struct node *node, const uint8_t hq_id[ID_SIZE])
     struct survey survey = { .record = &record };
     struct write_op op = { .source = FROM_LINK };
     char answers[ANSWERS_SIZE] = "";
-    const char *home;
-    enum status status;
+    const char *home = "";
 
     if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, hq_id, &record))
         return OK;
@@ -210,11 +134,12 @@ static enum status derive(struct node *node, const uint8_t hq_id[ID_SIZE])
     for (size_t i = 0; i < survey.count; i++)
         text_add(answers, sizeof answers, "%s%s:%s", i == 0 ? "" : " ", survey.chapters[i].code,
                  survey.chapters[i].word);
-    const bool changes = !slice_is_text(text_of(&record, ANSWERS_FIELD), answers);
-
-    if ((status = choose_home(node, &survey, changes, &home)) != OK ||
-        (!changes && slice_is_text(text_of(&record, HOME_FIELD), home)))
-        return status;
+    for (size_t i = survey.count; i > 0; i--)
+        if (survey.chapters[i - 1].qualifies)
+            home = survey.chapters[i - 1].code;
+    if (slice_is_text(text_of(&record, ANSWERS_FIELD), answers) &&
+        slice_is_text(text_of(&record, HOME_FIELD), home))
+        return OK;
     /* The person has not changed, and the rules for lapses and retention go by this time. */
     (void)mp_map_get_uint(record.value[TIER_FEDERATION], "updated", &op.updated_s);
     return link_write(

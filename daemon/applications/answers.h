@@ -2,7 +2,8 @@
 /* answers.h - Derive each person's answers and home at headquarters (R29.7, R29.8).
  *
  * Both follow from the person's record and from the copies of the chapters' feeds, so nothing
- * else is stored.  A chapter becomes the home only when no other chapter can still be. */
+ * else is stored.  The home is only a label, because HQ decides the bills on each count
+ * date. */
 #ifndef CHAPTERD_APPLICATIONS_ANSWERS_H
 #define CHAPTERD_APPLICATIONS_ANSWERS_H
 
@@ -13,16 +14,10 @@ struct node;
 struct answers {
     struct id_table queue; /* the people to look at, as keys in order of arrival */
     uint32_t next;
-    /* By feed: the chapter takes no answer that predates this sequence number of HQ's feed, and
-     * HQ holds all that it did with those.  0 until the chapter asks. */
-    uint64_t confirmed[ORIGINS_MAX];
-    struct id_table waiting[ORIGINS_MAX]; /* by feed: the people who wait for that */
 };
 
-/* Forget everything.  routing_confirm() brings the confirmations back. */
 void answers_done(struct answers *answers);
 enum status answers_queue(struct node *node, const uint8_t hq_id[ID_SIZE]) MUST_CHECK;
-enum status answers_confirm(struct node *node, uint32_t feed, uint64_t seq) MUST_CHECK;
 /* Look at some of the queued people.  The index in hq_links.h must be complete.  Return AGAIN
  * if more remain, and REFUSED if members may not change now. */
 enum status answers_slice(struct node *node) MUST_CHECK;

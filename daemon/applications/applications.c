@@ -110,7 +110,7 @@ static enum status run(struct node *node)
         return status;
     if (!is_hq)
         return (status = intake_turn(node)) == OK ? endings_turn(node) : status;
-    if ((status = routing_confirm(node)) != OK || (status = answers_slice(node)) != OK)
+    if ((status = answers_slice(node)) != OK)
         return status;
     return routing_serve(node);
 }

@@ -3,7 +3,8 @@
  * chapters' answers back (PROTOCOL.md, section 29).
  *
  *   HQ        answers.h derives each person's answers and home, and routing.h tells a chapter
- *   chapter   intake.h adds and updates members, and endings.h lapses, ends and erases them
+ *   chapter   intake.h stores HQ's layer, and endings.h passes over the linked members to erase
+ *             them, to derive them again (refresh.h) and to find second rows (matching.h)
  *
  * Each step compares stored records, so all other state is in memory and can be dropped at any
  * time.  node_turn() calls this module, which does nothing until HQ has named a chapter. */

@@ -1,11 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* endings.c - Judge each linked member by HQ's record, and limit the endings of one day. */
+/* endings.c - Judge each linked member by HQ's record, and limit the erasures of one day. */
 #include "daemon/applications/endings.h"
 #include "daemon/applications/hq_links.h"
 #include "daemon/applications/intake.h"
 #include "daemon/applications/link_write.h"
+#include "daemon/applications/matching.h"
+#include "daemon/applications/refresh.h"
 #include "daemon/erasure/erase.h"
+#include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
+#include "daemon/gate/membership.h"
+#include "daemon/gate/merges.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/census.h"
@@ -20,24 +25,13 @@
 #include "proto/members/guard.h"
 
 #include <sodium.h>
-#include <stdio.h>
 
 #define PASS_SPACING_MS 1000
 #define READS_PER_MS 16 /* the spacing grows by 1 ms for this many members */
+#define DERIVED_IDS_MAX 16
 #define DAY_S (24 * 3600)
 
-enum ending { ENDING_NONE, ENDING_LAPSE, ENDING_LEAVE, ENDING_ERASE };
-
 /* --- one member --------------------------------------------------------------------------- */
-
-/* A record that is missing above HQ's horizon was lost in a restore, and comes back. */
-static bool is_gone(struct node *node, const struct linked_person *person, uint64_t version)
-{
-    const struct feed_mark *hq = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION);
-
-    return person->removed || person->status == MEMBER_LEFT ||
-           (person->status == MEMBER_NONE && hq->horizon > version);
-}
 
 static enum status erase(struct node *node, const uint8_t id[ID_SIZE])
 {
@@ -46,91 +40,76 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE])
     return link_may_write(node) ? erase_member(node, id, HISTORY_BY_HQ, &result) : REFUSED;
 }
 
-/* The entry is of a row in review, of a removed member, or of a link that was undone. */
+static bool is_derived(const struct node *node, const struct id_entry *entry)
+{
+    uint8_t made[ID_SIZE];
+
+    memcpy(made, entry->id, ID_SIZE);
+    for (int i = 0; i < DERIVED_IDS_MAX && memcmp(made, entry->key, ID_SIZE) != 0; i++)
+        application_member_id(made, node->self->code, made);
+    return memcmp(made, entry->key, ID_SIZE) == 0;
+}
+
+/* The entry is of a removed or merged member, of a link that was undone, or of a row that an
+ * older version has put in review. */
 static enum status judge_absent(struct node *node, struct id_entry *entry,
                                 const struct linked_person *person)
 {
     enum erased_how erased = ERASED_NOT;
-    uint8_t made[ID_SIZE];
-    struct linked_member member;
     struct slice values[TIERS_ALL];
+    uint8_t kept[ID_SIZE];
     bool found = false;
     enum status status;
 
-    application_member_id(entry->id, node->self->code, made);
-    /* A restore can bring back a row in review that has been answered since. */
-    if (memcmp(made, entry->key, ID_SIZE) != 0 ||
-        !(person->erased || is_gone(node, person, 0) ||
-          hq_links_find(node, node->feeds->own, entry->id, &member)))
-        return OK;
-    if ((status = reviews_forget(node, made, &found)) != OK || !person->erased ||
+    if (!person->erased)
+        return intake_is_current(node) && !typed_records_get_member(node, entry->key, values)
+                   ? reviews_forget(node, entry->key, NULL)
+                   : OK;
+    if ((status = reviews_forget(node, entry->key, &found)) != OK ||
         (found && (status = erase_purge_again(node)) != OK) ||
-        (status = erased_find(node, ERASED_ID, slice_of(made, ID_SIZE), &erased)) != OK)
+        (status = erased_find(node, ERASED_ID, slice_of(entry->key, ID_SIZE), &erased)) != OK)
         return status;
-    /* The history may name a member who has lost the name and the link (R29.12). */
-    if (erased == ERASED_NOT &&
-        (!typed_records_get_member(node, made, values) || history_is_nameless(values)))
-        status = erase(node, made);
+    /* The history may name a member who has lost the name and the link (R29.12).  A merged row
+     * shares the fate of the one that was kept. */
+    if (erased == ERASED_NOT && is_derived(node, entry) &&
+        merges_kept(node, entry->key, kept) == NOT_FOUND &&
+        (!typed_records_get_member(node, entry->key, values) || history_is_nameless(values)))
+        status = erase(node, entry->key);
     if (status == OK) /* erase_member() may have to search the history, so do it only once */
         memset(entry->id, 0, ID_SIZE);
     return status;
 }
 
-static bool is_approved(const struct linked_member *member)
+/* R29.10: the chapter's own layer stays if it has a name. */
+static enum status follow_erasure(struct node *node, const struct linked_member *member)
 {
-    return member->status != MEMBER_PENDING && member->status != MEMBER_LEFT;
-}
+    struct endings *endings = node->endings;
+    struct slice values[TIERS_ALL];
+    enum status status;
 
-/* Check whether the chapter has the member on its own account (R29.10). */
-static bool is_own(const struct linked_member *member)
-{
-    return member->matched || application_is_kept(member->link, member->status);
-}
+    if (!typed_records_get_member(node, member->id, values))
+        return OK;
+    const bool stands_alone = application_is_kept(member->link, member->status);
+    const bool is_limited = !stands_alone && (member->status == MEMBER_ACTIVE ||
+                                              member->status == MEMBER_SUSPENDED);
 
-static enum ending ending_of(struct node *node, const struct linked_member *member,
-                             const struct linked_person *person)
-{
-    const uint64_t dropped = intake_dropped(node, member->id);
-
-    if (person->erased)
-        return ENDING_ERASE;
-    if (member->link == HQ_LINK_ENDED)
-        return ENDING_NONE;
-    if (is_gone(node, person, member->version) || (dropped != 0 && dropped >= member->version))
-        return ENDING_LEAVE;
-    return !member->matched && member->status == MEMBER_ACTIVE &&
-                   person->status != MEMBER_NONE && person->status != MEMBER_ACTIVE
-               ? ENDING_LAPSE
-               : ENDING_NONE;
-}
-
-static enum status carry_out(struct node *node, const struct linked_member *member,
-                             enum ending ending)
-{
-    const struct write_op op = { .source = FROM_LINK };
-    const uint64_t dropped = intake_dropped(node, member->id);
-    char version[24];
-
-    (void)snprintf(version, sizeof version, "%llu", (unsigned long long)dropped);
-    if (ending == ENDING_LAPSE)
-        return link_write(node, member->id, op,
-                          (struct link_field[]){ { "status", "lapsed" }, { 0 } });
-    if (ending == ENDING_LEAVE)
-        return link_write(node, member->id, op,
-                          (struct link_field[]){
-                              { HQ_LINK_FIELD, "ended" },
-                              { HQ_VERSION_FIELD, dropped > member->version ? version : NULL },
-                              { "status", member->matched ? NULL : "left" },
-                              { 0 } });
-    if (!is_own(member))
-        return erase(node, member->id);
-    return link_write(node, member->id, op,
-                      (struct link_field[]){ { HQ_ERASED_FIELD, "yes" },
-                                             { HQ_ID_FIELD, "" },
-                                             { HQ_LINK_FIELD, "ended" },
-                                             { HQ_NUMBER_FIELD, "" },
-                                             { HQ_VERSION_FIELD, "" },
-                                             { 0 } });
+    if (is_limited && endings->allowed == 0) {
+        endings->counting.due++;
+        return OK;
+    }
+    if (history_is_nameless(values) || !link_is_listed(node->self->code, member->id, values))
+        status = erase(node, member->id);
+    else
+        status = link_write(node, member->id, (struct write_op){ .source = FROM_LINK },
+                            (struct link_field[]){ { HQ_ERASED_FIELD, "yes" },
+                                                   { HQ_ID_FIELD, "" },
+                                                   { HQ_LINK_FIELD, "ended" },
+                                                   { HQ_NUMBER_FIELD, "" },
+                                                   { HQ_VERSION_FIELD, "" },
+                                                   { "status", stands_alone ? NULL : "left" },
+                                                   { 0 } });
+    endings->allowed -= status == OK && is_limited;
+    return status;
 }
 
 static void count_erased_at_hq(struct node *node, const uint8_t id[ID_SIZE])
@@ -167,6 +146,7 @@ static enum status judge(struct node *node, struct id_entry *entry)
 {
     struct endings *endings = node->endings;
     const struct id_table *people = &node->hq_links->feeds[node->feeds->own].people;
+    char changes[REFRESH_CHANGES_SIZE];
     struct linked_member member;
 
     if (sodium_is_zero(entry->id, ID_SIZE)) {
@@ -174,28 +154,23 @@ static enum status judge(struct node *node, struct id_entry *entry)
             count_erased_at_hq(node, entry->key);
         return end_lost_link(node, entry->key);
     }
-    const struct linked_person person = linked_person_of(node, entry->id);
+    const struct linked_person person = link_facts_person(node, entry->id);
 
     if (!hq_links_get(node, node->feeds->own, entry->key, entry->id, &member))
         return judge_absent(node, entry, &person);
-    const enum ending ending = ending_of(node, &member, &person);
-    const bool is_limited = is_approved(&member) && !is_own(&member);
+    if (person.erased)
+        return follow_erasure(node, &member);
+    const bool waits = member.state.held && refresh_waiting(node, member.id, changes);
 
-    if (ending == ENDING_NONE) {
-        endings->counting.uncounted += hq_link_is_linked(member.link) &&
-                                       member.status == MEMBER_ACTIVE &&
-                                       person.status != MEMBER_ACTIVE;
+    if (waits && !endings->releases) {
+        endings->counting.changes++;
         return OK;
     }
-    if (is_limited && endings->allowed == 0) {
-        endings->counting.due++;
-        endings->counting.erasures += ending == ENDING_ERASE;
-        return OK;
-    }
-    const enum status status = carry_out(node, &member, ending);
+    const enum status status = refresh_member(node, &member, waits);
 
-    endings->allowed -= status == OK && is_limited;
-    return status;
+    return status == OK && hq_links_get(node, node->feeds->own, entry->key, entry->id, &member)
+               ? matching_follow(node, &member, entry->id)
+               : status;
 }
 
 /* --- links that the feed does not show ---------------------------------------------------- */
@@ -240,7 +215,7 @@ static enum status find_gone(struct node *node)
     for (status = reviews_next(&node->turn->txn, NULL, &review); status == OK;
          status = reviews_next(&node->turn->txn, after, &review)) {
         memcpy(after, review.id, ID_SIZE);
-        if (reviews_is_applicant(node, &review, hq_id) &&
+        if (reviews_is_applicant(&review, hq_id) &&
             (status = hq_links_add(node, node->feeds->own, review.id, hq_id)) != OK)
             break;
     }
@@ -264,7 +239,7 @@ static void allow(struct node *node)
     struct endings *endings = node->endings;
 
     endings->allowed = endings->found.due;
-    endings->found.due = endings->found.erasures = 0;
+    endings->found.due = 0;
     endings->held = endings->passing = false;
     endings->due = true;
     endings->at_ms = 0;
@@ -272,7 +247,15 @@ static void allow(struct node *node)
 
 enum status endings_confirm(struct node *node)
 {
-    if (!node->endings->held)
+    struct endings *endings = node->endings;
+
+    if (endings->found.changes != 0) {
+        endings->releases = endings->due = true;
+        endings->passing = false;
+        endings->found.changes = 0;
+        endings->at_ms = 0;
+    }
+    if (!endings->held)
         return OK;
     allow(node);
     return turn_check(node, put_day(node, 0, 0));
@@ -298,7 +281,8 @@ static enum status end_pass(struct node *node)
     enum status status;
 
     endings->found = endings->counting;
-    endings->passing = false;
+    endings->passing = endings->releases = false;
+    node->linked->ask_again |= node->intake->asks_after_pass;
     endings->allowed = 0;
     endings->at_ms = turn_now(node) + PASS_SPACING_MS + endings->next / READS_PER_MS;
     if ((status = store_get_meta_uint(&node->turn->txn, META_ENDED_SINCE, &since_s)) != OK ||
@@ -350,6 +334,11 @@ enum status endings_turn(struct node *node)
     struct endings *endings = node->endings;
     enum status status = OK;
 
+    const int32_t ended_before = membership_dates(node).ended_before;
+
+    endings->due |= endings->ended_before != ended_before || endings->fee != year_of(node).fee;
+    endings->ended_before = ended_before;
+    endings->fee = year_of(node).fee;
     if (!endings->passing && turn_now(node) < endings_next_ms(node))
         return OK;
     if (turn_read(node) == NULL)
@@ -369,5 +358,5 @@ enum status endings_turn(struct node *node)
          left--, endings->next++)
         if ((status = left == 0 ? AGAIN : judge(node, &people->entries[endings->next])) != OK)
             return status;
-    return end_pass(node);
+    return (status = matching_check_keys(node)) == OK ? end_pass(node) : status;
 }

@@ -1,21 +1,22 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* endings.h - Lapse, end and erase linked members when headquarters (HQ) has (R29.9 to R29.11).
+/* endings.h - Pass over the linked members, and erase those whom HQ has erased (R29.10,
+ * R29.11).
  *
  * A pass compares every linked member with this chapter's copy of HQ's feed, so it does not
- * matter when or how that copy changed.  It counts before it acts, and too many endings wait
+ * matter when or how that copy changed.  It counts before it acts, and too many erasures wait
  * for the operator.  applications.c runs it in slices. */
 #ifndef CHAPTERD_APPLICATIONS_ENDINGS_H
 #define CHAPTERD_APPLICATIONS_ENDINGS_H
 
+#include "proto/members/link_rule.h"
 #include "proto/record.h"
 
 struct node;
 
 /* What a pass has found. */
 struct endings_found {
-    uint64_t due;             /* approved members who must lapse, leave or be erased */
-    uint64_t erasures;        /* those of them who must be erased */
-    uint64_t uncounted;       /* active matched members whose record at HQ is not active */
+    uint64_t due;             /* active members who must be erased */
+    uint64_t changes;         /* members whose changes wait after an upgrade (refresh.h) */
     uint64_t erased_at_hq;    /* the chapter's own members with the field "hq_erased" */
     uint8_t example[ID_SIZE]; /* one of those */
 };
@@ -25,10 +26,13 @@ struct endings {
     bool held;                  /* `found.due` members wait for the operator */
     /* The rest belongs to endings.c. */
     struct endings_found counting;
-    uint64_t allowed;          /* how many the current pass may end */
+    uint64_t allowed;          /* how many the current pass may erase */
     uint64_t hq_epoch, hq_seq; /* HQ's feed when the last pass began */
     uint64_t fetched;          /* how far intake.h had got then */
-    bool due;                  /* another pass must follow */
+    int32_t ended_before;      /* the terms at that time */
+    enum fee fee;
+    bool releases; /* the operator has confirmed `found.changes` */
+    bool due;      /* another pass must follow */
     bool passing;
     uint32_t next;           /* the next entry of the index */
     bool knows_gone;         /* the index has the links in the history and in review */
@@ -40,7 +44,7 @@ struct endings {
  * if more remains, and REFUSED if members may not change now. */
 enum status endings_turn(struct node *node) MUST_CHECK;
 int64_t endings_next_ms(const struct node *node);
-/* Let the members who wait be ended in the following turns. */
+/* Let the members who wait be changed in the following turns. */
 enum status endings_confirm(struct node *node) MUST_CHECK;
 
 #endif

@@ -3,15 +3,12 @@
 #include "daemon/applications/hq_links.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/member_scan.h"
-#include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <sodium.h>
-
-#define RECEIVERS_MAX 16 /* the longest chain of dissolutions to follow */
 
 static const uint8_t nobody[ID_SIZE];
 
@@ -155,7 +152,8 @@ static bool get(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE],
                                    .status = facts.status,
                                    .link = facts.hq_link,
                                    .version = application_version(row.value[TIER_HQ]),
-                                   .seq = row.seq };
+                                   .seq = row.seq,
+                                   .state = link_state_of(row.value[TIER_HQ]) };
     memcpy(out->id, id, ID_SIZE);
     return true;
 }
@@ -188,26 +186,4 @@ bool hq_links_find(struct node *node, uint32_t feed, const uint8_t hq_id[ID_SIZE
         found = true;
     }
     return found;
-}
-
-bool hq_links_named(const struct node *node, struct slice value, struct applies_to *out)
-{
-    struct applies_to stored;
-    struct slice text;
-
-    out->count = 0;
-    if (!mp_map_get_text(value, APPLIES_TO_FIELD, &text) ||
-        applies_to_parse(text, &stored) != OK || application_version(value) == 0)
-        return false;
-    for (size_t i = 0; i < stored.count; i++) {
-        const struct roster_node *place = roster_find(node, stored.codes[i]);
-
-        for (int hops = 0; place != NULL && place->entry.dissolved != 0 && hops < RECEIVERS_MAX;
-             hops++)
-            place = roster_find(node, place->entry.into);
-        if (place != NULL && place->entry.state != CHAPTER_REVOKED &&
-            strcmp(place->entry.code, "hq") != 0)
-            (void)applies_to_add(out, place->entry.code);
-    }
-    return true;
 }

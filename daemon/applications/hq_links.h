@@ -8,6 +8,7 @@
 
 #include "daemon/own/id_table.h"
 #include "proto/members/application.h"
+#include "proto/members/link_rule.h"
 
 struct node;
 
@@ -28,11 +29,12 @@ struct hq_links {
 /* A chapter's member with the field "hq_link". */
 struct linked_member {
     uint8_t id[ID_SIZE];
-    bool matched;
+    bool matched; /* the id is not the derived one */
     enum member_status status;
     enum hq_link link;
     uint64_t version; /* 0 if there is none */
     uint64_t seq;
+    struct link_state state;
 };
 
 /* Called for each person whose record or linked member may have changed. */
@@ -50,8 +52,5 @@ bool hq_links_get(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE],
 /* Find the person's member in a feed.  Of several, the home wins, and then a current link. */
 bool hq_links_find(struct node *node, uint32_t feed, const uint8_t hq_id[ID_SIZE],
                    struct linked_member *out);
-/* Read "applies_to" in tier hq of HQ's record, with each dissolved chapter replaced by its
- * receiver and without revoked chapters.  Return false if the record lacks the field. */
-bool hq_links_named(const struct node *node, struct slice value, struct applies_to *out);
 
 #endif

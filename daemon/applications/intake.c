@@ -1,18 +1,20 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* intake.c - Ask HQ, and turn each entry of its answer into a member or a row for review. */
+/* intake.c - Ask HQ, and turn each entry of its answer into HQ's layer of a member. */
 #include "daemon/applications/intake.h"
 #include "daemon/applications/hq_links.h"
 #include "daemon/applications/link_write.h"
+#include "daemon/applications/matching.h"
+#include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
 #include "daemon/gate/member_index.h"
-#include "daemon/gate/mirror_mark.h"
-#include "daemon/members/reviews.h"
+#include "daemon/gate/trail.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -20,7 +22,6 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/members/person.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -28,18 +29,19 @@
 #define ASK_SPACING_MS 500
 #define PAUSE_MS_MAX 60000
 
-/* An entry, with the texts that the member gets from it. */
+/* An entry, taken apart. */
 struct arrival {
     struct applicant entry;
-    char hq_id[UUID_TEXT_SIZE];
-    char version[24];
-    bool active; /* HQ's record is */
+    struct link_state state; /* not known if HQ runs a version without layers */
+    bool has_layer;
+    bool has_key;
+    uint8_t key[ID_SIZE];
 };
 
 void intake_done(struct intake *intake)
 {
     mp_writer_done(&intake->answer);
-    id_table_done(&intake->dropped);
+    id_table_done(&intake->unmatched);
     *intake = (struct intake){ .epoch = 0 };
 }
 
@@ -54,123 +56,142 @@ bool intake_is_current(const struct node *node)
            node->intake->since >= hq_mark(node)->seq;
 }
 
-uint64_t intake_dropped(const struct node *node, const uint8_t member[ID_SIZE])
-{
-    const struct id_entry *latest = id_table_next(&node->intake->dropped, member, NULL);
-    uint64_t version = 0;
-
-    if (latest != NULL)
-        memcpy(&version, latest->id, sizeof version);
-    return version;
-}
-
 /* --- one entry ---------------------------------------------------------------------------- */
 
-static enum status write_fields(struct node *node, const struct arrival *arrival,
-                                const struct linked_member *member, enum hq_link link,
-                                enum member_status status)
+static struct arrival arrival_of(struct applicant entry)
+{
+    struct arrival arrival = { .entry = entry,
+                               .state = link_state_of(entry.fields),
+                               .has_layer = mp_map_get(entry.fields, "kind").size != 0 };
+    struct slice key;
+
+    arrival.state.dropped |= entry.fields.size == 0;
+    arrival.has_key = mp_map_get_text(entry.fields, APPLICANT_KEY_FIELD, &key) &&
+                      uuid_parse(key, arrival.key);
+    return arrival;
+}
+
+static struct link_state state_after(struct node *node, const struct arrival *arrival,
+                                     const struct linked_member *member)
+{
+    struct link_state state = member->state;
+    const bool was_named = state.known ? !state.dropped : hq_link_is_linked(member->link);
+
+    state.dropped = arrival->state.dropped;
+    /* R29.13: an upgrade by itself changes no member. */
+    state.held = (!state.known || state.held) && member->status != MEMBER_NONE &&
+                 member->status != MEMBER_LEFT &&
+                 arrival->state.applied_s <= node->self->upgraded_s;
+    if (!arrival->state.known && !was_named && !state.dropped)
+        state.applied_s = today_stamp_s(node) + 1;
+    if (state.applied_s < arrival->state.applied_s)
+        state.applied_s = arrival->state.applied_s;
+    return state;
+}
+
+/* `member` has the status NONE if it is new, and the link NONE if it gets its link now. */
+static enum status write_entry_to(struct node *node, const struct arrival *arrival,
+                                  const struct linked_member *member, enum hq_link link)
 {
     CLEANUP(mp_writer_done) struct mp_writer shared = { 0 };
-    struct slice values[TIERS_ALL];
-    /* The chapter's tool has the dates and the class, and would only change them back. */
-    const bool mirrored = typed_records_get_member(node, member->id, values) &&
-                          history_text(values, mirror_mark_field(node)).size != 0;
+    const struct applicant *entry = &arrival->entry;
+    const struct link_state state = state_after(node, arrival, member);
+    const struct slice email =
+        history_text((struct slice[TIERS_ALL]){ entry->fields }, "email");
+    char state_text[LINK_STATE_SIZE];
+    char hq_id[UUID_TEXT_SIZE];
+    char version[24];
 
     mp_writer_init_heap(&shared, APPLICANT_SIZE_MAX);
-    applicant_copy_fields(&shared, arrival->entry.fields,
-                          applicant_shares(member->matched || mirrored));
+    if (arrival->has_layer)
+        applicant_copy_fields(&shared, entry->fields);
     if (shared.status != OK)
         return shared.status;
-    return link_write(node, member->id,
-                      (struct write_op){ .source = FROM_HQ,
-                                         .again = arrival->entry.rejoined,
-                                         .fields = mp_writer_bytes(&shared) },
-                      (struct link_field[]){ { HQ_ID_FIELD, arrival->hq_id },
-                                             { HQ_LINK_FIELD, hq_link_name(link) },
-                                             { HQ_VERSION_FIELD, arrival->version },
-                                             { "status", member_status_name(status) },
-                                             { 0 } });
+    const struct write_op op = { .source = FROM_HQ,
+                                 .again = entry->rejoined ||
+                                          erased_was_before(node, ERASED_EMAIL, email,
+                                                            arrival->state.applied_s),
+                                 .hq_layer = mp_writer_bytes(&shared) };
+
+    if (state.held && !hq_link_is_linked(member->link))
+        link = HQ_LINK_ENDED; /* the member still counts here */
+    uuid_format(entry->hq_id, hq_id);
+    (void)snprintf(version, sizeof version, "%llu", (unsigned long long)entry->version);
+    return link_write(
+        node, member->id, op,
+        (struct link_field[]){ { LINK_STATE_FIELD, link_state_format(state, state_text) },
+                               { HQ_ID_FIELD, hq_id },
+                               { HQ_LINK_FIELD, hq_link_name(link) },
+                               { HQ_VERSION_FIELD, arrival->has_key ? "" : version },
+                               { "status", member->status == MEMBER_NONE ? "pending" : NULL },
+                               { 0 } });
 }
 
-/* Find a member with the applicant's address, unless it is somebody else in the household who
- * has applied too.  A restore can leave a link without its "hq_id". */
-static enum status find_address(struct node *node, struct slice fields, uint8_t out[ID_SIZE])
+/* R29.3: find the first derived id that is not used up.  Return NOT_FOUND if the chapter has
+ * erased the person since the application. */
+static enum status choose_id(struct node *node, const struct arrival *arrival,
+                             uint8_t id[ID_SIZE])
 {
-    const struct slice name = history_text((struct slice[TIERS_ALL]){ fields }, "name");
-    struct member_search search;
-    struct member_facts facts;
+    memcpy(id, arrival->entry.hq_id, ID_SIZE);
+    for (;;) {
+        enum erased_how erased = ERASED_NOT;
+        struct change member;
 
-    member_index_search(node, BY_ADDRESS, fields, &search);
-    while (member_index_next(&search)) {
-        member_facts_of(search.values[TIER_FEDERATION], &facts);
-        if (!hq_link_is_linked(facts.hq_link) ||
-            history_text(search.values, HQ_ID_FIELD).size == 0 ||
-            person_same_name(history_text(search.values, "name"), name)) {
-            memcpy(out, search.member.id, ID_SIZE);
+        application_member_id(id, node->self->code, id);
+        struct trail_stop stop = trail_here(node, id);
+        const enum status status = erased_find(node, ERASED_ID, slice_of(id, ID_SIZE), &erased);
+
+        if (status != OK)
+            return status;
+        if (erased != ERASED_NOT && !erased_was_before(node, ERASED_ID, slice_of(id, ID_SIZE),
+                                                       arrival->state.applied_s))
+            return NOT_FOUND;
+        if (erased == ERASED_NOT && trail_follow(node, RECORD_DEPARTURE, &stop, &stop) != OK &&
+            !(typed_records_get(node, node->feeds->own, RECORD_MEMBER, id, &member) &&
+              mp_map_get(member.value[TIER_HQ], HQ_ID_FIELD).size != 0))
             return OK;
-        }
     }
-    return search.status;
 }
 
-static enum status add(struct node *node, const struct arrival *arrival)
+/* Link the member who has the person's name and address, or add an applicant. */
+static enum status take_unlinked(struct node *node, const struct arrival *arrival)
 {
-    CLEANUP(mp_writer_done) struct mp_writer fields = { 0 };
-    struct linked_member made = { .matched = false };
-    struct review review = { .has_member = true,
-                             .reason = slice_of_text(
-                                 "applied at headquarters with a member's e-mail address") };
-    enum erased_how erased = ERASED_NOT;
+    struct linked_member member = { .link = HQ_LINK_NONE };
+    struct member_search search;
+    struct slice values[TIERS_ALL];
     enum status status;
 
-    application_member_id(arrival->entry.hq_id, node->self->code, made.id);
-    if ((status = erased_find(node, ERASED_ID, slice_of(made.id, ID_SIZE), &erased)) != OK ||
-        erased != ERASED_NOT)
-        return status;
-    if ((status = find_address(node, arrival->entry.fields, review.member)) == NOT_FOUND)
-        return (status = write_fields(node, arrival, &made, HQ_LINK_EXTRA, MEMBER_PENDING)) ==
-                       OK
-                   ? reviews_forget(node, made.id, NULL)
-                   : status;
-    if (status != OK ||
-        (status = link_fields((struct link_field[]){ { HQ_ID_FIELD, arrival->hq_id },
-                                                     { HQ_LINK_FIELD, "extra" },
-                                                     { HQ_VERSION_FIELD, arrival->version },
-                                                     { "status", "pending" },
-                                                     { 0 } },
-                              arrival->entry.fields, &fields)) != OK ||
-        (status = hq_links_add(node, node->feeds->own, made.id, arrival->entry.hq_id)) != OK)
-        return status;
-    review.fields = mp_writer_bytes(&fields);
-    return reviews_add_as(node, &review, made.id);
-}
-
-/* Return the status to write with new fields, or NONE.  Lapses are left to endings.h, so an
- * active member stays active here even if the new end date has passed. */
-static enum member_status status_with(const struct linked_member *member, bool active_at_hq)
-{
-    if (member->matched)
-        return MEMBER_NONE;
-    return member->status == MEMBER_ACTIVE || (member->status == MEMBER_LAPSED && active_at_hq)
-               ? MEMBER_ACTIVE
-               : MEMBER_NONE;
+    if (arrival->has_key)
+        member_index_search_hash(node, arrival->key, &search);
+    else
+        member_index_search(node, BY_PERSON, arrival->entry.fields, &search);
+    status = matching_find(&search, !arrival->has_key, member.id);
+    if (status == NOT_FOUND && arrival->has_key)
+        return id_table_next(&node->intake->unmatched, arrival->key, NULL) != NULL
+                   ? OK
+                   : id_table_add(&node->intake->unmatched, arrival->key, arrival->key);
+    if (status == NOT_FOUND)
+        status = choose_id(node, arrival, member.id);
+    if (status != OK)
+        return status == NOT_FOUND ? OK : status;
+    if (typed_records_get_member(node, member.id, values))
+        member.status = member_status_of(history_text(values, "status"));
+    return write_entry_to(node, arrival, &member, HQ_LINK_EXTRA);
 }
 
 /* Set `*out_declined` if this chapter should be the home, but HQ has not seen the member's
- * present state (R29.8). */
+ * present state.  An HQ without shares bills by that label (R29.8). */
 static enum status take(struct node *node, const struct arrival *arrival, bool *out_declined)
 {
     const struct applicant *entry = &arrival->entry;
-    const bool named = entry->fields.size != 0;
+    const struct linked_person person = link_facts_person(node, entry->hq_id);
     struct linked_member member;
-    uint8_t version[ID_SIZE] = { 0 };
 
+    if (person.erased)
+        return OK;
     if (!hq_links_find(node, node->feeds->own, entry->hq_id, &member))
-        return named && arrival->active ? add(node, arrival) : OK;
-    if (member.link == HQ_LINK_ENDED)
-        return named && arrival->active && entry->version >= member.version
-                   ? write_fields(node, arrival, &member, HQ_LINK_EXTRA,
-                                  status_with(&member, true))
+        return arrival->has_key || (arrival->has_layer && person.status == MEMBER_ACTIVE)
+                   ? take_unlinked(node, arrival)
                    : OK;
     /* A restore loses a count that is not signed yet, and the chapter then counts again. */
     const bool owes_tally = node->day_start->last < calendar_of(node)->newest;
@@ -181,16 +202,9 @@ static enum status take(struct node *node, const struct arrival *arrival, bool *
     const enum hq_link link = is_home ? HQ_LINK_HOME : HQ_LINK_EXTRA;
 
     *out_declined |= entry->home && !is_home;
-    if (named && entry->version > member.version)
-        return write_fields(node, arrival, &member, link,
-                            status_with(&member, arrival->active));
-    if (!named && entry->version > intake_dropped(node, member.id)) {
-        memcpy(version, &entry->version, sizeof entry->version);
-        node->linked->changed = true;
-        if (id_table_add(&node->intake->dropped, member.id, version) != OK)
-            return NO_MEMORY;
-    }
-    return link == member.link
+    if (entry->version != 0 && entry->version >= member.version && !arrival->has_key)
+        return write_entry_to(node, arrival, &member, link);
+    return link == member.link || member.link == HQ_LINK_ENDED
                ? OK
                : link_write(
                      node, member.id, (struct write_op){ .source = FROM_LINK },
@@ -223,20 +237,15 @@ static enum status write_answer(struct node *node)
 {
     struct intake *intake = node->intake;
     struct applicants_message answer;
-    struct arrival arrival;
+    struct applicant entry;
     bool declined = false;
     enum status status =
         applicants_read(mp_writer_bytes(&intake->answer), WIRE_APPLICANTS, &answer);
 
-    while (status == OK && applicant_next(&answer.entries, &arrival.entry)) {
-        const struct linked_person person = linked_person_of(node, arrival.entry.hq_id);
+    while (status == OK && applicant_next(&answer.entries, &entry)) {
+        const struct arrival arrival = arrival_of(entry);
 
-        uuid_format(arrival.entry.hq_id, arrival.hq_id);
-        (void)snprintf(arrival.version, sizeof arrival.version, "%llu",
-                       (unsigned long long)arrival.entry.version);
-        arrival.active = person.status == MEMBER_ACTIVE;
-        if (!person.erased)
-            status = take(node, &arrival, &declined);
+        status = take(node, &arrival, &declined);
     }
     if (status != OK)
         return status;
@@ -250,7 +259,7 @@ static enum status write_answer(struct node *node)
     return OK;
 }
 
-/* A restarted HQ has forgotten the last request, which it needs in order to name a home. */
+/* A restarted HQ has forgotten the last request. */
 static bool is_new_link(const struct node *node, const struct link *link)
 {
     return link->since_ms != node->intake->link_ms;
@@ -262,7 +271,7 @@ int64_t intake_next_ms(const struct node *node)
 
     if (link == NULL || node->intake->answer.size != 0)
         return INT64_MAX;
-    if (is_new_link(node, link))
+    if (is_new_link(node, link) || node->linked->ask_again)
         return 0;
     return node->intake->asked.request != 0 || !intake_is_current(node) ? node->intake->at_ms
                                                                         : INT64_MAX;
@@ -306,12 +315,17 @@ static enum status ask(struct node *node)
 
 enum status intake_turn(struct node *node)
 {
+    const struct link *link = links_to_hq(node);
     struct intake *intake = node->intake;
     enum status status = OK;
 
+    /* An upgraded HQ has more to tell. */
+    node->linked->ask_again |=
+        link != NULL && link->greeted && link->layers != intake->hq_layers;
     if (intake->epoch != hq_mark(node)->epoch || node->linked->ask_again) {
         intake_done(intake);
         intake->epoch = hq_mark(node)->epoch;
+        intake->hq_layers = link != NULL && link->layers;
         node->linked->ask_again = false;
     }
     if (intake->answer.size != 0)

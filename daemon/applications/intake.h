@@ -15,11 +15,13 @@ struct node;
 struct intake {
     uint64_t epoch, since;         /* HQ's feed has been dealt with up to here */
     struct applicants_range asked; /* its `request` is 0 unless an answer is due */
+    bool hq_layers;                /* HQ has known about layers since position 0 */
+    bool asks_after_pass;          /* refresh.h has taken the version from a member */
     int64_t link_ms;               /* when the link of the last request came up */
     int64_t at_ms;                 /* the earliest time for the next request */
     int64_t pause_ms;              /* before the request is repeated */
     struct mp_writer answer;       /* a verified answer that has yet to be written */
-    struct id_table dropped; /* a member -> the version in which HQ has dropped this chapter */
+    struct id_table unmatched;     /* the keys of HQ's entries that no member had */
 };
 
 /* Forget everything, so that the chapter asks from the beginning. */
@@ -30,7 +32,5 @@ void intake_on_answer(struct node *node, struct link *link, struct slice message
 enum status intake_turn(struct node *node) MUST_CHECK;
 int64_t intake_next_ms(const struct node *node);
 bool intake_is_current(const struct node *node);
-/* Return the version in which HQ's record stopped naming this chapter, or 0. */
-uint64_t intake_dropped(const struct node *node, const uint8_t member[ID_SIZE]);
 
 #endif

@@ -19,7 +19,7 @@ bool link_may_write(struct node *node)
     const char *error;
     const char *remedy;
 
-    /* HQ counts absent chapters when it opens a date, so no home may move until then. */
+    /* HQ counts absent chapters when it opens a date, so no link may change until then. */
     return signing_ready(node, &error, &remedy) == OK && !day_start_holds(node) &&
            !day_start_is_due(node);
 }

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* routing.c - Read a range of HQ's feed, and list what one chapter has yet to learn from it. */
 #include "daemon/applications/routing.h"
-#include "daemon/applications/answers.h"
 #include "daemon/applications/hq_links.h"
 #include "daemon/applications/link_write.h"
+#include "daemon/gate/link_facts.h"
+#include "daemon/gate/member_index.h"
 #include "daemon/own/history.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/gone.h"
@@ -19,6 +20,7 @@
 /* An answer that is being written. */
 struct reply {
     uint32_t feed;
+    bool layers;
     struct applicants_range range;
     struct mp_writer entries;
     size_t count;
@@ -37,7 +39,7 @@ void routing_on_request(struct node *node, struct link *link, struct slice messa
              roster_signed(node, code, request.range.own_epoch, request.range.own_seq,
                            request.envelope, applicants_verify))
         node->routing->requests[feed] =
-            (struct routing_request){ true, link->handle, request.range };
+            (struct routing_request){ true, link->layers, link->handle, request.range };
 }
 
 /* Check whether HQ holds all that the chapter had at its latest request. */
@@ -58,16 +60,6 @@ static bool is_ready(const struct node *node, uint32_t feed)
     return true;
 }
 
-enum status routing_confirm(struct node *node)
-{
-    enum status status = OK;
-
-    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count && status == OK; feed++)
-        if (is_ready(node, feed))
-            status = answers_confirm(node, feed, node->routing->requests[feed].range.until);
-    return status;
-}
-
 /* --- answering ---------------------------------------------------------------------------- */
 
 static enum status accept_same(void *context, const struct gone_note *note)
@@ -83,12 +75,42 @@ static bool was_here_before(struct node *node, const struct slice values[TIERS_A
            gone_find(node, values, accept_same, NULL) == OK;
 }
 
+static enum status add_entry(struct reply *reply, struct applicant entry,
+                             const struct link_field *fields)
+{
+    CLEANUP(mp_writer_done) struct mp_writer all = { 0 };
+    const enum status status = fields != NULL ? link_fields(fields, entry.fields, &all) : OK;
+
+    if (status != OK)
+        return status;
+    entry.fields = mp_writer_bytes(&all);
+    reply->count++;
+    applicant_write(&reply->entries, &entry);
+    return reply->entries.status;
+}
+
+/* Let the chapter link a member whom it has, without telling it who the person is. */
+static enum status add_key(struct reply *reply, const struct change *row,
+                           struct applicant entry, const char *state)
+{
+    const struct slice values[TIERS_ALL] = { row->value[TIER_FEDERATION], row->value[TIER_HQ] };
+    char text[UUID_TEXT_SIZE];
+    uint8_t key[ID_SIZE];
+
+    if (!member_index_key(BY_HASH, values, key))
+        return OK;
+    uuid_format(key, text);
+    return add_entry(reply, entry,
+                     (struct link_field[]){
+                         { APPLICANT_KEY_FIELD, text }, { LINK_STATE_FIELD, state }, { 0 } });
+}
+
 static enum status add_with_fields(struct node *node, struct reply *reply,
-                                   const struct change *row, struct applicant entry)
+                                   const struct change *row, struct applicant entry,
+                                   const char *state)
 {
     CLEANUP(mp_writer_done) struct mp_writer all = { 0 };
     CLEANUP(mp_writer_done) struct mp_writer shared = { 0 };
-    CLEANUP(mp_writer_done) struct mp_writer fields = { 0 };
     char number[RECORD_SIZE_MAX];
     struct slice values[TIERS_ALL];
     enum erased_how erased = ERASED_NOT;
@@ -108,64 +130,78 @@ static enum status add_with_fields(struct node *node, struct reply *reply,
     mp_writer_init_heap(&shared, APPLICANT_SIZE_MAX);
     if ((status = history_fields(values, &all)) != OK)
         return status;
-    applicant_copy_fields(&shared, mp_writer_bytes(&all), applicant_shares(false));
-    if ((status = shared.status) != OK ||
-        (status = link_fields(
-             (struct link_field[]){ { HQ_NUMBER_FIELD, number[0] != '\0' ? number : NULL },
-                                    { 0 } },
-             mp_writer_bytes(&shared), &fields)) != OK)
-        return status;
-    entry.fields = mp_writer_bytes(&fields);
-    applicant_write(&reply->entries, &entry);
-    return reply->entries.status;
+    applicant_copy_fields(&shared, mp_writer_bytes(&all));
+    if (shared.status != OK)
+        return shared.status;
+    entry.fields = mp_writer_bytes(&shared);
+    return add_entry(
+        reply, entry,
+        (struct link_field[]){ { LINK_STATE_FIELD, state },
+                               { HQ_NUMBER_FIELD, number[0] != '\0' ? number : NULL },
+                               { 0 } });
+}
+
+/* R29.6: check whether a member lacks something that the record says. */
+static bool is_behind(const struct linked_member *member, uint64_t version,
+                      struct link_state state, bool applies)
+{
+    if (version == 0 || version < member->version)
+        return false;
+    if (!member->state.known && !hq_link_is_linked(member->link))
+        return applies || (state.known && state.applied_s != 0);
+    return state.dropped != member->state.dropped ||
+           (!state.dropped && version > member->version);
 }
 
 static enum status consider(struct node *node, struct reply *reply, const struct change *row)
 {
-    const struct slice value = row->value[TIER_HQ];
+    const struct slice values[TIERS_ALL] = { row->value[TIER_FEDERATION], row->value[TIER_HQ] };
+    const struct slice value = values[TIER_HQ];
     const char *code = reply->range.code;
-    struct slice text = SLICE_NONE;
-    struct linked_member member = { .link = HQ_LINK_NONE };
     struct applicant entry = { .fields = SLICE_NONE };
-    struct member_facts facts;
+    struct linked_member member;
     struct applies_to list;
+    char text[LINK_STATE_SIZE];
 
-    const bool has_list = hq_links_named(node, value, &list);
+    const bool has_list = link_facts_named(node, value, &list);
     const bool named = applies_to_has(&list, code) || (has_list && BUG(APPLICANT_TOLD_TO_ALL));
+    struct link_state state = { .known = reply->layers, .dropped = !named };
+    const bool has_applied = link_facts_applied(node, value, code, &state.applied_s) || named;
+    const struct slice answer = application_answer(history_text(values, ANSWERS_FIELD), code);
 
-    (void)mp_map_get_text(value, ANSWERS_FIELD, &text);
-    const struct slice answer = application_answer(text, code);
-
-    if (!named && answer.size == 0)
+    if (!has_applied && answer.size == 0)
         return OK;
-    (void)hq_links_find(node, reply->feed, row->id, &member);
-    member_facts_of(row->value[TIER_FEDERATION], &facts);
-    const bool is_linked = hq_link_is_linked(member.link);
+    const enum member_status status = member_status_of(history_text(values, "status"));
+    const bool applies = named && status == MEMBER_ACTIVE;
+    const char *told = reply->layers ? link_state_format(state, text) : NULL;
 
     memcpy(entry.hq_id, row->id, ID_SIZE);
     entry.version = has_list ? application_version(value) : 0;
-    entry.home = is_linked && member.status == MEMBER_ACTIVE &&
-                 mp_map_get_text(value, HOME_FIELD, &text) && slice_is_text(text, code);
-    const bool is_news = is_linked ? has_list && entry.version + !named > member.version
-                                   : named && entry.version >= member.version &&
-                                         facts.status == MEMBER_ACTIVE &&
-                                         !slice_is_text(answer, ANSWER_REMOVED);
-
-    if (!is_news && entry.home == (member.link == HQ_LINK_HOME))
-        return OK;
-    reply->count++;
-    if (is_news && named)
-        return add_with_fields(node, reply, row, entry);
-    entry.version = is_news ? entry.version : 0;
-    applicant_write(&reply->entries, &entry);
-    return reply->entries.status;
+    if (!hq_links_find(node, reply->feed, row->id, &member)) {
+        if (applies && !slice_is_text(answer, ANSWER_REMOVED))
+            return add_with_fields(node, reply, row, entry, told);
+        return told != NULL && has_applied && status != MEMBER_PENDING
+                   ? add_key(reply, row, entry, told)
+                   : OK;
+    }
+    entry.home = hq_link_is_linked(member.link) && member.status == MEMBER_ACTIVE &&
+                 slice_is_text(history_text(values, HOME_FIELD), code);
+    if (!is_behind(&member, entry.version, state, applies)) {
+        entry.version = 0;
+        return entry.home == (member.link == HQ_LINK_HOME) ? OK : add_entry(reply, entry, NULL);
+    }
+    if (named)
+        return add_with_fields(node, reply, row, entry, told);
+    return add_entry(reply, entry,
+                     told != NULL ? (struct link_field[]){ { LINK_STATE_FIELD, told }, { 0 } }
+                                  : NULL);
 }
 
 static enum status answer(struct node *node, uint32_t feed, size_t *rows_left)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     struct routing_request *request = &node->routing->requests[feed];
-    struct reply reply = { .feed = feed, .range = request->range };
+    struct reply reply = { .feed = feed, .layers = request->layers, .range = request->range };
     uint64_t reached = request->range.since;
     struct change row;
     enum status status =

@@ -15,6 +15,7 @@ struct node;
 struct routing {
     struct routing_request {
         bool open;
+        bool layers; /* the chapter keeps linked members in layers */
         transport_link link;
         struct applicants_range range;
     } requests[ORIGINS_MAX]; /* by feed: the latest one */
@@ -22,8 +23,6 @@ struct routing {
 };
 
 void routing_on_request(struct node *node, struct link *link, struct slice message);
-/* Pass the latest requests that can be answered, or have been, to answers_confirm(). */
-enum status routing_confirm(struct node *node) MUST_CHECK;
 /* Answer some of them.  The queue in answers.h must be empty.  Return AGAIN if more remain. */
 enum status routing_serve(struct node *node) MUST_CHECK;
 

@@ -23,7 +23,7 @@ static enum status member_goes(struct node *node, const struct roster_entry *cha
         return status;
     /* An offer that was made stands, even if HQ's record has changed since. */
     *out_goes = chapter->into[0] == '\0' ||
-                (whereabouts_stays_at_hq(node, chapter->code, member) &&
+                (whereabouts_stays_at_hq(chapter->code, chapter->into, member) &&
                  handover_find(node, &here, &(struct transfer){ .seq = 0 }) == NOT_FOUND);
     return *out_goes ? OK : whereabouts_has_moved(node, &here, out_goes);
 }

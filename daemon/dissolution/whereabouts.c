@@ -10,6 +10,7 @@
 #include "daemon/turn/feeds.h"
 #include "proto/bug.h"
 #include "proto/members/application.h"
+#include "proto/members/link_rule.h"
 
 #include <string.h>
 
@@ -189,43 +190,22 @@ enum status whereabouts_note_move(struct node *node, const struct trail_stop *he
     return moved ? OK : TOO_LARGE;
 }
 
-/* Check whether `code` is the chapter, or was dissolved into it. */
-static bool leads_to(const struct node *node, const char *code, const char *chapter)
+bool whereabouts_stays_at_hq(const char *chapter, const char *into, const struct change *member)
 {
-    const struct roster_node *place;
-
-    for (int i = 0; i < TRAIL_STOPS_MAX && (place = roster_find(node, code)) != NULL; i++) {
-        if (strcmp(code, chapter) == 0)
-            return true;
-        code = place->entry.into;
-    }
-    return false;
-}
-
-/* The chapter's own member must not be lost if HQ sends no applicant in their place. */
-bool whereabouts_stays_at_hq(struct node *node, const char *chapter,
-                             const struct change *member)
-{
-    struct slice values[TIERS_ALL] = { member->value[TIER_FEDERATION], member->value[TIER_HQ] };
+    const struct slice values[TIERS_ALL] = { member->value[TIER_FEDERATION],
+                                             member->value[TIER_HQ] };
     struct member_facts facts;
-    struct applies_to chapters;
-    uint8_t person[ID_SIZE];
 
     member_facts_of(member->value[TIER_FEDERATION], &facts);
     if (facts.hq_link == HQ_LINK_NONE || application_is_kept(facts.hq_link, facts.status))
         return false;
-    if (!uuid_parse(history_text(values, HQ_ID_FIELD), person))
-        return hq_link_is_linked(facts.hq_link);
-    if (application_has_derived_id(chapter, member->id, history_text(values, HQ_ID_FIELD)))
-        return true;
-    if (facts.hq_link == HQ_LINK_ENDED || !typed_records_get_member(node, person, values) ||
-        member_status_of(history_text(values, "status")) != MEMBER_ACTIVE ||
-        applies_to_parse(history_text(values, APPLIES_TO_FIELD), &chapters) != OK)
-        return false;
-    for (size_t i = 0; i < chapters.count; i++)
-        if (leads_to(node, chapters.codes[i], chapter))
-            return true;
-    return false;
+    const bool is_linked = hq_link_is_linked(facts.hq_link);
+
+    if (history_text(values, HQ_ID_FIELD).size == 0 ||
+        (is_linked && (into[0] == '\0' || strcmp(into, "hq") == 0)))
+        return is_linked;
+    return (!is_linked || facts.status == MEMBER_PENDING) &&
+           !link_is_listed(chapter, member->id, values);
 }
 
 enum status whereabouts_is_erased(struct node *node, const uint8_t member[ID_SIZE],

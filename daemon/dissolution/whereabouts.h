@@ -43,8 +43,8 @@ enum status whereabouts_note_move(struct node *node, const struct trail_stop *he
 /* Check whether HQ has recorded the move.  Any node may call this function. */
 enum status whereabouts_has_moved(struct node *node, const struct trail_stop *here,
                                   bool *out_moved) MUST_CHECK;
-/* Check whether a member is linked, so that HQ's record carries the person on (R25.14). */
-bool whereabouts_stays_at_hq(struct node *node, const char *chapter,
+/* Check whether HQ's record carries on all that `into` needs of a member (R25.14). */
+bool whereabouts_stays_at_hq(const char *chapter, const char *into,
                              const struct change *member);
 /* Check whether HQ has erased the member. */
 enum status whereabouts_is_erased(struct node *node, const uint8_t member[ID_SIZE],

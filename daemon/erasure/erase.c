@@ -160,8 +160,8 @@ static enum status note_name_for_kept(struct node *node, const uint8_t id[ID_SIZ
 
 /* Keep hashes of the e-mail address, external id and name in one version of a member.  The
  * values may point into the store. */
-static enum status note_version(struct node *node, const uint8_t id[ID_SIZE],
-                                const struct slice values[TIERS_ALL], const char *who)
+static enum status note_values(struct node *node, const uint8_t id[ID_SIZE],
+                               const struct slice values[TIERS_ALL], const char *who)
 {
     char name[RECORD_SIZE_MAX] = "";
     struct trail_stop at_hq = { .chapter = "hq" };
@@ -182,6 +182,19 @@ static enum status note_version(struct node *node, const uint8_t id[ID_SIZE],
         return status;
     status = note_name_for_kept(node, id, name, who);
     return status == OK ? files_forget_name(node, name) : status;
+}
+
+/* The chapter's list may have a linked member under another address than HQ has. */
+static enum status note_version(struct node *node, const uint8_t id[ID_SIZE],
+                                const struct slice values[TIERS_ALL], const char *who)
+{
+    struct own_form room;
+    const struct slice *own = history_own_form(values, &room);
+    const enum status status = note_values(node, id, values, who);
+
+    return status == OK && own != values && !history_is_nameless(own)
+               ? note_values(node, id, own, who)
+               : status;
 }
 
 /* Older versions write no arrivals and departures, so only the history shows their transfers.

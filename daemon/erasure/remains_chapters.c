@@ -11,6 +11,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
 #include "proto/members/application.h"
+#include "proto/members/link_rule.h"
 #include "proto/members/transfer.h"
 
 #include <string.h>
@@ -369,6 +370,21 @@ static void add_kept(const struct remains_search *search, const struct trail_sto
             kept->chapter);
 }
 
+/* Check whether HQ's copy of a chapter has the member, and whether the chapter has entered
+ * them. */
+static bool is_present(struct node *node, const struct trail_stop *stop, bool *out_listed)
+{
+    struct change row;
+
+    if (!typed_records_get(node, feeds_find(node, stop->chapter), RECORD_MEMBER, stop->member,
+                           &row))
+        return false;
+    const struct slice values[TIERS_ALL] = { row.value[TIER_FEDERATION], row.value[TIER_HQ] };
+
+    *out_listed = (row.tiers & TIERS_HQ) && link_is_listed(stop->chapter, stop->member, values);
+    return true;
+}
+
 /* Report how far a chapter has got with the member whom an application made (R29.10). */
 static void add_applicant(const struct remains_search *search, uint32_t feed,
                           const struct trail_stop *made, bool has_matched)
@@ -382,7 +398,12 @@ static void add_applicant(const struct remains_search *search, uint32_t feed,
     struct store_row row;
     struct slice value;
     size_t stops = 0;
+    bool is_listed = false;
 
+    if (is_present(node, made, &is_listed) && is_listed) {
+        add_kept(search, made);
+        return;
+    }
     /* After the link had ended, the member may have been transferred or merged. */
     while (stops < TRAIL_STOPS_MAX && follow_later(node, &last) == OK)
         stops++;
@@ -392,7 +413,7 @@ static void add_applicant(const struct remains_search *search, uint32_t feed,
         add_erased(search, made, erase_read_state(value));
         return;
     }
-    if (generation == 0 ||
+    if (generation == 0 || (stops != 0 && strcmp(last.chapter, made->chapter) == 0) ||
         store_get_row(&node->turn->txn, generation, made->member, &row) != OK)
         return;
     member_facts_of(row.value[TIER_FEDERATION], &facts);
@@ -402,8 +423,7 @@ static void add_applicant(const struct remains_search *search, uint32_t feed,
     remain.awaited = is_enrolled(node, made->chapter);
     if (remains_is_revoked(node, made->chapter))
         add_revoked(search, made, facts.status != MEMBER_NONE, REACH_RECORDED);
-    else if (application_is_kept(facts.hq_link, facts.status))
-        add_kept(search, made);
+
     else
         remains_add(
             search, remain,
@@ -425,7 +445,9 @@ enum status remains_find_linked(const struct remains_search *search)
             struct trail_stop other = trail_at(node->feeds->list[feed]->stored.origin, id);
             const bool is_noted = erase_get_link(node, id, &other);
 
-            if (is_noted)
+            if (is_noted && node->self->is_hq && is_present(node, &other, &(bool){ false }))
+                add_applicant(search, feed, &other, false);
+            else if (is_noted)
                 add_kept(search, &other);
             application_member_id(id, other.chapter, other.member);
             if (node->self->is_hq)

@@ -18,6 +18,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/members/application.h"
+#include "proto/members/link_rule.h"
 
 #include <sodium.h>
 #include <string.h>
@@ -133,7 +134,9 @@ static bool is_erased_applicant(struct node *node, uint32_t feed, const struct t
 
     return typed_records_get(node, feed, RECORD_MEMBER, stop->member, &member) &&
            mp_map_get_text(member.value[TIER_HQ], HQ_ID_FIELD, &text) &&
-           application_has_derived_id(stop->chapter, stop->member, text) &&
+           !link_is_listed(stop->chapter, stop->member,
+                           (struct slice[TIERS_ALL]){ member.value[TIER_FEDERATION],
+                                                      member.value[TIER_HQ] }) &&
            uuid_parse(text, person) &&
            erased_record(node, node->feeds->own, person, &text) == OK;
 }

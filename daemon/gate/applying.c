@@ -5,10 +5,15 @@
 #include "daemon/gate/policy.h"
 #include "daemon/own/batch.h"
 #include "daemon/records/classes.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/state.h"
+#include "proto/base/array.h"
+#include "proto/base/text_add.h"
 
 #include <stdio.h>
+
+#define APPLIED_SIZE 1000 /* room for at least 26 chapters, with the named ones first */
 
 static bool refuse(struct write_result *result, struct refusal refusal, const char *error)
 {
@@ -72,8 +77,55 @@ static void set_text(struct write_scratch *scratch, struct mp_writer *room, cons
 static void place(struct write_scratch *scratch)
 {
     for (size_t i = 0; i < scratch->field_count; i++)
-        if (application_has_field(scratch->fields[i].name))
+        if (application_has_field(scratch->fields[i].name) ||
+            slice_is_text(scratch->fields[i].name, APPLIED_FIELD))
             scratch->fields[i].tier = TIER_HQ;
+}
+
+/* Append a chapter with the later of its stored and given times.  `now_s` is 0 unless this is
+ * a new application. */
+static void add_time(char text[APPLIED_SIZE], struct field_edit applied, const char *code,
+                     uint64_t now_s)
+{
+    const uint64_t stored = application_number(application_answer(applied.old, code));
+    const uint64_t given = application_number(application_answer(applied.text, code));
+    const uint64_t last_s = (stored > given ? stored : given) + (now_s != 0);
+
+    if (application_answer(slice_of_text(text), code).size == 0 &&
+        strlen(text) + CODE_SIZE + 22 < APPLIED_SIZE)
+        text_add(text, APPLIED_SIZE, "%s%s:%llu", text[0] == '\0' ? "" : " ", code,
+                 (unsigned long long)(now_s > last_s ? now_s : last_s));
+}
+
+/* Note when each chapter was named.  Bringing a record or a chapter back is no application. */
+static void date_applications(struct node *node, const struct write_op *op,
+                              struct mp_writer *room)
+{
+    struct write_scratch *scratch = &node->batch->scratch;
+    const struct field_edit named = fields_edit(scratch, APPLIES_TO_FIELD);
+    const struct field_edit applied = fields_edit(scratch, APPLIED_FIELD);
+    const uint64_t now_s = policy_may_link(op) ? 0 : scratch->removed ? 1 : today_stamp_s(node);
+    struct slice others[] = { applied.old, applied.text };
+    struct applies_to before = { .count = 0 };
+    struct applies_to after = { .count = 0 };
+    char text[APPLIED_SIZE] = "";
+    char code[CODE_SIZE];
+    uint64_t time_s;
+
+    if (applies_to_parse(named.text, &after) != OK)
+        return;
+    if (!application_takes_part(scratch->old) || applies_to_parse(named.old, &before) != OK)
+        before.count = 0;
+    for (size_t i = 0; i < after.count; i++)
+        add_time(text, applied, after.codes[i],
+                 applies_to_has(&before, after.codes[i]) ? 0 : now_s);
+    for (size_t i = 0; i < before.count; i++)
+        add_time(text, applied, before.codes[i], 0);
+    for (size_t i = 0; i < COUNT_OF(others); i++)
+        while (application_next_time(&others[i], code, &time_s))
+            add_time(text, applied, code, 0);
+    if (text[0] != '\0')
+        set_text(scratch, room, APPLIED_FIELD, text);
 }
 
 /* The daemon must not overwrite a custom field that has the name of one of its own. */
@@ -155,6 +207,9 @@ bool applying_check(struct node *node, const struct write_op *op, struct write_r
         set_text(scratch, &room, APPLIES_TO_FIELD, applies_to_format(&list, text));
         node->linked->changed |= list.count != 0 && !op->trial;
     }
+    if (!takes_part || !slice_equal(fields_edit(scratch, APPLIES_TO_FIELD).text, named.old) ||
+        fields_edit(scratch, APPLIED_FIELD).given)
+        date_applications(node, op, &room);
     place(scratch);
     const struct field_edit number = fields_edit(scratch, "external_id");
 

@@ -4,6 +4,7 @@
 #include "daemon/gate/applying.h"
 #include "daemon/gate/expected.h"
 #include "daemon/gate/import_lock.h"
+#include "daemon/gate/layered.h"
 #include "daemon/gate/linked.h"
 #include "daemon/gate/local_facts.h"
 #include "daemon/gate/member_class.h"
@@ -38,6 +39,7 @@ static enum status store(struct node *node, const struct write_op *op, const cha
 
     if (status != OK || (status = member_index_note(node, op, result->id)) != OK)
         return status;
+    node->linked->changed |= !node->self->is_hq;
     /* The chapters' answers cannot spoil a plan. */
     if (policy_of(op)->link != LINK_SET || !node->self->is_hq)
         import_lock_note(node, op, result->id);
@@ -54,14 +56,43 @@ static bool keep_internal_fields(struct node *node, const struct write_op *op,
         const struct write_field *field = &scratch->fields[i];
         char name[FIELD_NAME_MAX + 1];
 
-        if (field_is_internal(field->name) && field->old_raw.size == 0 &&
-            policy_of(op)->facts != FACTS_RESTORED &&
+        if (field_is_internal(field->name) &&
+            (layers_is_hidden(field->name)
+                 ? !policy_may_link(op)
+                 : field->old_raw.size == 0 && policy_of(op)->facts != FACTS_RESTORED) &&
             slice_copy_text(field->name, name, sizeof name) &&
             strcmp(name, mirror_mark_field(node)) != 0 &&
             !linked_keep_field(scratch, op, name, result))
             return false;
     }
     return mirror_mark_apply(node, op, result);
+}
+
+/* HQ's values must be valid here too, and must not bring back an erased person. */
+static enum status check_hq_layer(struct node *node, struct write_op op,
+                                  struct write_result *result)
+{
+    op.fields = op.hq_layer;
+    return fields_merge(&node->batch->scratch, op.fields, result)
+               ? returns_check_person(node, &op, result)
+               : OK;
+}
+
+static enum status apply_rules(struct node *node, const struct write_op *op, const char *who,
+                               struct write_result *result)
+{
+    enum status status;
+
+    if ((status = returns_check_person(node, op, result)) != OK || result->status != OK ||
+        (status = member_class_check(node, op, result)) != OK || result->status != OK ||
+        (status = numbers_check(node, op, result)) != OK || result->status != OK ||
+        (status = local_facts_keep(node, op, who, result)) != OK ||
+        !keep_internal_fields(node, op, result))
+        return status;
+    membership_apply(node, op, result);
+    if (node->self->is_hq)
+        (void)applying_check(node, op, result);
+    return OK;
 }
 
 static enum status put(struct node *node, const struct write_op *op, const char *who,
@@ -75,20 +106,15 @@ static enum status put(struct node *node, const struct write_op *op, const char 
         present || (policy_of(op)->mover == MOVER_ARRIVES && !op->trial);
     bool published = false;
     bool any = false;
-    enum status status;
+    struct write_op own = *op;
+    enum status status = op->hq_layer.size != 0 ? check_hq_layer(node, own, result) : OK;
 
-    if (!fields_merge(scratch, op->fields, result))
-        return OK;
-    if ((status = returns_check_person(node, op, result)) != OK || result->status != OK ||
-        (status = member_class_check(node, op, result)) != OK || result->status != OK ||
-        (status = numbers_check(node, op, result)) != OK || result->status != OK)
+    if (status != OK || result->status != OK ||
+        (layered_open(node, &own, result) &&
+         (status = apply_rules(node, &own, who, result)) != OK))
         return status;
-    if ((status = local_facts_keep(node, op, who, result)) != OK ||
-        !keep_internal_fields(node, op, result))
-        return status;
-    membership_apply(node, op, result);
-    if (!(node->self->is_hq ? applying_check : linked_check)(node, op, result) ||
-        !fields_pack(scratch, op->updated_s != 0 ? op->updated_s : clock_wall_s(), &published,
+    if (!layered_close(node, &own, result) ||
+        !fields_pack(scratch, own.updated_s != 0 ? own.updated_s : clock_wall_s(), &published,
                      &any, result))
         return OK;
     result->seq = scratch->old_seq;

@@ -13,6 +13,7 @@
  *   a mirror replaces only its own facts               mirror_mark.h
  *   the status follows the end date                    membership.h
  *   only the daemon links HQ's records to chapters     applying.h, linked.h
+ *   a linked member follows from two layers            layered.h
  *   a number belongs to one member                     numbers.h
  *   the feed stays within HQ's limits                  write.h
  *

@@ -13,21 +13,14 @@
 
 /* What the gate tells daemon/applications/. */
 struct linked {
-    bool changed;   /* a linked member has changed or, at HQ, a record has named chapters */
+    bool changed;   /* a member has changed or, at HQ, a record has named chapters */
     bool ask_again; /* a link has changed without HQ's word */
 };
 
-/* What this node's copy of HQ's feed says about a person. */
-struct linked_person {
-    bool erased;
-    enum member_status status; /* NONE: there is no record */
-    bool removed;              /* the record's tombstone is there */
-    struct slice published;    /* the record's value in tier federation */
-};
-
-struct linked_person linked_person_of(struct node *node, const uint8_t hq_id[ID_SIZE]);
-/* Call this last before the fields are packed.  Return false after a refusal. */
-bool linked_check(struct node *node, const struct write_op *op, struct write_result *result);
+/* Keep a change from setting a link that it may not.  `was` is the stored link.  Return false
+ * after a refusal. */
+bool linked_check(struct node *node, const struct write_op *op, enum hq_link was,
+                  struct write_result *result);
 /* Undo an edit of one of the daemon's fields.  Refuse it if the writer has singled it out. */
 bool linked_keep_field(struct write_scratch *scratch, const struct write_op *op,
                        const char *name, struct write_result *result);

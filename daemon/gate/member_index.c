@@ -5,25 +5,64 @@
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/member_scan.h"
+#include "daemon/records/persons.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/spelling.h"
 #include "proto/base/text_key.h"
 #include "proto/members/person.h"
 
+#include <endian.h>
+#include <sodium.h>
 #include <string.h>
 
 #define OUTDATED_MIN 4096 /* fewer outdated entries are not worth a new index */
 
 _Static_assert(sizeof(struct text_key) == ID_SIZE, "a hash is a key of the table");
 
-static const char *const key_fields[MEMBER_KEYS] = { "external_id", "email", "email" };
+static const char *const key_fields[MEMBER_KEYS] = { "external_id", "email", "email", "email",
+                                                     "name" };
 
 void member_index_done(struct member_index *index)
 {
     id_table_done(&index->table);
     sketches_done(&index->sketches);
     memset(index, 0, sizeof *index);
+}
+
+static bool has_name(enum member_key by)
+{
+    return by != BY_NUMBER && by != BY_ADDRESS;
+}
+
+/* A sum ignores the order of the words.  An "e" after a, o or u may stand for an umlaut. */
+static bool hash_person(struct slice email, struct slice name, uint8_t out_key[ID_SIZE])
+{
+    uint8_t address[PERSON_HASH_SIZE];
+    uint8_t hash[ID_SIZE];
+    struct spelling spelling;
+    uint32_t last = ' ';
+    size_t size = 0;
+
+    if (name.size == 0 || !persons_email_hash(email, address))
+        return false;
+    spelling_of(name, UMLAUTS_DROPPED, &spelling);
+    memset(out_key, 0, ID_SIZE);
+    for (size_t i = 0; i <= spelling.count; i++) {
+        const uint32_t letter = i < spelling.count ? spelling.letters[i] : ' ';
+
+        if (letter == ' ') {
+            crypto_generichash(hash, sizeof hash, (const uint8_t *)spelling.letters,
+                               size * sizeof letter, address, sizeof address);
+            sodium_add(out_key, hash, ID_SIZE);
+            size = 0;
+        } else if (letter != 'e' || (last != 'a' && last != 'o' && last != 'u')) {
+            spelling.letters[size++] = htole32(letter);
+        }
+        last = letter;
+    }
+    return true;
 }
 
 static bool key_of(enum member_key by, struct slice text, struct slice name,
@@ -33,8 +72,12 @@ static bool key_of(enum member_key by, struct slice text, struct slice name,
 
     if (text.size == 0 || (text = text_trim(text)).size == 0)
         return false;
+    if (by == BY_HASH)
+        return hash_person(text, name, out_key);
     if (by == BY_NUMBER)
         key = person_number_key(text);
+    else if (by == BY_NAME)
+        key.low = person_name_key(name);
     else if (!person_address_key(text, &key.low) || (by == BY_PERSON && name.size == 0))
         return false;
     if (by == BY_PERSON)
@@ -47,7 +90,7 @@ bool member_index_key(enum member_key by, const struct slice values[TIERS_ALL],
                       uint8_t out_key[ID_SIZE])
 {
     return key_of(by, history_text(values, key_fields[by]),
-                  by == BY_PERSON ? history_text(values, "name") : SLICE_NONE, out_key);
+                  has_name(by) ? history_text(values, "name") : SLICE_NONE, out_key);
 }
 
 static enum status add_all(struct node *node, struct member_index *index, enum member_key by)
@@ -98,10 +141,18 @@ void member_index_search(struct node *node, enum member_key by, struct slice fie
 
     out_search->node = node;
     out_search->by = by;
-    out_search->name = by == BY_PERSON ? history_text(values, "name") : SLICE_NONE;
+    out_search->name = has_name(by) ? history_text(values, "name") : SLICE_NONE;
     out_search->entry = NULL;
     out_search->status =
         member_index_key(by, values, out_search->key) ? update(node, by) : NOT_FOUND;
+}
+
+void member_index_search_hash(struct node *node, const uint8_t key[ID_SIZE],
+                              struct member_search *out_search)
+{
+    *out_search =
+        (struct member_search){ .node = node, .by = BY_HASH, .status = update(node, BY_HASH) };
+    memcpy(out_search->key, key, ID_SIZE);
 }
 
 bool member_index_next(struct member_search *search)
@@ -120,7 +171,7 @@ bool member_index_next(struct member_search *search)
                 OK &&
             member_index_key(search->by, search->values, key) &&
             memcmp(key, search->key, ID_SIZE) == 0 &&
-            (search->by != BY_PERSON ||
+            (search->name.size == 0 ||
              person_same_name(search->name, history_text(search->values, "name"))))
             return true;
         if (status != NOT_FOUND)
@@ -136,7 +187,7 @@ static enum status note_key(struct member_index *index, enum member_key by,
 {
     const struct field_edit text = fields_edit(scratch, key_fields[by]);
     const struct field_edit name =
-        by == BY_PERSON ? fields_edit(scratch, "name") : (struct field_edit){ .given = false };
+        has_name(by) ? fields_edit(scratch, "name") : (struct field_edit){ .given = false };
     const bool present = fields_is_present(scratch);
     uint8_t key[ID_SIZE];
 

@@ -16,6 +16,8 @@ enum member_key {
     BY_NUMBER,
     BY_ADDRESS,
     BY_PERSON, /* the name together with the e-mail address */
+    BY_HASH,   /* the same, with a key that is equal on all nodes (R29.6) */
+    BY_NAME,
     MEMBER_KEYS
 };
 
@@ -47,6 +49,9 @@ bool member_index_key(enum member_key by, const struct slice values[TIERS_ALL],
 /* Begin a search for the members who have the same key as this map of fields. */
 void member_index_search(struct node *node, enum member_key by, struct slice fields,
                          struct member_search *out_search);
+/* Begin a search for a key of the kind BY_HASH. */
+void member_index_search_hash(struct node *node, const uint8_t key[ID_SIZE],
+                              struct member_search *out_search);
 /* Go to the next member.  Return false at the end or after an error, as `status` tells. */
 bool member_index_next(struct member_search *search);
 /* Return the sketches, or NULL during a recovery, whose rows do not pass the gate. */

@@ -83,6 +83,17 @@ static unsigned expiry_warnings(const struct membership_change *change, bool dat
     return change->date_changed && is_paid_up(expires, dates) ? 1u << WARNING_STATUS_KEPT : 0;
 }
 
+/* A chapter that has only inherited its year charges nothing to a life member of HQ. */
+static bool has_yearly_term(struct node *node, struct write_scratch *scratch)
+{
+    const struct year year = year_of(node);
+
+    if (year.ends == 0 || fields_edit(scratch, LINK_STATE_FIELD).text.size == 0)
+        return year.ends != 0;
+    return !link_hq_charges(year.fee, fields_edit(scratch, LAYER_HQ "expires").text) &&
+           (year.fee == FEE_CHAPTER || !year.inherited);
+}
+
 /* Let the term of a new member, an approved applicant or someone who had left end with the
  * membership year.  An applicant may still have the end date of a former membership. */
 static void fill_in_end(struct node *node, struct write_scratch *scratch)
@@ -95,7 +106,8 @@ static void fill_in_end(struct node *node, struct write_scratch *scratch)
     const bool begins = !fields_is_present(scratch) || was == MEMBER_PENDING ||
                         (was == MEMBER_LEFT && expires.size == 0);
 
-    if (!begins || member_status_of(status.text) != MEMBER_ACTIVE || year_of(node).ends == 0)
+    if (!begins || member_status_of(status.text) != MEMBER_ACTIVE ||
+        !has_yearly_term(node, scratch))
         return;
     const struct membership_dates dates = membership_dates(node);
 

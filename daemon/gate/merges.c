@@ -7,6 +7,8 @@
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 
 #include <sodium.h>
 #include <string.h>
@@ -86,13 +88,21 @@ enum status merges_kept(struct node *node, const uint8_t other[ID_SIZE],
     return follow(node, &here, out_keep);
 }
 
-enum status merges_resolve(struct node *node, uint8_t id[ID_SIZE])
+enum status merges_resolve_at(struct node *node, const char *chapter, uint8_t id[ID_SIZE])
 {
     enum status status = OK;
 
-    for (size_t i = 0; i < TRAIL_STOPS_MAX && status == OK; i++)
-        status = merges_kept(node, id, id);
+    for (size_t i = 0; i < TRAIL_STOPS_MAX && status == OK; i++) {
+        const struct trail_stop stop = trail_at(chapter, id);
+
+        status = follow(node, &stop, id);
+    }
     return status == NOT_FOUND ? OK : status;
+}
+
+enum status merges_resolve(struct node *node, uint8_t id[ID_SIZE])
+{
+    return merges_resolve_at(node, node->self->code, id);
 }
 
 static enum status collect_direct(struct node *node, const struct trail_stop *keep,

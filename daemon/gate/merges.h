@@ -18,6 +18,9 @@ enum status merges_kept(struct node *node, const uint8_t other[ID_SIZE],
                         uint8_t out_keep[ID_SIZE]) MUST_CHECK;
 /* Replace the id by the last one of its chain of merges, if it was merged away. */
 enum status merges_resolve(struct node *node, uint8_t id[ID_SIZE]) MUST_CHECK;
+/* Do the same for a record of any chapter. */
+enum status merges_resolve_at(struct node *node, const char *chapter,
+                              uint8_t id[ID_SIZE]) MUST_CHECK;
 /* Get the record that was last merged into `keep`.  Returns NOT_FOUND if there is none. */
 enum status merges_latest(struct node *node, const uint8_t keep[ID_SIZE],
                           uint8_t out_other[ID_SIZE]) MUST_CHECK;

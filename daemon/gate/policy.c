@@ -40,3 +40,8 @@ bool policy_is_listed(const struct write_op *op)
 {
     return policy_of(op)->facts == FACTS_KEPT || policy_of(op)->facts == FACTS_MIRRORED;
 }
+
+bool policy_may_link(const struct write_op *op)
+{
+    return policy_of(op)->link != LINK_REFUSED && policy_of(op)->link != LINK_IGNORED;
+}

@@ -57,5 +57,7 @@ struct policy {
 const struct policy *policy_of(const struct write_op *op);
 /* Check whether the change repeats a record from another program. */
 bool policy_is_listed(const struct write_op *op);
+/* Check whether the change is the daemon's own, and may carry the hidden fields of a link. */
+bool policy_may_link(const struct write_op *op);
 
 #endif

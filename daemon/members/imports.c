@@ -314,36 +314,14 @@ enum status imports_begin_bulk(struct node *node, const char *who, enum bulk_act
 
 /* --- marks -------------------------------------------------------------------------------- */
 
-static bool is_changed(const struct write_scratch *scratch, const struct write_field *field)
-{
-    const struct slice values[TIERS_ALL] = { fields_value(scratch, TIER_FEDERATION),
-                                             fields_value(scratch, TIER_HQ) };
-
-    return !slice_is_text(field->name, "updated") && !history_is_derived(values, field->name) &&
-           (field->dropped ? field->old_raw.size != 0
-                           : !slice_equal(field->raw, field->old_raw));
-}
-
-/* Write the fields that the change in the scratch area has set.  Packing has already sorted
- * them. */
+/* Write the new values of the changed fields.  Of a linked member, take the chapter's layer. */
 static void write_changed(struct mp_writer *writer, const struct write_scratch *scratch)
 {
-    size_t count = 0;
+    struct slice values[TIERS_ALL];
 
-    for (size_t i = 0; i < scratch->field_count; i++)
-        count += is_changed(scratch, &scratch->fields[i]);
-    mp_write_map(writer, count);
-    for (size_t i = 0; i < scratch->field_count; i++) {
-        const struct write_field *field = &scratch->fields[i];
-
-        if (!is_changed(scratch, field))
-            continue;
-        mp_write_str(writer, field->name);
-        if (field->dropped)
-            mp_write_nil(writer);
-        else
-            mp_write_raw(writer, field->raw);
-    }
+    for (int tier = 0; tier < TIERS_ALL; tier++)
+        values[tier] = fields_value(scratch, (enum tier)tier);
+    history_write_edit(scratch->old, values, writer);
 }
 
 static void write_version_hash(struct mp_writer *writer, const struct write_scratch *scratch)

@@ -14,6 +14,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/members/link_rule.h"
 #include "proto/members/person.h"
 
 #include <string.h>
@@ -26,6 +27,7 @@ void merge_done(struct merge *merge)
     mp_writer_done(&merge->keep);
     mp_writer_done(&merge->other);
     mp_writer_done(&merge->merged);
+    mp_writer_done(&merge->edit);
 }
 
 static enum status refuse(struct write_result *result, struct refusal refusal,
@@ -67,11 +69,19 @@ static enum status load(struct node *node, const uint8_t id[ID_SIZE], struct mp_
     return turn_check(node, history_fields(scratch->old, fields));
 }
 
+/* A merge combines the chapter's layers of linked members. */
+static struct slice own_fields(const struct mp_writer *fields, struct own_form *room)
+{
+    return history_own_form((struct slice[TIERS_ALL]){ mp_writer_bytes(fields) }, room)[0];
+}
+
 /* --- planning ----------------------------------------------------------------------------- */
 
 static enum status plan(struct node *node, struct merge *merge, const uint8_t keep[ID_SIZE],
                         struct write_result *result)
 {
+    struct own_form rooms[2];
+    struct slice merged[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
     enum status status = load(node, keep, &merge->keep, result);
 
     if (status != OK || result->status != OK)
@@ -80,20 +90,23 @@ static enum status plan(struct node *node, struct merge *merge, const uint8_t ke
         merge_fields_objection(mp_writer_bytes(&merge->keep), mp_writer_bytes(&merge->other));
 
     if (objection != NULL)
-        return refuse(result,
-                      node->self->is_hq ? REFUSAL("merge-keep-other") : REFUSAL("merge-linked"),
-                      REFUSED, objection);
+        return refuse(result, REFUSAL("merge-linked"), REFUSED, objection);
+    mp_writer_init_heap(&merge->edit, FIELDS_SIZE_MAX);
     mp_writer_init_heap(&merge->merged, FIELDS_SIZE_MAX);
     const unsigned warnings =
-        merge_fields(node, mp_writer_bytes(&merge->keep), mp_writer_bytes(&merge->other), false,
-                     &merge->merged);
-    struct write_op op = op_on(keep, &merge->merged);
+        merge_fields(node, own_fields(&merge->keep, &rooms[0]),
+                     own_fields(&merge->other, &rooms[1]), false, &merge->edit);
+    struct write_op op = op_on(keep, &merge->edit);
 
     op.trial = true;
-    if ((status = merge->merged.status) == OK)
-        status = gate_apply(node, &op, "", result);
+    if ((status = merge->edit.status) != OK ||
+        (status = gate_apply(node, &op, "", result)) != OK || result->status != OK)
+        return turn_check(node, status);
     result->warnings |= warnings;
-    return turn_check(node, status);
+    merged[0] = op.fields;
+    for (int tier = 0; tier < TIERS_ALL && link_state_of(op.fields).known; tier++)
+        merged[tier] = fields_value(&node->batch->scratch, (enum tier)tier);
+    return turn_check(node, history_fields(merged, &merge->merged));
 }
 
 enum status merge_plan(struct node *node, struct merge *merge, const uint8_t keep[ID_SIZE],
@@ -145,7 +158,7 @@ enum status merge_members(struct node *node, struct merge *merge, const uint8_t 
                       "record the merge; ask HQ to raise the limit");
     /* The removal comes first, because it frees the external id. */
     const struct write_op ops[] = { write_op_remove(FROM_MERGE, other),
-                                    op_on(keep, &merge->merged) };
+                                    op_on(keep, &merge->edit) };
 
     if (status == OK)
         status = imports_begin_bulk(node, who, BULK_MERGE, SLICE_NONE, &merge->bulk);
@@ -221,6 +234,7 @@ enum status merge_row(struct node *node, struct import *import, const struct wri
 {
     CLEANUP(merge_done) struct merge merge = { 0 };
     struct write_op put = *op;
+    struct own_form room;
     enum status status;
 
     if ((status = merges_resolve(node, put.id)) != OK ||
@@ -229,7 +243,7 @@ enum status merge_row(struct node *node, struct import *import, const struct wri
         return status;
     mp_writer_init_heap(&merge.merged, FIELDS_SIZE_MAX);
     const unsigned warnings =
-        merge_fields(node, op->fields, mp_writer_bytes(&merge.keep), true, &merge.merged);
+        merge_fields(node, op->fields, own_fields(&merge.keep, &room), true, &merge.merged);
 
     put.fields = mp_writer_bytes(&merge.merged);
     if ((status = merge.merged.status) == OK)

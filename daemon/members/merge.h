@@ -15,7 +15,8 @@
 /* The maps of the fields before and after a merge.  A zeroed struct is empty. */
 struct merge {
     struct mp_writer keep, other, merged;
-    struct import bulk; /* its number is 0 unless the merge was made */
+    struct mp_writer edit; /* the change to the kept member */
+    struct import bulk;    /* its number is 0 unless the merge was made */
 };
 
 void merge_done(struct merge *merge);

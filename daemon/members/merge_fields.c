@@ -4,6 +4,7 @@
 #include "daemon/gate/member_class.h"
 #include "proto/base/date.h"
 #include "proto/members/application.h"
+#include "proto/members/link_rule.h"
 #include "proto/members/person.h"
 
 /* One of the two maps, and its next field in order of name. */
@@ -124,6 +125,22 @@ static bool is_linked(struct slice fields)
     return hq_link_is_linked(hq_link_of(text_in(fields, HQ_LINK_FIELD)));
 }
 
+/* Rank a record by how much its link says. */
+static int link_rank(struct slice fields)
+{
+    return 2 * is_linked(fields) + link_state_of(fields).known;
+}
+
+/* A declined second application must not end a membership, so the time does not matter. */
+static enum member_status stronger_answer(enum member_status one, enum member_status other)
+{
+    static const int ranks[MEMBER_STATUS_COUNT] = {
+        [MEMBER_PENDING] = 1, [MEMBER_LEFT] = 2, [MEMBER_LAPSED] = 3, [MEMBER_ACTIVE] = 4
+    };
+
+    return ranks[other] > ranks[one] ? other : one;
+}
+
 /* Return a field of a record at HQ that applies to chapters, or an empty slice. */
 static struct slice application_in(struct slice fields, const char *name)
 {
@@ -137,11 +154,7 @@ const char *merge_fields_objection(struct slice preferred, struct slice other)
     if (is_linked(preferred) && is_linked(other) &&
         !slice_equal(text_in(preferred, HQ_ID_FIELD), text_in(other, HQ_ID_FIELD)))
         return "the two members are linked to different records at HQ. Ask HQ to merge those.";
-    return application_in(other, ANSWERS_FIELD).size != 0 &&
-                   application_in(preferred, ANSWERS_FIELD).size == 0
-               ? "chapters have members who are linked to the record that would be removed. "
-                 "Keep that record instead."
-               : NULL;
+    return NULL;
 }
 
 /* Collect the chapters of both records, with those of the preferred one first. */
@@ -163,6 +176,7 @@ struct choice {
     bool is_row, has_classes, organization;
     bool preferred_replaced, other_replaced;
     bool others_join, others_end, others_mail, others_link;
+    bool has_layers;
     struct applies_to chapters; /* empty: treat "applies_to" like any other field */
     enum member_status status;  /* NONE: treat it like any other field */
 };
@@ -181,15 +195,18 @@ static bool other_wins(const struct choice *choice, struct slice name, struct sl
 {
     const bool is_blank = preferred.size == 0 || slice_is_text(preferred, "\xa0");
 
+    if (slice_is_text(name, APPLIED_FIELD)) /* the gate adds it to the kept record's */
+        return other.size != 0;
+    if (layers_is_link(name) && !slice_is_text(name, ANSWERED_FIELD) &&
+        (choice->others_link || choice->has_layers))
+        return choice->others_link;
     if (slice_is_text(name, "expires"))
         return choice->others_end;
     if (is_of_term(choice, name) && (choice->preferred_replaced || choice->other_replaced))
         return choice->preferred_replaced;
     return (is_blank && other.size != 0) ||
            (choice->others_join && slice_is_text(name, "joined")) ||
-           (choice->others_mail && slice_is_text(name, "mail")) ||
-           (choice->others_link &&
-            (slice_is_text(name, HQ_ID_FIELD) || slice_is_text(name, HQ_LINK_FIELD)));
+           (choice->others_mail && slice_is_text(name, "mail"));
 }
 
 static void write_field(struct mp_writer *writer, const struct choice *choice,
@@ -220,25 +237,36 @@ unsigned merge_fields(struct node *node, struct slice preferred, struct slice ot
 
     if (is_row && mp_map_get(preferred, "expires").size == 0)
         first.expires = second.expires;
-    const struct side *latest = outlasts(&second, &first, dates.today) ? &second : &first;
+    /* A chapter's layer without an end date says nothing about the term. */
+    const bool has_layers =
+        !is_row && (link_state_of(preferred).known || link_state_of(other).known);
+    const struct side *latest =
+        (has_layers ? second.expires > first.expires : outlasts(&second, &first, dates.today))
+            ? &second
+            : &first;
     /* Only a row that reports a resignation ends a suspension. */
     const bool suspended =
         first.status == MEMBER_SUSPENDED ||
         (second.status == MEMBER_SUSPENDED && !(is_row && first.status == MEMBER_LEFT));
-    const struct choice choice = { .is_row = is_row,
-                                   .has_classes = member_class_in_use(node),
-                                   .organization = first.organization || second.organization,
-                                   .preferred_replaced = is_replaced(&first, &second, &dates),
-                                   .other_replaced = is_replaced(&second, &first, &dates),
-                                   .others_join = second.joined < first.joined,
-                                   .others_end = latest == &second,
-                                   .others_mail = second.unsubscribed,
-                                   .others_link = is_linked(other) && !is_linked(preferred),
-                                   .chapters = chapters_of(preferred, other),
-                                   .status = suspended ? MEMBER_SUSPENDED
-                                             : is_row && latest == &first
-                                                 ? MEMBER_NONE
-                                                 : status_of(&first, &second, latest, &dates) };
+    const struct choice choice = {
+        .is_row = is_row,
+        .has_classes = member_class_in_use(node),
+        .organization = first.organization || second.organization,
+        .preferred_replaced =
+            has_layers ? latest == &second : is_replaced(&first, &second, &dates),
+        .other_replaced =
+            has_layers ? first.expires > second.expires : is_replaced(&second, &first, &dates),
+        .others_join =
+            second.joined<first.joined, .others_end = latest == &second,
+                          .others_mail = second.unsubscribed, .others_link = link_rank(other)>
+                link_rank(preferred),
+        .has_layers = has_layers,
+        .chapters = chapters_of(preferred, other),
+        .status = suspended                    ? MEMBER_SUSPENDED
+                  : has_layers                 ? stronger_answer(first.status, second.status)
+                  : is_row && latest == &first ? MEMBER_NONE
+                                               : status_of(&first, &second, latest, &dates)
+    };
 
     const size_t map = mp_map_begin(writer);
     while (first.raw.size != 0 || second.raw.size != 0) {
@@ -251,7 +279,8 @@ unsigned merge_fields(struct node *node, struct slice preferred, struct slice ot
                     order >= 0 ? take(&second) : SLICE_NONE);
     }
     mp_map_end(writer, map);
-    return latest->expires != MEMBERSHIP_NO_DATE && (is_endless(&first) || is_endless(&second))
+    return !has_layers && latest->expires != MEMBERSHIP_NO_DATE &&
+                   (is_endless(&first) || is_endless(&second))
                ? 1u << WARNING_END_GAINED
                : 0;
 }

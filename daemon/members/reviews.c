@@ -7,7 +7,9 @@
  * The fields are nil if the row was skipped.  The rows contain personal data, so they are
  * deleted when the person is erased. */
 #include "daemon/members/reviews.h"
+#include "daemon/gate/gate.h"
 #include "daemon/members/merge.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/expiry.h"
@@ -15,7 +17,6 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/members/applicants.h"
 #include "proto/members/application.h"
 
 #include <sodium.h>
@@ -127,6 +128,7 @@ enum status reviews_add_as(struct node *node, const struct review *review,
     struct store_txn *txn = turn_write(node);
     struct review added = *review;
     struct review known;
+    uint8_t hq_id[ID_SIZE];
     enum status status;
 
     if (txn == NULL)
@@ -134,7 +136,10 @@ enum status reviews_add_as(struct node *node, const struct review *review,
     memcpy(added.id, id, ID_SIZE);
     added.time_s = expiry_stamp_s(node);
     status = get(txn, added.id, &known);
-    if (status == OK && known.fields.size == 0)
+    if (status == OK &&
+        (known.fields.size == 0 || (slice_equal(known.fields, review->fields) &&
+                                    memcmp(known.member, review->member, ID_SIZE) == 0 &&
+                                    reviews_is_applicant(&known, hq_id))))
         return OK;
     if (status == OK || status == NOT_FOUND)
         status = put(txn, &added);
@@ -149,13 +154,14 @@ enum status reviews_add(struct node *node, const struct review *review)
     return reviews_add_as(node, review, id);
 }
 
-bool reviews_is_applicant(const struct node *node, const struct review *review,
-                          uint8_t out_hq_id[ID_SIZE])
+bool reviews_is_applicant(const struct review *review, uint8_t out_hq_id[ID_SIZE])
 {
+    uint8_t id[ID_SIZE];
     struct slice text;
 
-    return mp_map_get_text(review->fields, HQ_ID_FIELD, &text) && uuid_parse(text, out_hq_id) &&
-           application_has_derived_id(node->self->code, review->id, text);
+    id_of(review->fields, id);
+    return memcmp(id, review->id, ID_SIZE) != 0 &&
+           mp_map_get_text(review->fields, HQ_ID_FIELD, &text) && uuid_parse(text, out_hq_id);
 }
 
 enum status reviews_forget(struct node *node, const uint8_t id[ID_SIZE], bool *out_found)
@@ -212,22 +218,12 @@ static enum status import_of(struct node *node, uint64_t number, const char *who
 static enum status write(struct node *node, const struct review *review, bool same,
                          const char *who, struct write_result *out_result, uint64_t *out_import)
 {
-    uint8_t hq_id[ID_SIZE];
-    const bool is_applicant = reviews_is_applicant(node, review, hq_id);
-    struct write_op op = write_op_put(is_applicant ? FROM_HQ_REVIEW : FROM_REVIEW,
-                                      same ? review->member : review->id, review->fields);
-    CLEANUP(mp_writer_done) struct mp_writer contact = { 0 };
+    struct write_op op =
+        write_op_put(FROM_REVIEW, same ? review->member : review->id, review->fields);
     struct import import;
     enum status status;
 
     op.other_than = review->member;
-    if (is_applicant && same) {
-        mp_writer_init_heap(&contact, review->fields.size + 8);
-        applicant_copy_fields(&contact, review->fields, applicant_shares(true) | SHARE_LINK);
-        if (contact.status != OK)
-            return contact.status;
-        op.fields = mp_writer_bytes(&contact);
-    }
     if ((status = import_of(node, review->import, who, &import)) != OK ||
         (status = same ? merge_row(node, &import, &op, who, out_result)
                        : imports_apply(node, &import, &op, who, out_result)) != OK ||
@@ -237,21 +233,46 @@ static enum status write(struct node *node, const struct review *review, bool sa
     return imports_put(node, &import);
 }
 
+/* An applicant is a member already, unless an older version has left them in review. */
+static enum status write_applicant(struct node *node, const struct review *review, bool same,
+                                   const char *who, struct write_result *out_result)
+{
+    CLEANUP(merge_done) struct merge merge = { 0 };
+    const struct write_op op = write_op_put(FROM_HQ_REVIEW, review->id, review->fields);
+    struct slice values[TIERS_ALL];
+    enum status status = OK;
+
+    memcpy(out_result->id, review->id, ID_SIZE);
+    if (!typed_records_get_member(node, review->id, values))
+        status = gate_apply(node, &op, who, out_result);
+    return status == OK && out_result->status == OK && same
+               ? merge_members(node, &merge, review->member, review->id, who, out_result)
+               : status;
+}
+
 static enum status answer(struct node *node, struct review *review, enum review_answer answer,
                           const char *who, struct write_result *out_result,
                           uint64_t *out_import)
 {
-    enum status status;
+    uint8_t hq_id[ID_SIZE];
+    const bool is_applicant = reviews_is_applicant(review, hq_id);
+    const bool same = answer == REVIEW_SAME;
 
-    if (answer == REVIEW_SKIP) { /* remember the row, but not its content */
-        review->fields = SLICE_NONE;
-        review->has_member = false;
-        review->reason = SLICE_NONE;
-        return put(&node->turn->txn, review);
+    if (answer != REVIEW_SKIP) {
+        const enum status status = is_applicant
+                                       ? write_applicant(node, review, same, who, out_result)
+                                       : write(node, review, same, who, out_result, out_import);
+
+        if (status != OK || out_result->status != OK)
+            return status;
+        if (same || !is_applicant)
+            return forget(&node->turn->txn, review->id);
     }
-    status = write(node, review, answer == REVIEW_SAME, who, out_result, out_import);
-    return status == OK && out_result->status == OK ? forget(&node->turn->txn, review->id)
-                                                    : status;
+    /* Remember the row, but not its content, so that it is not asked about again. */
+    review->fields = SLICE_NONE;
+    review->has_member = false;
+    review->reason = SLICE_NONE;
+    return put(&node->turn->txn, review);
 }
 
 enum status reviews_answer(struct node *node, const uint8_t id[ID_SIZE], enum review_answer how,

@@ -23,12 +23,11 @@ struct review {
 
 /* Add a row.  Identical rows are listed only once, and a skipped row is not added again. */
 enum status reviews_add(struct node *node, const struct review *review) MUST_CHECK;
-/* Do the same for an applicant, under the id that they would get as a member. */
+/* Do the same for an applicant, under their id as a member. */
 enum status reviews_add_as(struct node *node, const struct review *review,
                            const uint8_t id[ID_SIZE]) MUST_CHECK;
 /* Check whether the row is such an applicant, and get the id of their record at HQ. */
-bool reviews_is_applicant(const struct node *node, const struct review *review,
-                          uint8_t out_hq_id[ID_SIZE]);
+bool reviews_is_applicant(const struct review *review, uint8_t out_hq_id[ID_SIZE]);
 /* Delete one row, if it exists.  `out_found` may be NULL. */
 enum status reviews_forget(struct node *node, const uint8_t id[ID_SIZE],
                            bool *out_found) MUST_CHECK;

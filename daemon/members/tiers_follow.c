@@ -16,6 +16,7 @@
 #include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
 #include "proto/members/classes.h"
+#include "proto/members/layers.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -58,12 +59,14 @@ static void take(const struct tier_config *tier_config, enum tier tier,
     struct mp_fields field = mp_fields_of(values[tier], RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
 
     while (mp_fields_next(&field)) {
-        enum tier wanted = tiers_of_value(tier_config, field.name, field.raw, organization);
+        const struct slice name = layers_base_name(field.name);
+        enum tier wanted = tiers_of_value(tier_config, name, field.raw, organization);
 
         /* A restored node may not know yet that HQ has declared classes. */
-        if (slice_is_text(field.name, CLASS_FIELD))
+        if (slice_is_text(name, CLASS_FIELD))
             wanted = wanted == TIER_CHAPTER ? TIER_HQ : wanted;
-        else if (tiers_is_fixed(field.name) || (is_linked && application_has_field(field.name)))
+        else if (tiers_is_fixed(name) || layers_is_hidden(name) ||
+                 (is_linked && application_has_field(name)))
             wanted = TIER_FEDERATION;
 
         if (!has(fields, *count, field.name))

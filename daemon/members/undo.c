@@ -26,6 +26,7 @@ struct undo_buffers {
     uint8_t mark[HISTORY_ENTRY_SIZE_MAX];
     uint8_t change[HISTORY_ENTRY_SIZE_MAX];
     uint8_t fields[TIERS_ALL * RECORD_SIZE_MAX];
+    struct own_form before, now;
 };
 
 void undo_done(struct undo *undo)
@@ -182,6 +183,26 @@ static enum status apply(struct node *node, struct undo *undo, struct write_op o
     return undo->undone.action == BULK_NONE ? note_reverted(node, undo, &op) : OK;
 }
 
+/* The person has applied at HQ since, so only the chapter's layer goes. */
+static enum status empty_layer(struct node *node, struct undo *undo, const uint8_t id[ID_SIZE])
+{
+    const struct slice *now = history_own_form(node->batch->scratch.old, &undo->buffers->now);
+    struct mp_fields field = mp_fields_of_validated(now[0], SIZE_MAX, SIZE_MAX);
+    struct mp_writer writer;
+
+    mp_writer_init(&writer, undo->buffers->fields, sizeof undo->buffers->fields);
+    const size_t map = mp_map_begin(&writer);
+    while (mp_fields_next(&field))
+        if (slice_is_text(field.name, "status")) {
+            mp_write_key_text(&writer, "status", "pending");
+        } else if (!layers_is_link(field.name)) {
+            mp_write_str(&writer, field.name);
+            mp_write_nil(&writer);
+        }
+    mp_map_end(&writer, map);
+    return apply(node, undo, write_op_put(FROM_UNDO, id, mp_writer_bytes(&writer)));
+}
+
 static enum status remove_added(struct node *node, struct undo *undo,
                                 const struct import_mark *mark)
 {
@@ -196,6 +217,10 @@ static enum status remove_added(struct node *node, struct undo *undo,
              "was edited after the import added this member");
         return OK;
     }
+    if (history_text(scratch->old, LAYER_OWN "name").size != 0 &&
+        hq_link_is_linked(hq_link_of(history_text(scratch->old, HQ_LINK_FIELD))) &&
+        undo->undone.action == BULK_NONE)
+        return empty_layer(node, undo, mark->id);
     return apply(node, undo, write_op_remove(FROM_UNDO, mark->id));
 }
 
@@ -316,14 +341,16 @@ static size_t sort_fields(struct undo *undo, const struct import_mark *mark,
                           struct field_back out[RECORD_FIELDS_MAX])
 {
     struct mp_fields made = mp_fields_of_validated(mark->fields, RECORD_FIELDS_MAX, SIZE_MAX);
+    const struct slice name = history_field(now, slice_of_text(LAYER_HQ "name"));
     size_t back = 0;
 
     while (mp_fields_next(&made)) {
-        struct undo_left left = { .field = made.name,
-                                  .name = history_field(now, slice_of_text("name")),
-                                  .reason = mark->bulk ? "was changed later"
-                                                       : "was changed after the import",
-                                  .code = "changed" };
+        struct undo_left left = {
+            .field = made.name,
+            .name = name.size != 0 ? name : history_field(now, slice_of_text("name")),
+            .reason = mark->bulk ? "was changed later" : "was changed after the import",
+            .code = "changed"
+        };
 
         memcpy(left.id, mark->id, ID_SIZE);
         left.now = history_field(now, left.field);
@@ -332,7 +359,8 @@ static size_t sort_fields(struct undo *undo, const struct import_mark *mark,
         case FIELD_IS_BACK:
             break;
         case FIELD_STAYS:
-            undo->visit(undo->context, &left);
+            if (!layers_is_hidden(left.field))
+                undo->visit(undo->context, &left);
             break;
         case FIELD_GOES_BACK:
             out[back++] = (struct field_back){ left.field, left.before };
@@ -367,12 +395,17 @@ static enum status put_fields_back(struct node *node, struct undo *undo,
                                               : "was removed later");
         return OK;
     }
+    const struct slice *now = history_own_form(scratch->old, &undo->buffers->now);
+    struct history_entry own = *change;
+
+    memcpy(own.before, history_own_form(change->before, &undo->buffers->before),
+           sizeof own.before);
     if (undo->undone.action != BULK_NONE && undo->undone.action != BULK_MERGE &&
-        any_field_stays(mark, change, scratch->old))
+        any_field_stays(mark, &own, now))
         return undo_edited(node, undo, mark->id);
-    if ((count = sort_fields(undo, mark, change, scratch->old, fields)) == 0)
+    if ((count = sort_fields(undo, mark, &own, now, fields)) == 0)
         return OK;
-    if (end_date_changed_since(mark, change, scratch->old))
+    if (end_date_changed_since(mark, &own, now))
         op.age = AGE_OLDER;
     mp_writer_init(&writer, undo->buffers->fields, sizeof undo->buffers->fields);
     mp_write_map(&writer, count);

@@ -3,6 +3,8 @@
  * tier. */
 #include "daemon/own/fields.h"
 #include "daemon/own/tiers.h"
+#include "proto/base/array.h"
+#include "proto/base/mp_fields.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +14,7 @@ void fields_clear(struct write_scratch *scratch)
     scratch->exists = false;
     scratch->removed = false;
     scratch->sets_updated = false;
+    scratch->named_by_hq = false;
     scratch->old_seq = 0;
     scratch->field_count = 0;
     memset(scratch->old, 0, sizeof scratch->old);
@@ -321,7 +324,8 @@ bool fields_merge(struct write_scratch *scratch, struct slice fields,
                            "the fields must be a map of text values");
     add_default(scratch, "kind", slice_of(individual, sizeof individual));
     add_default(scratch, "status", slice_of(active, sizeof active));
-    if (field_is(scratch, "name", &name) ? name.size == 0 : !name_was_lost)
+    if (field_is(scratch, "name", &name) ? name.size == 0
+                                         : !name_was_lost && !scratch->named_by_hq)
         return fields_refuse(out_result, REFUSAL("required"), INVALID, slice_of_text("name"),
                              "is required");
     give_tiers(scratch);
@@ -346,6 +350,46 @@ static void sort_fields(struct write_scratch *scratch)
                   compare_fields);
             return;
         }
+}
+
+void fields_write(struct write_scratch *scratch, struct mp_writer *writer)
+{
+    const size_t map = mp_map_begin(writer);
+
+    sort_fields(scratch);
+    for (size_t i = 0; i < scratch->field_count; i++)
+        if (!scratch->fields[i].dropped) {
+            mp_write_str(writer, scratch->fields[i].name);
+            mp_write_raw(writer, scratch->fields[i].raw);
+        }
+    mp_map_end(writer, map);
+}
+
+bool fields_replace(struct write_scratch *scratch, struct slice fields,
+                    struct write_result *out_result)
+{
+    struct mp_fields given = mp_fields_of_validated(fields, RECORD_FIELDS_MAX - 1, SIZE_MAX);
+    struct slice text;
+
+    scratch->field_count = 0;
+    for (int tier = 0; tier < TIERS_ALL; tier++)
+        take_old(scratch, (enum tier)tier);
+    if (given.reader.status != OK ||
+        scratch->field_count + given.left >= COUNT_OF(scratch->fields))
+        return fields_refuse(out_result, REFUSAL("too-many-fields"), TOO_LARGE, SLICE_NONE,
+                             "the change has too many fields for one member");
+    for (size_t i = 0; i < scratch->field_count; i++)
+        scratch->fields[i].dropped = text_of(scratch->fields[i].raw, &text);
+    while (mp_fields_next(&given)) {
+        struct write_field *field = find_field(scratch, given.name);
+
+        if (field == NULL)
+            field = new_field(scratch, given.name, field_rule_of(given.name));
+        field->raw = given.raw;
+        field->dropped = false;
+    }
+    give_tiers(scratch);
+    return true;
 }
 
 static bool in_tier(const struct write_field *field, enum tier tier)

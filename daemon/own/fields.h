@@ -48,6 +48,7 @@ struct write_scratch {
     bool exists;
     bool removed;
     bool sets_updated; /* publish a new `updated` even if no published field has changed */
+    bool named_by_hq;  /* the member needs no name in these fields (gate/layered.h) */
     enum record_type type;
     uint64_t old_seq;
     uint64_t old_hq_seq; /* equals `old_seq` unless the feed is being fetched back */
@@ -59,10 +60,10 @@ struct write_scratch {
     size_t field_count;
     uint8_t values[TIERS_ALL][RECORD_SIZE_MAX];
     size_t value_size[TIERS_ALL];
-    uint8_t joined[16];   /* the date that membership_apply() gave an approved member */
-    uint8_t status[16];   /* the value that fields_set_status() encoded */
-    uint8_t expires[16];  /* the value that membership_apply() filled in */
-    uint8_t routing[160]; /* the values that applying.c encoded */
+    uint8_t joined[16];    /* the date that membership_apply() gave an approved member */
+    uint8_t status[16];    /* the value that fields_set_status() encoded */
+    uint8_t expires[16];   /* the value that membership_apply() filled in */
+    uint8_t routing[1200]; /* the values that applying.c encoded */
 };
 
 /* A text field before and after the edit.  A missing value is empty. */
@@ -95,6 +96,11 @@ bool fields_is_supplied(struct slice name);
  * `out_result`. */
 bool fields_merge(struct write_scratch *scratch, struct slice fields,
                   struct write_result *out_result);
+/* Write the map of all fields after fields_merge(). */
+void fields_write(struct write_scratch *scratch, struct mp_writer *writer);
+/* Start again from the old values, and replace all their text fields by this valid map. */
+bool fields_replace(struct write_scratch *scratch, struct slice fields,
+                    struct write_result *out_result);
 /* Describe a field after fields_merge(). */
 struct field_edit fields_edit(struct write_scratch *scratch, const char *name);
 /* Take back the edit of one field after fields_merge(). */

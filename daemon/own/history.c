@@ -102,6 +102,7 @@ struct version_field {
 };
 
 struct version {
+    struct own_form room;
     size_t count;
     struct version_field fields[TIERS_ALL * RECORD_FIELDS_MAX];
 };
@@ -162,39 +163,92 @@ static int compare(const void *a, const void *b)
     return slice_compare(left->name, right->name);
 }
 
-enum status history_fields(const struct slice values[TIERS_ALL], struct mp_writer *writer)
+static enum status write_version(const struct slice values[TIERS_ALL], bool with_hidden,
+                                 struct mp_writer *writer)
 {
     struct version version;
+    size_t count = 0;
 
     gather(values, &version);
-    qsort(version.fields, version.count, sizeof version.fields[0], compare);
-    mp_write_map(writer, version.count);
-    for (size_t i = 0; i < version.count; i++) {
+    for (size_t i = 0; i < version.count; i++)
+        if (with_hidden || !layers_is_hidden(version.fields[i].name))
+            version.fields[count++] = version.fields[i];
+    qsort(version.fields, count, sizeof version.fields[0], compare);
+    mp_write_map(writer, count);
+    for (size_t i = 0; i < count; i++) {
         mp_write_str(writer, version.fields[i].name);
         mp_write_raw(writer, version.fields[i].raw);
     }
     return writer->status;
 }
 
-bool history_is_derived(const struct slice values[TIERS_ALL], struct slice name)
+enum status history_fields(const struct slice values[TIERS_ALL], struct mp_writer *writer)
+{
+    return write_version(values, true, writer);
+}
+
+enum status history_shown_fields(const struct slice values[TIERS_ALL], struct mp_writer *writer)
+{
+    return write_version(values, false, writer);
+}
+
+const struct slice *history_own_form(const struct slice values[TIERS_ALL],
+                                     struct own_form *room)
+{
+    if (mp_map_get(values[TIER_FEDERATION], HQ_LINK_FIELD).size == 0)
+        return values;
+    room->values[TIER_FEDERATION] = layers_own_form(values, room->bytes);
+    room->values[TIER_HQ] = room->values[TIER_CHAPTER] = SLICE_NONE;
+    return room->values;
+}
+
+/* Check whether the daemon derives this field of a linked record, so that it is no edit. */
+static bool is_derived(const struct slice values[TIERS_ALL], struct slice name)
 {
     if (slice_is_text(name, ANSWERS_FIELD) || slice_is_text(name, HOME_FIELD))
         return application_takes_part(values) &&
                mp_map_get(values[TIER_FEDERATION], HQ_LINK_FIELD).size == 0;
-    return slice_is_text(name, HQ_VERSION_FIELD) && application_takes_part(values);
+    return slice_is_text(name, APPLIED_FIELD) ||
+           (slice_is_text(name, HQ_VERSION_FIELD) && application_takes_part(values));
 }
 
-/* Gather the fields that tell whether somebody has edited the member.  "hq_id" stands for the
- * link, because the daemon switches "hq_link" between home and extra. */
+void history_write_edit(const struct slice before[TIERS_ALL],
+                        const struct slice after[TIERS_ALL], struct mp_writer *writer)
+{
+    const size_t map = mp_map_begin(writer);
+    struct version old;
+    struct version new;
+
+    gather(history_own_form(before, &old.room), &old);
+    gather(history_own_form(after, &new.room), &new);
+    qsort(old.fields, old.count, sizeof old.fields[0], compare);
+    qsort(new.fields, new.count, sizeof new.fields[0], compare);
+    for (size_t i = 0, j = 0; i < old.count || j < new.count;) {
+        const int order = i == old.count   ? 1
+                          : j == new.count ? -1
+                                           : compare(&old.fields[i], &new.fields[j]);
+        const struct slice name = order <= 0 ? old.fields[i].name : new.fields[j].name;
+        const struct slice was = order <= 0 ? old.fields[i++].raw : SLICE_NONE;
+        const struct slice is = order >= 0 ? new.fields[j++].raw : slice_of_text("\xc0");
+
+        if (!slice_equal(was, is) && !is_derived(after, name)) {
+            mp_write_str(writer, name);
+            mp_write_raw(writer, is);
+        }
+    }
+    mp_map_end(writer, map);
+}
+
+/* Gather the fields that tell whether somebody has edited the member.  A link is no edit. */
 static void gather_edited(const struct slice values[TIERS_ALL], struct version *out)
 {
+    const struct slice *own = history_own_form(values, &out->room);
     size_t kept = 0;
 
-    gather(values, out);
+    gather(own, out);
     for (size_t i = 0; i < out->count; i++)
-        if (!history_is_derived(values, out->fields[i].name) &&
-            !(slice_is_text(out->fields[i].name, HQ_LINK_FIELD) &&
-              application_takes_part(values)))
+        if (own != values ? !layers_is_link(out->fields[i].name)
+                          : !is_derived(values, out->fields[i].name))
             out->fields[kept++] = out->fields[i];
     out->count = kept;
 }

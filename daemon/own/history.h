@@ -7,6 +7,7 @@
 #ifndef CHAPTERD_OWN_HISTORY_H
 #define CHAPTERD_OWN_HISTORY_H
 
+#include "proto/members/layers.h"
 #include "proto/record.h"
 
 #define HISTORY_BY_TRANSFER "transfer" /* the author of changes made by a transfer */
@@ -57,8 +58,20 @@ bool history_is_nameless(const struct slice values[TIERS_ALL]);
  * gate_apply(). */
 enum status history_fields(const struct slice values[TIERS_ALL],
                            struct mp_writer *writer) MUST_CHECK;
-/* Check whether the daemon derives this field of a linked record, so that it is no edit. */
-bool history_is_derived(const struct slice values[TIERS_ALL], struct slice name);
+/* Do the same without the hidden fields of a link. */
+enum status history_shown_fields(const struct slice values[TIERS_ALL],
+                                 struct mp_writer *writer) MUST_CHECK;
+/* Room for history_own_form(). */
+struct own_form {
+    struct slice values[TIERS_ALL];
+    uint8_t bytes[LAYERS_SIZE_MAX];
+};
+/* Return a linked member's values in the own form (layers.h), and all others as they are. */
+const struct slice *history_own_form(const struct slice values[TIERS_ALL],
+                                     struct own_form *room);
+/* Write the map of the edit that leads from one version to another, without derived fields. */
+void history_write_edit(const struct slice before[TIERS_ALL],
+                        const struct slice after[TIERS_ALL], struct mp_writer *writer);
 /* Hash a version's fields, ignoring their tiers, `updated` and derived fields, so that versions
  * can be compared. */
 #define VERSION_HASH_SIZE 16

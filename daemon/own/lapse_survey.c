@@ -2,6 +2,7 @@
 /* lapse_survey.c - Read the members' dates once, and then add and subtract each edit. */
 #include "daemon/own/lapse_survey.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/history.h"
 #include "daemon/records/member_scan.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -11,9 +12,11 @@
 
 /* --- a member's dates --------------------------------------------------------------------- */
 
-/* Read everything but the expiry date.  Returns false unless the member is active. */
-static bool read_active(enum record_type type, struct slice value, struct lapse_member *out)
+/* Read the dates of a member with these values.  Returns false unless the member is active. */
+static bool read_dates(enum record_type type, const struct slice values[TIERS_ALL],
+                       struct lapse_member *out)
 {
+    const struct slice value = values[TIER_FEDERATION];
     struct member_facts facts;
     uint64_t updated_s = 0;
 
@@ -25,34 +28,27 @@ static bool read_active(enum record_type type, struct slice value, struct lapse_
     (void)mp_map_get_uint(value, "updated", &updated_s);
     out->changed =
         updated_s / DATE_SECONDS < DATE_MAX ? (int32_t)(updated_s / DATE_SECONDS) : DATE_MAX;
-    out->expires = LAPSE_NEVER;
-    return true;
-}
-
-/* Returns false if the tier lacks the field.  The chapter may keep it in any tier. */
-static bool read_expiry(struct slice value, struct lapse_member *member)
-{
-    struct slice text;
-
-    if (value.size == 0 || !mp_map_get_text(value, "expires", &text))
-        return false;
-    if (!date_parse(text, &member->expires))
-        member->expires = LAPSE_NEVER;
+    /* A member whom HQ charges lapses when HQ's record does. */
+    if (!date_parse(history_text(values, "expires"), &out->expires) ||
+        (facts.hq_link != HQ_LINK_NONE &&
+         history_field(values, slice_of_text(LAYER_OWN "expires")).size != 0))
+        out->expires = LAPSE_NEVER;
     return true;
 }
 
 bool lapse_survey_dates(struct store_txn *txn, const struct change *row,
                         struct lapse_member *out)
 {
-    struct slice local;
+    struct slice values[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
 
-    if (!read_active(row->type, row->value[TIER_FEDERATION], out))
-        return false;
     FOR_TIERS (tier, row->tiers)
-        if (read_expiry(row->value[tier], out))
-            return true;
-    if (store_get_private(txn, row->id, &local) == OK)
-        (void)read_expiry(local, out);
+        values[tier] = row->value[tier];
+    if (!read_dates(row->type, values, out))
+        return false;
+    /* The chapter may keep the end date in any tier. */
+    if (out->expires == LAPSE_NEVER &&
+        store_get_private(txn, row->id, &values[TIER_CHAPTER]) == OK)
+        (void)read_dates(row->type, values, out);
     return true;
 }
 
@@ -60,12 +56,10 @@ bool lapse_survey_dates(struct store_txn *txn, const struct change *row,
 static bool old_dates(const struct write_scratch *scratch, struct slice local,
                       struct lapse_member *out)
 {
-    if (!read_active(scratch->type, scratch->old[TIER_FEDERATION], out))
-        return false;
-    if (!read_expiry(scratch->old[TIER_FEDERATION], out) &&
-        !read_expiry(scratch->old[TIER_HQ], out))
-        (void)read_expiry(local, out);
-    return true;
+    const struct slice values[] = { scratch->old[TIER_FEDERATION], scratch->old[TIER_HQ],
+                                    local };
+
+    return read_dates(scratch->type, values, out);
 }
 
 /* --- counting ----------------------------------------------------------------------------- */

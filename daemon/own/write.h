@@ -30,7 +30,7 @@ enum write_source {
     FROM_MIRROR,     /* a row of a list that is the authority on the members */
     FROM_REVIEW,     /* the answer to a row that waited for a review */
     FROM_HQ,         /* the details of a person who has joined at HQ */
-    FROM_HQ_REVIEW,  /* the answer to such a person's review */
+    FROM_HQ_REVIEW,  /* such a person, if an older version left them in review */
     FROM_LINK,       /* the upkeep of a link between HQ's record and a chapter's */
     FROM_UPKEEP,     /* a lapse, new tiers, or the loss of a number to another member */
     FROM_UNDO,       /* an undo, or the restore of a removed member */
@@ -55,7 +55,8 @@ struct write_op {
     uint64_t import;      /* if not 0: the import whose mark a new member may get right away */
     uint64_t removed_seq; /* if not 0: the removal that the change takes back */
     uint64_t plan; /* if not 0: the plan that the change is part of (gate/import_lock.h) */
-    struct slice fields; /* for a put: MessagePack map of name -> text | uint | nil */
+    struct slice fields;   /* for a put: MessagePack map of name -> text | uint | nil */
+    struct slice hq_layer; /* if not empty: such a map of all values from HQ's record */
     struct slice expect; /* if not empty: such a map of the values that the member must have */
     /* if not empty: a member number, as MessagePack, that counts as free although it is held */
     struct slice free_number;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* year.c - Store the membership year, and compute with days of the year. */
 #include "daemon/own/year.h"
+#include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -51,6 +52,12 @@ struct year year_of(const struct node *node)
     if (year.grace_days == YEAR_NO_GRACE && text[0] != '\0')
         year.grace_days = (int32_t)strtol(text, NULL, 10);
     return year;
+}
+
+struct year year_of_feed(struct node *node, uint32_t feed)
+{
+    return feed == node->feeds->own ? year_of(node)
+                                    : (struct year){ .grace_days = YEAR_NO_GRACE };
 }
 
 /* --- days of the year --------------------------------------------------------------------- */

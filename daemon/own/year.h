@@ -7,6 +7,7 @@
 #define CHAPTERD_OWN_YEAR_H
 
 #include "proto/base/mp.h"
+#include "proto/members/link_rule.h"
 
 struct node;
 struct store_txn;
@@ -21,6 +22,8 @@ struct store_txn;
 struct year {
     int32_t ends;       /* a day of the year; 0: memberships have no common end */
     int32_t grace_days; /* or YEAR_NO_GRACE */
+    enum fee fee;
+    bool inherited; /* `ends` is that of HQ */
 };
 
 enum status year_load(struct node *node, struct store_txn *txn) MUST_CHECK;
@@ -29,6 +32,8 @@ enum status year_store(struct node *node, struct year year) MUST_CHECK;
 /* Return the year that applies.  Its grace period is the stored one, or else lapse_after_days
  * from the configuration file. */
 struct year year_of(const struct node *node);
+/* Return the year that applies at the origin of a feed, as far as this node knows. */
+struct year year_of_feed(struct node *node, uint32_t feed);
 /* Return the days for which an expired member stays active. */
 static inline int32_t year_grace(struct year year)
 {

@@ -431,17 +431,18 @@ enum status erased_make_key(struct node *node)
     return erased_store_key(node);
 }
 
-static enum status get_id_note(struct node *node, struct store_txn *txn,
-                               const uint8_t id[ID_SIZE], struct note *out_note)
+static enum status get_note(struct node *node, struct store_txn *txn, enum erased_kind kind,
+                            struct slice trait, struct note *out_note)
 {
+    uint8_t normal[PERSON_HASH_SIZE];
     struct mp_reader reader;
     struct slice value;
     enum status status;
 
     if (!node->erased->has_key)
         return NOT_FOUND;
-    hash_of(node, ERASED_ID, slice_of(id, ID_SIZE), out_note->hash);
-    if ((status = store_get_erased(txn, ERASED_ID, out_note->hash, &value)) != OK)
+    hash_of(node, kind, normal_of(kind, trait, normal), out_note->hash);
+    if ((status = store_get_erased(txn, kind, out_note->hash, &value)) != OK)
         return status;
     mp_reader_init(&reader, value);
     mp_read_array_exact(&reader, 3);
@@ -455,7 +456,7 @@ enum status erased_seq(struct node *node, struct store_txn *txn, const uint8_t i
                        uint64_t *out_seq)
 {
     struct note note;
-    const enum status status = get_id_note(node, txn, id, &note);
+    const enum status status = get_note(node, txn, ERASED_ID, slice_of(id, ID_SIZE), &note);
 
     if (status == OK)
         *out_seq = note.seq;
@@ -465,7 +466,8 @@ enum status erased_seq(struct node *node, struct store_txn *txn, const uint8_t i
 enum status erased_renumber(struct node *node, const uint8_t id[ID_SIZE], uint64_t seq)
 {
     struct note note;
-    enum status status = get_id_note(node, &node->turn->txn, id, &note);
+    enum status status =
+        get_note(node, &node->turn->txn, ERASED_ID, slice_of(id, ID_SIZE), &note);
 
     if (status != OK)
         return status;
@@ -474,11 +476,20 @@ enum status erased_renumber(struct node *node, const uint8_t id[ID_SIZE], uint64
     return status == OK ? erased_ask_pass(node, seq) : status;
 }
 
+bool erased_was_before(struct node *node, enum erased_kind kind, struct slice value,
+                       uint64_t time_s)
+{
+    struct note note;
+
+    return value.size != 0 && get_note(node, &node->turn->txn, kind, value, &note) == OK &&
+           note.time_s < time_s;
+}
+
 bool erased_is_by_rule(struct node *node, const uint8_t id[ID_SIZE])
 {
     struct note note;
 
-    return get_id_note(node, &node->turn->txn, id, &note) == OK &&
+    return get_note(node, &node->turn->txn, ERASED_ID, slice_of(id, ID_SIZE), &note) == OK &&
            slice_is_text(note.who, ERASED_BY_RULE);
 }
 

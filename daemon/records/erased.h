@@ -74,6 +74,9 @@ enum status erased_renumber(struct node *node, const uint8_t id[ID_SIZE],
 /* Take back this node's purge confirmation of a feed, and schedule the compaction that renews
  * it. */
 enum status erased_withdraw_confirmation(struct node *node, const char *origin) MUST_CHECK;
+/* Check whether an id or an address is known to have been erased before that time. */
+bool erased_was_before(struct node *node, enum erased_kind kind, struct slice value,
+                       uint64_t time_s);
 /* Check whether the id was recorded with ERASED_BY_RULE. */
 bool erased_is_by_rule(struct node *node, const uint8_t id[ID_SIZE]);
 /* Check whether an erased person had this name in another word order, with other accents, or

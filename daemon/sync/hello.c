@@ -63,7 +63,7 @@ static struct slice beat_for(struct node *node, const struct link *link, uint32_
 
 static uint32_t capabilities_for(struct node *node, struct link *link)
 {
-    uint32_t capabilities = WIRE_TRIES | WIRE_SUMMARIES | WIRE_DAYS | WIRE_HINTS;
+    uint32_t capabilities = WIRE_TRIES | WIRE_SUMMARIES | WIRE_LAYERS | WIRE_DAYS | WIRE_HINTS;
 
     capabilities |= ports_capabilities(link);
     if (link->vouched)
@@ -352,6 +352,7 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
     link->summaries = (hello.capabilities & WIRE_SUMMARIES) != 0;
     node->links->contacts[link->peer].older = !link->summaries;
     link->unpacks = (hello.capabilities & WIRE_UNPACKS) != 0;
+    link->layers = (hello.capabilities & WIRE_LAYERS) != 0;
     link->hints = (hello.capabilities & WIRE_HINTS) != 0;
     ports_on_hello(node, link, hello.capabilities);
     node->links->contacts[link->peer].software = hello.software;

@@ -553,11 +553,15 @@ enum status transfers_accept(struct node *node, const struct transfer_view *view
     if ((status = usage_after(node, node->transfers->awaited, &usage)) != OK ||
         (status = write_member(node, op, member, result)) != OK)
         return status;
+    /* A linked member is combined with the person's other row by itself (R29.14). */
+    const bool is_linked =
+        transfers_link_objection((struct slice[TIERS_ALL]){ op.fields }) != NULL;
+
     taken.new.apart = how->again;
     taken.new.merges = how->into != NULL;
     if (taken.new.merges)
         memcpy(taken.new.into, how->into, ID_SIZE);
-    else if (!how->again &&
+    else if (!how->again && !is_linked &&
              (status = addresses_find(node, BY_ADDRESS, op.fields,
                                       transfers_companions(node, &view->old, how),
                                       result->id)) != NOT_FOUND)

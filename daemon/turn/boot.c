@@ -29,6 +29,19 @@ static enum status count_recent(struct node *node, struct store_txn *txn)
     return store_put_meta_uint(txn, META_STARTS_S, until_s < most_s ? until_s : most_s);
 }
 
+static enum status note_upgrade(struct node *node, struct store_txn *txn)
+{
+    uint64_t stored = 0;
+    enum status status = store_get_meta_uint(txn, META_UPGRADED, &stored);
+
+    if (status == OK && stored == 0) {
+        stored = 1 + (node->self->boot == 0 ? 0 : clock_wall_s());
+        status = store_put_meta_uint(txn, META_UPGRADED, stored);
+    }
+    node->self->upgraded_s = stored - 1;
+    return status;
+}
+
 /* Commit the count before any heartbeat is sent, so that (boot, counter) never repeats. */
 static enum status put_boot(struct node *node)
 {
@@ -39,6 +52,7 @@ static enum status put_boot(struct node *node)
     store_abort(&node->turn->txn);
     if ((status = store_begin_write(node->turn->store, &txn)) != OK ||
         (status = store_get_meta_uint(&txn, META_BOOT, &node->self->boot)) != OK ||
+        (status = note_upgrade(node, &txn)) != OK ||
         (status = store_get_meta_uint(&txn, META_CENSUS_BOOT, &census_boot)) != OK ||
         (status = store_put_meta_uint(&txn, META_CENSUS_BOOT, census_boot + 1)) != OK ||
         (status = store_put_meta_uint(&txn, META_BOOT, ++node->self->boot)) != OK ||

@@ -77,6 +77,7 @@ struct link {
     bool one_port;       /* the peer cannot subscribe, so published messages are sent here */
     bool one_port_meant; /* that is intended (sync/ports.h) */
     bool unpacks;        /* the peer's hello says that it accepts compressed changes */
+    bool layers;         /* the peer keeps linked members in layers */
     bool hints;          /* both ends send hints */
     bool summaries;      /* both ends send summaries */
     struct link_summary summary;

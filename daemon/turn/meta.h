@@ -83,6 +83,7 @@
 #define META_HQ_ADDRESS "hq_address" /* text: HOST:PORT, from the token */
 #define META_LISTEN "listen"         /* text: HOST:PORT; "": do not listen */
 #define META_ADVERTISE "advertise"   /* text: HOST:PORT that peers connect to */
+#define META_UPGRADED "upgraded"     /* 1 + upgraded_s in turn/self.h */
 #define META_BOOT "boot"             /* number of starts */
 #define META_STARTS_S "starts_s"     /* when the recent starts stop counting (turn/boot.c) */
 #define META_LAPSE_DAY "lapse_day"   /* last day (since 1970) on which the lapse job finished */

@@ -22,7 +22,8 @@ struct self {
     uint8_t federation[HASH_SIZE];
     char code[CODE_SIZE];
     bool is_hq;
-    bool has_old_marks; /* see gate/mirror_mark.h */
+    uint64_t upgraded_s; /* when the node left the versions before 1.2.0; 0: it never ran one */
+    bool has_old_marks;  /* see gate/mirror_mark.h */
     char listen[ADDRESS_SIZE];
     char advertise[ADDRESS_SIZE];
     char hq_address[ADDRESS_SIZE]; /* the address at which HQ last answered */

@@ -17,11 +17,11 @@
     X(beats) X(vector) X(quiet) X(summary) X(broadcast_tree) X(hints) X(push) X(delivery)      \
     X(fetch_progress) X(link_log) X(walks) X(watch) X(peer_limits) X(reach_probe)              \
     X(tier_config) X(announcement) X(horizon) X(rotation) X(last_backup) X(downloads)          \
-    X(lapse_survey) X(year) X(member_index) X(import_lock) X(linked) X(lapse) X(tag_example)   \
-    X(days) X(enrolment) X(grants) X(recovery) X(retained_offers) X(transfers) X(dissolution)  \
-    X(follow_up) X(remind) X(hq_links) X(answers) X(routing) X(intake) X(endings)              \
-    X(applications) X(new_backup) X(compaction) X(confirmations) X(daily) X(audit) X(server)   \
-    X(search_index) X(history_index)
+    X(lapse_survey) X(year) X(member_index) X(import_lock) X(linked) X(layered) X(lapse)       \
+    X(tag_example) X(days) X(enrolment) X(grants) X(recovery) X(retained_offers) X(transfers)  \
+    X(dissolution) X(follow_up) X(remind) X(hq_links) X(answers) X(routing) X(intake)          \
+    X(endings) X(applications) X(new_backup) X(compaction) X(confirmations) X(daily) X(audit)  \
+    X(server) X(search_index) X(history_index)
 /* clang-format on */
 
 #define NODE_POINTER(name) struct name *name; /* NOLINT(bugprone-macro-parentheses) */

@@ -3,7 +3,6 @@
 #include "proto/members/applicants.h"
 #include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
-#include "proto/members/classes.h"
 #include "proto/members/mirrored.h"
 
 #include <sodium.h>
@@ -137,33 +136,24 @@ bool applicant_next(struct wire_list *entries, struct applicant *out)
 
 /* --- fields ------------------------------------------------------------------------------- */
 
-enum applicant_share applicant_share_of(struct slice name)
+bool applicant_is_shared(struct slice name)
 {
     static const char *const kept[] = { "external_id", "joined",        "status",
                                         "updated",     HQ_ERASED_FIELD, MIRRORED_OLD_FIELD };
-    static const char *const membership[] = {
-        "expires",           "kind", "notes",    "renewal_note_amount",
-        "renewal_note_date", "tags", CLASS_FIELD
-    };
 
-    if (field_is_internal(name))
-        return SHARE_NOTHING;
     for (size_t i = 0; i < COUNT_OF(kept); i++)
         if (slice_is_text(name, kept[i]))
-            return SHARE_NOTHING;
-    for (size_t i = 0; i < COUNT_OF(membership); i++)
-        if (slice_is_text(name, membership[i]))
-            return SHARE_MEMBERSHIP;
-    return application_has_field(name) ? SHARE_LINK : SHARE_CONTACT;
+            return false;
+    return !field_is_internal(name) && !application_has_field(name);
 }
 
-void applicant_copy_fields(struct mp_writer *writer, struct slice fields, unsigned shares)
+void applicant_copy_fields(struct mp_writer *writer, struct slice fields)
 {
     const size_t map = mp_map_begin(writer);
     struct mp_fields field = mp_fields_of_validated(fields, SIZE_MAX, SIZE_MAX);
 
     while (mp_fields_next(&field)) {
-        if (applicant_share_of(field.name) & shares) {
+        if (applicant_is_shared(field.name)) {
             mp_write_str(writer, field.name);
             mp_write_raw(writer, field.raw);
         }

@@ -53,20 +53,13 @@ void applicant_write(struct mp_writer *writer, const struct applicant *applicant
 /* Read the next entry.  Return false at the end. */
 bool applicant_next(struct wire_list *entries, struct applicant *out);
 
-/* Which of the fields of HQ's record a chapter's member gets. */
-enum applicant_share {
-    SHARE_NOTHING = 0,
-    SHARE_MEMBERSHIP = 1, /* not for a matched member */
-    SHARE_CONTACT = 2,
-    SHARE_LINK = 4 /* HQ never sends these */
-};
-enum applicant_share applicant_share_of(struct slice name);
-/* Return the set of shares that a member gets from HQ. */
-static inline unsigned applicant_shares(bool matched)
-{
-    return SHARE_CONTACT | (matched ? 0 : SHARE_MEMBERSHIP);
-}
-/* Write a map of those `fields` whose share is in the set. */
-void applicant_copy_fields(struct mp_writer *writer, struct slice fields, unsigned shares);
+/* In an entry that only lets the chapter link a member whom it has: a hash of the name and the
+ * address, as a UUID. */
+#define APPLICANT_KEY_FIELD FIELD_INTERNAL_PREFIX "key"
+
+/* Check whether a field of HQ's record belongs to HQ's layer of a chapter's member. */
+bool applicant_is_shared(struct slice name);
+/* Write a map of those `fields`. */
+void applicant_copy_fields(struct mp_writer *writer, struct slice fields);
 
 #endif

@@ -113,16 +113,34 @@ bool application_has_field(struct slice name)
     return false;
 }
 
-uint64_t application_version(struct slice value)
+uint64_t application_number(struct slice text)
 {
     char digits[24] = "";
+
+    (void)slice_copy_text(text, digits, sizeof digits);
+    const uint64_t number = strtoull(digits, NULL, 10);
+
+    return number <= SEQ_MAX ? number : 0;
+}
+
+bool application_next_time(struct slice *applied, char out_code[CODE_SIZE],
+                           uint64_t *out_time_s)
+{
+    const struct slice word = take_word(applied);
+    const uint8_t *colon = word.size == 0 ? NULL : memchr(word.data, ':', word.size);
+
+    if (colon == NULL ||
+        !slice_copy_text(slice_of(word.data, (size_t)(colon - word.data)), out_code, CODE_SIZE))
+        return false;
+    *out_time_s = application_number(application_answer(word, out_code));
+    return true;
+}
+
+uint64_t application_version(struct slice value)
+{
     struct slice text;
 
-    if (mp_map_get_text(value, HQ_VERSION_FIELD, &text))
-        (void)slice_copy_text(text, digits, sizeof digits);
-    const uint64_t version = strtoull(digits, NULL, 10);
-
-    return version <= SEQ_MAX ? version : 0;
+    return mp_map_get_text(value, HQ_VERSION_FIELD, &text) ? application_number(text) : 0;
 }
 
 void application_member_id(const uint8_t hq_id[ID_SIZE], const char *code,

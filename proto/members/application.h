@@ -13,7 +13,11 @@
 #define APPLIES_TO_FIELD "applies_to" /* "de fr", in order of preference, or "none" */
 #define ANSWERS_FIELD "answers"       /* "de:active fr:pending"; a status, or "removed" */
 #define HOME_FIELD "home"             /* the chapter that is billed for the person */
+/* When the record last began to name each chapter, even a dropped one: "de:1830000000 fr:0". */
+#define APPLIED_FIELD FIELD_INTERNAL_PREFIX "applied"
 /* In the chapter's member. */
+#define LINK_STATE_FIELD FIELD_INTERNAL_PREFIX "link"   /* struct link_state in link_rule.h */
+#define ANSWERED_FIELD FIELD_INTERNAL_PREFIX "answered" /* when the answer became "left" */
 #define HQ_ID_FIELD "hq_id"
 #define HQ_LINK_FIELD "hq_link"     /* enum hq_link.  All nodes count by it. */
 #define HQ_NUMBER_FIELD "hq_number" /* the external_id of HQ's record */
@@ -45,6 +49,12 @@ const char *applies_to_format(const struct applies_to *list, char out[APPLIES_TO
 /* Return a chapter's word in the field "answers", or an empty slice. */
 struct slice application_answer(struct slice answers, const char *code);
 
+/* Cut the next "code:time" off the field "chapterd:applied".  Return false at its end. */
+bool application_next_time(struct slice *applied, char out_code[CODE_SIZE],
+                           uint64_t *out_time_s);
+/* Read a decimal number, or return 0. */
+uint64_t application_number(struct slice text);
+
 /* Check whether a record with these values has "hq_version" or "hq_link" where they count. */
 bool application_takes_part(const struct slice values[TIERS_PUBLISHED]);
 /* Check whether the daemon chooses the tier of this field in such a record. */
@@ -64,8 +74,8 @@ static inline bool application_is_kept(enum hq_link link, enum member_status sta
     return link == HQ_LINK_ENDED && status != MEMBER_PENDING && status != MEMBER_LEFT;
 }
 
-/* Compute the id that a chapter gives an applicant.  A linked member with another id was the
- * chapter's own before, and is called *matched*. */
+/* Compute the id that a chapter gives an applicant.  If that id is used up, it takes the
+ * place of `hq_id` to give the next one. */
 void application_member_id(const uint8_t hq_id[ID_SIZE], const char *code,
                            uint8_t out_id[ID_SIZE]);
 /* Check whether `id` is the one that follows from the text of "hq_id". */

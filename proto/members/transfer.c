@@ -3,6 +3,7 @@
 #include "proto/members/transfer.h"
 #include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
+#include "proto/members/layers.h"
 #include "proto/members/typed_records.h"
 
 #include <sodium.h>
@@ -109,7 +110,7 @@ bool transfer_is_link_field(const struct slice values[TIERS_ALL], struct slice n
     if (slice_is_text(name, APPLIES_TO_FIELD) || slice_is_text(name, ANSWERS_FIELD) ||
         slice_is_text(name, HOME_FIELD))
         return has_field(values, HQ_VERSION_FIELD) && !has_link(values);
-    return slice_is_text(name, HQ_VERSION_FIELD);
+    return slice_is_text(name, HQ_VERSION_FIELD) || layers_is_hidden(name);
 }
 
 /* --- records ------------------------------------------------------------------------------ */
@@ -267,10 +268,15 @@ void transfer_write_fields(struct mp_writer *writer, const struct transfer *tran
                            struct slice fields)
 {
     struct mp_fields field = mp_fields_of_validated(fields, SIZE_MAX, RECORD_SIZE_MAX);
+    const struct slice values[TIERS_ALL] = { fields };
+    /* R25.14: the receiver takes a dissolved chapter's place in the link. */
+    const bool keeps_link = transfer->dissolved[0] != '\0' && strcmp(transfer->to, "hq") != 0 &&
+                            has_link(values) && has_field(values, HQ_ID_FIELD);
+
     const size_t map = mp_map_begin(writer);
     while (mp_fields_next(&field)) {
         if (!transfer_leaves_out(transfer, field.name) &&
-            !transfer_is_link_field((struct slice[TIERS_ALL]){ fields }, field.name)) {
+            (keeps_link || !transfer_is_link_field(values, field.name))) {
             mp_write_str(writer, field.name);
             mp_write_raw(writer, field.raw);
         }

@@ -78,7 +78,7 @@ void transfer_hash_name(const struct transfer *transfer, struct slice name,
 /* Check whether the field stays out of the box. */
 bool transfer_leaves_out(const struct transfer *transfer, struct slice name);
 /* Check whether the field ties a member with these values to HQ or its chapters (section 29).
- * Such a field stays out of the box too. */
+ * Such a field stays out of the box too, except in a dissolution. */
 bool transfer_is_link_field(const struct slice values[TIERS_ALL], struct slice name);
 /* Write the map of a member's fields, without those that stay out of the box. */
 void transfer_write_fields(struct mp_writer *writer, const struct transfer *transfer,

@@ -67,21 +67,10 @@ static uint64_t count_in_review(struct node *node)
     if (txn == NULL || node->self->is_hq || !classes_have_applications(node))
         return 0;
     while (reviews_next(txn, after, &review) == OK) {
-        count += reviews_is_applicant(node, &review, hq_id);
+        count += reviews_is_applicant(&review, hq_id);
         after = memcpy(last, review.id, ID_SIZE);
     }
     return count;
-}
-
-static void note_uncounted(uint64_t count, struct listing *notices)
-{
-    alarm_add(notices, ALARM("inactive-at-hq", .count = count),
-              "ask HQ to renew them, or to take this chapter out of their "
-              "applies_to",
-              "%" PRIu64 " active %s no vote and %s not in the federation's total, because "
-              "their record at HQ is not active",
-              count, words_plural(count, "member has", "members have"),
-              words_plural(count, "is", "are"));
 }
 
 void applications_add_notices(struct node *node, struct listing *notices)
@@ -90,8 +79,6 @@ void applications_add_notices(struct node *node, struct listing *notices)
     struct finding names = { .cause = CAUSE_NONE };
     uint64_t count = find_older(node, &finding, &names);
 
-    if (node->endings->found.uncounted != 0)
-        note_uncounted(node->endings->found.uncounted, notices);
     if (count != 0) {
         alarm_add(notices, ALARM("applicants-need-upgrade", .count = count, .name = names.text),
                   finding.remedy, "%s", finding.text);
@@ -104,22 +91,27 @@ void applications_add_notices(struct node *node, struct listing *notices)
     }
 }
 
-static void add_held(const struct endings_found *found, struct listing *alarms)
+static void add_held(uint64_t count, struct listing *alarms)
 {
-    struct finding finding = { .cause = CAUSE_NONE };
+    alarm_add(alarms, ALARM("endings-waiting", .count = count),
+              "chapterctl members lapse --confirm   (first ask HQ whether this was intended)",
+              "HQ has erased %" PRIu64
+              " %s of this chapter. That is unusually many for one day, so they stay until you "
+              "confirm. An erasure cannot be undone.",
+              count, words_plural(count, "member", "members"));
+}
 
-    finding_adds(&finding,
-                 "HQ has lapsed, ended or erased %" PRIu64 " %s of this chapter. That is "
-                 "unusually many for one day, so they stay as they are until you confirm.",
-                 found->due, words_plural(found->due, "member", "members"));
-    if (found->erasures != 0)
-        finding_adds(&finding,
-                     " Confirming erases %" PRIu64 " of them, which cannot be undone.",
-                     found->erasures);
-    alarm_add(alarms, ALARM("endings-waiting", .count = found->due),
-              "chapterctl members lapse --confirm   (first ask HQ whether this was "
-              "intended)",
-              "%s", finding.text);
+static void add_changes(uint64_t count, struct listing *alarms)
+{
+    alarm_add(alarms, ALARM("links-waiting", .count = count),
+              "review the changes with chapterctl members lapse --dry-run, and apply them with "
+              "--confirm. If this chapter collects its own fee, first run chapterctl members "
+              "year fee=chapter",
+              "HQ's record now decides the status, class and contact details of a person who "
+              "is on both lists. That would change %" PRIu64
+              " %s here, so %s until you confirm.",
+              count, words_plural(count, "member", "members"),
+              words_plural(count, "the change waits", "the changes wait"));
 }
 
 static void add_erased(const struct endings_found *found, struct listing *alarms)
@@ -134,7 +126,7 @@ static void add_erased(const struct endings_found *found, struct listing *alarms
                    id, id);
     alarm_add(alarms, ALARM("erased-at-hq", .count = found->erased_at_hq, .member = id),
               finding.remedy,
-              "HQ has erased %" PRIu64 " %s whom this chapter had before they applied, "
+              "HQ has erased %" PRIu64 " %s whom this chapter has entered itself, "
               "such as %s. Decide whether the request for erasure covers this chapter too.",
               found->erased_at_hq, words_plural(found->erased_at_hq, "member", "members"), id);
 }
@@ -144,7 +136,9 @@ void applications_add_alarms(const struct node *node, struct listing *alarms)
     const struct endings *endings = node->endings;
 
     if (endings->held)
-        add_held(&endings->found, alarms);
+        add_held(endings->found.due, alarms);
+    if (endings->found.changes != 0)
+        add_changes(endings->found.changes, alarms);
     if (endings->found.erased_at_hq != 0)
         add_erased(&endings->found, alarms);
 }

@@ -167,8 +167,9 @@ struct preview {
     uint64_t unsubscribed; /* members with mail=no */
 };
 
-static void survey(struct node *node, uint32_t feed, struct preview *preview)
+static void survey(struct node *node, const struct plan *plan, struct preview *preview)
 {
+    const uint32_t feed = plan->feed;
     const uint32_t generation =
         node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
     struct store_txn *txn = generation == 0 ? NULL : turn_read(node);
@@ -192,7 +193,7 @@ static void survey(struct node *node, uint32_t feed, struct preview *preview)
             preview->elsewhere++;
             continue;
         }
-        if (whereabouts_stays_at_hq(node, here.chapter, &member)) {
+        if (whereabouts_stays_at_hq(here.chapter, plan->into, &member)) {
             preview->linked++;
             continue;
         }
@@ -207,7 +208,7 @@ static void write_preview(struct mp_writer *writer, struct node *node, const str
     const struct node_feed *feed = node->feeds->list[plan->feed];
     struct preview preview = { .elsewhere = 0 };
 
-    survey(node, plan->feed, &preview);
+    survey(node, plan, &preview);
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "active", census_members(node, feed, MEMBER_ACTIVE));
     mp_write_key_text(writer, "chapter", plan->chapter->code);
@@ -238,7 +239,7 @@ static enum status note_linked(struct node *node, const struct plan *plan)
     struct preview preview = { .linked = 0 };
     char key[META_NAME_SIZE];
 
-    survey(node, plan->feed, &preview);
+    survey(node, plan, &preview);
     (void)snprintf(key, sizeof key, META_LINKED "%s", plan->chapter->code);
     if (preview.linked == 0 || turn_write(node) == NULL)
         return node->turn->failed ? node->turn->error : OK;

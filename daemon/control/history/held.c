@@ -26,7 +26,7 @@ void held_write_fields(struct mp_writer *writer, const struct slice values[TIERS
     CLEANUP(mp_writer_done) struct mp_writer fields = { 0 };
 
     mp_writer_init_heap(&fields, CONTROL_SIZE_MAX);
-    if (history_fields(values, &fields) == OK)
+    if (history_shown_fields(values, &fields) == OK)
         value_write(writer, mp_writer_bytes(&fields));
     else if (writer->status == OK)
         writer->status = fields.status;

@@ -31,7 +31,7 @@ static enum status list_fields(struct listing *listing, const struct slice value
     CLEANUP(mp_writer_done) struct mp_writer fields = { 0 };
 
     mp_writer_init_heap(&fields, CONTROL_SIZE_MAX);
-    if (history_fields(values, &fields) != OK)
+    if (history_shown_fields(values, &fields) != OK)
         return fields.status;
     struct mp_fields field =
         mp_fields_of_validated(mp_writer_bytes(&fields), SIZE_MAX, SIZE_MAX);

@@ -61,6 +61,13 @@ static const struct {
     [WARNING_NUMBER_DROPPED] = { "number-dropped", "external_id",
                                  "the member's former external id now belongs to someone else, "
                                  "and was not restored." },
+    [WARNING_HQ_DECIDES] = { "hq-decides", "hq_link",
+                             "the change is saved, but the member's record at headquarters "
+                             "decides what is shown and counted. Ask headquarters to change "
+                             "that record." },
+    [WARNING_RENEWS_AT_HQ] = { "renews-at-hq", "expires",
+                               "the membership at headquarters needs its own renewal. When it "
+                               "lapses, the member lapses here too." },
     [WARNING_SUSPENSION_KEPT] = { "still-suspended", "status",
                                   "the member stays suspended. To end the suspension, edit the "
                                   "member by id." },

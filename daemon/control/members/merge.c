@@ -2,6 +2,7 @@
 /* merge.c - Handle "members.merge" and its dry run, "members.merge_preview". */
 #include "daemon/members/merge.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/history/held.h"
 #include "daemon/control/members/consequences.h"
 #include "daemon/control/server.h"
 #include "daemon/control/transfers/known_person.h"
@@ -26,6 +27,13 @@ static enum status check_not_moving(struct request *request)
     return OK;
 }
 
+static void write_member(struct mp_writer *writer, const char *key,
+                         const struct mp_writer *fields)
+{
+    mp_write_text(writer, key);
+    held_write_fields(writer, (struct slice[TIERS_ALL]){ mp_writer_bytes(fields) });
+}
+
 static enum status answer(struct request *request, const struct merge *merge,
                           const struct write_result *result, struct mp_writer *writer)
 {
@@ -37,9 +45,9 @@ static enum status answer(struct request *request, const struct merge *merge,
     const size_t map = mp_map_begin(writer);
     value_write_key_uint_if(writer, "bulk", merge->bulk.number != 0, merge->bulk.number);
     value_write_key_uuid(writer, "id", result->id);
-    value_write_key(writer, "keep", mp_writer_bytes(&merge->keep));
-    value_write_key(writer, "merged", mp_writer_bytes(&merge->merged));
-    value_write_key(writer, "other", mp_writer_bytes(&merge->other));
+    write_member(writer, "keep", &merge->keep);
+    write_member(writer, "merged", &merge->merged);
+    write_member(writer, "other", &merge->other);
     value_write_key_time(writer, "time", merge->bulk.time_s);
     consequences_write_warnings(writer, result);
     mp_map_end(writer, map);

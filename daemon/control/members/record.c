@@ -4,6 +4,7 @@
 #include "daemon/control/values.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
+#include "proto/members/layers.h"
 
 #include <sodium.h>
 #include <stdlib.h>
@@ -114,7 +115,7 @@ static void gather_value(struct record_view *view, struct slice value)
 
         if (reader.status != OK)
             return;
-        if (!is_said_apart(name) && !has_field(view, name))
+        if (!is_said_apart(name) && !layers_is_hidden(name) && !has_field(view, name))
             view->fields[view->field_count++] = (struct field_view){ name, raw };
     }
 }

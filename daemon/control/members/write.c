@@ -3,9 +3,11 @@
  * is acknowledged only when the turn that contains it has committed. */
 #include "daemon/own/write.h"
 #include "daemon/applications/endings.h"
+#include "daemon/applications/refresh.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/imports/bulk.h"
+#include "daemon/control/listing.h"
 #include "daemon/control/members/consequences.h"
 #include "daemon/control/members/operation.h"
 #include "daemon/control/request.h"
@@ -17,6 +19,7 @@
 #include "daemon/own/fields.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/today.h"
+#include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/words.h"
@@ -466,23 +469,48 @@ static void write_listed(struct request *request, struct mp_writer *writer)
     }
 }
 
-/* Report the endings from HQ that wait, and confirm them unless more of them are erasures than
- * the user has been shown. */
+static void write_waiting_changes(struct node *node, struct mp_writer *writer)
+{
+    const struct id_table *people = &node->hq_links->feeds[node->feeds->own].people;
+    CLEANUP(listing_done) struct listing listing;
+    char changes[REFRESH_CHANGES_SIZE];
+
+    listing_init(&listing);
+    for (uint32_t i = 0; i < people->count && listing.count < LAPSE_LISTED_MAX; i++) {
+        const uint8_t *id = people->entries[i].key;
+
+        if (id_table_next(people, id, NULL) != &people->entries[i] ||
+            !refresh_waiting(node, id, changes))
+            continue;
+        struct mp_writer *item = listing_add(&listing);
+        const size_t map = mp_map_begin(item);
+        mp_write_key_text(item, "changes", changes);
+        value_write_key_uuid(item, "id", id);
+        bulk_write_name(node, item, id);
+        mp_map_end(item, map);
+    }
+    listing_write(writer, "members", &listing);
+}
+
+/* Report the erasures and changes from HQ that wait, and confirm them unless there are more
+ * erasures than the user has been shown. */
 static enum status settle_endings(struct request *request, struct mp_writer *writer)
 {
     const struct endings_found found = request->node->endings->found;
+    const uint64_t erasures = request->node->endings->held ? found.due : 0;
     const struct argument *shown = ARGUMENT(request, count);
     const bool confirms = ARGUMENT(request, confirm)->flag &&
                           !ARGUMENT(request, dry_run)->flag &&
-                          (!shown->given || found.erasures <= shown->number);
+                          (!shown->given || erasures <= shown->number);
 
-    if (!request->node->endings->held)
+    if (erasures + found.changes == 0)
         return OK;
     mp_write_text(writer, "endings");
-    mp_write_map(writer, 3);
+    mp_write_map(writer, 4);
     mp_write_key_bool(writer, "confirmed", confirms);
-    mp_write_key_uint(writer, "due", found.due);
-    mp_write_key_uint(writer, "erasures", found.erasures);
+    mp_write_key_uint(writer, "due", erasures + found.changes);
+    mp_write_key_uint(writer, "erasures", erasures);
+    write_waiting_changes(request->node, writer);
     return confirms ? endings_confirm(request->node) : OK;
 }
 

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* matching.c - Compare linked members with the chapter's other members by name and address. */
+#include "daemon/applications/matching.h"
+#include "daemon/applications/intake.h"
+#include "daemon/applications/link_write.h"
+#include "daemon/gate/linked.h"
+#include "daemon/members/merge.h"
+#include "daemon/members/reviews.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/transfers/transfers.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "proto/base/array.h"
+
+#include <string.h>
+
+/* A restore can leave a link without its "hq_id". */
+static bool is_free(const struct slice values[TIERS_ALL], bool or_ended)
+{
+    struct member_facts facts;
+
+    member_facts_of(values[TIER_FEDERATION], &facts);
+    return facts.hq_link == HQ_LINK_NONE || history_text(values, HQ_ID_FIELD).size == 0 ||
+           (or_ended && facts.hq_link == HQ_LINK_ENDED && !link_state_of(values[TIER_HQ]).held);
+}
+
+enum status matching_find(struct member_search *search, bool or_ended, uint8_t out_id[ID_SIZE])
+{
+    bool found = false;
+
+    while (member_index_next(search)) {
+        if (!is_free(search->values, or_ended))
+            continue;
+        if (found && memcmp(out_id, search->member.id, ID_SIZE) != 0)
+            return NOT_FOUND;
+        memcpy(out_id, search->member.id, ID_SIZE);
+        found = true;
+    }
+    return found && search->status == NOT_FOUND ? OK : search->status;
+}
+
+enum status matching_check_keys(struct node *node)
+{
+    const struct id_table *keys = &node->intake->unmatched;
+    struct member_search search;
+    uint8_t id[ID_SIZE];
+    enum status status = NOT_FOUND;
+
+    for (uint32_t i = 0; i < keys->count && status == NOT_FOUND; i++) {
+        member_index_search_hash(node, keys->entries[i].key, &search);
+        status = matching_find(&search, false, id);
+    }
+    node->linked->ask_again |= status == OK;
+    return status == NOT_FOUND ? OK : status;
+}
+
+static enum status unite(struct node *node, const uint8_t keep[ID_SIZE],
+                         const uint8_t other[ID_SIZE])
+{
+    CLEANUP(merge_done) struct merge merge = { 0 };
+    struct write_result result;
+    const enum status status = link_may_write(node) ? transfers_make_room(node) : REFUSED;
+
+    return status == OK ? merge_members(node, &merge, keep, other, HISTORY_BY_HQ, &result)
+                        : status;
+}
+
+/* Before the upgrade, only the operator could have kept two such rows apart. */
+static bool was_kept_apart(struct node *node, const struct linked_member *member,
+                           const uint8_t other[ID_SIZE])
+{
+    struct slice values[TIERS_ALL];
+    uint64_t updated_s = 0;
+
+    return member->status != MEMBER_PENDING &&
+           member->state.applied_s <= node->self->upgraded_s &&
+           typed_records_get_member(node, other, values) &&
+           mp_map_get_uint(values[TIER_FEDERATION], "updated", &updated_s) &&
+           updated_s <= node->self->upgraded_s;
+}
+
+/* Keep a question about an applicant for as long as a member has the same address or name. */
+static enum status ask_if_similar(struct node *node, const struct linked_member *member,
+                                  struct slice fields)
+{
+    static const struct {
+        enum member_key by;
+        const char *reason;
+    } likenesses[] = { { BY_ADDRESS, "applied at headquarters with a member's e-mail address" },
+                       { BY_NAME, "applied at headquarters with a member's name" } };
+    struct review review = { .has_member = true, .fields = fields };
+    struct member_search search;
+
+    for (size_t i = 0; i < COUNT_OF(likenesses); i++) {
+        member_index_search(node, likenesses[i].by, fields, &search);
+        while (member_index_next(&search))
+            if (is_free(search.values, true)) {
+                memcpy(review.member, search.member.id, ID_SIZE);
+                review.reason = slice_of_text(likenesses[i].reason);
+                return reviews_add_as(node, &review, member->id);
+            }
+        if (search.status != NOT_FOUND)
+            return search.status;
+    }
+    return reviews_forget(node, member->id, NULL);
+}
+
+enum status matching_follow(struct node *node, const struct linked_member *member,
+                            const uint8_t hq_id[ID_SIZE])
+{
+    CLEANUP(mp_writer_done) struct mp_writer fields = { 0 };
+    const bool is_linked = hq_link_is_linked(member->link);
+    struct slice values[TIERS_ALL];
+    struct linked_member other;
+    struct member_search search;
+    enum status status;
+
+    if (!member->state.known || member->state.held ||
+        !typed_records_get_member(node, member->id, values))
+        return OK;
+    const bool is_listed = link_is_listed(node->self->code, member->id, values);
+
+    if (hq_links_find(node, node->feeds->own, hq_id, &other) &&
+        memcmp(other.id, member->id, ID_SIZE) != 0)
+        return is_listed ? unite(node, member->id, other.id)
+                         : unite(node, other.id, member->id);
+    if (is_listed)
+        return reviews_forget(node, member->id, NULL);
+    mp_writer_init_heap(&fields, LAYERS_SIZE_MAX);
+    if ((status = history_shown_fields(values, &fields)) != OK)
+        return status;
+    member_index_search(node, BY_PERSON, mp_writer_bytes(&fields), &search);
+    if ((status = matching_find(&search, is_linked, other.id)) != NOT_FOUND)
+        return status == OK && !was_kept_apart(node, member, other.id)
+                   ? unite(node, other.id, member->id)
+                   : status;
+    return is_linked && member->status == MEMBER_PENDING
+               ? ask_if_similar(node, member, mp_writer_bytes(&fields))
+               : reviews_forget(node, member->id, NULL);
+}

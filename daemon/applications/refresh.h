@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* refresh.h - Derive a linked member again when a fact outside the row has changed (R29.9).
+ *
+ * Those facts are the status of HQ's record, its merges, the chapter's year and the date.  This
+ * module also gives layers to the rows of older versions (R29.13).  endings.c calls it. */
+#ifndef CHAPTERD_DAEMON_REFRESH_H
+#define CHAPTERD_DAEMON_REFRESH_H
+
+#include "daemon/applications/hq_links.h"
+
+#define REFRESH_CHANGES_SIZE 512
+
+/* With `releases`, the operator has confirmed the changes to a held member.  Return REFUSED if
+ * members may not change now. */
+enum status refresh_member(struct node *node, const struct linked_member *member,
+                           bool releases) MUST_CHECK;
+/* Describe the changes to a member that wait for the operator.  Return false if there are
+ * none. */
+bool refresh_waiting(struct node *node, const uint8_t id[ID_SIZE],
+                     char out_changes[REFRESH_CHANGES_SIZE]);
+
+#endif

@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* link_facts.c - Read HQ's record of a linked person, at a chapter or at HQ. */
+#include "daemon/gate/link_facts.h"
+#include "daemon/gate/member_class.h"
+#include "daemon/gate/membership.h"
+#include "daemon/gate/merges.h"
+#include "daemon/own/history.h"
+#include "daemon/records/erased.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+
+#include <string.h>
+
+#define RECEIVERS_MAX 16 /* the longest chain of dissolutions to follow */
+
+struct linked_person link_facts_person(struct node *node, const uint8_t hq_id[ID_SIZE])
+{
+    const uint32_t hq = feeds_find(node, "hq");
+    const uint32_t generation = node->feeds->list[hq]->stored.tier[TIER_FEDERATION].generation;
+    struct linked_person person = { .published = SLICE_NONE };
+    struct member_facts facts;
+    struct store_row row;
+    struct slice erasure;
+
+    memcpy(person.id, hq_id, ID_SIZE);
+    if (generation == 0 || turn_read(node) == NULL)
+        return person;
+    person.erased = erased_record(node, hq, hq_id, &erasure) == OK;
+    if (merges_resolve_at(node, "hq", person.id) == OK &&
+        store_get_row(&node->turn->txn, generation, person.id, &row) == OK &&
+        row.type == RECORD_MEMBER && (row.tiers & TIERS_FEDERATION)) {
+        member_facts_of(row.value[TIER_FEDERATION], &facts);
+        person.status = facts.status;
+        person.removed = value_is_removal(row.value[TIER_FEDERATION]);
+        person.published = row.value[TIER_FEDERATION];
+    }
+    return person;
+}
+
+/* A record that is missing above HQ's horizon was lost in a restore, and comes back.  Until
+ * then, and while an erasure waits, assume the status that leaves the member as they are. */
+static enum member_status status_at_hq(struct node *node, const struct linked_person *person,
+                                       const struct slice values[TIERS_ALL])
+{
+    const struct feed_mark *hq = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION);
+    struct member_facts facts;
+
+    if (!person->erased && (person->status != MEMBER_NONE || person->removed ||
+                            hq->horizon > application_version(values[TIER_HQ])))
+        return person->status;
+    member_facts_of(values[TIER_FEDERATION], &facts);
+    if (facts.hq_link == HQ_LINK_ENDED)
+        return facts.status == MEMBER_LEFT ? MEMBER_LEFT : MEMBER_NONE;
+    return facts.status == MEMBER_LAPSED ? MEMBER_LAPSED : MEMBER_ACTIVE;
+}
+
+struct link_terms link_facts_terms(struct node *node, const struct linked_person *person,
+                                   const struct slice values[TIERS_ALL])
+{
+    return (struct link_terms){ .at_hq = status_at_hq(node, person, values),
+                                .fee = year_of(node).fee,
+                                .ended_before = membership_dates(node).ended_before,
+                                .has_classes = member_class_in_use(node) };
+}
+
+/* --- at HQ -------------------------------------------------------------------------------- */
+
+/* Return the chapter that takes the applications to `code` now, or "". */
+static const char *receiver_of(const struct node *node, const char *code)
+{
+    const struct roster_node *place = roster_find(node, code);
+
+    for (int hops = 0; place != NULL && place->entry.dissolved != 0 && hops < RECEIVERS_MAX;
+         hops++)
+        place = roster_find(node, place->entry.into);
+    return place != NULL && place->entry.state != CHAPTER_REVOKED &&
+                   strcmp(place->entry.code, "hq") != 0
+               ? place->entry.code
+               : "";
+}
+
+bool link_facts_named(const struct node *node, struct slice value, struct applies_to *out)
+{
+    struct applies_to stored;
+    struct slice text;
+
+    out->count = 0;
+    if (!mp_map_get_text(value, APPLIES_TO_FIELD, &text) ||
+        applies_to_parse(text, &stored) != OK || application_version(value) == 0)
+        return false;
+    for (size_t i = 0; i < stored.count; i++) {
+        const char *code = receiver_of(node, stored.codes[i]);
+
+        if (code[0] != '\0')
+            (void)applies_to_add(out, code);
+    }
+    return true;
+}
+
+bool link_facts_applied(const struct node *node, struct slice value, const char *code,
+                        uint64_t *out_time_s)
+{
+    struct slice text = SLICE_NONE;
+    char named[CODE_SIZE];
+    uint64_t time_s;
+    bool found = false;
+
+    (void)mp_map_get_text(value, APPLIED_FIELD, &text);
+    while (application_next_time(&text, named, &time_s))
+        if (strcmp(receiver_of(node, named), code) == 0 && (!found || time_s > *out_time_s)) {
+            *out_time_s = time_s;
+            found = true;
+        }
+    return found;
+}
+
+enum member_status link_facts_status(const struct change *record, const struct change *member,
+                                     struct year year, int32_t date)
+{
+    const struct slice at_hq[TIERS_ALL] = { record->value[TIER_FEDERATION],
+                                            record->value[TIER_HQ] };
+    const struct slice values[TIERS_ALL] = { member->value[TIER_FEDERATION],
+                                             member->value[TIER_HQ] };
+    const struct link_state state = link_state_of(values[TIER_HQ]);
+    const struct link_terms terms = { .at_hq = member_status_of(history_text(at_hq, "status")),
+                                      .fee = year.fee,
+                                      .ended_before = date - year_grace(year) };
+    struct member_facts facts;
+    struct layers layers;
+
+    member_facts_of(values[TIER_FEDERATION], &facts);
+    if (!hq_link_is_linked(facts.hq_link) && facts.status == MEMBER_ACTIVE)
+        return MEMBER_NONE;
+    /* Such a row does not follow the rule yet, and the chapter must not be billed for more. */
+    if ((!state.known || state.held) && facts.status != MEMBER_ACTIVE)
+        return facts.status;
+    layers_read(values, &layers);
+    layers_at(&layers, slice_of_text("kind"))->hq = history_text(at_hq, "kind");
+    layers_at(&layers, slice_of_text("expires"))->hq = history_text(at_hq, "expires");
+    const struct link_outcome outcome =
+        link_derive(&layers, (struct link_state){ .known = true }, &terms);
+
+    return outcome.stands_alone ? MEMBER_NONE : outcome.status;
+}

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* link_facts.h - Look up the facts that link_rule.h needs besides a linked member's row.
+ *
+ * A chapter finds them in its copy of the feed of headquarters (HQ).  HQ has the record itself,
+ * and applies the same rule to its copy of the chapter's row. */
+#ifndef CHAPTERD_DAEMON_LINK_FACTS_H
+#define CHAPTERD_DAEMON_LINK_FACTS_H
+
+#include "daemon/own/year.h"
+#include "proto/members/application.h"
+
+struct node;
+
+/* What this node's copy of HQ's feed says about a person. */
+struct linked_person {
+    uint8_t id[ID_SIZE]; /* of the record, or of the one into which HQ has merged it */
+    bool erased;
+    enum member_status status; /* NONE: there is no record */
+    bool removed;              /* the record's tombstone is there */
+    struct slice published;    /* the record's value in tier federation */
+};
+
+struct linked_person link_facts_person(struct node *node, const uint8_t hq_id[ID_SIZE]);
+/* Return the terms for a member of this chapter, who has these stored values. */
+struct link_terms link_facts_terms(struct node *node, const struct linked_person *person,
+                                   const struct slice values[TIERS_ALL]);
+
+/* HQ: Read "applies_to" in tier hq of a record, with each dissolved chapter replaced by its
+ * receiver and without revoked chapters.  Return false if the record lacks the field. */
+bool link_facts_named(const struct node *node, struct slice value, struct applies_to *out);
+/* HQ: Get the time of the record's last application to a chapter, or to one that was dissolved
+ * into it.  Return false if none is recorded. */
+bool link_facts_applied(const struct node *node, struct slice value, const char *code,
+                        uint64_t *out_time_s);
+/* HQ: Return the status that the linked member of a named chapter has on a date, by the present
+ * record.  `year` is the chapter's.  A member who counts at the chapter instead gives NONE. */
+enum member_status link_facts_status(const struct change *record, const struct change *member,
+                                     struct year year, int32_t date);
+
+#endif
