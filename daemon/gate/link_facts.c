@@ -116,6 +116,12 @@ bool link_facts_applied(const struct node *node, struct slice value, const char 
     return found;
 }
 
+bool link_facts_is_ahead(const struct change *record, const struct change *member)
+{
+    return application_version(member->value[TIER_HQ]) >
+           application_version(record->value[TIER_HQ]);
+}
+
 enum member_status link_facts_status(const struct change *record, const struct change *member,
                                      struct year year, int32_t date)
 {
@@ -136,6 +142,8 @@ enum member_status link_facts_status(const struct change *record, const struct c
     /* Such a row does not follow the rule yet, and the chapter must not be billed for more. */
     if ((!state.known || state.held) && facts.status != MEMBER_ACTIVE)
         return facts.status;
+    if (state.dropped && link_facts_is_ahead(record, member))
+        return MEMBER_LEFT;
     layers_read(values, &layers);
     layers_at(&layers, slice_of_text("kind"))->hq = history_text(at_hq, "kind");
     layers_at(&layers, slice_of_text("expires"))->hq = history_text(at_hq, "expires");

@@ -32,6 +32,10 @@ bool link_facts_named(const struct node *node, struct slice value, struct applie
  * into it.  Return false if none is recorded. */
 bool link_facts_applied(const struct node *node, struct slice value, const char *code,
                         uint64_t *out_time_s);
+/* HQ: Check whether a member has seen a later version than a restored HQ's record.  The member
+ * then knows better whether the chapter is named, so the chapter can be the home in any
+ * case. */
+bool link_facts_is_ahead(const struct change *record, const struct change *member);
 /* HQ: Return the status that the linked member of a named chapter has on a date, by the present
  * record.  `year` is the chapter's.  A member who counts at the chapter instead gives NONE. */
 enum member_status link_facts_status(const struct change *record, const struct change *member,

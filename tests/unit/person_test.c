@@ -76,7 +76,7 @@ static void test_membership_rules(void **state)
     assert_false(paid_time_lifts_suspension(TEXT("suspended"), TEXT("left")));
     assert_false(paid_time_lifts_suspension(TEXT("suspended"), TEXT("suspended")));
     assert_false(paid_time_lifts_suspension(TEXT("lapsed"), TEXT("active")));
-    assert_int_equal(applicant_share_of(TEXT(mirrored_field(false))), SHARE_NOTHING);
+    assert_false(applicant_is_shared(TEXT(mirrored_field(false))));
     assert_false(field_is_internal(TEXT(mirrored_field(true))));
     assert_false(field_is_internal(TEXT("chapterd_id")));
 }
