@@ -140,11 +140,12 @@ enum status load_node(struct node *node)
         (status = epoch_load(node, &txn)) != OK || (status = retained_load(node, &txn)) != OK ||
         (status = erase_load(node, &txn)) != OK || (status = tiers_load(node, &txn)) != OK ||
         (status = calendar_load(node, &txn)) != OK || (status = today_load(node, &txn)) != OK ||
-        (status = expiry_load(node, &txn)) != OK || (status = year_load(node, &txn)) != OK ||
+        (status = expiry_load(node, &txn)) != OK ||
         (status = day_start_load(node, &txn)) != OK ||
         (status = list_source_load(node, &txn)) != OK ||
         (status = removals_load(node, &txn)) != OK)
         return status;
+    year_load(node, &txn);
     retained_offers_forget(node);
     days_forget(node);
     store_abort(&txn);

@@ -39,10 +39,10 @@ enum member_status member_status_of(struct slice name)
 
 const char *record_type_name(enum record_type type)
 {
-    static const char *const names[] = { NULL,      "member",  "office",  "income",
-                                         "chapter", "tally",   "day",     "move",
-                                         "rules",   "erasure", "arrival", "departure",
-                                         "privacy", NULL,      "classes", "payment" };
+    static const char *const names[] = { NULL,      "member",    "office",  "income", "chapter",
+                                         "tally",   "day",       "move",    "rules",  "erasure",
+                                         "arrival", "departure", "privacy", NULL,     "classes",
+                                         "payment", "share",     "settings" };
 
     return (unsigned)type < COUNT_OF(names) ? names[type] : NULL;
 }

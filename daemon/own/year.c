@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* year.c - Store the membership year, and compute with days of the year. */
 #include "daemon/own/year.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/records/day_start.h"
+#include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -15,49 +19,155 @@
 
 /* --- the setting -------------------------------------------------------------------------- */
 
-enum status year_load(struct node *node, struct store_txn *txn)
+static const struct {
+    const char *name;
+    int32_t min, max;
+} keys[YEAR_KEYS] = { { "ends", 0, YEAR_DAY_MAX },
+                      { "fee", FEE_HQ, FEE_CHAPTER },
+                      { "grace_days", YEAR_NO_GRACE, YEAR_GRACE_MAX },
+                      { "lapse_after_days", 0, YEAR_GRACE_MAX },
+                      { "opt_in", 1, 1 } };
+
+/* Read a feed's record.  If that fails, all settings are unset. */
+static enum status read_record(struct node *node, struct store_txn *txn, uint32_t feed,
+                               struct year_settings *settings)
 {
+    const uint32_t generation =
+        node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
+    uint8_t id[ID_SIZE] = { 0 };
+    struct mp_reader reader;
+    struct store_row row;
+
+    typed_records_mark_id(RECORD_SETTINGS, id);
+    const enum status status = txn == NULL       ? node->turn->error
+                               : generation == 0 ? NOT_FOUND
+                                                 : store_get_row(txn, generation, id, &row);
+    const struct slice map = status == OK ? row.value[TIER_FEDERATION] : SLICE_NONE;
+
+    for (int key = 0; key < YEAR_KEYS; key++) {
+        mp_reader_init(&reader, mp_map_get(map, keys[key].name));
+        const int64_t value = mp_read_int(&reader);
+        const bool valid =
+            mp_reader_finish(&reader) == OK && value >= keys[key].min && value <= keys[key].max;
+
+        settings->of[key] = valid ? (int32_t)value : YEAR_UNSET;
+    }
+    return status;
+}
+
+/* The meta table counts only until there is a record, so an old backup cannot override one. */
+static enum status read_own(struct node *node, struct store_txn *txn, struct year_settings *own)
+{
+    const struct node_config *config = &node->self->config;
+    const char *text = config->setting != NULL ? config->setting("lapse_after_days") : "";
+    enum status status = read_record(node, txn, node->feeds->own, own);
     uint64_t ends = 0;
     uint64_t grace = 0;
-    enum status status;
 
-    if ((status = store_get_meta_uint(txn, META_YEAR_ENDS, &ends)) != OK ||
+    own->of[YEAR_FILE_GRACE] = text[0] != '\0' ? (int32_t)strtol(text, NULL, 10) : YEAR_UNSET;
+    if (status != NOT_FOUND ||
+        (status = store_get_meta_uint(txn, META_YEAR_ENDS, &ends)) != OK ||
         (status = store_get_meta_uint(txn, META_YEAR_GRACE, &grace)) != OK)
         return status;
     if (ends > YEAR_DAY_MAX || grace > YEAR_GRACE_MAX + 1)
         return STORE_DAMAGED;
-    *node->year = (struct year){ .ends = (int32_t)ends, .grace_days = (int32_t)grace - 1 };
+    own->of[YEAR_ENDS] = ends != 0 ? (int32_t)ends : YEAR_UNSET;
+    own->of[YEAR_GRACE] = grace != 0 ? (int32_t)grace - 1 : YEAR_UNSET;
+    own->of[YEAR_OPT_IN] = node->self->upgraded_s != 0 && !node->self->is_hq ? 1 : YEAR_UNSET;
     return OK;
 }
 
-enum status year_store(struct node *node, struct year year)
+static int32_t or_else(int32_t value, int32_t fallback)
 {
-    struct store_txn *txn = turn_write(node);
-    enum status status;
+    return value != YEAR_UNSET ? value : fallback;
+}
 
-    if (txn == NULL)
-        return node->turn->error;
-    *node->year = year;
-    if ((status = store_put_meta_uint(txn, META_YEAR_ENDS, (uint64_t)year.ends)) == OK)
-        status = store_put_meta_uint(txn, META_YEAR_GRACE, (uint64_t)year.grace_days + 1);
-    return turn_check(node, status);
+/* Apply a node's settings.  `hq` is the year that it can inherit, or NULL. */
+static struct year resolve(struct year_settings own, const struct year *hq)
+{
+    const bool inherits =
+        hq != NULL && own.of[YEAR_ENDS] == YEAR_UNSET && own.of[YEAR_OPT_IN] == YEAR_UNSET;
+    const int32_t grace = or_else(own.of[YEAR_GRACE], own.of[YEAR_FILE_GRACE]);
+
+    return (struct year){ .ends = or_else(own.of[YEAR_ENDS], inherits ? hq->ends : 0),
+                          .grace_days =
+                              or_else(grace, inherits ? hq->grace_days : YEAR_NO_GRACE),
+                          .fee = (enum fee)or_else(own.of[YEAR_FEE], FEE_UNSET),
+                          .inherited = inherits };
+}
+
+/* While a record is damaged, the last known year stays in force. */
+void year_load(struct node *node, struct store_txn *txn)
+{
+    struct year_settings settings;
+    const enum status status = read_record(node, txn, feeds_find(node, "hq"), &settings);
+    const struct year hq = resolve(settings, NULL);
+
+    if ((read_own(node, txn, &settings) == OK && (status == OK || status == NOT_FOUND)) ||
+        node->turn->number == 0)
+        *node->year = resolve(settings, node->self->is_hq ? NULL : &hq);
+}
+
+enum status year_settings(struct node *node, struct year_settings *out_own)
+{
+    year_load(node, turn_read(node));
+    return read_own(node, turn_read(node), out_own);
+}
+
+enum status year_store(struct node *node, struct year_settings own)
+{
+    uint8_t id[ID_SIZE] = { 0 };
+    uint8_t bytes[128];
+    struct mp_writer writer;
+
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    const size_t map = mp_map_begin(&writer);
+    for (int key = 0; key < YEAR_KEYS; key++)
+        if (own.of[key] != YEAR_UNSET) {
+            mp_write_text(&writer, keys[key].name);
+            mp_write_int(&writer, own.of[key]);
+        }
+    mp_map_end(&writer, map);
+    typed_records_mark_id(RECORD_SETTINGS, id);
+    return typed_records_put(node, RECORD_SETTINGS, id, mp_writer_bytes(&writer), SLICE_NONE);
+}
+
+void year_turn(struct node *node)
+{
+    struct year_settings own;
+    struct year_settings published;
+    const char *error;
+    const char *remedy;
+
+    if (node->turn->failed || year_settings(node, &own) != OK)
+        return;
+    (void)read_record(node, turn_read(node), node->feeds->own, &published);
+    /* Until HQ has settings, it makes no difference whether a chapter inherits them. */
+    if (typed_records_none(node, feeds_find(node, "hq"), RECORD_SETTINGS))
+        published.of[YEAR_OPT_IN] = own.of[YEAR_OPT_IN];
+    if (memcmp(&own, &published, sizeof own) != 0 &&
+        signing_ready(node, &error, &remedy) == OK && !day_start_holds(node) &&
+        year_store(node, own) == OK)
+        log_event(LOG_NOTICE, "event=year_published");
 }
 
 struct year year_of(const struct node *node)
 {
-    const struct node_config *config = &node->self->config;
-    const char *text = config->setting != NULL ? config->setting("lapse_after_days") : "";
-    struct year year = *node->year;
-
-    if (year.grace_days == YEAR_NO_GRACE && text[0] != '\0')
-        year.grace_days = (int32_t)strtol(text, NULL, 10);
-    return year;
+    return *node->year;
 }
 
 struct year year_of_feed(struct node *node, uint32_t feed)
 {
-    return feed == node->feeds->own ? year_of(node)
-                                    : (struct year){ .grace_days = YEAR_NO_GRACE };
+    const uint32_t hq_feed = feeds_find(node, "hq");
+    struct year_settings settings;
+
+    if (feed == node->feeds->own)
+        return year_of(node);
+    (void)read_record(node, turn_read(node), hq_feed, &settings);
+    const struct year hq = resolve(settings, NULL);
+
+    (void)read_record(node, turn_read(node), feed, &settings);
+    return resolve(settings, feed == hq_feed ? NULL : &hq);
 }
 
 /* --- days of the year --------------------------------------------------------------------- */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* year.h - Keep the chapter's membership year: the day on which it ends, and the grace period.
  *
- * `chapterctl members year` and the web UI store it in the meta table, so backups contain it.
+ * Each node's own settings are a record in its feed (R26.5), and chapters inherit those of HQ.
  * membership.h computes end dates from it, and lapse_rule.h decides with it who lapses. */
 #ifndef CHAPTERD_OWN_YEAR_H
 #define CHAPTERD_OWN_YEAR_H
@@ -13,6 +13,7 @@ struct node;
 struct store_txn;
 
 #define YEAR_NO_GRACE (-1)
+#define YEAR_UNSET (-2)
 #define YEAR_GRACE_MAX 365
 #define YEAR_DAY_MAX 1231
 #define YEAR_DAY_TEXT_SIZE 6
@@ -26,11 +27,19 @@ struct year {
     bool inherited; /* `ends` is that of HQ */
 };
 
-enum status year_load(struct node *node, struct store_txn *txn) MUST_CHECK;
-/* Replace node->year, which holds what is stored. */
-enum status year_store(struct node *node, struct year year) MUST_CHECK;
-/* Return the year that applies.  Its grace period is the stored one, or else lapse_after_days
- * from the configuration file. */
+/* What a node has set itself.  Each value may be YEAR_UNSET. */
+enum year_key { YEAR_ENDS, YEAR_FEE, YEAR_GRACE, YEAR_FILE_GRACE, YEAR_OPT_IN, YEAR_KEYS };
+struct year_settings {
+    int32_t of[YEAR_KEYS];
+};
+
+void year_load(struct node *node, struct store_txn *txn);
+/* Follow HQ's settings, and publish those from the configuration file or an older version. */
+void year_turn(struct node *node);
+enum status year_settings(struct node *node, struct year_settings *out_own) MUST_CHECK;
+/* Return TOO_LARGE if the feed is full. */
+enum status year_store(struct node *node, struct year_settings own) MUST_CHECK;
+/* Return the year that applies at this node, without reading the store. */
 struct year year_of(const struct node *node);
 /* Return the year that applies at the origin of a feed, as far as this node knows. */
 struct year year_of_feed(struct node *node, uint32_t feed);

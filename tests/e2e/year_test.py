@@ -50,7 +50,7 @@ def test_new_end_dates() -> None:
         equal(end_of(hq, hq.add(name="Before")["id"]), None)
         equal(renewed(hq, "2030-12-31"), "2032-10-31")
         for wrong in ("ends=02-30", "ends=2031-12-31", "ends=31-12", "grace_days=366", "end=12-31",
-                      "grace_days=-1"):
+                      "grace_days=-1", "ends=hq", "grace_days=hq", "fee=chapter", "fee=both"):
             equal((wrong, hq.ctl("members", "year", wrong, check=False)[0]), (wrong, 2))
         equal(hq.json("members", "year", "ends=12-31")["proposed"], END)
         check_adding(f)
@@ -84,6 +84,32 @@ def outlook(node: Node) -> list[tuple[object, ...]]:
             for day in node.ask("members.year")["count_dates"]]
 
 
+def setting(node: Node, *words: str) -> tuple[object, ...]:
+    year = node.json("members", "year", *words)
+    return year["ends"], year["ends_from"], year["grace_days"], year["grace_from"]
+
+
+def check_inheritance(f: Dated, chapter: Node, with_file: Node) -> None:
+    """R26.5.  Both chapters begin with a year of their own."""
+    check("inherit" in f.hq.ctl("members", "year", "ends=06-30", "grace_days=20")[1], "not said")
+    new = f.join("nl")
+    f.agree()
+    equal(setting(new), ("06-30", "hq", 20, "hq"))
+    equal(end_of(new, new.add(name="Heir")["id"]), "2032-06-30")
+    check("06-30 (inherited from HQ)" in new.ctl("members", "year")[1], "no origin")
+    equal(setting(chapter), ("12-31", "own", None, None))
+    equal(chapter.ctl("members", "year", "grace_days=hq", check=False)[0], 2)
+    equal(setting(chapter, "ends=none"), (None, "own", None, None))
+    equal(setting(chapter, "ends=hq", "grace_days=none"), ("06-30", "hq", None, "own"))
+    equal(setting(chapter, "grace_days=hq"), ("06-30", "hq", 20, "hq"))
+    equal(setting(with_file, "ends=hq"), ("06-30", "hq", 2, "file"))
+    f.agree()
+    equal({change["chapter"]: change["fields"] for change in f.hq.ask("log", limit=500)["changes"]
+           if change["type"] == "settings"},
+          {"hq": {"ends": 630, "grace_days": 20}, "fr": {}, "be": {"ends": 1231},
+           "lu": {"fee": 2, "lapse_after_days": 2}})
+
+
 def test_new_year() -> None:
     with Dated(begins="2031-12-04 12:00") as f:
         nodes = strict, gentle, unset = [f.join(code) for code in ("fr", "lu", "be")]
@@ -106,6 +132,7 @@ def test_new_year() -> None:
               [[(DUES, 42, 0, 10)], [(DUES, 42, 30, 0)], [(DUES, 42, 0, 40)]])
         backup = os.path.join(f.dir, "lu.backup")
         gentle.ctl("backup", backup)
+        gentle.ctl("members", "year", "fee=chapter")
 
         # The missed counts come before the new setting, as if the node had been running.
         unset.stop()
@@ -120,8 +147,10 @@ def test_new_year() -> None:
         year = gentle.start().json("members", "year")
         equal((year["ends"], year["grace_days"]), ("12-31", 10))
         wait_until(lambda: gentle.status()["node"]["state"] == "ok", MENDED, "lu has recovered")
+        equal(gentle.json("members", "year")["fee"], "chapter")
         set_grace(gentle, 2)
         equal(gentle.json("members", "year", "grace_days=")["grace_days"], 2)
+        check_inheritance(f, strict, gentle)
 
 
 def test_confirmed_lapses_are_listed_and_can_be_undone() -> None:

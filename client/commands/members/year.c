@@ -1,12 +1,24 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* year.c - Implement `members year`, which shows and sets the chapter's membership year. */
 #include <stdio.h>
+#include <string.h>
 
 #include "client/commands/answer.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
+
+static const char *origin_of(const json_t *year, const char *key)
+{
+    const char *from = json_text(year, key);
+
+    if (strcmp(from, "file") == 0)
+        return " (lapse_after_days in chapterd.conf, until you set grace_days)";
+    return strcmp(from, "hq") == 0 ? " (inherited from HQ)"
+           : from[0] != '\0'       ? " (set here)"
+                                   : "";
+}
 
 static void print_year(const struct options *options, const json_t *year)
 {
@@ -15,15 +27,21 @@ static void print_year(const struct options *options, const json_t *year)
     const json_t *day;
     size_t at;
 
-    print_line("Memberships end on: %s", ends[0] != '\0' ? ends : "no common day");
+    print_line("Memberships end on: %s%s", ends[0] != '\0' ? ends : "no common day",
+               origin_of(year, "ends_from"));
     if (json_is_integer(json_object_get(year, "grace_days")))
         print_line("Grace period:       %lld %s%s", json_count(year, "grace_days"),
                    json_plural(year, "grace_days", "day", "days"),
-                   json_flag(year, "grace_in_file")
-                       ? " (lapse_after_days in chapterd.conf, until you set grace_days)"
-                       : "");
+                   origin_of(year, "grace_from"));
     else
-        print_line("Grace period:       none");
+        print_line("Grace period:       none%s", origin_of(year, "grace_from"));
+    if (json_flag(year, "is_hq"))
+        print_line("Also applies to:    chapters that inherit it, as new ones do by default");
+    else if (json_text(year, "fee")[0] != '\0')
+        print_line("Linked members pay: %s (set here)", json_text(year, "fee"));
+    else
+        print_line(
+            "Linked members pay: HQ if they have an end date there, or else this chapter");
     if (ends[0] != '\0')
         print_line("A new member gets:  %s", json_text(year, "proposed"));
     json_array_foreach(json_object_get(year, "count_dates"), at, day)
@@ -41,12 +59,14 @@ static void print_year(const struct options *options, const json_t *year)
 }
 
 COMMAND(members_year, "members", "year", "[FIELD=VALUE...]",
-        "show or set the day on which memberships end", WORDS(0, 2),
+        "show or set the day on which memberships end", WORDS(0, 3),
         "  ends=MM-DD    the last day of the membership year. New and renewed\n"
         "                memberships end on it, and lapse without confirmation.\n"
         "  grace_days=N  keep expired members active for N days, from 0 to 365. This\n"
         "                overrides lapse_after_days in chapterd.conf.\n"
+        "  fee=WHO       who charges the members who joined at HQ: hq or chapter\n"
         "\n"
+        "Each can be none. A chapter inherits HQ's year with ends=hq grace_days=hq.\n"
         "A field that you leave out stays as it is, and FIELD= clears it. No member's\n"
         "end date changes. Lapses follow the new setting from the next midnight (UTC).\n"
         "\n"

@@ -21,7 +21,7 @@ const links = [
     [["term-ended", "term-ending", "officers-lost"], "#/seats", _("Show officers")],
     [["source-unreadable", "source-too-short", "source-header", "source-question", "source-undone", "source-stopped",
       "source-columns"], "#/lists", _("Show the scheduled import")],
-    [["lapses-foreseen", "year-suggested"], "#/settings", _("Set the membership year")],
+    [["lapses-foreseen", "year-offered", "year-suggested"], "#/settings", _("Set the membership year")],
     [["applicants-in-review"], "#/lists", _("Show applicants")],
     [["amounts-lost"], "#/funding", _("Show funding")],
 ];

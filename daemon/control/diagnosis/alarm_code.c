@@ -113,6 +113,7 @@ static const struct {
     { "transfers-refused", .level = LEVEL_NOTICE },
     { "transfers-unanswered", .level = LEVEL_NOTICE },
     { "transfers-waiting", .level = LEVEL_NOTICE },
+    { "year-offered", .level = LEVEL_NOTICE },
     { "year-suggested", .level = LEVEL_NOTICE },
 };
 

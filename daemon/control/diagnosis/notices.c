@@ -167,12 +167,22 @@ static void about_grace(const struct node *node, struct listing *notices)
               words_plural((uint64_t)days, "day", "days"));
 }
 
-static void about_year(const struct node *node, struct listing *notices)
+static void about_year(struct node *node, struct listing *notices)
 {
     char day[YEAR_DAY_TEXT_SIZE];
     char remedy[64];
+    const int32_t at_hq = year_of_feed(node, feeds_find(node, "hq")).ends;
+    struct year_settings own;
 
-    if (node->lapse->suggested_ends == 0 || year_of(node).ends != 0)
+    if (year_settings(node, &own) != OK || own.of[YEAR_ENDS] != YEAR_UNSET)
+        return;
+    if (at_hq != 0 && own.of[YEAR_OPT_IN] != YEAR_UNSET)
+        alarm_add(notices, ALARM("year-offered"),
+                  "chapterctl members year ends=hq, or ends=none to go on without one",
+                  "HQ's membership year ends on %s (month and day). Decide whether this "
+                  "chapter follows it.",
+                  year_day_format(at_hq, day));
+    if (node->lapse->suggested_ends == 0 || at_hq != 0)
         return;
     (void)snprintf(remedy, sizeof remedy, "chapterctl members year ends=%s",
                    year_day_format(node->lapse->suggested_ends, day));

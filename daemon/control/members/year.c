@@ -11,6 +11,7 @@
 #include "daemon/own/lapse_survey.h"
 #include "daemon/records/calendar.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
@@ -25,15 +26,32 @@ static void write_day(struct mp_writer *writer, const char *key, int32_t day)
     value_write_key_string(writer, key, day == 0 ? NULL : year_day_format(day, text));
 }
 
-/* Write the keys from "ends" to "grace_in_file". */
-static void write_setting(struct mp_writer *writer, const struct node *node)
+static const char *const fees[] = {
+    [FEE_UNSET] = "none", [FEE_HQ] = "hq", [FEE_CHAPTER] = "chapter"
+};
+
+static const char *origin_of(int32_t own, struct year year)
+{
+    return own != YEAR_UNSET ? "own" : year.inherited ? "hq" : NULL;
+}
+
+/* Write the keys from "ends" to "is_hq". */
+static void write_setting(struct mp_writer *writer, const struct node *node,
+                          struct year_settings own)
 {
     const struct year year = year_of(node);
+    const bool in_file =
+        own.of[YEAR_GRACE] == YEAR_UNSET && own.of[YEAR_FILE_GRACE] != YEAR_UNSET;
 
     write_day(writer, "ends", year.ends);
+    value_write_key_string(writer, "ends_from", origin_of(own.of[YEAR_ENDS], year));
+    value_write_key_string(writer, "fee", year.fee == FEE_UNSET ? NULL : fees[year.fee]);
     value_write_key_uint_if(writer, "grace_days", year.grace_days != YEAR_NO_GRACE,
                             (uint64_t)year.grace_days);
-    mp_write_key_bool(writer, "grace_in_file", year.grace_days != node->year->grace_days);
+    value_write_key_string(writer, "grace_from",
+                           in_file ? "file" : origin_of(own.of[YEAR_GRACE], year));
+    mp_write_key_bool(writer, "grace_in_file", in_file);
+    mp_write_key_bool(writer, "is_hq", node->self->is_hq);
 }
 
 static enum status list_count_date(const struct node *node, const struct calendar_day *day,
@@ -74,17 +92,18 @@ enum status control_members_year(struct request *request, struct mp_writer *writ
 {
     CLEANUP(listing_done) struct listing count_dates = { 0 };
     struct node *node = request->node;
+    struct year_settings own;
+    enum status status = year_settings(node, &own);
     struct membership_dates dates = membership_dates(node);
     struct lapse_habit habit = { .has_ends = true };
     const bool surveyed = lapse_hurry_survey(node);
-    enum status status;
 
     if (!surveyed && turn_now(node) < request->arrived_ms + SURVEY_WAIT_MS) {
         request->due_ms = turn_now(node) + SURVEY_RETRY_MS;
         return AGAIN;
     }
     listing_init(&count_dates);
-    if (surveyed && (status = list_count_dates(node, &count_dates)) != OK)
+    if (status != OK || (surveyed && (status = list_count_dates(node, &count_dates)) != OK))
         return request_store_error(request, status);
     if (surveyed && dates.year_ends == 0) {
         habit = lapse_survey_habit(node->lapse_survey);
@@ -93,7 +112,7 @@ enum status control_members_year(struct request *request, struct mp_writer *writ
     const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "complete", surveyed);
     listing_write(writer, "count_dates", &count_dates);
-    write_setting(writer, node);
+    write_setting(writer, node, own);
     value_write_key_date_if(writer, "proposed", habit.has_ends && dates.today != 0,
                             membership_extended(MEMBERSHIP_NO_DATE, 1, &dates));
     write_day(writer, "suggested_ends", habit.ends);
@@ -101,31 +120,59 @@ enum status control_members_year(struct request *request, struct mp_writer *writ
     return OK;
 }
 
-/* A field that is missing keeps its value, and nil clears it. */
-static enum status read_setting(struct request *request, struct year *year)
+static bool says(struct slice fields, const char *name, const char *word)
 {
-    static const char *const names[] = { "ends", "grace_days" };
+    struct slice text;
+
+    return mp_map_get_text(fields, name, &text) && slice_is_text(text, word);
+}
+
+/* Handle a field that is missing, nil, "hq" or "none".  Return false for any other value. */
+static bool read_word(struct slice fields, const char *name, int32_t hq, int32_t none,
+                      int32_t *setting)
+{
+    const struct slice value = mp_map_get(fields, name);
+
+    if (says(fields, name, "hq") || says(fields, name, "none"))
+        *setting = says(fields, name, "hq") ? hq : none;
+    else if (value_is_removal(value))
+        *setting = YEAR_UNSET;
+    else
+        return value.size == 0;
+    return true;
+}
+
+static enum status read_setting(struct request *request, int32_t own[YEAR_KEYS])
+{
+    static const char *const names[] = { "ends", "fee", "grace_days" };
     const struct slice fields = ARGUMENT(request, fields)->text;
-    const struct slice ends = mp_map_get(fields, "ends");
-    const struct slice grace = mp_map_get(fields, "grace_days");
     const enum status status = form_known(request, names, COUNT_OF(names));
+    const bool is_hq = request->node->self->is_hq;
     struct slice text;
     uint64_t days;
 
     if (status != OK)
         return status;
-    if (ends.size != 0 && value_is_removal(ends))
-        year->ends = 0;
-    else if (ends.size != 0 &&
-             !(mp_map_get_text(fields, "ends", &text) && year_day_parse(text, &year->ends)))
+    if (!read_word(fields, "ends", YEAR_UNSET, 0, &own[YEAR_ENDS]) &&
+        !(mp_map_get_text(fields, "ends", &text) && year_day_parse(text, &own[YEAR_ENDS])))
         return form_refuse(request, REFUSAL("not-a-day"), "ends",
                            "must be a month and a day, such as 12-31");
-    if (grace.size != 0 && value_is_removal(grace))
-        year->grace_days = YEAR_NO_GRACE;
-    else if (mp_map_get_uint(fields, "grace_days", &days) && days <= YEAR_GRACE_MAX)
-        year->grace_days = (int32_t)days;
-    else if (grace.size != 0)
+    if (says(fields, "ends", "hq"))
+        own[YEAR_OPT_IN] = YEAR_UNSET;
+    if (mp_map_get_uint(fields, "grace_days", &days) && days <= YEAR_GRACE_MAX)
+        own[YEAR_GRACE] = (int32_t)days;
+    else if (!read_word(fields, "grace_days", YEAR_UNSET, YEAR_NO_GRACE, &own[YEAR_GRACE]))
         return form_wrong(request, "grace_days", "must be a number from 0 to 365");
+    if (says(fields, "fee", "chapter"))
+        own[YEAR_FEE] = FEE_CHAPTER;
+    else if (!read_word(fields, "fee", FEE_HQ, YEAR_UNSET, &own[YEAR_FEE]))
+        return form_wrong(request, "fee", "must be hq, chapter or none");
+    for (size_t i = 0; is_hq && i < COUNT_OF(names); i++)
+        if (says(fields, names[i], "hq") || says(fields, names[i], "chapter"))
+            return form_wrong(request, names[i], "can have this value only at a chapter");
+    if (says(fields, "grace_days", "hq") &&
+        (own[YEAR_ENDS] != YEAR_UNSET || own[YEAR_OPT_IN] != YEAR_UNSET))
+        return form_wrong(request, "grace_days", "can be hq only together with ends=hq");
     return OK;
 }
 
@@ -134,16 +181,22 @@ static enum status read_setting(struct request *request, struct year *year)
 enum status control_members_year_set(struct request *request, struct mp_writer *writer)
 {
     struct node *node = request->node;
-    struct year year = *node->year;
-    enum status status;
+    struct year_settings own;
+    enum status status = year_settings(node, &own);
 
-    if ((status = read_setting(request, &year)) != OK ||
-        (status = server_may_write(request)) != OK || (status = year_store(node, year)) != OK)
+    if (status != OK)
+        return request_store_error(request, status);
+    if ((status = read_setting(request, own.of)) != OK ||
+        (status = server_may_write(request)) != OK)
         return status;
-    log_event(LOG_NOTICE, "event=year_set ends=%04d grace_days=%d uid=%lld", (int)year.ends,
-              (int)year.grace_days, (long long)request->uid);
+    if ((status = year_store(node, own)) != OK)
+        return form_written(request, status);
+    year_load(node, turn_read(node));
+    log_event(LOG_NOTICE, "event=year_set ends=%04d grace_days=%d fee=%s uid=%lld",
+              (int)node->year->ends, (int)node->year->grace_days, fees[node->year->fee],
+              (long long)request->uid);
     const size_t map = mp_map_begin(writer);
-    write_setting(writer, node);
+    write_setting(writer, node, own);
     mp_map_end(writer, map);
     return OK;
 }
