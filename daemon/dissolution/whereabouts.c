@@ -200,12 +200,16 @@ bool whereabouts_stays_at_hq(const char *chapter, const char *into, const struct
     if (facts.hq_link == HQ_LINK_NONE || application_is_kept(facts.hq_link, facts.status))
         return false;
     const bool is_linked = hq_link_is_linked(facts.hq_link);
+    const bool has_receiver = into[0] != '\0' && strcmp(into, "hq") != 0;
 
-    if (history_text(values, HQ_ID_FIELD).size == 0 ||
-        (is_linked && (into[0] == '\0' || strcmp(into, "hq") == 0)))
+    if (history_text(values, HQ_ID_FIELD).size == 0 || (is_linked && !has_receiver))
         return is_linked;
-    return (!is_linked || facts.status == MEMBER_PENDING) &&
-           !link_is_listed(chapter, member->id, values);
+    const struct slice covered = history_text(values, LAYER_OWN "status");
+    const bool has_answer =
+        (is_linked || link_state_of(values[TIER_HQ]).known) &&
+        (covered.size != 0 ? member_status_of(covered) : facts.status) != MEMBER_PENDING;
+
+    return !(has_receiver && has_answer) && !link_is_listed(chapter, member->id, values);
 }
 
 enum status whereabouts_is_erased(struct node *node, const uint8_t member[ID_SIZE],

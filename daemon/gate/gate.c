@@ -68,11 +68,12 @@ static bool keep_internal_fields(struct node *node, const struct write_op *op,
     return mirror_mark_apply(node, op, result);
 }
 
-/* HQ's values must be valid here too, and must not bring back an erased person. */
+/* HQ's values must be valid here too, and must not add an erased person. */
 static enum status check_hq_layer(struct node *node, struct write_op op,
                                   struct write_result *result)
 {
     op.fields = op.hq_layer;
+    op.again |= fields_is_present(&node->batch->scratch);
     return fields_merge(&node->batch->scratch, op.fields, result)
                ? returns_check_person(node, &op, result)
                : OK;

@@ -445,8 +445,10 @@ static enum status get_note(struct node *node, struct store_txn *txn, enum erase
     if ((status = store_get_erased(txn, kind, out_note->hash, &value)) != OK)
         return status;
     mp_reader_init(&reader, value);
-    mp_read_array_exact(&reader, 3);
+    (void)mp_read_array(&reader, 3);
     out_note->time_s = mp_read_uint(&reader, UINT64_MAX);
+    if (kind != ERASED_ID)
+        return reader.status;
     out_note->who = mp_read_str(&reader, SIZE_MAX);
     out_note->seq = mp_read_uint(&reader, UINT64_MAX);
     return mp_reader_finish(&reader) == OK ? OK : STORE_DAMAGED;

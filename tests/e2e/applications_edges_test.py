@@ -19,16 +19,10 @@ def own(chapter, name):
     return chapter.add(name=name, email=name.lower() + "@example.org")["id"]
 
 
-def say_same(chapter):
-    row, = wait_until(lambda: chapter.json("import", "review"), MENDED, "a row waits")
-    chapter.ctl("import", "review", row["id"], "same")
-
-
 def match(hq, chapter, name):
     """Link a member of the chapter's own, and return the ids at HQ and at the chapter."""
     member = own(chapter, name)
     at_hq = sign_up(hq, name, chapter.code)
-    say_same(chapter)
     becomes(hq, at_hq, answers=chapter.code + ":active")
     return at_hq, member
 
@@ -80,7 +74,7 @@ def test_transfers():
         # A link that begins after the offer stops the transfer.
         offers(fr, 1)
         at_hq = sign_up(hq, "Bert", "de")
-        say_same(de)
+        linked(de, at_hq)
         fr.ctl("members", "transfers", "accept", "all")
         wait_until(lambda: de.ask("transfers.list")["transfers"][0]["state"] == "refused", MENDED,
                    "the transfer stops")
@@ -105,13 +99,18 @@ def test_transfers():
 def test_dissolution():
     with Federation() as f:
         hq, be, lu = f.hq, f.join("be"), f.join("lu")
-        made, erased, ended = (sign_up(hq, name, "be") for name in ("Made", "Quennevat", "Ended"))
+        made, erased, ended, declined, waiting = (
+            sign_up(hq, name, "be") for name in ("Made", "Quennevat", "Ended", "No", "Waiting"))
         for at_hq in (made, erased, ended):
             approve(be, at_hq)
+        be.ctl("members", "edit", linked(be, declined)["id"], "status=left")
+        facts = {"joined": "2010-01-01", "expires": "2099-12-31", "mail": "no"}
+        be.apply([{"op": "put", "id": linked(be, made)["id"], "fields": facts}])
+        linked(be, waiting)
         matched, _ = match(hq, be, "Matched")
         lapsed, _ = match(hq, be, "Lapsed")
         hq.ctl("members", "edit", lapsed, "status=lapsed")
-        hq.ctl("members", "edit", ended, "applies_to=none")
+        hq.ctl("members", "remove", ended)
         be.ctl("members", "edit", linked(be, ended, hq_link="ended")["id"], "status=active")
         f.hq_has_all()
         header, *rows = be.ctl("export", "--chapter", "be")[1].splitlines(keepends=True)
@@ -128,17 +127,18 @@ def test_dissolution():
 
         words = ("chapters", "dissolve", "be", "--into", "lu")
         preview = hq.json(*words, "--dry-run")
-        check((preview["members"], preview["linked"]) == (4, 2), preview)
+        check((preview["members"], preview["linked"]) == (6, 1), preview)
         hq.ctl(*words)
-        check(sorted(t["name"] for t in offers(lu, 2)) == ["Ended", "Lapsed"], "the offers")
+        check("Waiting" not in [t["name"] for t in offers(lu, 5)], "only answers are offered")
         lu.ctl("members", "transfers", "accept", "all")
         result = hq.json(*words, "--wait", "60", timeout=90)
-        check(result["done"] and result["linked"] == 2, result)
-        for at_hq in (made, matched):
-            linked(lu, at_hq, status="pending")
-        for name in ("Ended", "Lapsed"):
-            check(not LINK_FIELDS & set(arrived(lu, name)), name + " has no link")
-        check(len(members(lu)) == 4 and hq.status()["alarms"] == [], hq.status())
+        check(result["done"] and result["linked"] == 1, result)
+        linked(lu, made, status="active", hq_link="home", **facts)
+        for at_hq, status in ((matched, "active"), (lapsed, "lapsed"), (declined, "left"),
+                              (waiting, "pending"), (ended, "active")):
+            linked(lu, at_hq, status=status)
+        wait_until(lambda: len(members(lu)) == 6, MENDED, "each person has one row")
+        check(hq.status()["alarms"] == [], hq.status())
         result = report(hq, ended)
         check(("linked", "lu") in in_nodes(result), result)
 
@@ -221,7 +221,7 @@ def test_undo():
 
         # A bulk change is undone although the record has had other changes and answers since.
         hq.ctl("members", "edit", old, "applies_to=de")
-        linked(de, old, status="pending")
+        de.ctl("members", "edit", linked(de, old, status="active")["id"], "status=pending")
         renewal = hq.ask("bulk.begin", kind="renew")["bulk"]
         renewed, = hq.ask("members.renew", ids=[old], bulk=renewal, date="2099-12-31")["results"]
         check(renewed["ok"], renewed)
@@ -235,11 +235,14 @@ def test_undo():
         linked(de, old, status="pending", hq_link="extra", expires="2098-12-31")
         becomes(hq, old, answers="de:pending", home=None)
 
-        bert, member = match(hq, de, "Bert")
-        becomes(de, member, hq_link="home")
+        # The chapter's undo takes back its own layer, and leaves the application.
+        rows = "name,email,phone\nBert,bert@example.org,5550100\n"
+        de.ctl("import", "--apply", write_list(f, "de.csv", rows))
+        bert = sign_up(hq, "Bert", "de")
+        linked(de, bert, hq_link="home", phone="5550100")
         undo_import(de)
-        check(not LINK_FIELDS & set(record(de, member)), record(de, member))
-        becomes(hq, bert, answers="de:removed", home=None)
+        linked(de, bert, status="pending", phone=None)
+        becomes(hq, bert, answers="de:pending", home=None)
 
 
 def test_restore_and_merge():
@@ -252,11 +255,9 @@ def test_restore_and_merge():
         becomes(fr, at_fr, hq_link="home")
         fr.stop()
         de.ctl("members", "restore", at_de)
-        becomes(hq, anna, answers="de:active fr:active")
-        check(record(de, at_de)["hq_link"] == "extra", "fr is still the home")
-        fr.start()
         becomes(de, at_de, hq_link="home")
-        check(record(fr, at_fr)["hq_link"] == "extra", "one home")
+        fr.start()
+        becomes(fr, at_fr, hq_link="extra")
 
         # The member's link to somebody else has ended, so the applicant's link replaces it.
         former, member = match(hq, de, "Bert")
@@ -272,15 +273,20 @@ def test_restore_and_merge():
         becomes(de, member, hq_id=former, hq_link="ended")
         check(linked(de, bert)["id"] == applicant, "the applicant is back")
 
-        plain = own(hq, "Berti")
-        refused(hq, "Keep that record instead", "members", "merge", plain, bert)
+        # HQ's merge keeps the answers, whichever record stays.
         second = sign_up(hq, "B Berg", "fr de")
-        linked(fr, second)
-        becomes(hq, second, answers="fr:pending de:pending")
+        at_fr = approve(fr, second)
+        approve(de, bert)
+        de.ctl("members", "edit", linked(de, second)["id"], "status=left", "mail=no")
         hq.ctl("members", "merge", bert, second)
         check(record(hq, bert)["applies_to"] == "de fr", record(hq, bert))
-        linked(fr, second, hq_link="ended")
-        linked(fr, bert, status="pending")
+        becomes(fr, at_fr, hq_id=bert, status="active", name="Bert Berg")
+        linked(de, bert, status="active", mail="no")
+        plain = own(hq, "Berti")
+        hq.ctl("members", "merge", plain, bert)
+        becomes(fr, at_fr, hq_id=plain, status="active", name="Berti")
+        hq.ctl("members", "merge", plain, bert, "--undo")
+        becomes(fr, at_fr, hq_id=bert, status="active", name="Bert Berg")
 
 
 if __name__ == "__main__":

@@ -15,6 +15,10 @@ def edit(node, member, *fields):
     node.ctl("members", "edit", member, *fields)
 
 
+def warnings(node, *arguments):
+    return [warning["code"] for warning in node.json(*arguments).get("warnings", [])]
+
+
 def refusal(node, *arguments):
     code, _, error = node.ctl(*arguments, check=False)
     check(code != 0, f"{arguments} is refused")
@@ -59,17 +63,21 @@ def test_from_sign_up_to_resignation():
         becomes(fr, second, hq_link="home")
         approve(de, ada)
         becomes(de, member, hq_link="home")
-        equal(record(fr, second)["hq_link"], "extra")
+        becomes(fr, second, hq_link="extra")
         becomes(hq, ada, answers="de:active fr:active", home="de")
 
-        edit(de, member, "street=Corrected Street")
+        equal(warnings(de, "members", "edit", member, "street=Corrected Street"), ["hq-decides"])
         edit(fr, second, "status=left")
         becomes(hq, ada, answers="de:active fr:left")
         edit(hq, waiting, "status=active")
         linked(de, waiting, status="pending")
-        equal(record(de, member)["street"], "Corrected Street")
+        equal(record(de, member)["street"], "Old Street")
+        edit(fr, second, "mail=no")
         edit(hq, ada, "street=New Street", "mail=yes")
-        becomes(de, member, street="New Street", mail="no")
+        becomes(de, member, street="New Street", mail=None)
+        becomes(fr, second, street="New Street", mail="no")
+        edit(hq, ada, "street=", "country=")
+        becomes(de, member, street="Corrected Street", country=None)
 
         for status in "lapsed", "suspended":
             edit(hq, ada, "status=" + status)
@@ -79,7 +87,6 @@ def test_from_sign_up_to_resignation():
             edit(hq, ada, "status=active")
             becomes(de, member, status="active", hq_link="home")
         equal(record(fr, second)["status"], "left")
-        check("suspended or left" in refusal(de, "members", "edit", member, "status=lapsed"), "own")
 
         edit(hq, ada, "applies_to=de")
         becomes(fr, second, hq_link="ended")
@@ -97,13 +104,15 @@ def test_from_sign_up_to_resignation():
         f.agree()
         for text in "Lovelace", "ada.lovelace@", "Street":
             equal(files_hold(lu, text.encode()), None)
+        equal(files_hold(hq, b"Corrected Street"), None)
+        check("chapterd:" not in hq.ctl("export")[1] + de.ctl("export")[1], "the layers are hidden")
         for node in hq, de, lu:
             with open(node.log) as log:
                 check("event=compacted" not in log.read(), node.code + " has not compacted")
         f.verify_all()
 
 
-def test_the_home_moves_only_after_the_former_one_has_let_go():
+def test_the_home_is_the_first_chapter_that_has_approved():
     with Federation() as f:
         hq, de, fr = f.hq, f.join("de"), f.join("fr")
         group = f.join("sig", token=f.invite("sig", "--type", "group"))
@@ -116,11 +125,9 @@ def test_the_home_moves_only_after_the_former_one_has_let_go():
         edit(hq, ada, "applies_to=sig fr de")
         hq.kill()
         hq.start()
-        catch_up(f, fr)
-        equal((record(hq, ada).get("home"), record(fr, second)["hq_link"]), (None, "extra"))
-        de.start()
         becomes(fr, second, hq_link="home")
-        equal(record(de, first)["hq_link"], "extra")
+        de.start()
+        becomes(de, first, hq_link="extra")
 
         fr.stop()
         hq.ctl("chapters", "revoke", "fr")
@@ -145,7 +152,8 @@ def test_the_fields_are_checked():
         member = linked(de, ada)["id"]
         for node, who, field in ((hq, ada, "home=de"), (hq, ada, "answers=de:active"),
                                  (de, member, "hq_link=home"), (de, member, "hq_id="),
-                                 (de, local, "hq_link=extra")):
+                                 (de, member, "chapterd:own:name=A"), (de, member, "chapterd:link="),
+                                 (hq, ada, "chapterd:applied="), (de, local, "hq_link=extra")):
             check("automatically" in refusal(node, "members", "edit", who, field), field)
         check("headquarters" in refusal(de, "members", "add", "name=B", "hq_link=extra"), "add")
         edit(hq, ada, "applies_to=")
@@ -162,30 +170,60 @@ def answer_review(chapter, answer):
     chapter.ctl("import", "review", rows[0]["id"], answer)
 
 
-def test_a_known_address_is_reviewed():
+def test_the_order_does_not_matter():
+    """Each fate befalls one person whom the chapter had first, and one whom HQ had first."""
+    fates = {"Active": ("language=en", "active"), "Lapsed": ("status=lapsed", "lapsed"),
+             "Dropped": ("applies_to=none", "left"), "Resigned": ("status=left", "left")}
+    with Federation() as f:
+        hq, de = f.hq, f.join("de")
+
+        def enter(name):
+            return de.add(name=name.upper(), email=name.replace(" ", ".") + "@example.org",
+                          expires="2097-01-01", joined="2001-02-03", country="DE")["id"]
+
+        rows = {"First " + fate: enter("First " + fate) for fate in fates}
+        f.agree()
+        de.stop()
+        people = {f"{order} {fate}": sign_up(hq, f"{order} {fate}", "de", expires="2098-01-01")
+                  for order in ("First", "Second") for fate in fates}
+        for name, person in people.items():
+            edit(hq, person, fates[name.split()[1]][0])
+        de.start()
+        linked(de, people["Second Active"], status="pending")
+        equal(files_hold(de, b"Second Dropped"), None)
+        rows |= {"Second " + fate: enter("Second " + fate) for fate in fates}
+        for name, member in rows.items():
+            becomes(de, member, hq_id=people[name], status=fates[name.split()[1]][1],
+                    joined="2001-02-03", country="DE",
+                    expires="2097-01-01" if "Dropped" in name else "2098-01-01")
+        equal((len(members(de)), de.ask("review.list")["reviews"]), (8, []))
+
+        for name in "First Active", "Second Active":
+            hq.ctl("members", "remove", people[name])
+            becomes(de, rows[name], hq_link="ended", status="active", name=name.upper(),
+                    expires="2097-01-01")
+            hq.ctl("members", "restore", people[name])
+            becomes(de, rows[name], hq_link="home", name=name, expires="2098-01-01")
+            hq.ctl("members", "erase", people[name], check=False)
+            becomes(de, rows[name], hq_id=None, hq_erased="yes", status="left", language=None)
+
+
+def test_a_near_match_is_reviewed():
     with Federation() as f:
         hq, de = f.hq, f.join("de")
         known = de.add(name="A. Lovelace", email="ADA@example.org", expires="2099-01-01")["id"]
         ada = sign_up(hq, "Ada Lovelace", "de", email="ada@example.org", expires="2098-01-01")
-        wait_until(lambda: de.ask("review.list")["reviews"], MENDED, "a row to review")
-        edit(hq, ada, "language=en")
-        catch_up(f, de)
+        becomes(hq, ada, answers="de:pending")
         answer_review(de, "same")
-        becomes(de, known, hq_link="home", name="Ada Lovelace", expires="2099-01-01",
-                language="en")
-        edit(hq, ada, "status=lapsed", "email=new@example.org")
-        becomes(de, known, email="new@example.org")
-        catch_up(f, de)
+        becomes(de, known, hq_link="home", name="Ada Lovelace", expires="2099-01-01")
         equal(statuses(de), ["active"])
-        check("inactive-at-hq" in [notice["code"] for notice in de.status()["notices"]], "notice")
-        edit(hq, ada, "status=left")
-        becomes(de, known, hq_link="ended", status="active")
 
-        sister = sign_up(hq, "Her Sister", "de", email="new@example.org")
+        bob = sign_up(hq, "Bob Ito", "de")
+        applicant = linked(de, bob)["id"]
+        de.add(name="Ito, Bob", email="other@example.org")
         answer_review(de, "new")
-        linked(de, sister, status="pending")
-        hq.ctl("members", "erase", ada, check=False)
-        becomes(de, known, hq_id=None, hq_erased="yes", status="active")
+        catch_up(f, de)
+        equal((record(de, applicant)["status"], de.ask("review.list")["reviews"]), ("pending", []))
 
 
 def test_a_second_record_adds_nobody_twice():
@@ -197,10 +235,8 @@ def test_a_second_record_adds_nobody_twice():
         row = wait_until(lambda: de.ask("review.list")["reviews"], MENDED, "a review")[0]["id"]
         check("merge" in refusal(de, "import", "review", row, "same"), "both records are in use")
         hq.ctl("members", "remove", first)
-        becomes(de, member, hq_link="ended", status="left")
-        answer_review(de, "same")
-        equal(approve(de, second), member)
-        becomes(de, member, hq_link="home")
+        becomes(de, member, hq_id=second, hq_link="home", status="active")
+        equal(statuses(de), ["active"])
 
         tagged = sign_up(hq, "Ada Lovelace", "de", status="pending", tags="known-address")
         other = sign_up(hq, "Somebody Else", "de", status="pending")
@@ -221,6 +257,7 @@ def test_an_erasure_follows():
         removed = linked(de, people[2])["id"]
         becomes(hq, people[2], answers="de:pending")
         de.ctl("members", "remove", removed)
+        becomes(hq, stays, answers="de:pending")
         de.ctl("members", "erase", linked(de, stays)["id"], check=False)
         for person in people[2], stays:
             becomes(hq, person, answers="de:removed")
@@ -229,7 +266,7 @@ def test_an_erasure_follows():
         de.stop()
         de.start()
         catch_up(f, de)
-        equal(statuses(de), ["active", "active", "left"])
+        equal(statuses(de), ["active", "active", "left", "pending"])
 
         de.stop()
         for person in people:
@@ -240,16 +277,12 @@ def test_an_erasure_follows():
         again = hq.json("members", "add", "--again", "name=Gone Approved", "applies_to=de",
                         "email=gone.approved@example.org")["id"]
         linked(de, again, status="pending")
+        edit(hq, stays, "applies_to=none")
+        edit(hq, stays, "applies_to=de")
+        linked(de, stays, status="pending")
 
 
-def holds_endings(chapter, count):
-    def logged():
-        with open(chapter.log) as log:
-            return f"event=endings_wait members={count} " in log.read()
-    wait_until(logged, MENDED, f"{count} endings wait")
-
-
-def test_many_endings_wait():
+def test_only_many_erasures_wait():
     with Federation() as f:
         hq, de = f.hq, f.join("de")
         people = [sign_up(hq, f"Person {number}", "de") for number in range(12)]
@@ -260,24 +293,19 @@ def test_many_endings_wait():
             hq.apply([{"op": "put", "id": person, "fields": fields} for person in who])
 
         change(people[:8], applies_to="none")
-        holds_endings(de, 8)
-        equal(statuses(de), ["active"] * 12)
+        wait_until(lambda: statuses(de).count("left") == 8, MENDED, "nothing holds them back")
         change(people[:8], applies_to="de")
-        catch_up(f, de)
-        change(people[:3], status="left")
-        wait_until(lambda: statuses(de).count("left") == 3, MENDED, "a few end at once")
+        wait_until(lambda: statuses(de) == ["active"] * 12, MENDED, "the approvals apply again")
 
-        change(people[3:4], status="lapsed")
-        hq.apply([{"op": "remove", "id": people[4]}])
-        hq.ctl("members", "erase", people[5], check=False)
+        for person in people[:6]:
+            hq.ask("members.erase", id=person)
         wait_until(lambda: "confirm" in de.ctl("status", check=False)[1], MENDED, "an alarm")
         de.kill()
         de.start()
         catch_up(f, de)
-        check(statuses(de).count("active") >= 7, "at most five have ended, also after a restart")
+        check(statuses(de).count("active") >= 7, "at most five are erased, also after a restart")
         de.ctl("members", "lapse", "--confirm")
-        wait_until(lambda: statuses(de) == ["active"] * 6 + ["lapsed"] + ["left"] * 4, MENDED,
-                   "the confirmed endings follow")
+        wait_until(lambda: statuses(de) == ["active"] * 6, MENDED, "the confirmed erasures follow")
 
 
 def test_restores_change_nothing():
@@ -315,7 +343,7 @@ def test_restores_change_nothing():
 
 
 if __name__ == "__main__":
-    main(test_from_sign_up_to_resignation, test_the_home_moves_only_after_the_former_one_has_let_go,
-         test_the_fields_are_checked, test_a_known_address_is_reviewed,
+    main(test_from_sign_up_to_resignation, test_the_home_is_the_first_chapter_that_has_approved,
+         test_the_fields_are_checked, test_the_order_does_not_matter, test_a_near_match_is_reviewed,
          test_a_second_record_adds_nobody_twice, test_an_erasure_follows,
-         test_many_endings_wait, test_restores_change_nothing)
+         test_only_many_erasures_wait, test_restores_change_nothing)

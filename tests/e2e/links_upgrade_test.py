@@ -1,0 +1,93 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Upgrade a federation with linked members from the last release, one node at a time."""
+
+from api import equal
+from applications_test import answer_review, catch_up, edit
+from applying import approve, becomes, linked, members, sign_up
+from federation import BIN, MENDED, Federation, main, wait_until
+from former import former_programs
+
+BOOKKEEPING = {"seq", "updated", "hq_version", "hq_id", "hq_link"}
+
+
+def upgrade(f, node):
+    node.stop()
+    f.bin = node.bin = BIN
+    node.start()
+
+
+def rows(chapter):
+    return {m["id"]: {name: m[name] for name in m.keys() - BOOKKEEPING}
+            for m in members(chapter) if not m["name"].startswith("Marker")}
+
+
+def waiting(chapter):
+    endings = chapter.ask("members.lapse", dry_run=True).get("endings", {"members": []})
+    return {member["name"]: member["changes"] for member in endings["members"]}
+
+
+def play(order):
+    if not (former := former_programs()):
+        return
+    with Federation().using(former) as f:
+        hq, de = f.hq, f.join("de")
+        for name in "Matched", "Unlinked", "Reviewed":
+            de.add(name=name, email=name.lower() + "@example.org")
+        at_hq = {name: sign_up(hq, name, "de", expires="2098-12-31", language="en")
+                 for name in ("Plain", "Renewed", "Corrected", "Declined", "Lapsed")}
+        here = {name: approve(de, person) for name, person in at_hq.items()}
+        at_hq["Matched"] = sign_up(hq, "Matched", "de")
+        answer_review(de, "same")
+        at_hq["Unlinked"] = sign_up(hq, "Unlinked", "de", status="lapsed")
+        at_hq["Reviewed"] = sign_up(hq, "Reviewed", "de")
+        edit(de, here["Renewed"], "expires=2099-12-31")
+        edit(de, here["Corrected"], "language=de")
+        edit(de, here["Declined"], "status=left")
+        for name in "Matched", "Lapsed":
+            edit(hq, at_hq[name], "status=lapsed")
+        becomes(de, here["Lapsed"], status="lapsed")
+        before = rows(de)
+
+        changes = {"Matched": "status: active -> lapsed", "Corrected": "language: de -> en"}
+        for code in order:
+            upgrade(f, f.nodes[code])
+            catch_up(f, de)
+            if code == "de":
+                wait_until(lambda: changes.items() <= waiting(de).items(), MENDED, "changes wait")
+            equal(rows(de), before)
+            for status in "lapsed", "active":
+                edit(hq, at_hq["Plain"], "status=" + status)
+                becomes(de, here["Plain"], status=status)
+            becomes(de, here["Plain"], hq_link="home")
+        changes["Unlinked"] = changes["Matched"]
+        wait_until(lambda: waiting(de) == changes, MENDED, "exactly these changes wait")
+        linked(de, at_hq["Reviewed"], hq_link="home")
+        equal(de.ask("review.list")["reviews"], [])
+        equal([a["code"] for a in de.status()["alarms"]], ["links-waiting"])
+        equal(rows(de), before)
+
+        de.ctl("members", "lapse", "--confirm")
+        for name in "Matched", "Unlinked":
+            linked(de, at_hq[name], status="lapsed", hq_link="extra")
+        becomes(de, here["Corrected"], language="en")
+        # HQ's former values are not taken for the chapter's, and the chapter's are still there.
+        for name in here:
+            edit(hq, at_hq[name], "status=active", "language=", "expires=")
+        becomes(de, here["Corrected"], language="de")
+        becomes(de, here["Renewed"], language=None, expires="2099-12-31")
+        becomes(de, here["Declined"], language=None, status="left")
+        for name in "Plain", "Lapsed":
+            becomes(de, here[name], language=None, expires=None, status="active")
+        equal(waiting(de), {})
+
+
+def test_hq_first():
+    play(["hq", "de"])
+
+
+def test_the_chapter_first():
+    play(["de", "hq"])
+
+
+if __name__ == "__main__":
+    main(test_hq_first, test_the_chapter_first)
