@@ -26,14 +26,29 @@ def put_all(node: Node, operations: list[dict[str, object]]) -> None:
         node.ask("members.apply", 300, brief=True, ops=operations[first:first + BATCH])
 
 
-def sign_up(hq: Node, codes: list[str], people: int) -> None:
-    def chapters(number: int) -> set[str]:
-        second = number + (number % 10 == 0)
-        return {codes[number % len(codes)], codes[second % len(codes)]}
+def chapters_of(number: int, codes: list[str]) -> list[str]:
+    second = number + (number % 10 == 0)
+    return sorted({codes[number % len(codes)], codes[second % len(codes)]})
 
-    put_all(hq, [{"op": "put", "fields": {
-        "name": f"Person {number}", "email": f"person{number}@example.org", "country": "DE",
-        "applies_to": " ".join(sorted(chapters(number)))}} for number in range(people)])
+
+def addition(number: int, **more: str) -> dict[str, object]:
+    return {"op": "put", "fields": {"name": f"Person {number}", "country": "DE",
+                                    "email": f"person{number}@example.org", **more}}
+
+
+def sign_up(hq: Node, codes: list[str], people: int) -> None:
+    put_all(hq, [addition(number, applies_to=" ".join(chapters_of(number, codes)))
+                 for number in range(people)])
+
+
+def enter(f: Federation, codes: list[str], people: int) -> None:
+    """Give the chapters their own lists of the same people."""
+    lists: dict[str, list[dict[str, object]]] = {code: [] for code in codes}
+    for number in range(people):
+        for code in chapters_of(number, codes):
+            lists[code].append(addition(number))
+    for code, operations in lists.items():
+        put_all(f.nodes[code], operations)
 
 
 def members(chapter: Node, **wanted: str) -> list[dict[str, str]]:
@@ -89,7 +104,7 @@ def step(f: Federation, chapters: list[Node], name: str, work: Callable[[], obje
           f"{max(node.private_memory() for node in chapters) / 1e6:>10.0f} MB", flush=True)
 
 
-def measure(people: int, count: int) -> None:
+def measure(people: int, count: int, adopts: bool) -> None:
     with Federation("Benchmark Society") as f:
         codes = [f"c{number:02}" for number in range(count)]
         chapters = f.join_all(codes[::2], codes[1::2])
@@ -97,8 +112,11 @@ def measure(people: int, count: int) -> None:
         f.agree(300)
         print(f"{f'{people} people':<22}{'elapsed':>10}{'CPU at HQ':>14}{'at a chapter':>14}"
               f"{'memory at HQ':>13}{'at a chapter':>13}")
+        if adopts:
+            step(f, chapters, "enter at the chapters", lambda: enter(f, codes, people))
         step(f, chapters, "sign up", lambda: sign_up(f.hq, codes, people))
-        step(f, chapters, "approve", lambda: approve(chapters))
+        if not adopts:
+            step(f, chapters, "approve", lambda: approve(chapters))
         homes = [member["hq_id"] for chapter in chapters for member in members(chapter)
                  if member["hq_link"] == "home"]
         check(len(homes) == len(set(homes)) == people, "each person has exactly one home")
@@ -109,11 +127,13 @@ def main() -> None:
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--people", type=int, nargs="+", default=[28000, 280000])
     parser.add_argument("--chapters", type=int, default=85)
+    parser.add_argument("--adopt", action="store_true",
+                        help="let the chapters have the people first, and approve nobody")
     options = parser.parse_args()
     need_descriptors(4096)
     try:
         for people in options.people:
-            measure(people, options.chapters)
+            measure(people, options.chapters, options.adopt)
     except Failed as failure:
         sys.exit(f"failed: {failure}")
 
