@@ -87,9 +87,12 @@ static void add_details(const struct certificate *certificate, json_t *summary)
 
         (void)certificate_breakdown(certificate, i, &breakdown);
         sum.known &= breakdown_add(&sum, &breakdown);
+        struct breakdown billed = breakdown;
         const bool is_billed = terms->currency[0] != '\0' &&
                                bill_applies_to(certificate->tallies[i].code) &&
-                               bill_compute(terms, &breakdown, &bill);
+                               share_apply(certificate->shares, certificate->tallies[i].code,
+                                           terms->paid_up, &billed) &&
+                               bill_compute(terms, &billed, &bill);
 
         (void)json_object_update_new(
             row, json_pack("{sosIso}", "classes", classes_of(&breakdown), "linked",

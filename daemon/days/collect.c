@@ -4,10 +4,11 @@
  * Tallies are looked up by id.  So it does not matter whether they arrived in an event or a
  * snapshot, or before or after HQ opened the count date. */
 #include "daemon/days/collect.h"
-#include "daemon/days/by_class.h"
 #include "daemon/days/compare.h"
+#include "daemon/days/counting.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/rolls.h"
+#include "daemon/days/shares.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
@@ -155,7 +156,7 @@ static enum status count_at_hq(struct node *node, const char *code,
     if ((status = compare_count(node, feed, date, &entry.record)) != OK)
         return status;
     /* A damaged row must not fail the turn, because the event loop has to repair it. */
-    status = by_class_count(node, feed, terms, &entry.record.claimed);
+    status = counting_by_class(node, feed, terms, &entry.record.claimed);
     if (status != OK && status != STORE_DAMAGED)
         return status;
     entry.record.waiting = status == OK ? breakdown_expired(&entry.record.claimed) : 0;
@@ -177,7 +178,8 @@ static enum status collect_day(struct node *node, int32_t date, uint64_t *work)
     enum status status;
 
     if ((status = ledger_keep_result(node, date)) != OK ||
-        (status = ledger_get_day(node, date, &held)) != OK)
+        (status = ledger_get_day(node, date, &held)) != OK ||
+        (status = shares_collect(node, &held.day.result.shares)) != OK)
         return status;
     for (size_t i = 0; i < held.day.result.count && status == OK; i++) {
         const char *code = held.day.tallies[i].code;

@@ -4,11 +4,12 @@
  *   "draft.2027-07-01" -> the tally's record without a signature */
 #include "daemon/days/draft.h"
 #include "chapterd/status.h"
-#include "daemon/days/by_class.h"
 #include "daemon/days/compare.h"
+#include "daemon/days/counting.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/publish.h"
 #include "daemon/days/rolls.h"
+#include "daemon/days/shares.h"
 #include "daemon/io/clock.h"
 #include "daemon/io/store.h"
 #include "daemon/own/batch.h"
@@ -253,6 +254,25 @@ static enum status add_roll(struct node *node, struct tally_record *record)
     return status == MISMATCH ? OK : status;
 }
 
+/* A damaged row must not fail the turn, because the event loop has to repair it.  The tally
+ * then has no shares, and also no breakdown if the row is this node's. */
+static enum status add_breakdown(struct node *node, const struct day_terms *terms,
+                                 struct tally_record *record)
+{
+    CLEANUP(mp_writer_done) struct mp_writer shares = { 0 };
+    const bool has_shares = node->self->is_hq && calendar_of(node)->applications;
+    enum status status = OK;
+
+    if (has_shares && (status = counting_with_shares(node, terms, terms->date, &record->claimed,
+                                                     &shares)) == OK) {
+        record->shares = shares_id_of(mp_writer_bytes(&shares));
+        return shares_keep(node, mp_writer_bytes(&shares));
+    }
+    if (!has_shares || status == STORE_DAMAGED)
+        status = counting_by_class(node, node->feeds->own, terms, &record->claimed);
+    return status == STORE_DAMAGED ? OK : status;
+}
+
 enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64_t at_most_s,
                        bool provisional)
 {
@@ -268,11 +288,8 @@ enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64
     if ((status = batch_seal(node)) != OK ||
         (status = compare_count(node, node->feeds->own, date, &record)) != OK ||
         (status = ledger_get_day(node, date, &held)) != OK ||
-        (status = find_moment(node, &record.tally)) != OK)
-        return status;
-    /* A damaged row must not fail the turn, because the event loop has to repair it. */
-    status = by_class_count(node, node->feeds->own, &held.day.result.terms, &record.claimed);
-    if (status != OK && status != STORE_DAMAGED)
+        (status = find_moment(node, &record.tally)) != OK ||
+        (status = add_breakdown(node, &held.day.result.terms, &record)) != OK)
         return status;
     if (record.tally.at > at_most_s)
         record.tally.at = at_most_s;
@@ -337,6 +354,7 @@ enum status draft_sign(struct node *node, int32_t date)
     char name[META_NAME_SIZE];
     struct tally_record record;
     struct mp_writer writer;
+    struct slice shares;
     struct slice draft;
     enum status status;
 
@@ -345,9 +363,14 @@ enum status draft_sign(struct node *node, int32_t date)
     if ((status = store_get_meta(&node->turn->txn, day_start_draft_name(date, name), &draft)) !=
         OK)
         return status;
-    if (tally_record_read(draft, &record) != OK)
+    if (tally_record_read(draft, &record) != OK ||
+        shares_get(node, &record.shares, &shares) != OK)
         return STORE_DAMAGED;
-    if ((status = publish_make_room(node, 1, draft.size + HASH_SIZE + 1)) != OK ||
+    const size_t parts = (shares.size + SHARES_PART_SIZE - 1) / SHARES_PART_SIZE;
+    const size_t parts_size = shares.size + parts * SHARES_PART_OVERHEAD;
+
+    if ((status = publish_make_room(node, 1 + parts,
+                                    parts_size + draft.size + HASH_SIZE + 1)) != OK ||
         (status = add_roll(node, &record)) != OK)
         return status;
     if (node->self->is_hq) {
@@ -358,7 +381,8 @@ enum status draft_sign(struct node *node, int32_t date)
     mp_writer_init(&writer, value, sizeof value);
     tally_record_write(&writer, &record, &node->self->identity.sign);
     if ((status = writer.status) != OK ||
-        (status = publish_make_room(node, 1, writer.size)) != OK ||
+        (status = publish_make_room(node, 1 + parts, parts_size + writer.size)) != OK ||
+        (status = shares_publish(node, &record.shares)) != OK ||
         (status = publish_put(node, RECORD_TALLY, code, date, mp_writer_bytes(&writer))) !=
             OK ||
         (status = batch_seal(node)) != OK)

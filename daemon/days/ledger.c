@@ -185,8 +185,10 @@ enum status ledger_get_day(struct node *node, int32_t date, struct ledger_day *o
         return status == NOT_FOUND ? OK : status;
     out->opened = true;
     out->opened_s = opening.record.tally.at;
-    if (!out->day.closed)
+    if (!out->day.closed) {
         read_chapters(opening.record.chapters, &out->day);
+        out->day.result.shares = opening.record.shares;
+    }
     read_groups(opening.record.groups, out);
     return OK;
 }

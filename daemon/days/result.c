@@ -5,6 +5,7 @@
 #include "daemon/days/collect.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/publish.h"
+#include "daemon/days/shares.h"
 #include "daemon/own/batch.h"
 #include "daemon/records/calendar.h"
 #include "daemon/trust/hq_keys.h"
@@ -21,7 +22,7 @@
 #include "proto/members/certificate.h"
 
 /* The most that a day record needs for its terms, and for each tally. */
-#define TERMS_SIZE (ENVELOPE_SIZE_MAX + 128 + 2 * RATES_MAX * (CLASS_NAME_SIZE + 10))
+#define TERMS_SIZE (ENVELOPE_SIZE_MAX + 128 + 3 * RATES_MAX * (CLASS_NAME_SIZE + 10))
 #define TALLY_SIZE (CODE_SIZE + DAY_MARK_SIZE + 3)
 _Static_assert(TERMS_SIZE + 128 + ORIGINS_MAX * TALLY_SIZE <= RECORD_SIZE_MAX,
                "a result without former rates is one record");
@@ -179,13 +180,17 @@ enum status result_write_detailed(struct node *node, const struct day *day,
                                   struct mp_writer *writer, const char **out_lacking)
 {
     CLEANUP(mp_writer_done) struct mp_writer ordinary = { 0 };
+    struct slice shares;
     enum status status;
 
     mp_writer_init_heap(&ordinary, CERTIFICATE_SIZE_MAX);
-    if ((status = result_write_certificate(node, day, &ordinary, out_lacking)) != OK)
+    *out_lacking = "hq";
+    if ((status = shares_get(node, &day->result.shares, &shares)) != OK ||
+        (status = result_write_certificate(node, day, &ordinary, out_lacking)) != OK)
         return status;
-    mp_write_array(writer, 4);
-    mp_write_uint(writer, CERTIFICATE_DETAILED_VERSION);
+    mp_write_array(writer, shares.size != 0 ? 5 : 4);
+    mp_write_uint(writer,
+                  shares.size != 0 ? CERTIFICATE_SHARES_VERSION : CERTIFICATE_DETAILED_VERSION);
     mp_write_bin(writer, ordinary.data, ordinary.size);
     mp_write_bin(writer, day->supplement.data, day->supplement.size);
     mp_write_array(writer, day->result.count);
@@ -201,5 +206,7 @@ enum status result_write_detailed(struct node *node, const struct day *day,
         mp_write_bin(writer, envelope.size != 0 ? (const void *)envelope.data : "",
                      envelope.size);
     }
+    if (shares.size != 0)
+        mp_write_bin(writer, shares.data, shares.size);
     return writer->status;
 }

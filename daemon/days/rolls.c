@@ -3,7 +3,7 @@
  *
  *   "roll.2027-07-01.00000003" -> root of the fourth block (32) || its places (49 each) */
 #include "daemon/days/rolls.h"
-#include "daemon/days/by_class.h"
+#include "daemon/days/counting.h"
 #include "daemon/io/store.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
@@ -11,7 +11,6 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
-#include "proto/members/application.h"
 #include "proto/members/roll.h"
 #include "proto/members/tally.h"
 
@@ -209,7 +208,7 @@ static void take_vote(struct roll_place *place)
 }
 
 struct drawing {
-    struct classes classes;
+    struct counting counting;
     struct breakdown recount; /* of the members in `list` */
     bool by_class;            /* the tally has a breakdown, without which every member votes */
     struct drawn *list;
@@ -223,17 +222,17 @@ static enum status draw_place(void *context, const struct counted_member *member
     const size_t class_number =
         member->member_class == NULL
             ? 0
-            : 1 + (size_t)(member->member_class - drawing->classes.list);
+            : 1 + (size_t)(member->member_class - drawing->counting.classes.list);
 
     if (drawing->count++ == drawing->size)
         return STORE_DAMAGED;
     drawn->place.kind = (uint8_t)(member->kind | class_number << PLACE_CLASS_SHIFT |
                                   (member->expired && drawing->by_class ? PLACE_EXPIRED : 0));
-    by_class_add(&drawing->recount, member);
+    counting_add(&drawing->recount, member);
     memcpy(drawn->place.id, member->id, ID_SIZE);
     randombytes_buf(drawn->place.token, ROLL_TOKEN_SIZE);
     leaf_of(&drawn->place, drawn->leaf);
-    if (hq_link_is_linked(member->link)) /* the person votes on HQ's roll */
+    if (!member->counts)
         take_vote(&drawn->place);
     return OK;
 }
@@ -247,12 +246,15 @@ static bool has_same_lines(const struct breakdown *a, const struct breakdown *b)
 static enum status draw(struct node *node, const struct tally_record *record,
                         struct drawn *list, size_t size)
 {
-    struct drawing drawing = { .by_class = record->claimed.known, .list = list, .size = size };
+    struct drawing drawing = { .counting = { .feed = node->feeds->own,
+                                             .date = record->tally.date },
+                               .by_class = record->claimed.known,
+                               .list = list,
+                               .size = size };
     enum status status;
 
-    classes_in(record, &drawing.classes);
-    if ((status = by_class_walk(node, node->feeds->own, record->tally.date, &drawing.classes,
-                                draw_place, &drawing)) != OK)
+    classes_in(record, &drawing.counting.classes);
+    if ((status = counting_walk(node, &drawing.counting, draw_place, &drawing)) != OK)
         return status;
     /* Sort by leaf.  All nodes see the order of the feed, so a number in that order would
      * identify the member. */

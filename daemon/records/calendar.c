@@ -132,7 +132,8 @@ enum status calendar_load(struct node *node, struct store_txn *txn)
 
 void calendar_note(struct node *node, uint32_t feed, enum record_type type)
 {
-    if (type != RECORD_TALLY && type != RECORD_DAY && type != RECORD_CLASSES)
+    if (type != RECORD_TALLY && type != RECORD_DAY && type != RECORD_CLASSES &&
+        type != RECORD_SHARE)
         return;
     node->pending_work->tallies[feed] = true;
     node->pending_work->tallies_due = true;

@@ -302,7 +302,7 @@ static enum status judge_surplus(struct node *node, const struct change *row,
         return OK;
     const int rank = out->held ? retained_compare_rank(row, &out->row) : 0;
 
-    if (row->type == RECORD_TALLY) /* never removed, and never replaced */
+    if (row->type == RECORD_TALLY || row->type == RECORD_SHARE) /* never removed or replaced */
         out->verdict = out->held ? SURPLUS_NONE : SURPLUS_REISSUE;
     else if (!out->held && out->former.epoch == 0 && outlasts_horizon(node, row, state))
         out->verdict = SURPLUS_REISSUE;

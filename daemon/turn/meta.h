@@ -54,6 +54,7 @@
 #define META_DRAFT "draft."            /* + date: days/draft.c */
 #define META_DRAFTED "drafted."        /* + date: days/draft.c */
 #define META_TALLY "tally."            /* prefix: days/ledger.c */
+#define META_SHARES "shares."          /* prefix: days/shares.c */
 #define META_DAY "day."                /* prefix: days/ledger.c */
 #define META_ROLL "roll."              /* prefix: days/rolls.c */
 #define META_ROLLS_SAVED "rolls_saved" /* date of the newest roll that a backup contains */

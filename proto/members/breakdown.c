@@ -196,7 +196,7 @@ size_t breakdown_sign(const struct breakdown *breakdown, struct slice tally,
                           ENVELOPE_LARGE_MAX);
 }
 
-/* Rows must ascend by class, kind and link, and take up all of `left`. */
+/* Rows must ascend by class, kind and link, and are subtracted from `left`. */
 static bool read_rows(struct mp_reader *reader, uint32_t left[KINDS], struct breakdown *out)
 {
     struct breakdown_line *line = NULL;
@@ -230,7 +230,7 @@ static bool read_rows(struct mp_reader *reader, uint32_t left[KINDS], struct bre
         breakdown_line_add(line, (int)kind - 1, link, part);
         left[kind - 1] -= part.active;
     }
-    return (left[0] | left[1] | left[2]) == 0;
+    return reader->status == OK;
 }
 
 enum status breakdown_read(struct slice envelope, struct slice tally,
@@ -248,8 +248,8 @@ enum status breakdown_read(struct slice envelope, struct slice tally,
         mp_reader_init(&reader, opened.body);
         mp_read_array_exact(&reader, 2);
         mp_read_bin_exact(&reader, named, sizeof named);
-        if (read_rows(&reader, left, out) && mp_reader_finish(&reader) == OK &&
-            memcmp(named, hash, sizeof hash) == 0)
+        if (read_rows(&reader, left, out) && (left[0] | left[1] | left[2]) == 0 &&
+            mp_reader_finish(&reader) == OK && memcmp(named, hash, sizeof hash) == 0)
             return OK;
     }
     breakdown_by_kind(active, out);
@@ -259,4 +259,60 @@ enum status breakdown_read(struct slice envelope, struct slice tally,
 enum status breakdown_verify(struct slice envelope, const uint8_t key[KEY_SIZE])
 {
     return envelope_verify(breakdown_tag, envelope, ENVELOPE_LARGE_MAX, key);
+}
+
+/* --- shares ------------------------------------------------------------------------------- */
+
+void share_write(struct mp_writer *writer, const char *code, const struct home_share *share)
+{
+    mp_write_array(writer, 3);
+    mp_write_text(writer, code);
+    write_rows(writer, &share->ordinary);
+    write_rows(writer, &share->paid_up);
+}
+
+struct shares_id shares_id_of(struct slice list)
+{
+    struct shares_id id = { .exists = true };
+
+    crypto_hash_sha256(id.hash, list.data, list.size);
+    return id;
+}
+
+bool shares_match(const struct shares_id *id, struct slice list)
+{
+    return list.size != 0 && memcmp(id->hash, shares_id_of(list).hash, HASH_SIZE) == 0;
+}
+
+bool share_apply(struct slice list, const char *code, bool paid_up, struct breakdown *breakdown)
+{
+    uint32_t left[KINDS] = { UINT32_MAX, UINT32_MAX, UINT32_MAX };
+    struct breakdown share = { .count = 0 };
+    struct mp_reader reader;
+
+    /* Without a breakdown, the linked members are billed among the others. */
+    if (list.size == 0 || !breakdown->known)
+        return true;
+    for (size_t i = 0; i < breakdown->count; i++)
+        for (int kind = 0; kind < KINDS; kind++) {
+            struct breakdown_line *line = &breakdown->lines[i];
+            const struct breakdown_part own = breakdown_line_part(line, kind, HQ_LINK_NONE);
+
+            line->active[kind] = own.active;
+            line->expired[kind] = own.expired;
+            line->home[kind] = line->extra[kind] = (struct breakdown_part){ 0, 0 };
+            left[kind] -= own.active;
+        }
+    mp_reader_init(&reader, list);
+    while (reader.status == OK && reader.at != reader.end) {
+        mp_read_array_exact(&reader, 3);
+        const bool found = slice_is_text(mp_read_str(&reader, CODE_SIZE - 1), code);
+
+        if (!found || paid_up)
+            (void)mp_read_raw(&reader, ENVELOPE_LARGE_MAX);
+        if (found)
+            return read_rows(&reader, left, &share) && breakdown_add(breakdown, &share);
+        (void)mp_read_raw(&reader, ENVELOPE_LARGE_MAX);
+    }
+    return reader.status == OK;
 }

@@ -65,4 +65,27 @@ enum status breakdown_read(struct slice envelope, struct slice tally,
                            const uint32_t active[KINDS], struct breakdown *out);
 enum status breakdown_verify(struct slice envelope, const uint8_t key[KEY_SIZE]) MUST_CHECK;
 
+/* HQ's people for whom one chapter is billed (R23.32).  The terms may change after the count,
+ * so there are figures for both cases. */
+struct home_share {
+    struct breakdown ordinary, paid_up;
+};
+
+/* The hash of the list of all shares of a count, if it has shares. */
+struct shares_id {
+    bool exists;
+    uint8_t hash[HASH_SIZE];
+};
+
+#define SHARES_SIZE_MAX ((size_t)ORIGINS_MAX * ENVELOPE_LARGE_MAX)
+
+/* Append a share to a list. */
+void share_write(struct mp_writer *writer, const char *code, const struct home_share *share);
+struct shares_id shares_id_of(struct slice list);
+bool shares_match(const struct shares_id *id, struct slice list);
+/* Replace the linked members in a chapter's breakdown by its share, unless the list is empty.
+ * Returns false if the list is malformed. */
+bool share_apply(struct slice list, const char *code, bool paid_up,
+                 struct breakdown *breakdown) MUST_CHECK;
+
 #endif

@@ -163,14 +163,15 @@ enum status certificate_breakdown(const struct certificate *certificate, size_t 
 
 /* R23.29: check what follows the ordinary certificate in a detailed one. */
 static const char *check_details(struct mp_reader *reader, const struct parts *parts,
-                                 struct certificate *out)
+                                 bool with_shares, struct certificate *out)
 {
     const struct slice supplement = mp_read_bin(reader, ENVELOPE_LARGE_MAX);
     uint8_t hash[HASH_SIZE] = { 0 };
     uint64_t linked = 0;
 
     if (day_supplement_verify(supplement, parts->keys[parts->succession_count]) != OK ||
-        day_supplement_read(supplement, parts->result, &out->result) != OK)
+        day_supplement_read(supplement, parts->result, &out->result) != OK ||
+        out->result.shares.exists != with_shares)
         return "its rates and voting rights are not the ones that HQ signed";
     mp_read_array_exact(reader, parts->tally_count);
     for (size_t i = 0; i < parts->tally_count; i++) {
@@ -185,9 +186,12 @@ static const char *check_details(struct mp_reader *reader, const struct parts *p
         day_hash_breakdown(hash, envelope);
         linked += breakdown_linked(&breakdown, NULL);
     }
+    out->shares = with_shares ? mp_read_bin(reader, SHARES_SIZE_MAX) : SLICE_NONE;
     if (mp_reader_finish(reader) != OK)
         return "it is truncated, damaged, or followed by extra data";
-    return memcmp(hash, out->result.breakdowns, HASH_SIZE) == 0 && linked == out->result.linked
+    return memcmp(hash, out->result.breakdowns, HASH_SIZE) == 0 &&
+                   linked == out->result.linked &&
+                   (!with_shares || shares_match(&out->result.shares, out->shares))
                ? NULL
                : "the figures by class are not the ones that HQ signed";
 }
@@ -198,13 +202,16 @@ const char *certificate_check(struct slice bytes, struct certificate *out)
     struct parts parts;
 
     mp_reader_init(&reader, bytes);
-    mp_read_array_exact(&reader, 4);
-    if (mp_read_uint(&reader, UINT64_MAX) != CERTIFICATE_DETAILED_VERSION)
+    const size_t count = mp_read_array(&reader, 5);
+    const uint64_t version = mp_read_uint(&reader, UINT64_MAX);
+    const bool with_shares = count == 5 && version == CERTIFICATE_SHARES_VERSION;
+
+    if (!with_shares && (count != 4 || version != CERTIFICATE_DETAILED_VERSION))
         return check_ordinary(bytes, &parts, out);
     const struct slice ordinary = mp_read_bin(&reader, CERTIFICATE_SIZE_MAX);
     const char *problem = reader.status == OK
                               ? check_ordinary(ordinary, &parts, out)
                               : "it is truncated, damaged, or followed by extra data";
 
-    return problem != NULL ? problem : check_details(&reader, &parts, out);
+    return problem != NULL ? problem : check_details(&reader, &parts, with_shares, out);
 }

@@ -8,8 +8,8 @@
  * one.
  *
  * Format: [1, genesis, [succession, ...], result, [tally, ...]].  A detailed certificate adds
- * the figures by class: [2, certificate, supplement, [breakdown, ...]] (PROTOCOL.md,
- * section 23). */
+ * the figures by class: [2, certificate, supplement, [breakdown, ...]].  Version 3 appends the
+ * shares (PROTOCOL.md, section 23). */
 #ifndef CHAPTERD_CERTIFICATE_H
 #define CHAPTERD_CERTIFICATE_H
 
@@ -18,7 +18,9 @@
 
 #define CERTIFICATE_VERSION 1
 #define CERTIFICATE_DETAILED_VERSION 2
-#define CERTIFICATE_SIZE_MAX ((size_t)ORIGINS_MAX * (ENVELOPE_SIZE_MAX + ENVELOPE_LARGE_MAX))
+#define CERTIFICATE_SHARES_VERSION 3
+#define CERTIFICATE_SIZE_MAX                                                                   \
+    ((size_t)ORIGINS_MAX * (ENVELOPE_SIZE_MAX + ENVELOPE_LARGE_MAX) + SHARES_SIZE_MAX)
 
 struct certificate {
     struct genesis genesis;
@@ -30,6 +32,7 @@ struct certificate {
     struct {
         struct slice tally, breakdown;
     } envelopes[ORIGINS_MAX];
+    struct slice shares; /* empty if the date has none */
 };
 
 /* Check that the certificate is consistent and correctly signed.  Returns NULL if it is, or

@@ -58,7 +58,7 @@ static size_t result_sign(const struct day_result *result, const struct sign_key
         mp_write_uint(&writer, result->active[kind]);
     mp_write_uint(&writer, result->count);
     mp_write_bin(&writer, result->list, HASH_SIZE);
-    write_small_rates(&writer, &result->terms, result->linked != 0);
+    write_small_rates(&writer, &result->terms, result->linked != 0 || result->shares.exists);
     ASSERT(writer.status == OK);
     return envelope_write(day_tag, mp_writer_bytes(&writer), key, out, ENVELOPE_SIZE_MAX);
 }
@@ -115,14 +115,16 @@ static size_t supplement_sign(const struct day_result *result, struct slice sign
 
     crypto_hash_sha256(hash, signed_result.data, signed_result.size);
     mp_writer_init(&writer, body, sizeof body);
-    mp_write_array(&writer, 5 + (result->linked != 0));
+    mp_write_array(&writer, result->shares.exists ? 7 : 5u + (result->linked != 0));
     mp_write_bin(&writer, hash, HASH_SIZE);
     mp_write_bin(&writer, result->breakdowns, HASH_SIZE);
     terms_write_no_vote(&writer, &result->terms);
     terms_write_class_rates(&writer, &result->terms);
     mp_write_bool(&writer, result->terms.paid_up);
-    if (result->linked != 0)
+    if (result->linked != 0 || result->shares.exists)
         mp_write_uint(&writer, result->linked);
+    if (result->shares.exists)
+        mp_write_bin(&writer, result->shares.hash, HASH_SIZE);
     ASSERT(writer.status == OK);
     return envelope_write(supplement_tag, mp_writer_bytes(&writer), key, out,
                           ENVELOPE_LARGE_MAX);
@@ -141,18 +143,20 @@ enum status day_supplement_read(struct slice envelope, struct slice result,
         return INVALID;
     crypto_hash_sha256(hash, result.data, result.size);
     mp_reader_init(&reader, opened.body);
-    const size_t count = mp_read_array(&reader, 6);
+    const size_t count = mp_read_array(&reader, 7);
 
     mp_read_bin_exact(&reader, named, HASH_SIZE);
     mp_read_bin_exact(&reader, whole.breakdowns, HASH_SIZE);
     terms_read_no_vote(&reader, &whole.terms);
     terms_read_class_rates(&reader, &whole.terms);
     whole.terms.paid_up = mp_read_bool(&reader);
-    whole.linked = count == 6 ? (uint32_t)mp_read_uint(&reader, kinds_sum(out->active)) : 0;
+    whole.linked = count >= 6 ? (uint32_t)mp_read_uint(&reader, kinds_sum(out->active)) : 0;
+    if ((whole.shares.exists = count == 7))
+        mp_read_bin_exact(&reader, whole.shares.hash, HASH_SIZE);
     whole.has_supplement = true;
     /* Rates in the result are what older nodes apply, so the two must agree. */
     if (mp_reader_finish(&reader) != OK || memcmp(named, hash, HASH_SIZE) != 0 ||
-        count != 5u + (whole.linked != 0) ||
+        (count != 7 && count != 5u + (whole.linked != 0)) ||
         (out->terms.currency[0] != '\0' && !day_rates_equal(&out->terms, &whole.terms)))
         return INVALID;
     *out = whole;
@@ -210,13 +214,21 @@ static void write_closed(struct mp_writer *writer, const struct day *day,
     uint8_t supplement[ENVELOPE_LARGE_MAX];
     uint8_t envelope[ENVELOPE_SIZE_MAX];
     const struct slice result = slice_of(envelope, result_sign(&day->result, key, envelope));
+    struct day_result plain = day->result;
 
     mp_write_text(writer, "result");
     mp_write_bin(writer, result.data, result.size);
-    if (day->result.has_supplement) {
-        mp_write_text(writer, "supplement");
+    if (day->result.shares.exists) {
+        mp_write_text(writer, "share_supplement");
         mp_write_bin(writer, supplement,
                      supplement_sign(&day->result, result, key, supplement));
+        /* R23.34: older nodes get the voting rights, but no rates. */
+        plain.shares.exists = false;
+        plain.terms.currency[0] = '\0';
+    }
+    if (day->result.has_supplement) {
+        mp_write_text(writer, "supplement");
+        mp_write_bin(writer, supplement, supplement_sign(&plain, result, key, supplement));
     }
     mp_write_text(writer, "tallies");
     mp_write_array(writer, day->result.count);
@@ -232,7 +244,8 @@ void day_write(struct mp_writer *writer, const struct day *day, const struct sig
     const struct day_terms *terms = &day->result.terms;
     /* R23.21: older nodes ignore a record without "for". */
     const bool withdrawn = day->withdrawn && !day->closed;
-    const bool linked = day->closed ? day->result.linked != 0 : day->expects_linked;
+    const bool linked = day->closed ? day->result.linked != 0 || day->result.shares.exists
+                                    : day->expects_linked;
 
     const size_t map = mp_map_begin(writer);
     if (!day->closed && !linked && !terms_bill_by_kind(terms)) {
@@ -247,10 +260,6 @@ void day_write(struct mp_writer *writer, const struct day *day, const struct sig
         mp_write_text(writer, "large_rates");
         terms_write_rates(writer, terms);
     }
-    if (!day->closed && linked) {
-        mp_write_text(writer, "linked_rates");
-        terms_write_class_rates(writer, terms);
-    }
     if (!day->closed && terms->no_vote.count != 0) {
         mp_write_text(writer, "no_vote");
         terms_write_no_vote(writer, terms);
@@ -259,6 +268,10 @@ void day_write(struct mp_writer *writer, const struct day *day, const struct sig
         mp_write_key_bool(writer, "paid_up", true);
     mp_write_text(writer, "rates");
     write_small_rates(writer, terms, linked);
+    if (!day->closed && linked) {
+        mp_write_text(writer, "share_rates");
+        terms_write_class_rates(writer, terms);
+    }
     if (day->closed)
         write_closed(writer, day, key);
     if (withdrawn)
@@ -291,6 +304,7 @@ static void read_former(struct slice value, struct day *out)
 /* For a closed date, take the terms from the signed result. */
 static enum status read_closed(struct slice value, struct day *out)
 {
+    const struct slice with_shares = mp_map_get(value, "share_supplement");
     struct mp_reader reader;
 
     mp_reader_init(&reader, mp_map_get(value, "result"));
@@ -298,7 +312,8 @@ static enum status read_closed(struct slice value, struct day *out)
     out->envelope = mp_read_bin(&reader, ENVELOPE_SIZE_MAX);
     if (day_result_read(out->envelope, &out->result) != OK)
         return INVALID;
-    mp_reader_init(&reader, mp_map_get(value, "supplement"));
+    mp_reader_init(&reader,
+                   with_shares.size != 0 ? with_shares : mp_map_get(value, "supplement"));
     const struct slice supplement = mp_read_bin(&reader, ENVELOPE_LARGE_MAX);
 
     if (day_supplement_read(supplement, out->envelope, &out->result) == OK)
@@ -352,8 +367,11 @@ static enum status read_declared(struct slice value, struct day *out)
     terms->purpose = day_purpose_of(purpose);
     mp_reader_init(&reader, mp_map_get(value, "rates"));
     terms_read_rates(&reader, INT32_MAX, terms);
-    out->expects_linked = mp_map_get(value, "linked_rates").size != 0;
-    read_class_terms(value, out->expects_linked ? "linked_rates" : "class_rates", terms);
+    const char *older_key =
+        mp_map_get(value, "linked_rates").size != 0 ? "linked_rates" : "class_rates";
+
+    out->expects_linked = mp_map_get(value, "share_rates").size != 0;
+    read_class_terms(value, out->expects_linked ? "share_rates" : older_key, terms);
     return mp_reader_finish(&reader) == OK && terms->purpose != FOR_COUNT ? OK : INVALID;
 }
 

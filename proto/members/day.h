@@ -25,6 +25,7 @@ struct day_result {
     bool has_supplement;
     uint8_t breakdowns[HASH_SIZE];
     uint32_t linked; /* the linked members in `active`, who are counted at HQ as well */
+    struct shares_id shares;
 };
 
 /* Decode a result without verifying its signature.  Returns INVALID if it is malformed. */
@@ -45,7 +46,7 @@ struct day {
     struct day_result result;
     bool closed;
     bool withdrawn;      /* HQ canceled its declaration, so there is no purpose and no rate */
-    bool expects_linked; /* the date is not closed, and HQ takes applications (R23.31) */
+    bool expects_linked; /* the date is not closed, and HQ bills by shares (R23.34) */
     size_t former_count;
     struct day_former {
         uint64_t until_s;

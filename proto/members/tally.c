@@ -212,6 +212,10 @@ void tally_record_write(struct mp_writer *writer, struct tally_record *record,
         mp_write_text(writer, "groups");
         mp_write_raw(writer, record->groups);
     }
+    if (record->shares.exists) {
+        mp_write_text(writer, "shares");
+        mp_write_bin(writer, record->shares.hash, HASH_SIZE);
+    }
     mp_write_text(writer, "tally");
     mp_write_bin(writer, tally.data, tally.size);
     if (record->waiting != 0)
@@ -229,7 +233,11 @@ static struct slice binary_of(struct slice map, const char *key)
 
 enum status tally_record_read(struct slice value, struct tally_record *out)
 {
+    const struct slice shares = binary_of(value, "shares");
+
     memset(out, 0, sizeof *out);
+    if ((out->shares.exists = shares.size == HASH_SIZE))
+        memcpy(out->shares.hash, shares.data, HASH_SIZE);
     out->envelope = binary_of(value, "tally");
     out->chapters = mp_map_get(value, "chapters");
     out->groups = mp_map_get(value, "groups");

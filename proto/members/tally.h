@@ -55,6 +55,7 @@ struct tally_record {
     uint64_t waiting;
     /* The signature has not been verified.  Take figures from tally_breakdown() instead. */
     struct breakdown claimed;
+    struct shares_id shares; /* in HQ's own tally */
     /* These slices point into the value that was read. */
     struct slice envelope;
     struct slice breakdown; /* the envelope of `claimed` */

@@ -8,7 +8,8 @@ from dated import Dated
 from days_test import bytes_of, column, equal, fill, refused
 from dues_classes_test import DAY, EXPIRED, roll
 from dues_test import has
-from federation import MENDED, check, main, wait_until
+from federation import MENDED, check, main
+from hq_restore_test import recover, restore
 
 RATES = ["--currency", "EUR", "--rate", "individual=10"]
 
@@ -30,17 +31,15 @@ def test_billed_once_and_one_vote():
         hq, de, fr = f.hq, f.join("de"), f.join("fr")
         hq.ctl("days", "declare", DAY, "--for", "election", *RATES)
         f.agree()
-        check(not f.files_contain("de", "linked_rates"), "older nodes can read the rates")
+        check(not f.files_contain("de", "share_rates"), "older nodes can read the rates")
         own = fill(fr, 2)
         matched = fr.add(name="Bea Roy", email="bea.roy@example.org")["id"]
         ann, ann_at_de, ann_at_fr = join_both(f, de, fr, "Ann Lee")
         f.agree()
-        check(f.files_contain("de", "linked_rates"), "HQ hides the rates from older nodes")
+        check(f.files_contain("de", "share_rates"), "HQ hides the rates from older nodes")
         bea = sign_up(hq, "Bea Roy", "fr")
-        review = wait_until(lambda: fr.json("import", "review"), MENDED, "the review")
         hq.ctl("classes", "set", "student=vote")  # rewrites the record that tells fr to ask HQ
         f.agree()
-        fr.ctl("import", "review", review[0]["id"], "same")
         linked(fr, bea, id=matched, hq_link="home")
         f.agree()
         equal(de.json("days", "show", DAY)["former_rates"], [])
@@ -114,5 +113,59 @@ def test_hq_checks_and_counts_linked_members():
         equal(by_chapter(dues, "lapses_waiting"), {"de": 1, "fr": 0})
 
 
+def test_shares_follow_hq():
+    """de is offline while HQ's records change.  Then HQ is restored and opens the date again."""
+    with Dated() as f:
+        hq, de, fr = f.hq, f.join("de"), f.join("fr")
+        mover, leaver, late, double = (join_both(f, de, fr, name) for name in
+                                       ("Ann Lee", "Bea Roy", "Cem Kaya", "Dan Oz"))
+        de.ctl("members", "year", "ends=12-31", "grace_days=30")
+        de.ctl("members", "edit", late[1], "expires=" + EXPIRED)
+        twice = sign_up(hq, "Eva Paz", "fr")
+        approve(fr, twice)
+        de.add(name="Eva Paz", email="eva.paz@example.org")
+        second = sign_up(hq, "Daniel Oz", "de")
+        de.ctl("members", "edit", approve(de, second), "status=suspended")
+        hq.ctl("days", "declare", DAY, *RATES)
+        f.agree()
+        de.stop()
+        hq.ctl("members", "edit", leaver[0], "status=left")
+        for question in {"id": leaver[1]}, {"email": "bea.roy@example.org"}:
+            equal(hq.ask("members.check", **question)["active"], False)
+        equal(hq.ask("members.check", id=mover[1])["active"], True)
+        hq.ctl("members", "merge", double[0], second)
+        backup = os.path.join(f.dir, "backup")
+        hq.ctl("backup", backup)
+        hq.ctl("members", "edit", mover[0], "applies_to=fr de")
+
+        def estimate():
+            return by_chapter(hq.ask("dues.estimate", date=DAY), "amount")
+
+        equal(estimate(), {"de": 2000, "fr": 2000})  # Cem and Eva; Ann and Dan
+        f.pass_to(DAY)
+        f.signed(DAY, missing=["de"])
+        equal(estimate(), {"de": 2000, "fr": 2000})
+        hq.ctl("days", "declare", DAY, "--paid-up")
+        equal(estimate(), {"de": 1000, "fr": 3000})  # Cem has paid only fr
+
+        fr.stop()
+        restore(f, backup)
+        de.start()
+        recover(f)
+        f.hurry_to(f.now() + 60)
+        f.signed(DAY, missing=["fr"])
+        has(hq.ctl("days", "close", DAY, "--without", "fr")[1], twice + " may count twice: de")
+        fr.start()
+        f.hurry_until(lambda: fr.json("days", "show", DAY)["closed"], MENDED, "fr has the result")
+        f.agree()
+        for node in hq, de, fr:
+            equal(by_chapter(node.json("dues", DAY), "amount"), {"de": 3000, "fr": 1000})
+        has(de.ctl("dues", DAY, "de")[1], "home of 2, but its own list showed 4")
+        path = os.path.join(f.dir, "fr.cert")
+        fr.ctl("counts", "certificate", DAY, "-o", path, "--detailed")
+        equal(by_chapter(fr.json("certificate", path), "amount"), {"de": 3000, "fr": 1000, "hq": None})
+
+
 if __name__ == "__main__":
-    main(test_billed_once_and_one_vote, test_hq_checks_and_counts_linked_members)
+    main(test_billed_once_and_one_vote, test_hq_checks_and_counts_linked_members,
+         test_shares_follow_hq)

@@ -117,6 +117,7 @@ json_int_t day_members(const json_t *day)
 
 void day_note_linked(const struct options *options, const json_t *day)
 {
+    const json_t *twice = json_object_get(day, "twice_counted");
     char note[NOTE_SIZE];
 
     (void)snprintf(note, sizeof note,
@@ -128,6 +129,15 @@ void day_note_linked(const struct options *options, const json_t *day)
                    words_plural((uint64_t)day_members(day), "member", "members"));
     if (json_count(day, "linked") != 0)
         print_note(options, note);
+    for (size_t i = 0; i < json_array_size(twice); i++) {
+        const json_t *person = json_array_get(twice, i);
+
+        (void)snprintf(note, sizeof note,
+                       "HQ's member %s may count twice: %s has the same person, who was not "
+                       "linked when the date began",
+                       json_text(person, "id"), json_text(person, "chapter"));
+        print_note(options, note);
+    }
 }
 
 void day_note_elsewhere(const struct options *options, const json_t *rows)
@@ -144,6 +154,14 @@ void day_note_elsewhere(const struct options *options, const json_t *rows)
             json_text(row, "chapter"), json_count(row, "billed_elsewhere"),
             json_plural(row, "billed_elsewhere", "member is", "members are"));
         if (json_count(row, "billed_elsewhere") != 0)
+            print_note(options, note);
+        (void)snprintf(
+            note, sizeof note,
+            "%s: HQ's records make it the home of %lld, but its own list showed %lld "
+            "with hq_link=home. The dues follow HQ's records.",
+            json_text(row, "chapter"), json_count(row, "share"),
+            json_count(row, "home_labels"));
+        if (json_count(row, "share") != json_count(row, "home_labels"))
             print_note(options, note);
     }
 }

@@ -96,6 +96,8 @@ const reminders = {
                                           "{count} applicants may already be your members. Check whether these are the same people.", count),
     "inactive-at-hq": (count) => n_("{count} of your members cannot vote, because their membership at headquarters is not active. Ask headquarters.",
                                     "{count} of your members cannot vote, because their memberships at headquarters are not active. Ask headquarters.", count),
+    "dues-need-upgrade": (count) => n_("{count} chapter must update its software to see dues: {name}.",
+        "{count} chapters must update their software to see dues: {name}.", count),
     "applicants-need-upgrade": (count) => n_("{count} chapter must update its software to get its applicants: {name}.",
                                              "{count} chapters must update their software to get their applicants: {name}.", count),
     "keys-not-followed": (count) => n_("{count} chapter does not have the new keys of headquarters yet: {name}. Ask your administrator to send them.",

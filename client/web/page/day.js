@@ -3,7 +3,7 @@
 import { drawProblems, problemsOf } from "./alarms.js";
 import { drawClasses, notesOfDifferences } from "./day_classes.js";
 import { closeDay, editDay, editPayment, withdrawDay } from "./day_dialogs.js";
-import { drawNotes, note, noteClosedTwice, noteLinked, notesOfExpired, notesOfRates, notesOfSigning,
+import { drawNotes, note, noteClosedTwice, noteLinked, notesOfExpired, notesOfRates, notesOfSigning, noteTwice,
          notesOfVoters, noteWithoutClasses } from "./day_notes.js";
 import { countColumns, describeRates, isMonthly, markDay, membersOf, purposeOf, titleOfDays } from "./day_terms.js";
 import { dialogButton } from "./dialog_button.js";
@@ -144,7 +144,7 @@ async function drawSummary(day, page, nameOf, redraw) {
               !day.opened && el("p", { class: "detail" },
                                 _("Every chapter will count its active members at 00:00 UTC on this date."))),
            day.opened && figures([_("Members in the federation"), membersOf(day)])),
-        drawNotes(noteClosedTwice(day), noteLinked(day), notesOfExpired(day, day.chapters, nameOf),
+        drawNotes(noteClosedTwice(day), noteLinked(day), noteTwice(day, nameOf), notesOfExpired(day, day.chapters, nameOf),
                   day.for === "election" && notesOfVoters(day),
                   noteWithoutClasses(day.without_classes, nameOf, Boolean(day.opened)), notesOfDifferences(day, nameOf),
                   notesOfSigning(day, nameOf), await notesOfRates(day),

@@ -50,6 +50,14 @@ export const noteElsewhere = ({ billed_elsewhere: count }) => count > 0 && note(
        "{count} members are not billed here. A person who joined through headquarters is billed only to their home chapter.",
        count), { count: number(count) });
 
+export const noteShare = ({ share, home_labels: labels }) => share !== labels && note(
+    _("Members with this home chapter: {share} in the records of headquarters, {labels} in the chapter's own list."
+      + " The dues follow headquarters."), { share: number(share), labels: number(labels) });
+
+export const noteTwice = ({ twice_counted: people = [] }, nameOf) => noteChapters(
+    _("{names}: some members may count twice, because they were not linked to their record at headquarters"
+      + " when the date began."), [...new Set(people.map((person) => person.chapter))], nameOf);
+
 export const noteWithoutClasses = (codes, nameOf, counted = true) => noteChapters(counted
     ? _("{names}: no figures by class were signed, so all active members count by type, whatever their class"
       + " and paid-until date.")

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* dues.js - Draw the dues of one chapter or of all chapters.  The daemon computes every amount. */
 import { moneyOf } from "./amounts.js";
-import { drawNotes, noteElsewhere } from "./day_notes.js";
+import { drawNotes, noteElsewhere, noteShare } from "./day_notes.js";
 import { rateNamed } from "./day_terms.js";
 import { el, fill, fillText } from "./dom.js";
 import { _, date, number } from "./language.js";
@@ -77,7 +77,8 @@ export function drawDuesCard(title, dues, notes = false) {
         el("div", { class: "apart" }, el("h2", {}, title), markDues(dues)),
         drawOwed(dues, row),
         dues.state === "final" && row.amount > 0 && el("p", {}, fill(_("Due on {date}"), { date: date(dues.due) })),
-        drawItems(dues, row), drawNotes(noteElsewhere(row)), el("p", { class: "hint" }, explainState(dues)), notes,
+        drawItems(dues, row), drawNotes(noteElsewhere(row), noteShare(row)),
+        el("p", { class: "hint" }, explainState(dues)), notes,
         el("p", { class: "screen-only" },
            el("a", { href: `#/day/${dues.date}/statements/${row.chapter}` }, _("View statement"))));
 }

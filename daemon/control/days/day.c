@@ -13,6 +13,7 @@
 #include "daemon/control/subtotals.h"
 #include "daemon/control/values.h"
 #include "daemon/days/compare.h"
+#include "daemon/days/counting.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/payment.h"
 #include "daemon/days/roll_custody.h"
@@ -34,6 +35,8 @@
 
 #include <stdio.h>
 #include <string.h>
+
+#define TWICE_MAX 1000 /* people who are named as counted twice */
 
 uint64_t day_expired(const struct tally_record *record)
 {
@@ -437,6 +440,33 @@ static void write_why(const struct node *node, const struct day *day, const stru
     }
 }
 
+static enum status list_twice(void *context, const struct counted_member *member)
+{
+    struct listing *people = context;
+
+    if (member->also_in != NULL && people->count < TWICE_MAX) {
+        struct mp_writer *writer = listing_add(people);
+
+        mp_write_map(writer, 2);
+        mp_write_key_text(writer, "chapter", member->also_in);
+        value_write_key_uuid(writer, "id", member->id);
+    }
+    return OK;
+}
+
+/* Write the key "twice_counted".  This reads every chapter's rows. */
+static void write_twice(struct node *node, int32_t date, struct mp_writer *writer)
+{
+    CLEANUP(listing_done) struct listing people = { 0 };
+    const struct counting counting = { .feed = node->feeds->own,
+                                       .date = date,
+                                       .homes_on = date };
+
+    listing_init(&people);
+    if (counting_walk(node, &counting, list_twice, &people) == OK)
+        listing_write(writer, "twice_counted", &people);
+}
+
 enum status day_show(struct request *request, struct mp_writer *writer)
 {
     struct node *node = request->node;
@@ -478,6 +508,9 @@ enum status day_show(struct request *request, struct mp_writer *writer)
         return request_store_error(request, status);
     write_summary(writer, &held, &sum, &payment);
     subtotals_write(writer, &regions);
+    if (node->self->is_hq && held.day.result.shares.exists &&
+        (!held.day.closed || request->asked != 0))
+        write_twice(node, terms->date, writer);
     day_classes_write_voters(writer, classes.knows_voters ? classes.voters : NULL);
     write_why(node, &held.day, &sum, writer);
     tiers_preset_write_chapters(node, NO_PEER, false, writer);

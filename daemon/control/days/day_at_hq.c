@@ -10,6 +10,7 @@
 #include "daemon/days/days.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/result.h"
+#include "daemon/days/shares.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/today.h"
@@ -194,20 +195,26 @@ static enum status check_dues(struct request *request, const struct day *day,
                               const bool without[ORIGINS_MAX])
 {
     int64_t volume = 0;
+    struct slice shares;
+    enum status status = shares_get(request->node, &day->result.shares, &shares);
 
+    if (status != OK)
+        return day_lacks(request, status, "hq");
     for (size_t i = 0; i < day->result.count && volume <= DAY_DUES_MAX; i++) {
         struct ledger_entry entry;
         struct breakdown breakdown;
         struct bill bill;
-        const enum status status =
-            ledger_get(request->node, day->result.terms.date, day->tallies[i].code,
-                       without[i] ? LEDGER_HQ_DRAFT : LEDGER_FIRST, &entry);
 
+        status = ledger_get(request->node, day->result.terms.date, day->tallies[i].code,
+                            without[i] ? LEDGER_HQ_DRAFT : LEDGER_FIRST, &entry);
         if (status != OK)
             return request_store_error(request, status);
         (void)tally_breakdown(&entry.record, &breakdown);
-        volume += bill_compute(&day->result.terms, &breakdown, &bill) ? bill.volume
-                                                                      : DAY_DUES_MAX + 1;
+        volume +=
+            share_apply(shares, day->tallies[i].code, day->result.terms.paid_up, &breakdown) &&
+                    bill_compute(&day->result.terms, &breakdown, &bill)
+                ? bill.volume
+                : DAY_DUES_MAX + 1;
     }
     if (volume <= DAY_DUES_MAX)
         return OK;

@@ -11,9 +11,10 @@
 #include "daemon/control/request.h"
 #include "daemon/control/subtotals.h"
 #include "daemon/control/values.h"
-#include "daemon/days/by_class.h"
+#include "daemon/days/counting.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/payment.h"
+#include "daemon/days/shares.h"
 #include "daemon/trust/counted.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -36,7 +37,9 @@ struct statement {
     const char *code;
     const char *counted_by;
     struct breakdown breakdown;
-    uint64_t expired; /* among the counted members */
+    uint64_t linked, home_labels; /* in the chapter's own figures */
+    bool has_share;               /* it has replaced the linked members in `breakdown` */
+    uint64_t expired;             /* among the counted members */
     bool expired_unknown;
     struct bill bill;
     struct bill expiring; /* for the expired members alone, if they were billed */
@@ -65,12 +68,14 @@ static void write_statement(struct mp_writer *writer, const struct node *node, i
     const struct bill *bill = &statement->bill;
     const uint64_t elsewhere = statement->expiring.elsewhere;
     const bool bills_expired = bill->not_billed == 0 && statement->expired > elsewhere;
+    const uint64_t share = breakdown_linked(&statement->breakdown, NULL) - bill->elsewhere;
     char reference[PAYMENT_REFERENCE_SIZE];
 
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "affiliates", bill->billed[KIND_AFFILIATE - 1]);
     write_amount(writer, "amount", bill->amount);
-    mp_write_key_uint(writer, "billed_elsewhere", bill->elsewhere);
+    mp_write_key_uint(writer, "billed_elsewhere",
+                      statement->linked > share ? statement->linked - share : 0);
     mp_write_key_text(writer, "chapter", statement->code);
     mp_write_key_text(writer, "counted_by", statement->counted_by);
     if (estimate) {
@@ -79,16 +84,20 @@ static void write_statement(struct mp_writer *writer, const struct node *node, i
         write_amount(writer, "amount", statement->expiring.amount);
         mp_write_key_uint(writer, "count", kinds_sum(statement->expiring.billed));
     }
+    if (statement->has_share)
+        mp_write_key_uint(writer, "home_labels", statement->home_labels);
     mp_write_key_uint(writer, "individuals", bill->billed[KIND_INDIVIDUAL - 1]);
     write_items(writer, bill);
     mp_write_key_uint(writer, "lapses_waiting",
                       bills_expired ? statement->expired - elsewhere : 0);
-    mp_write_key_uint(writer, "linked", breakdown_linked(&statement->breakdown, NULL));
+    mp_write_key_uint(writer, "linked", statement->linked);
     mp_write_key_text(writer, "name", roster_name_of(node, statement->code));
     mp_write_key_uint(writer, "not_billed", bill->not_billed);
     mp_write_key_uint(writer, "organizations", bill->billed[KIND_ORGANIZATION - 1]);
     mp_write_key_text(writer, "reference", payment_reference(date, statement->code, reference));
     subtotals_write_region(writer, node, statement->code);
+    if (statement->has_share)
+        mp_write_key_uint(writer, "share", share);
     mp_map_end(writer, map);
 }
 
@@ -180,11 +189,40 @@ static enum status get_figures(struct node *node, const struct ledger_day *held,
     if (status != NOT_FOUND || held->day.closed || feed == NO_PEER ||
         (terms_bill_by_breakdown(terms) && !node->self->is_hq && feed != node->feeds->own))
         return status;
-    status = by_class_count(node, feed, terms, &out->breakdown);
+    status = counting_by_class(node, feed, terms, &out->breakdown);
     /* HQ cannot see the end dates that a chapter keeps to itself. */
     out->expired_unknown = terms->paid_up && feed != node->feeds->own &&
                            out->breakdown.count != 0 && breakdown_expired(&out->breakdown) == 0;
     return status;
+}
+
+/* Before the date, only HQ can work out the shares.  A chapter estimates by its labels. */
+static enum status get_shares(struct node *node, const struct ledger_day *held,
+                              struct mp_writer *buffer, struct slice *out)
+{
+    struct breakdown own;
+    enum status status;
+
+    if (held->opened || !held->day.expects_linked || !node->self->is_hq)
+        return shares_get(node, &held->day.result.shares, out);
+    status = counting_with_shares(node, &held->day.result.terms, day_today(node), &own, buffer);
+    *out = mp_writer_bytes(buffer);
+    return status;
+}
+
+static bool add_share(struct slice shares, bool paid_up, struct statement *statement)
+{
+    struct breakdown *breakdown = &statement->breakdown;
+
+    statement->has_share = shares.size != 0 && breakdown->known;
+    statement->linked = breakdown_linked(breakdown, NULL);
+    for (size_t i = 0; i < breakdown->count; i++)
+        statement->home_labels += breakdown_line_count(&breakdown->lines[i], HQ_LINK_HOME);
+    if (!share_apply(shares, statement->code, paid_up, breakdown))
+        return false;
+    if (statement->has_share && strcmp(statement->counted_by, "today") != 0)
+        statement->expired = breakdown_expired(breakdown);
+    return true;
 }
 
 static bool compute(const struct day_terms *terms, struct statement *statement)
@@ -220,8 +258,8 @@ static enum status check_day(struct request *request, const struct day *day,
         return request_refuse(request, REFUSAL("no-dues"), NOT_FOUND,
                               "chapterctl help days declare",
                               "HQ declared no dues rates for that count date");
-    if (out_classes->disputed &&
-        (terms_bill_by_breakdown(&day->result.terms) || day->result.linked != 0))
+    if (out_classes->disputed && (terms_bill_by_breakdown(&day->result.terms) ||
+                                  day->result.linked != 0 || day->result.shares.exists))
         return request_refuse(request, REFUSAL("not-received"), NOT_FOUND,
                               "ask HQ for the statement",
                               "this node has other figures by class than those that HQ signed");
@@ -232,6 +270,8 @@ static enum status answer(struct request *request, enum day_stage stage,
                           struct mp_writer *writer)
 {
     CLEANUP(listing_done) struct listing rows = { 0 };
+    CLEANUP(mp_writer_done) struct mp_writer buffer = { 0 };
+    struct slice shares;
     struct subtotals regions = { .keys = { "affiliates", "amount", "chapters", "individuals",
                                            "organizations" } };
     struct ledger_day held;
@@ -250,6 +290,8 @@ static enum status answer(struct request *request, enum day_stage stage,
         return status;
     if ((status = payment_get(request->node, terms->date, &payment)) != OK)
         return request_store_error(request, status);
+    if ((status = get_shares(request->node, &held, &buffer, &shares)) != OK)
+        return day_lacks(request, status, "hq");
     if (!held.opened && !day->closed)
         assume_chapters(request->node, &held.day);
     listing_init(&rows);
@@ -258,6 +300,8 @@ static enum status answer(struct request *request, enum day_stage stage,
             continue;
         if ((status = get_figures(request->node, &held, i, without[i], &statement)) != OK)
             return day_lacks(request, status, day->tallies[i].code);
+        if (!add_share(shares, terms->paid_up, &statement))
+            return day_lacks(request, NOT_FOUND, "hq");
         if (!compute(terms, &statement))
             return request_refuse(request, REFUSAL("amount-too-large"), REFUSED,
                                   day->closed ? "ask HQ to declare another count date"

@@ -7,18 +7,11 @@
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/search/lookup.h"
 #include "daemon/control/search/search_index.h"
+#include "daemon/days/counting.h"
 #include "daemon/trust/counted.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
-
-static bool is_active(const struct found_member *member)
-{
-    struct member_facts facts;
-
-    member_facts_of(member->change.value[TIER_FEDERATION], &facts);
-    return facts.status == MEMBER_ACTIVE;
-}
 
 /* Return OK if the feed has a matching active member, and NOT_FOUND if it has none. */
 static enum status find_active(struct request *request, uint32_t feed)
@@ -33,12 +26,14 @@ static enum status find_active(struct request *request, uint32_t feed)
 
     if (ARGUMENT(request, id)->given) {
         status = lookup_by_id(request->node, feed, ARGUMENT(request, id)->id, &member);
-        return status == OK && !is_active(&member) ? NOT_FOUND : status;
+        return status == OK && !counting_is_member(request->node, &member.change) ? NOT_FOUND
+                                                                                  : status;
     }
     if (!traits_key(lookup.trait, text, &lookup.key))
         return NO_MEMORY;
     while ((status = lookup_next(&lookup, &member)) == OK)
-        if (is_active(&member) && (email->given || lookup_has_external_id(&member, text)))
+        if (counting_is_member(request->node, &member.change) &&
+            (email->given || lookup_has_external_id(&member, text)))
             break;
     return status;
 }

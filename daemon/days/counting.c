@@ -1,0 +1,271 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* counting.c - Give each active member of one feed a class, an expiry flag and a payer. */
+#include "daemon/days/counting.h"
+#include "daemon/gate/link_facts.h"
+#include "daemon/gate/member_index.h"
+#include "daemon/own/history.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/records/classes.h"
+#include "daemon/records/member_scan.h"
+#include "daemon/trust/counted.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/base/date.h"
+
+#include <stdlib.h>
+
+_Static_assert(CODE_SIZE == ID_SIZE, "an id table can hold codes");
+
+struct walk {
+    struct node *node;
+    const struct counting *counting;
+    struct id_table linked;   /* application_member_id() -> the person's rows in that chapter */
+    struct id_table unlinked; /* hq_id, or name and address -> a chapter that counts them */
+    struct year years[ORIGINS_MAX];
+};
+
+static struct member_scan scan_of(struct node *node, uint32_t feed)
+{
+    return member_scan_of(&node->turn->txn,
+                          node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation,
+                          TIERS_BOTH);
+}
+
+static struct member_facts read_row(const struct change *row, struct slice out[TIERS_ALL])
+{
+    struct member_facts facts = { .kind = KIND_NONE };
+
+    out[TIER_FEDERATION] = out[TIER_HQ] = out[TIER_CHAPTER] = SLICE_NONE;
+    FOR_TIERS (tier, row->tiers)
+        out[tier] = row->value[tier];
+    if (row->tiers & TIERS_FEDERATION)
+        member_facts_of(out[TIER_FEDERATION], &facts);
+    return facts;
+}
+
+static bool counts(struct member_facts facts)
+{
+    return facts.status == MEMBER_ACTIVE && !hq_link_is_linked(facts.hq_link);
+}
+
+static bool ends_before(const struct slice values[TIERS_ALL], int32_t date)
+{
+    int32_t expires;
+
+    return date_parse(history_text(values, "expires"), &expires) && expires < date;
+}
+
+bool counting_is_member(struct node *node, const struct change *row)
+{
+    struct slice values[TIERS_ALL];
+    const struct member_facts facts = read_row(row, values);
+    uint8_t hq_id[ID_SIZE];
+
+    if (!node->self->is_hq || !hq_link_is_linked(facts.hq_link))
+        return facts.status == MEMBER_ACTIVE;
+    return uuid_parse(history_text(values, HQ_ID_FIELD), hq_id) &&
+           link_facts_person(node, hq_id).status == MEMBER_ACTIVE;
+}
+
+/* --- homes -------------------------------------------------------------------------------- */
+
+static enum status index_row(struct walk *walk, uint32_t feed, const struct change *row)
+{
+    const char *code = walk->node->feeds->list[feed]->stored.origin;
+    struct slice values[TIERS_ALL];
+    const struct member_facts facts = read_row(row, values);
+    /* A row that was linked after midnight is still unlinked in the chapter's tally. */
+    const bool is_counted =
+        counts(facts)
+            ? !ends_before(values, walk->counting->homes_on - year_grace(walk->years[feed]))
+            : link_state_of(values[TIER_HQ]).since_s >=
+                  (uint64_t)date_midnight(walk->counting->date);
+    uint8_t key[ID_SIZE];
+    enum status status = OK;
+
+    if (is_counted && member_index_key(BY_PERSON, values, key))
+        status = id_table_add(&walk->unlinked, key, (const uint8_t *)code);
+    if (status != OK || facts.hq_link == HQ_LINK_NONE ||
+        !uuid_parse(history_text(values, HQ_ID_FIELD), key))
+        return status;
+    const struct linked_person person = link_facts_person(walk->node, key);
+
+    application_member_id(person.id, code, key);
+    return is_counted ? id_table_add(&walk->unlinked, person.id, (const uint8_t *)code)
+                      : id_table_add(&walk->linked, key, row->id);
+}
+
+static enum status index_chapter(struct walk *walk, uint32_t feed)
+{
+    CLEANUP(member_scan_close) struct member_scan scan = scan_of(walk->node, feed);
+
+    walk->years[feed] = year_of_feed(walk->node, feed);
+    while (member_scan_next(&scan))
+        scan.status = index_row(walk, feed, &scan.row);
+    return member_scan_result(&scan);
+}
+
+/* After a merge at HQ, a chapter has two rows of the person until it has heard of that. */
+static void try_home(const struct walk *walk, const struct change *record, const char *code,
+                     struct counted_member *member)
+{
+    const uint32_t feed = feeds_find(walk->node, code);
+    bool is_active = false;
+    bool is_paid = false;
+    uint8_t key[ID_SIZE];
+    struct change row;
+
+    application_member_id(record->id, code, key);
+    for (const struct id_entry *entry = NULL;
+         (entry = id_table_next(&walk->linked, key, entry)) != NULL &&
+         typed_records_get(walk->node, feed, RECORD_MEMBER, entry->id, &row);) {
+        struct year year = walk->years[feed];
+        const enum member_status status =
+            link_facts_status(record, &row, year, walk->counting->homes_on);
+
+        if (status == MEMBER_SUSPENDED)
+            return;
+        year.grace_days = 0;
+        is_active |= status == MEMBER_ACTIVE;
+        is_paid |= link_facts_status(record, &row, year, walk->counting->date) == MEMBER_ACTIVE;
+    }
+    if (is_active && member->home == NO_PEER)
+        member->home = feed;
+    if (is_active && is_paid)
+        member->paid_home = feed;
+}
+
+static void find_home(const struct walk *walk, const struct change *record,
+                      const struct slice values[TIERS_ALL], struct counted_member *member)
+{
+    const struct id_entry *other = id_table_next(&walk->unlinked, record->id, NULL);
+    struct applies_to named;
+    uint8_t key[ID_SIZE];
+
+    if (other == NULL && member_index_key(BY_PERSON, values, key))
+        other = id_table_next(&walk->unlinked, key, NULL);
+    if (other != NULL)
+        member->also_in = (const char *)other->id;
+    else if (link_facts_named(walk->node, values[TIER_HQ], &named))
+        for (size_t i = 0; i < named.count && member->paid_home == NO_PEER; i++)
+            try_home(walk, record, named.codes[i], member);
+}
+
+/* --- the count ---------------------------------------------------------------------------- */
+
+enum status counting_walk(struct node *node, const struct counting *counting,
+                          counting_visit *visit, void *context)
+{
+    CLEANUP(member_scan_close) struct member_scan scan = scan_of(node, counting->feed);
+    struct walk walk = { .node = node, .counting = counting };
+
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count && scan.status == OK; feed++)
+        if (counting->homes_on != 0 && feed != counting->feed &&
+            counted_as(node, feed) == COUNTED_IN_TOTAL)
+            scan.status = index_chapter(&walk, feed);
+    while (member_scan_next(&scan)) {
+        struct slice values[TIERS_ALL];
+        const struct member_facts facts = read_row(&scan.row, values);
+
+        if (facts.kind == KIND_NONE || facts.status != MEMBER_ACTIVE)
+            continue;
+        if (counting->feed == node->feeds->own &&
+            (scan.status = store_get_values(&node->turn->txn, &scan.row, values)) != OK)
+            break;
+        struct counted_member member = { .id = scan.row.id,
+                                         .kind = facts.kind,
+                                         .link = facts.hq_link,
+                                         .counts = counts(facts),
+                                         .member_class = classes_of_member(&counting->classes,
+                                                                           values[TIER_HQ]),
+                                         .expired = ends_before(values, counting->date),
+                                         .home = NO_PEER,
+                                         .paid_home = NO_PEER };
+
+        if (counting->homes_on != 0)
+            find_home(&walk, &scan.row, values, &member);
+        scan.status = visit(context, &member);
+    }
+    id_table_done(&walk.linked);
+    id_table_done(&walk.unlinked);
+    return member_scan_result(&scan);
+}
+
+void counting_add(struct breakdown *breakdown, const struct counted_member *member)
+{
+    struct breakdown_line *line = breakdown_line_of(
+        breakdown, member->member_class != NULL ? member->member_class->name : "");
+
+    breakdown_line_add(line, (int)member->kind - 1, member->link,
+                       (struct breakdown_part){ 1, member->expired });
+}
+
+struct sums {
+    struct breakdown *all;
+    struct home_share *shares; /* by feed */
+};
+
+static enum status add_member(void *context, const struct counted_member *member)
+{
+    const struct sums *sums = context;
+    const bool has_paid = member->paid_home != NO_PEER;
+    struct counted_member billed = *member;
+
+    counting_add(sums->all, member);
+    if (member->home == NO_PEER)
+        return OK;
+    billed.link = HQ_LINK_HOME;
+    billed.expired = member->expired || member->paid_home != member->home;
+    counting_add(&sums->shares[member->home].ordinary, &billed);
+    billed.expired = member->expired || !has_paid;
+    counting_add(&sums->shares[has_paid ? member->paid_home : member->home].paid_up, &billed);
+    return OK;
+}
+
+static enum status add_up(struct node *node, uint32_t feed, const struct day_terms *terms,
+                          int32_t homes_on, struct sums sums)
+{
+    /* An election keeps its classes without a vote, even those that HQ has dropped. */
+    struct counting counting = { feed, terms->date, terms->no_vote, homes_on };
+    struct classes declared = { .count = 0 };
+    enum status status = classes_get(node, &declared);
+
+    for (size_t i = 0; i < declared.count; i++)
+        if (!classes_set(&counting.classes, slice_of_text(declared.list[i].name), true))
+            break; /* the list is full, so the remaining classes count as none */
+    *sums.all = (struct breakdown){ .count = 0 };
+    if (status == OK)
+        status = counting_walk(node, &counting, add_member, &sums);
+    sums.all->known = status == OK;
+    return status;
+}
+
+enum status counting_by_class(struct node *node, uint32_t feed, const struct day_terms *terms,
+                              struct breakdown *out)
+{
+    return add_up(node, feed, terms, 0, (struct sums){ out, NULL });
+}
+
+enum status counting_with_shares(struct node *node, const struct day_terms *terms,
+                                 int32_t homes_on, struct breakdown *out,
+                                 struct mp_writer *out_shares)
+{
+    struct home_share *shares = calloc(node->feeds->replica.feed_count, sizeof *shares);
+    const enum status status = shares == NULL ? NO_MEMORY
+                                              : add_up(node, node->feeds->own, terms, homes_on,
+                                                       (struct sums){ out, shares });
+
+    mp_writer_init_heap(out_shares, SHARES_SIZE_MAX);
+    for (size_t i = 0; i < node->roster->count && status == OK; i++) {
+        const char *code = node->roster->list[i]->entry.code;
+        const uint32_t feed = feeds_find(node, code);
+
+        if (feed != NO_PEER)
+            share_write(out_shares, code, &shares[feed]);
+    }
+    free(shares);
+    return status == OK ? out_shares->status : status;
+}

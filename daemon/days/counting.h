@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* counting.h - Decide who counts, who votes and which chapter is billed (R23.32).
+ *
+ * Tallies, rolls, shares, estimates of dues and membership checks all ask here.  The rows are
+ * read in one turn, so that the result fits the member counters. */
+#ifndef CHAPTERD_DAYS_COUNTING_H
+#define CHAPTERD_DAYS_COUNTING_H
+
+#include "proto/members/breakdown.h"
+
+struct node;
+
+struct counting {
+    uint32_t feed;
+    int32_t date;
+    struct classes classes;
+    /* For HQ's own feed: find the homes among the chapters' members as they are on this day,
+     * which is `date` except in an estimate.  0: find no homes. */
+    int32_t homes_on;
+};
+
+/* An active row. */
+struct counted_member {
+    const uint8_t *id;
+    enum member_kind kind;
+    enum hq_link link;
+    bool counts; /* otherwise HQ's record of the person counts and votes instead */
+    const struct member_class *member_class; /* NULL if none, or if this node cannot see it */
+    bool expired; /* this node holds an end date, and it is before the count date */
+    /* The rest needs `homes_on`. */
+    uint32_t home;       /* the feed that is billed, or NO_PEER */
+    uint32_t paid_home;  /* the same among the chapters whose own fee is paid */
+    const char *also_in; /* a chapter that counts the person too, or NULL */
+};
+
+typedef enum status counting_visit(void *context, const struct counted_member *member);
+
+enum status counting_walk(struct node *node, const struct counting *counting,
+                          counting_visit *visit, void *context) MUST_CHECK;
+/* Check whether a row stands for an active member.  At HQ, its record decides for a linked
+ * row. */
+bool counting_is_member(struct node *node, const struct change *row);
+void counting_add(struct breakdown *breakdown, const struct counted_member *member);
+/* Count by the classes that this node knows, and those that have no vote under the terms.
+ * After a failure, `out->known` is false. */
+enum status counting_by_class(struct node *node, uint32_t feed, const struct day_terms *terms,
+                              struct breakdown *out) MUST_CHECK;
+/* HQ: Do the same for its own feed, and encode the shares.  `out_shares` starts as zeros, and
+ * the caller frees it. */
+enum status counting_with_shares(struct node *node, const struct day_terms *terms,
+                                 int32_t homes_on, struct breakdown *out,
+                                 struct mp_writer *out_shares) MUST_CHECK;
+
+#endif
