@@ -101,6 +101,7 @@ struct import {
     struct repeats *repeats;              /* NULL if no two rows share a key */
     struct slice values[CSV_COLUMNS_MAX]; /* values of the member that the row matches */
     struct plan plan;                     /* for the current row */
+    struct layers before, after;          /* of that row's member, if the member has layers */
     bool doubtful;                        /* the current row is rejected and needs a review */
     bool waits;                           /* it is rejected until a question is answered */
     struct import_requests requests;      /* for all rows */
@@ -119,6 +120,7 @@ struct import {
     uint64_t unknown_rejects;   /* rejected rows that could belong to any member */
     struct import_rejects rejects;
     struct progress progress; /* of the current pass */
+    bool has_own_form;        /* the daemon takes the argument "own" */
     bool decided;             /* the columns have been identified */
     bool checked;             /* every row has been checked */
     bool erased_unknown;      /* see struct own_chapter */

@@ -265,7 +265,7 @@ static void on_row(void *context, struct import *import, const struct csv_row *r
     if (member != NULL)
         uuid_format(member->id, id);
     if (member != NULL && name.size == 0)
-        name = import->values[import->columns.name];
+        name = existing_name(member);
     drawn = json_pack("{s:s, s:s, s:o, s:s, s:o}", "action", asks ? "ask" : words[action], "id",
                       id, "name", text_of(name), "reason", asks ? question_of(reason) : reason,
                       action == PLAN_ADD ? "stored" : "fields",

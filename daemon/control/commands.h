@@ -42,7 +42,7 @@
     X("members.list", control_members_list,                                                    \
       TAKES(chapter) | TAKES(country) | TAKES(kind) | TAKES(status) | TAKES(search) |          \
           TAKES(expires_before) | TAKES(like) | TAKES(by) | TAKES(limit) | TAKES(cursor) |     \
-          TAKES(private) | TAKES(class),                                                       \
+          TAKES(private) | TAKES(class) | TAKES(own),                                          \
       0, READS)                                                                                \
     X("members.find", control_members_find,                                                    \
       TAKES(brief) | TAKES(chapter) | TAKES(country) | TAKES(days) | TAKES(expires_from) |     \
@@ -77,8 +77,9 @@
     X("bulk.undo", control_bulk_undo, TAKES(bulk) | TAKES(time), TAKES(bulk), WRITES)          \
     X("members.history", control_members_history, TAKES(cursor) | TAKES(id), TAKES(id), READS) \
     X("members.removed", control_members_removed,                                              \
-      TAKES(chapter) | TAKES(cursor) | TAKES(limit) | TAKES(private) | TAKES(search), 0,       \
-      READS)                                                                                   \
+      TAKES(chapter) | TAKES(cursor) | TAKES(limit) | TAKES(private) | TAKES(search) |         \
+          TAKES(own),                                                                          \
+      0, READS)                                                                                \
     X("members.apply", control_members_apply,                                                  \
       TAKES(brief) | TAKES(bulk) | TAKES(confirm) | TAKES(import) | TAKES(ops) | TAKES(plan) | \
           TAKES(undoable),                                                                     \

@@ -103,6 +103,7 @@ enum argument_form {
     X(options, FORM_MAP)                                                                       \
     X(order, FORM_LIST)                                                                        \
     X(outcome, FORM_TEXT)                                                                      \
+    X(own, FORM_BOOL)                                                                          \
     X(paid, FORM_DATE)                                                                         \
     X(paid_up, FORM_BOOL)                                                                      \
     X(payment, FORM_TEXT)                                                                      \

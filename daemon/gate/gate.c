@@ -58,7 +58,8 @@ static bool keep_internal_fields(struct node *node, const struct write_op *op,
 
         if (field_is_internal(field->name) &&
             (layers_is_hidden(field->name)
-                 ? !policy_may_link(op)
+                 ? !policy_may_link(op) &&
+                       (op->source != FROM_MIRROR || fields_is_present(scratch))
                  : field->old_raw.size == 0 && policy_of(op)->facts != FACTS_RESTORED) &&
             slice_copy_text(field->name, name, sizeof name) &&
             strcmp(name, mirror_mark_field(node)) != 0 &&

@@ -74,6 +74,21 @@ static void ignore_repeated(struct node *node, const struct layers *layers)
             fields_revert(&node->batch->scratch, name);
 }
 
+/* A list that enters an applicant approves them, unless it gives a status. */
+static void approve_entered(struct write_scratch *scratch, const struct write_op *op)
+{
+    const struct field_edit name = fields_edit(scratch, "name");
+    struct slice given;
+
+    if (name.old.size != 0 || name.text.size == 0 ||
+        mp_map_get_text(op->fields, "status", &given) ||
+        member_status_of(fields_edit(scratch, "status").old) != MEMBER_PENDING)
+        return;
+    fields_set_status(scratch, MEMBER_ACTIVE);
+    for (size_t i = 0; i < scratch->field_count; i++)
+        scratch->fields[i].given |= slice_is_text(scratch->fields[i].name, "status");
+}
+
 bool layered_open(struct node *node, struct write_op *op, struct write_result *result)
 {
     struct write_scratch *scratch = &node->batch->scratch;
@@ -109,6 +124,8 @@ bool layered_open(struct node *node, struct write_op *op, struct write_result *r
         return false;
     if (op->source == FROM_RESENT || op->source == FROM_PUT_RESENT)
         ignore_repeated(node, &layers);
+    else if (policy_is_listed(op) && !policy_may_link(op))
+        approve_entered(scratch, op);
     return true;
 }
 

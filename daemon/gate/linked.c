@@ -39,12 +39,12 @@ bool linked_check(struct node *node, const struct write_op *op, enum hq_link was
     const struct slice link = fields_edit(scratch, HQ_LINK_FIELD).text;
     const bool is_linked = hq_link_is_linked(hq_link_of(link));
     /* A mirrored list has a member again whom it had removed, or a dissolution brings one. */
-    const bool returns =
-        !fields_is_present(scratch) &&
-        (policy_of(op)->link == LINK_REFILLED ||
-         (policy_of(op)->facts == FACTS_MIRRORED &&
-          (scratch->removed ||
-           application_made_member(node->self->code, result->id, link, person.text))));
+    const bool returns = !fields_is_present(scratch) &&
+                         (policy_of(op)->link == LINK_REFILLED ||
+                          (policy_of(op)->facts == FACTS_MIRRORED &&
+                           (scratch->removed || fields_edit(scratch, LINK_STATE_FIELD).given ||
+                            (is_linked && application_has_derived_id(
+                                              node->self->code, result->id, person.text)))));
 
     if (policy_of(op)->link == LINK_SET)
         return true;

@@ -21,8 +21,9 @@
 
 _Static_assert(sizeof(struct text_key) == ID_SIZE, "a hash is a key of the table");
 
-static const char *const key_fields[MEMBER_KEYS] = { "external_id", "email", "email", "email",
-                                                     "name" };
+static const char *const key_fields[MEMBER_KEYS] = {
+    "external_id", "email", "email", "email", "name", (LAYER_OWN "email")
+};
 
 void member_index_done(struct member_index *index)
 {
@@ -34,6 +35,11 @@ void member_index_done(struct member_index *index)
 static bool has_name(enum member_key by)
 {
     return by != BY_NUMBER && by != BY_ADDRESS;
+}
+
+static const char *name_field(enum member_key by)
+{
+    return by == BY_COVERED ? LAYER_OWN "name" : "name";
 }
 
 /* A sum ignores the order of the words.  An "e" after a, o or u may stand for an umlaut. */
@@ -78,9 +84,9 @@ static bool key_of(enum member_key by, struct slice text, struct slice name,
         key = person_number_key(text);
     else if (by == BY_NAME)
         key.low = person_name_key(name);
-    else if (!person_address_key(text, &key.low) || (by == BY_PERSON && name.size == 0))
+    else if (!person_address_key(text, &key.low) || (has_name(by) && name.size == 0))
         return false;
-    if (by == BY_PERSON)
+    if (by == BY_PERSON || by == BY_COVERED)
         key.high = person_name_key(name);
     memcpy(out_key, &key, ID_SIZE);
     return true;
@@ -90,7 +96,7 @@ bool member_index_key(enum member_key by, const struct slice values[TIERS_ALL],
                       uint8_t out_key[ID_SIZE])
 {
     return key_of(by, history_text(values, key_fields[by]),
-                  has_name(by) ? history_text(values, "name") : SLICE_NONE, out_key);
+                  has_name(by) ? history_text(values, name_field(by)) : SLICE_NONE, out_key);
 }
 
 static enum status add_all(struct node *node, struct member_index *index, enum member_key by)
@@ -144,7 +150,9 @@ void member_index_search(struct node *node, enum member_key by, struct slice fie
     out_search->name = has_name(by) ? history_text(values, "name") : SLICE_NONE;
     out_search->entry = NULL;
     out_search->status =
-        member_index_key(by, values, out_search->key) ? update(node, by) : NOT_FOUND;
+        member_index_key(by == BY_COVERED ? BY_PERSON : by, values, out_search->key)
+            ? update(node, by)
+            : NOT_FOUND;
 }
 
 void member_index_search_hash(struct node *node, const uint8_t key[ID_SIZE],
@@ -172,7 +180,8 @@ bool member_index_next(struct member_search *search)
             member_index_key(search->by, search->values, key) &&
             memcmp(key, search->key, ID_SIZE) == 0 &&
             (search->name.size == 0 ||
-             person_same_name(search->name, history_text(search->values, "name"))))
+             person_same_name(search->name,
+                              history_text(search->values, name_field(search->by)))))
             return true;
         if (status != NOT_FOUND)
             search->status = status;
@@ -186,8 +195,8 @@ static enum status note_key(struct member_index *index, enum member_key by,
                             struct write_scratch *scratch, const uint8_t id[ID_SIZE])
 {
     const struct field_edit text = fields_edit(scratch, key_fields[by]);
-    const struct field_edit name =
-        has_name(by) ? fields_edit(scratch, "name") : (struct field_edit){ .given = false };
+    const struct field_edit name = has_name(by) ? fields_edit(scratch, name_field(by))
+                                                : (struct field_edit){ .given = false };
     const bool present = fields_is_present(scratch);
     uint8_t key[ID_SIZE];
 

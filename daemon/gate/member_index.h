@@ -18,6 +18,7 @@ enum member_key {
     BY_PERSON, /* the name together with the e-mail address */
     BY_HASH,   /* the same, with a key that is equal on all nodes (R29.6) */
     BY_NAME,
+    BY_COVERED, /* like BY_PERSON, but with the chapter's values that HQ's cover (layers.h) */
     MEMBER_KEYS
 };
 

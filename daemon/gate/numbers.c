@@ -60,6 +60,7 @@ enum status numbers_judge(struct node *node, const uint8_t holder[ID_SIZE], stru
 {
     const struct slice given[TIERS_ALL] = { fields };
     struct slice stored[TIERS_ALL];
+    const struct slice name = history_text(given, "name");
 
     if (!typed_records_get_member(node, holder, stored))
         return STORE_DAMAGED;
@@ -68,7 +69,8 @@ enum status numbers_judge(struct node *node, const uint8_t holder[ID_SIZE], stru
     const uint64_t phone = phone_of(given);
 
     if (a.keys[FINGERPRINT_NAME] == 0 || b.keys[FINGERPRINT_NAME] == 0 ||
-        person_same_name(history_text(given, "name"), history_text(stored, "name")))
+        person_same_name(name, history_text(stored, "name")) ||
+        person_same_name(name, history_text(stored, LAYER_OWN "name")))
         *out_claim = CLAIM_HOLDER;
     else if (fingerprint_compare(&a, &b) == FINGERPRINT_SAME ||
              (phone != 0 ? phone == phone_of(stored) : a.keys[FINGERPRINT_EMAIL] == 0))

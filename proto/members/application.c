@@ -165,9 +165,3 @@ bool application_has_derived_id(const char *code, const uint8_t id[ID_SIZE], str
     application_member_id(person, code, made);
     return memcmp(made, id, ID_SIZE) == 0;
 }
-
-bool application_made_member(const char *code, const uint8_t id[ID_SIZE], struct slice link,
-                             struct slice hq_id)
-{
-    return hq_link_is_linked(hq_link_of(link)) && application_has_derived_id(code, id, hq_id);
-}

@@ -81,9 +81,5 @@ void application_member_id(const uint8_t hq_id[ID_SIZE], const char *code,
 /* Check whether `id` is the one that follows from the text of "hq_id". */
 bool application_has_derived_id(const char *code, const uint8_t id[ID_SIZE],
                                 struct slice hq_id);
-/* Check whether a member is linked, and in the chapter only because of an application.  The
- * arguments are the member's id and the texts of "hq_link" and "hq_id". */
-bool application_made_member(const char *code, const uint8_t id[ID_SIZE], struct slice link,
-                             struct slice hq_id);
 
 #endif

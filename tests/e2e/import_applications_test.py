@@ -2,7 +2,7 @@
 """HQ's list names the chapters that people apply to, and a chapter's list takes them over."""
 
 from api import api_of, equal
-from applying import begin_applications, members
+from applying import begin_applications, linked, members, sign_up
 from federation import Federation, check, main, wait_until
 from import_classes_test import NAMES, codes, give, listed
 from list_server import ListServer, alarms, runs, written
@@ -67,6 +67,8 @@ def test_the_list_at_hq():
         check_unchanged(de, exports[de].replace("pending", "active", 1))
         for node in hq, de:
             check_unchanged(node, node.ctl("export")[1])
+        layers = de.ask("members.list", chapter="de", own=True)["members"]
+        check(not any("name" in x or "email" in x for x in layers), "an export has been copied")
         for node in hq, de:
             node.ctl("members", "edit", named(node, NAMES[0])["id"], "external_id=1")
         until(lambda: own(de, "hq_number")[0], "1", "de has HQ's number")
@@ -86,6 +88,31 @@ def test_the_list_at_hq():
 
         give(dc, "name,applies_to\nZoe Roy,Atlantis\n")
         equal(own(dc, "applies_to"), [None, "Atlantis"])
+
+
+def check_entering(hq, fr, api, tool):
+    """A list or a PUT approves an applicant, and leaves a near match to the daemon's question."""
+    names = ["Dee Fox", "Eva Gil", "Fay Hart", "Gus Ives", "Hal Jung"]
+    people = [sign_up(hq, name, "fr", expires="2099-01-01") for name in names]
+    dee, eva, fay, gus, hal = ({key: linked(fr, person)[key] for key in ("name", "email")}
+                               for person in people)
+    rows = [dee, gus | {"email": "gus@example.com"}]
+    result = load(fr, rows, "--apply")
+    equal((result["changed"], result["added"], result["preview"]["totals"]["status"]),
+          (1, 1, {"active": 2}))
+    equal(load(fr, rows, "--apply")["same"], 2)
+    api.expect(200, "PUT", "/members/by-external-id/950", eva)
+    load(fr, [fay | {"status": "pending"}], "--apply")
+    equal([named(fr, name)["status"] for name in names[:3]], ["active", "active", "pending"])
+
+    rows = tool + [dict.fromkeys(tool[0], "") | row | {"status": "active"}
+                   for row in (rows[1], hal | {"email": "hal@example.com"})]
+    result = load(fr, rows, *MIRROR)
+    equal((result["added"], result["removed"]), (1, 2))  # Dee and Fay came from a list.
+    until(lambda: sorted(x["id"] for x in fr.json("import", "review")),
+          sorted(linked(fr, person, status="pending")["id"] for person in people[3:]), "questions")
+    for lapsed in 1, 0:  # HQ charges Eva, so only the chapter's layer lapses.
+        equal(load(fr, rows, "--absent=lapse", "--apply")["lapsed"], lapsed)
 
 
 def test_a_chapter_that_mirrors_its_own_tool():
@@ -127,29 +154,46 @@ def test_a_chapter_that_mirrors_its_own_tool():
         run(changed=3)
         until(lambda: own(hq, "answers")[:3], ["fr:active", "fr:left", "fr:pending"], "answers")
         until(lambda: ann(fr, "hq_link"), ["home"], "fr is the home")
-        equal(ann(fr, "external_id", "country", "status"), ["900", "FR", "active"])
+        equal(ann(fr, "external_id", "country", "status"), ["900", "BE", "active"])
         run()
 
-        hq.ctl("members", "edit", ids[hq], "email=new@example.org", "expires=2099-01-01")
-        until(lambda: ann(fr, "email"), ["new@example.org"], "HQ's change arrives")
-        equal(ann(fr, "expires"), [None])
-        run(changed=1)
+        hq.ctl("members", "edit", ids[hq], "email=new@example.org", "name=Zoe Quist",
+               "expires=2099-01-01")
+        until(lambda: ann(fr, "email", "expires"), ["new@example.org", "2099-01-01"], "HQ's change")
         run()
-        hq.ctl("members", "edit", ids[hq], "status=lapsed")
-        until(lambda: ann(fr, "status"), ["lapsed"], "HQ's lapse arrives")
-        run(changed=1)
-        before = ann(fr, "seq")
-        run(changed=1)  # The row asks for a status that the daemon does not give.
-        equal(ann(fr, "seq", "email", "status"), before + ["p0@hq.example.org", "lapsed"])
-        hq.ctl("members", "edit", ids[hq], "status=active")
-        until(lambda: ann(fr, "status"), ["active"], "the member returns")
+        mine = {"name": NAMES[0], "email": "p0@hq.example.org"}
+        equal(load(fr, [mine])["same"], 1)
+        equal(load(fr, [{"name": "Zoe Quist", "email": "new@example.org"}])["changed"], 1)
+        for number in "900", "":
+            fr.ctl("members", "edit", ids[fr], "external_id=" + number)
+            saved = api.expect(200, "PUT", "/members/by-external-id/900", mine)
+            equal(saved["member"]["id"], ids[fr])
+        for edit, status in ("status=lapsed", "lapsed"), ("applies_to=none", "left"):
+            hq.ctl("members", "edit", ids[hq], edit)
+            until(lambda: ann(fr, "status"), [status], "HQ's ending arrives")
+            run()
+            preview = load(fr, [mine | {"country": "LU"}])["preview"]
+            equal(preview["totals"]["status"], {status: 1})
+            equal(preview["rows"][0]["fields"]["country"], "BE")
+            check("chapterd:" not in str(preview), preview)
 
+        whole, tool = tool, [row for row in tool if row["name"] != NAMES[0]]
+        run(removed=1, missing=1)
+        tool = whole
+        run(added=1)
+        equal(ann(fr, "status", "name"), ["left", "Zoe Quist"])
+        hq.ctl("members", "edit", ids[hq], "status=active", "applies_to=fr")
+        until(lambda: ann(hq, "answers", "home"), ["fr:active", "fr"], "the link is back")
         whole, tool = tool, [row for row in tool if row["name"] != NAMES[0]]
         run(removed=1, missing=1)
         until(lambda: ann(hq, "answers"), ["fr:removed"], "HQ sees the removal")
         tool = whole
         run(added=1)
         until(lambda: ann(hq, "answers", "home"), ["fr:active", "fr"], "the link is back")
+        hq.ctl("members", "remove", ids[hq])
+        until(lambda: ann(fr, "name", "country", "expires", "status"),
+              [NAMES[0], "FR", None, "active"], "the chapter's own values remain")
+        check_entering(hq, fr, api, tool)
 
 
 if __name__ == "__main__":

@@ -61,19 +61,16 @@ static void test_an_answer_belongs_to_a_whole_code(void **state)
 static void test_only_the_derived_id_marks_an_applicant(void **state)
 {
     const uint8_t person[ID_SIZE] = { 0x90, 1 };
-    const struct slice home = slice_of_text("home");
     char text[UUID_TEXT_SIZE];
     uint8_t id[ID_SIZE];
 
     (void)state;
     uuid_format(person, text);
     application_member_id(person, "fr", id);
-    assert_true(application_made_member("fr", id, home, slice_of_text(text)));
-    assert_false(application_made_member("lu", id, home, slice_of_text(text)));
-    assert_false(application_made_member("fr", person, home, slice_of_text(text)));
-    assert_false(
-        application_made_member("fr", id, slice_of_text("ended"), slice_of_text(text)));
-    assert_false(application_made_member("fr", id, home, slice_of_text("4711")));
+    assert_true(application_has_derived_id("fr", id, slice_of_text(text)));
+    assert_false(application_has_derived_id("lu", id, slice_of_text(text)));
+    assert_false(application_has_derived_id("fr", person, slice_of_text(text)));
+    assert_false(application_has_derived_id("fr", id, slice_of_text("4711")));
 }
 
 int main(void)

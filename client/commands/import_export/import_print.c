@@ -209,7 +209,7 @@ static void print_row(void *context, struct import *import, const struct csv_row
     if (member != NULL)
         uuid_format(member->id, id);
     if (member != NULL && name.size == 0)
-        name = import->values[import->columns.name];
+        name = existing_name(member);
     /* The name is shown as it will be stored. */
     json_auto_t *unnamed = row_place_add(import, row->line, json_pack("{s:s}", "name", ""));
 

@@ -49,7 +49,7 @@ bool compare_born_apart(struct slice a, struct slice b, bool same_name)
 void compare_keys(const struct row_keys *keys, const struct import_member *member,
                   struct candidate *out)
 {
-    const struct slice email = existing_text(member, "email");
+    struct slice email = existing_text(member, "email");
     const struct slice number = existing_text(member, "external_id");
 
     out->line = member->line;
@@ -58,9 +58,17 @@ void compare_keys(const struct row_keys *keys, const struct import_member *membe
     out->identified = member->identified;
     out->rivaled = member->rivaled;
     out->active = member->active;
-    out->names = keys->name.size == 0
-                     ? NAMES_SAME
-                     : names_compare(keys->name, existing_text(member, "name"));
+    out->names =
+        keys->name.size == 0 ? NAMES_SAME : names_compare(keys->name, existing_name(member));
+    out->waiting = existing_is_waiting(member);
+    if (member->layered) {
+        const struct slice hq_email = existing_text(member, LAYER_HQ "email");
+
+        if (email.size == 0 || compare_same_email(keys->email, hq_email))
+            email = hq_email;
+        if (person_same_name(keys->name, existing_text(member, LAYER_HQ "name")))
+            out->names = NAMES_SAME;
+    }
     out->email = email;
     out->has_email = email.size > 0;
     out->same_email = compare_same_email(keys->email, email);
@@ -91,8 +99,8 @@ enum status compare_member(struct import_members *members, const struct row_keys
     out->organization = out->names != NAMES_SAME &&
                         member_kind_of(existing_text(&member, "kind")) == KIND_ORGANIZATION;
     out->family_first =
-        out->names == NAMES_RENAMED && names_family_first_in(existing_text(&member, "country"),
-                                                             existing_text(&member, "name"));
+        out->names == NAMES_RENAMED &&
+        names_family_first_in(existing_text(&member, "country"), existing_name(&member));
     return OK;
 }
 
@@ -123,6 +131,8 @@ enum judgement compare_by_name(const struct row_keys *keys, const struct candida
     const struct likeness *likeness = &one->likeness;
     const bool bare = !one->has_email && !one->has_number;
 
+    if (one->waiting)
+        return IS_ANOTHER;
     if (one->names != NAMES_SAME)
         return judge_similar(one);
     if (likeness_is_none(likeness))

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "proto/base/text_key.h"
+#include "proto/members/application.h"
 #include "proto/members/mirrored.h"
 
 #define RIVALED 0x80 /* added to a claim */
@@ -15,7 +16,7 @@ struct header {
     uint8_t id[ID_SIZE];
     uint64_t line;
     uint32_t size;
-    uint8_t active;
+    bool active : 1, layered : 1;
     uint8_t outdated;
     uint8_t claim;
     uint8_t mentioned;
@@ -34,6 +35,10 @@ static void take_field(struct slice name, struct slice text, struct member_texts
         texts->name = text;
     else if (slice_is_text(name, "status"))
         *status = text;
+    else if (slice_is_text(name, LAYER_HQ "email"))
+        texts->hq_email = text;
+    else if (slice_is_text(name, LAYER_HQ "name"))
+        texts->hq_name = text;
 }
 
 /* Extract the texts that are used for matching.  Return INVALID if member is not a map. */
@@ -53,6 +58,7 @@ static enum status read_texts(struct slice member, struct member_texts *texts, s
             take_field(name, mp_read_str(&reader, SIZE_MAX), texts, id, status);
         else
             (void)mp_read_raw(&reader, SIZE_MAX);
+        texts->layered |= slice_is_text(name, FIELD_INTERNAL_PREFIX "terms");
     }
     return mp_reader_finish(&reader);
 }
@@ -74,6 +80,7 @@ enum status existing_add(struct import_members *members, struct slice member,
     if (!uuid_parse(id, texts.id))
         return INVALID;
     memcpy(header.id, texts.id, ID_SIZE);
+    header.layered = texts.layered;
     header.size = (uint32_t)member.size;
     header.active = member_status_of(status_text) == MEMBER_ACTIVE;
     if ((status = spool_add(&members->spool, &header, sizeof header)) != OK ||
@@ -109,7 +116,8 @@ enum status existing_get(struct import_members *members, uint64_t number,
     memcpy(out_member->id, header.id, ID_SIZE);
     out_member->mirror_field = mirrored_field(members->has_old_marks);
     out_member->line = header.line;
-    out_member->active = header.active != 0;
+    out_member->active = header.active;
+    out_member->layered = header.layered;
     out_member->outdated = header.outdated != 0;
     out_member->rivaled = (header.claim & RIVALED) != 0;
     header.claim &= RIVALED - 1;
@@ -208,6 +216,26 @@ struct slice existing_text(const struct import_member *member, const char *field
 
     (void)mp_map_get_text(member->fields, field, &text);
     return text_trim(text);
+}
+
+struct slice existing_name(const struct import_member *member)
+{
+    const struct slice name = existing_text(member, "name");
+
+    return name.size > 0 ? name : existing_text(member, LAYER_HQ "name");
+}
+
+bool existing_is_waiting(const struct import_member *member)
+{
+    return member->layered && existing_text(member, "name").size == 0 &&
+           member_status_of(existing_text(member, "status")) == MEMBER_PENDING;
+}
+
+bool existing_is_entered(const struct import_member *member, const char *code)
+{
+    return existing_text(member, HQ_LINK_FIELD).size == 0 ||
+           (!member->layered && existing_is_mirrored(member)) ||
+           link_is_listed(code, member->id, (struct slice[TIERS_ALL]){ member->fields });
 }
 
 struct paid_term existing_term(const struct import_member *member)

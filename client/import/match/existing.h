@@ -9,6 +9,7 @@
 
 #include "client/base/spool.h"
 #include "client/import/interpret/columns.h"
+#include "proto/members/link_rule.h"
 #include "proto/members/paid_time.h"
 
 struct import_members {
@@ -24,6 +25,7 @@ struct import_member {
     uint8_t id[ID_SIZE];
     uint64_t line; /* line of the row that matches this member, or 0 if there is none yet */
     bool active;
+    bool layered;    /* linked, so the fields and `active` are those of the chapter's layer */
     bool outdated;   /* changed during the listing, so a newer copy follows */
     bool claimed;    /* a row has its id, or its name with its external id or e-mail */
     bool identified; /* a row has its id, or its name with its e-mail */
@@ -40,6 +42,8 @@ struct member_texts {
     struct slice external_id;
     struct slice email;
     struct slice name;
+    struct slice hq_email, hq_name;
+    bool layered;
 };
 
 /* Add a member, which is a map from members.list.  A zeroed import_members is empty.
@@ -73,6 +77,12 @@ enum status existing_set_line(struct import_members *members, uint64_t number,
                               uint64_t line) MUST_CHECK;
 /* Return the trimmed text of a field, which is empty if the member lacks the field. */
 struct slice existing_text(const struct import_member *member, const char *field);
+/* Return the chapter's name for the member, or else HQ's. */
+struct slice existing_name(const struct import_member *member);
+/* Check for an applicant from HQ whom the chapter has neither entered nor answered. */
+bool existing_is_waiting(const struct import_member *member);
+/* Check whether the chapter `code` has entered the member, so that its list should have them. */
+bool existing_is_entered(const struct import_member *member, const char *code);
 struct paid_term existing_term(const struct import_member *member);
 /* Check whether a mirrored list has had the member. */
 bool existing_is_mirrored(const struct import_member *member);

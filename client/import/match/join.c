@@ -14,8 +14,10 @@
 #include "proto/members/person.h"
 
 #define ROW_BIT (1ull << 63) /* set in a key's value if it is a line, not a member's number */
-#define FINDING_SHIFT 60     /* a finding's value has its type above the first row's line */
-#define NAMELESS 1           /* replaces the name's key for a row that has only an address */
+#define HQ_BIT                                                                                 \
+    (1ull << 62)         /* HQ has given the name or the address, so other members go first */
+#define FINDING_SHIFT 60 /* a finding's value has its type above the first row's line */
+#define NAMELESS 1       /* replaces the name's key for a row that has only an address */
 #define NAME_BITS 16
 #define NAME_MASK ((1u << NAME_BITS) - 1)
 
@@ -130,6 +132,22 @@ void join_done(struct import_join *join)
     memset(join, 0, sizeof *join);
 }
 
+static enum status add_hq_person(struct import_join *join, const struct member_texts *texts,
+                                 uint64_t value)
+{
+    const struct slice emails[] = { texts->hq_email, texts->hq_email, texts->email };
+    const struct slice names[] = { texts->hq_name, texts->name, texts->hq_name };
+    enum status status = OK;
+    uint64_t name;
+
+    for (size_t i = 0; i < COUNT_OF(names) && status == OK; i++)
+        if (emails[i].size > 0 && names[i].size > 0)
+            status = text_key_name(names[i], &name)
+                         ? add_person(join, emails[i], name, value | HQ_BIT)
+                         : NO_MEMORY;
+    return status;
+}
+
 enum status join_add_member(struct import_join *join, const struct member_texts *texts,
                             uint64_t number)
 {
@@ -139,9 +157,11 @@ enum status join_add_member(struct import_join *join, const struct member_texts 
     uint64_t name;
 
     join->has_members = true;
+    if (status == OK)
+        status = add_hq_person(join, texts, with_numbered(number, external_id.size > 0));
     if (status != OK || external_id.size + email.size == 0)
         return status;
-    if (!text_key_name(texts->name, &name))
+    if (!text_key_name(texts->name.size > 0 ? texts->name : texts->hq_name, &name))
         return NO_MEMORY;
     if (external_id.size > 0)
         status = add_external_id(join, external_id, name, number);
@@ -397,7 +417,7 @@ static enum status add_name(struct pass *pass, struct mailbox *mailbox,
 static enum status join_person(struct pass *pass, struct mailbox *mailbox, struct group *group,
                                const struct sort_record *record)
 {
-    const uint64_t place = (record->value & ~ROW_BIT) >> 1;
+    const uint64_t place = (record->value & ~(ROW_BIT | HQ_BIT)) >> 1;
     const bool numbered = (record->value & 1) != 0;
     bool outdated = false;
     enum status status;
@@ -405,6 +425,9 @@ static enum status join_person(struct pass *pass, struct mailbox *mailbox, struc
     enter_group(group, record);
     if (record->high != mailbox->key)
         *mailbox = (struct mailbox){ .key = record->high };
+    if ((record->value & HQ_BIT) != 0 &&
+        (record->low == 0 ? mailbox->member : group->member) != 0)
+        return OK;
     if (record->low == 0) {
         status = existing_is_outdated(pass->members, place, &outdated);
         if (!outdated)
@@ -442,7 +465,7 @@ static enum status join_persons(struct pass *pass)
 static enum status add_names_of_member(struct import_join *join,
                                        const struct import_member *member, uint64_t number)
 {
-    const struct slice name = existing_text(member, "name");
+    const struct slice name = existing_name(member);
     const struct slice phone = existing_text(member, "phone");
     struct sort_record key = { spelling_name_key(name), number, 0 };
     struct traits traits = { 0 };

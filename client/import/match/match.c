@@ -136,11 +136,11 @@ static void find_by_ids(const struct row_keys *keys, const struct findings *find
 /* Request a review if a new member has another person's e-mail address, unless an id shows that
  * they are two people. */
 static void check_mailbox(const struct row_keys *keys, const struct findings *findings,
-                          struct match_verdict *verdict)
+                          bool is_waiting, struct match_verdict *verdict)
 {
     if (keys->has_id)
         return;
-    if (findings->has[FINDING_MEMBERS_MAILBOX]) {
+    if (findings->has[FINDING_MEMBERS_MAILBOX] && !is_waiting) {
         verdict->same_mailbox = true;
         ask(verdict, findings->by[FINDING_MEMBERS_MAILBOX].member,
             N_("a member with a different name has this e-mail address; is it the same "
@@ -156,11 +156,12 @@ static enum status find_respelled(struct import_members *members, const struct r
                                   const struct findings *findings,
                                   struct match_verdict *verdict)
 {
+    struct candidate candidate = { .waiting = false };
+
     for (size_t i = 0; i <= findings->namesake_count && !keys->has_id; i++) {
         const uint64_t number = i < findings->namesake_count
                                     ? findings->namesakes[i]
                                     : findings->by[FINDING_MEMBERS_MAILBOX].member;
-        struct candidate candidate;
         enum status status;
 
         if (number == 0)
@@ -173,7 +174,7 @@ static enum status find_respelled(struct import_members *members, const struct r
             return take(members, number, findings->line, verdict);
         }
     }
-    check_mailbox(keys, findings, verdict);
+    check_mailbox(keys, findings, candidate.waiting, verdict);
     return OK;
 }
 
@@ -312,7 +313,8 @@ static enum status find_by_name(struct import_members *members, const struct row
         return take(members, best->number, findings->line, verdict);
     }
     for (size_t i = 0; i < count; i++) {
-        verdict->copy |= candidates[i].names == NAMES_SAME && candidates[i].line == 0;
+        verdict->copy |= candidates[i].names == NAMES_SAME && candidates[i].line == 0 &&
+                         !candidates[i].waiting;
         verdict->namesake |= candidates[i].judgement == IS_NAMESAKE;
         verdict->number_differs |= candidates[i].judgement == IS_UNSURE && keys->counts_rows &&
                                    candidates[i].other_number;

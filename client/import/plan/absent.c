@@ -11,11 +11,11 @@
 #include "client/base/interrupt.h"
 #include "client/base/language.h"
 #include "client/import/match/own.h"
+#include "client/import/plan/linked.h"
 #include "client/import/plan/row_dates.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
 #include "proto/base/words.h"
-#include "proto/members/application.h"
 #include "proto/members/guard.h"
 
 static bool is_absent(const struct import_member *member)
@@ -23,13 +23,11 @@ static bool is_absent(const struct import_member *member)
     return !member->outdated && !member->mentioned && member->line == 0;
 }
 
-/* Leave an absent member whom HQ has sent out of every count, unless a mirrored list has had
- * them.  Otherwise many such members would hide from the guards that a list is too short. */
+/* Leave an absent member whom only HQ has entered out of every count.
+ *  Otherwise many such members would hide from the guards that a list is too short. */
 static bool skip_if_sent(struct import *import, const struct import_member *member)
 {
-    if (!application_made_member(import->code, member->id, existing_text(member, HQ_LINK_FIELD),
-                                 existing_text(member, HQ_ID_FIELD)) ||
-        existing_is_mirrored(member))
+    if (existing_is_entered(member, import->code))
         return false;
     import->members.count--;
     import->members.active_count -= member->active;
@@ -48,11 +46,17 @@ static enum status lapse(struct import *import, const struct reverts *reverts,
                          const struct import_member *member)
 {
     const struct paid_term term = existing_term(member);
+    struct paid_term shown = term;
 
+    if (member->layered) {
+        linked_derive(import, member, NULL, &import->before);
+        shown.status = layers_get(&import->before, "status").shown;
+        shown.expires = layers_get(&import->before, "expires").shown;
+    }
     if (!paid_time_runs(term, import->plan.statuses.today) ||
         !reverts_row_is_older(reverts, import, NULL, member))
         return requests_add_lapse(&import->requests, member->id,
-                                  import->lock->plan != 0 ? &term.expires : NULL);
+                                  import->lock->plan != 0 ? &shown : NULL);
     row_dates_note_spared(import, existing_text(member, "name"));
     return OK;
 }

@@ -19,6 +19,7 @@
 #include "client/import/plan/absent.h"
 #include "client/import/plan/consent.h"
 #include "client/import/plan/implausible.h"
+#include "client/import/plan/linked.h"
 #include "client/import/plan/outdated.h"
 #include "client/import/plan/removed.h"
 #include "client/import/plan/reverts.h"
@@ -27,6 +28,7 @@
 #include "client/import/plan/suspended.h"
 #include "client/import/read/rows.h"
 #include "proto/base/words.h"
+#include "proto/members/person.h"
 
 /* --- matching ----------------------------------------------------------------------------- */
 
@@ -206,9 +208,14 @@ static enum status plan(struct import *import, const struct repeat *repeat,
         keep_exported(import, row);
         keep_application(import, row, member);
         allow_for_civicrm(import);
+        linked_prepare(import, row, member,
+                       values_exported(import->row_values) ||
+                           (verdict->number_is_id && import->mode != PLAN_MIRROR));
     }
     /* A member who was matched by name keeps the stored spelling of the name. */
-    if (known && verdict->by_name && import->columns.name < row->count)
+    if (known && verdict->by_name && import->columns.name < row->count &&
+        (!member->layered || person_same_name(existing_text(member, "name"),
+                                              columns_cell(row, import->columns.name))))
         import->values[import->columns.name] = csv_restore(row->cells[import->columns.name]);
     if (known && verdict->number_is_id)
         import->values[import->columns.external_id] =
@@ -337,6 +344,7 @@ static enum status decide(struct import *import, const struct repeat *repeat, bo
             repeat->kind == REPEAT_SHARED && verdict->result == MATCH_REJECT;
         import->plan.may_join_later = keys.has_id || literal;
         import->plan.age = AGE_CURRENT;
+        import->plan.enters = false;
         if (status == OK)
             status = plan(import, repeat, verdict, member);
         if (status == OK && !literal)
@@ -395,9 +403,11 @@ static enum status keep_request(struct import *import, const struct removed *rem
 static enum status note_origin(struct import *import, const struct csv_row *row,
                                const struct import_member *member)
 {
-    const bool needed = import->mode == PLAN_MIRROR
-                            ? !import->suspended && !existing_is_mirrored(member)
-                            : consent_repeat(import, row, member);
+    const bool needed =
+        import->mode == PLAN_MIRROR
+            ? !import->suspended && !existing_is_mirrored(member) &&
+                  (!member->layered || existing_is_entered(member, import->code))
+            : consent_repeat(import, row, member);
 
     if (!import->apply || !needed)
         return OK;
@@ -484,7 +494,8 @@ static void count_row(struct import *import, struct checks *checks, const struct
                     "a member has the same name but other details, so this row adds a second "
                     "person. If it is the same person, edit the member and delete the row");
     row_dates_note_row(import, row->line, member != NULL);
-    if (member != NULL && action == PLAN_CHANGE && import->mode != PLAN_MIRROR)
+    if (member != NULL && action == PLAN_CHANGE && import->mode != PLAN_MIRROR &&
+        !import->plan.enters)
         reverts_check(&checks->reverts, import, row, member);
     implausible_count(&checks->symptoms, import, row, verdict, member);
 }
@@ -542,7 +553,15 @@ static enum exit_code check_row(struct import *import, const struct csv_row *row
     keep_suspension(import, &checks->reverts, row, &member);
     if ((status = suspended_check_row(import, row, &member)) != OK)
         return state_spool_failed(import, status);
+    if (member.layered)
+        linked_derive(import, &member, &import->plan, &import->after);
     count_row(import, checks, row, &verdict, verdict.number == 0 ? NULL : &member);
+    for (size_t i = 0; member.layered && i < import->plan.change_count; i++)
+        if (import->plan.changes[i].column == import->columns.status) /* see plan.h */
+            import->plan.changes[i] =
+                (struct plan_change){ import->columns.status,
+                                      layers_get(&import->before, "status").shown,
+                                      layers_get(&import->after, "status").shown };
     if ((status = preview_add(import, row, verdict.number == 0 ? NULL : &member)) != OK)
         return state_spool_failed(import, status);
     import->doubtful = import->plan.action == PLAN_REJECT && verdict.review;

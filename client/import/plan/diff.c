@@ -27,11 +27,11 @@ static void tell_field(struct import *import, uint64_t line, const struct import
     struct difference difference = { .kind = DIFFERS_FIELD,
                                      .line = line,
                                      .id = member->id,
+                                     .name = existing_name(member),
                                      .field = import->columns.column[column].name,
                                      .file = file,
                                      .here = here };
 
-    (void)mp_map_get_text(member->fields, "name", &difference.name);
     tell(import, &difference);
 }
 
@@ -51,7 +51,7 @@ static void compare_empty(struct import *import, const struct csv_row *row,
         const struct slice here = import->values[i];
 
         if (column->role == COLUMN_FIELD && here.size > 0 && columns_cell(row, i).size == 0 &&
-            !is_default(column->name, here))
+            !import->plan.repeats[i] && !is_default(column->name, here))
             tell_field(import, row->line, member, i, SLICE_NONE, here);
     }
 }
@@ -117,7 +117,7 @@ static enum exit_code compare_members(struct import *import)
     while ((status = existing_next(&import->members, &number, &member)) == OK) {
         struct difference difference = { .kind = DIFFERS_ONLY_HERE, .id = member.id };
 
-        if (!is_missed(&member))
+        if (!is_missed(&member) || !existing_is_entered(&member, import->code))
             continue;
         (void)mp_map_get_text(member.fields, "name", &difference.name);
         tell(import, &difference);

@@ -86,7 +86,9 @@ void implausible_count(struct symptoms *symptoms, const struct import *import,
         count(symptoms, SYMPTOM_EXPIRED, name, ": ", plan->expires);
     if (member == NULL || plan->action == PLAN_REJECT)
         return;
-    if (member->active && (status == MEMBER_LAPSED || status == MEMBER_LEFT))
+    if (member->active && (status == MEMBER_LAPSED || status == MEMBER_LEFT) &&
+        (!member->layered || !slice_equal(layers_get(&import->before, "status").shown,
+                                          layers_get(&import->after, "status").shown)))
         count(symptoms, SYMPTOM_LAPSES, name, ": ", change->text);
     else if (member->active && plan->kept_expires &&
              has_passed(plan, columns_cell(row, columns->expires)))

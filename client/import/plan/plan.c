@@ -137,11 +137,16 @@ static bool keeps_joined(struct slice text, struct slice old, struct plan *plan)
     return plan->kept_joined || is_rougher(text, old);
 }
 
+static struct slice given_cell(const struct csv_row *row, size_t at, const struct plan *plan)
+{
+    return at == COLUMN_NONE || plan->repeats[at] ? SLICE_NONE : columns_cell(row, at);
+}
+
 static enum paid_time_loss loss_of(const struct import_columns *columns,
                                    const struct csv_row *row, const struct plan *plan)
 {
-    const struct paid_term given = { columns_cell(row, columns->status),
-                                     columns_cell(row, columns->expires) };
+    const struct paid_term given = { given_cell(row, columns->status, plan),
+                                     given_cell(row, columns->expires, plan) };
 
     return paid_time_loss(plan->stored, given, plan->statuses.today);
 }
@@ -204,9 +209,9 @@ static bool plan_cell(const struct import_columns *columns, enum plan_mode mode,
     /* An earlier term does not decide the class, even if the member has none now. */
     if (column->classes != NULL && plan->kept_expires)
         return true;
-    if (mode == PLAN_LEAVE || stays(column, old, plan) ||
+    if ((mode == PLAN_LEAVE && !plan->enters) || stays(column, old, plan) ||
         (old.size > 0 && !copies &&
-         (mode == PLAN_FILL || keeps_old(columns, at, text, old, plan))))
+         ((mode != PLAN_UPDATE && !plan->enters) || keeps_old(columns, at, text, old, plan))))
         return true;
     if (plan->change_count == PLAN_FIELDS_MAX) {
         reject(plan, "", N_("the row has more than 120 filled cells"));
@@ -385,12 +390,14 @@ void plan_row(const struct import_columns *columns, enum plan_mode mode,
             return;
         }
         if (columns->column[i].role == COLUMN_FIELD &&
-            (old == NULL || plan->mirrors || !columns->column[i].for_new) &&
+            (old == NULL ||
+             (!plan->repeats[i] && (plan->mirrors || !columns->column[i].for_new))) &&
             !(old == NULL ? plan_new_cell(columns, i, row->cells[i], plan)
                           : plan_cell(columns, mode, i, row->cells[i], old[i], plan)))
             return;
     }
-    if (old != NULL && plan->status_as_new)
+    if (old != NULL && (plan->status_as_new || plan->enters) &&
+        columns->status != COLUMN_NONE && !plan->repeats[columns->status])
         restart_status(columns, row, plan);
     else
         foresee_status(columns, old == NULL ? PLAN_UPDATE : mode, old, plan);

@@ -102,6 +102,8 @@ static struct slice value_after(const struct import *import, const struct import
 {
     struct slice text = SLICE_NONE;
 
+    if (member != NULL && member->layered)
+        return layers_get(&import->after, field).shown;
     for (size_t i = 0; i < import->plan.change_count && column != COLUMN_NONE; i++)
         if (import->plan.changes[i].column == column)
             return import->plan.changes[i].text;
@@ -125,7 +127,8 @@ static struct facts facts_of(const struct import *import, uint64_t line,
     struct facts facts = { .line = line, .status = MEMBER_ACTIVE };
     struct slice status = SLICE_NONE;
 
-    if (import->columns.status != COLUMN_NONE || (member != NULL && !member->active))
+    if (import->columns.status != COLUMN_NONE ||
+        (member != NULL && (!member->active || member->layered)))
         status = value_after(import, member, import->columns.status, "status");
     if (status.size > 0)
         facts.status = (uint16_t)member_status_of(status);
@@ -184,9 +187,11 @@ static json_t *describe_counts(const uint64_t *counts, size_t size,
 static void set_field(json_t *fields, struct slice name, struct slice value)
 {
     char *key = text_whole(name);
-    char *text = text_whole(value);
+    char *text = value.size == 0 ? NULL : text_whole(value);
 
-    if (key != NULL && text != NULL && !column_is_daemons(key) && strcmp(key, "id") != 0)
+    if (key != NULL && (value.size == 0 || layers_is_hidden(name)))
+        (void)json_object_del(fields, key);
+    else if (key != NULL && text != NULL && !column_is_daemons(key) && strcmp(key, "id") != 0)
         (void)json_object_set_new(fields, key, json_string(text));
     free(key);
     free(text);
@@ -216,19 +221,18 @@ json_t *preview_fields(const struct import *import, const struct import_member *
                                     "status", member_status_name(MEMBER_ACTIVE));
     json_t *ordered = json_object();
 
-    if (member != NULL) {
+    if (member != NULL)
         set_stored_fields(fields, member->fields);
-        (void)json_object_del(fields, member->mirror_field);
-    }
     for (size_t i = 0; i < import->plan.change_count; i++) {
         const struct plan_change *change = &import->plan.changes[i];
         const char *name = import->columns.column[change->column].name;
 
-        if (change->text.size == 0)
-            (void)json_object_del(fields, name);
-        else
-            set_field(fields, slice_of_text(name), change->text);
+        set_field(fields, slice_of_text(name), change->text);
     }
+    for (size_t i = 0; member != NULL && member->layered && i < import->after.count; i++)
+        set_field(fields, import->after.fields[i].name, import->after.fields[i].shown);
+    if (member != NULL)
+        (void)json_object_del(fields, member->mirror_field);
     (void)json_object_set(ordered, "name", json_object_get(fields, "name"));
     for (size_t i = 0; i < columns_canonical_count; i++)
         (void)json_object_set(ordered, columns_canonical[i],

@@ -39,7 +39,10 @@ static bool add(struct removed *removed, json_t *member, const char *text, bool 
         removed->by_key = json_object();
     if (json_object_get(removed->by_key, key) == NULL)
         (void)json_object_set_new(removed->by_key, key, json_array());
-    return json_array_append(json_object_get(removed->by_key, key), member) == 0;
+    json_t *list = json_object_get(removed->by_key, key);
+
+    return json_array_get(list, json_array_size(list) - 1) == member ||
+           json_array_append(list, member) == 0;
 }
 
 static bool is_wanted(const struct import *import, const json_t *member)
@@ -53,8 +56,10 @@ static bool is_wanted(const struct import *import, const json_t *member)
 
 enum exit_code removed_fetch(struct import *import, struct removed *removed)
 {
-    json_auto_t *args =
-        import->mode == PLAN_MIRROR ? json_pack("{s:b}", "private", true) : json_object();
+    json_auto_t *args = import->mode == PLAN_MIRROR
+                            ? json_pack("{s:b, s:o*}", "private", true, "own",
+                                        import->has_own_form ? json_true() : NULL)
+                            : json_object();
     CLEANUP(pages_done) struct pages pages = pages_of(import->session, "members.removed", args);
 
     if (import->read_only || removed->fetched)
@@ -65,10 +70,13 @@ enum exit_code removed_fetch(struct import *import, struct removed *removed)
 
         for (size_t i = 0; i < json_array_size(members); i++) {
             json_t *member = json_array_get(members, i);
+            const json_t *own = json_object_get(member, "fields");
 
             if (is_wanted(import, member) &&
                 !(add(removed, member, json_text(member, "name"), true) &&
                   add(removed, member, json_text(member, "email"), false) &&
+                  add(removed, member, json_text(own, "name"), true) &&
+                  add(removed, member, json_text(own, "email"), false) &&
                   add(removed, member, number_of(member), false)))
                 return state_no_memory(import);
         }
@@ -78,16 +86,16 @@ enum exit_code removed_fetch(struct import *import, struct removed *removed)
 }
 
 /* Check for a similar name with the same address or number.  If nothing else tells them apart,
- * the same name is enough. */
-static bool is_described(const json_t *member, const struct import_columns *columns,
-                         const struct csv_row *row)
+ * the same name is enough.  `person` has the name and address to compare. */
+static bool is_described(const json_t *member, const json_t *person,
+                         const struct import_columns *columns, const struct csv_row *row)
 {
     const struct slice id = columns_cell(row, columns->id);
     const struct slice number = columns_cell(row, columns->external_id);
     const bool numbered = number.size > 0 && number_of(member)[0] != '\0';
     const bool same_number = numbered && slice_is_text(number, number_of(member));
     const enum name_likeness names = names_compare(columns_cell(row, columns->name),
-                                                   slice_of_text(json_text(member, "name")));
+                                                   slice_of_text(json_text(person, "name")));
     char email[FOLD_SIZE];
     char known[FOLD_SIZE];
 
@@ -96,7 +104,7 @@ static bool is_described(const json_t *member, const struct import_columns *colu
     if (id.size > 0)
         return slice_is_text(id, json_text(member, "id"));
     fold_text(columns_cell(row, columns->email), email);
-    fold_text(slice_of_text(json_text(member, "email")), known);
+    fold_text(slice_of_text(json_text(person, "email")), known);
     if (email[0] != '\0' && strcmp(email, known) == 0)
         return same_number || names != NAMES_DIFFERENT;
     return numbered ? same_number && names >= NAMES_CLOSE
@@ -116,9 +124,15 @@ json_t *removed_match(const struct removed *removed, const struct import *import
 
         key_of(columns_cell(row, keys[at]), keys[at] == columns->name, key);
         const json_t *members = json_object_get(removed->by_key, key);
-        for (size_t i = 0; i < json_array_size(members) && i < NAMESAKES_MAX; i++)
-            if (is_described(json_array_get(members, i), columns, row))
-                return json_array_get(members, i);
+        for (size_t i = 0; i < json_array_size(members) && i < NAMESAKES_MAX; i++) {
+            json_t *member = json_array_get(members, i);
+            const json_t *own = json_object_get(member, "fields");
+
+            if (is_described(member, member, columns, row) ||
+                (json_object_get(own, "name") != NULL &&
+                 is_described(member, own, columns, row)))
+                return member;
+        }
     }
     return NULL;
 }

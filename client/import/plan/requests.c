@@ -266,7 +266,7 @@ enum status requests_add_review(struct import_requests *requests, uint64_t line,
 }
 
 static enum status add_lapse(struct import_requests *requests, enum request_sort sort,
-                             const uint8_t id[ID_SIZE], const struct slice *expires)
+                             const uint8_t id[ID_SIZE], const struct paid_term *shown)
 {
     struct mp_writer *writer;
 
@@ -276,13 +276,14 @@ static enum status add_lapse(struct import_requests *requests, enum request_sort
         requests->prechecked[sort]++;
         return OK;
     }
-    writer = begin(requests, expires == NULL ? 3 : 4);
-    if (expires != NULL) {
+    writer = begin(requests, shown == NULL ? 3 : 4);
+    if (shown != NULL) {
         mp_write_text(writer, "expect");
         mp_write_map(writer, 2);
         mp_write_text(writer, "expires");
-        mp_write_str(writer, *expires);
-        mp_write_key_text(writer, "status", member_status_name(MEMBER_ACTIVE));
+        mp_write_str(writer, shown->expires);
+        mp_write_text(writer, "status");
+        mp_write_str(writer, shown->status);
     }
     mp_write_text(writer, "fields");
     mp_write_map(writer, 1);
@@ -292,9 +293,9 @@ static enum status add_lapse(struct import_requests *requests, enum request_sort
 }
 
 enum status requests_add_lapse(struct import_requests *requests, const uint8_t id[ID_SIZE],
-                               const struct slice *expires)
+                               const struct paid_term *shown)
 {
-    return add_lapse(requests, REQUEST_LAPSE, id, expires);
+    return add_lapse(requests, REQUEST_LAPSE, id, shown);
 }
 
 enum status requests_add_removal(struct import_requests *requests, const uint8_t id[ID_SIZE],

@@ -69,10 +69,10 @@ enum status requests_add_again(struct import_requests *requests, uint64_t line,
 /* Queue a request that removes a member.  A dry run cannot check one, and sends a lapse. */
 enum status requests_add_removal(struct import_requests *requests, const uint8_t id[ID_SIZE],
                                  bool apply) MUST_CHECK;
-/* Queue a request that marks a member as lapsed.  Unless `expires` is NULL, the member must
- * still be active and have that end date.  Fails in the same ways as requests_add(). */
+/* Queue a request that marks a member as lapsed.  Unless `shown` is NULL, the member must
+ * still show that status and end date.  Fails in the same ways as requests_add(). */
 enum status requests_add_lapse(struct import_requests *requests, const uint8_t id[ID_SIZE],
-                               const struct slice *expires) MUST_CHECK;
+                               const struct paid_term *shown) MUST_CHECK;
 /* Queue a row for the user to review.  member is the id of the member that the row may
  * describe, or NULL. */
 enum status requests_add_review(struct import_requests *requests, uint64_t line,

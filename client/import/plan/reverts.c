@@ -272,7 +272,7 @@ void reverts_check(struct reverts *reverts, struct import *import, const struct 
         return;
     if (fields[0] == '\0')
         return;
-    name = existing_text(member, "name");
+    name = existing_name(member);
     import->counts.warnings++;
     notices_add(&import->notices, row->line, NULL, REVERTS_EDIT,
                 "this row is older than a change to %.*s, and replaces values that may be "

@@ -58,7 +58,7 @@ void row_notes_count(struct row_notes *notes, const struct import *import,
                  !mail_is_refused(columns_cell(row, columns->mail)) &&
                  plan_change_of(plan, columns->mail) == NULL,
              import);
-    if (member->active || import->mode == PLAN_MIRROR || !keeps_status(import))
+    if (member->active || plan->enters || import->mode == PLAN_MIRROR || !keeps_status(import))
         return;
     const enum member_status status = member_status_of(existing_term(member).status);
 

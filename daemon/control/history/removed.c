@@ -19,6 +19,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/members/link_rule.h"
 
 struct page {
     struct node *node;
@@ -26,7 +27,7 @@ struct page {
     struct history_skips *skips;
     struct search_query search;
     struct newest_first range;
-    bool with_fields;
+    bool with_fields, own;
     size_t visits;
     size_t size; /* of the fields to list */
     bool more;
@@ -102,7 +103,7 @@ static enum status list_one(const struct page *page, uint64_t number, struct lis
     struct history_entry entry;
     struct mp_writer *writer;
     char chapter[CODE_SIZE];
-    uint8_t keep[ID_SIZE];
+    uint8_t keep[ID_SIZE], own[LAYERS_SIZE_MAX];
     bool transferred;
     bool removal;
     const enum status status = store_next_history(page->txn, number - 1, &stored);
@@ -120,7 +121,10 @@ static enum status list_one(const struct page *page, uint64_t number, struct lis
     value_write_key_text(writer, "email", history_text(entry.before, "email"));
     if (page->with_fields) {
         mp_write_text(writer, "fields");
-        held_write_fields(writer, entry.before);
+        if (page->own && link_state_of(entry.before[TIER_HQ]).known)
+            value_write(writer, layers_own_form(entry.before, own));
+        else
+            held_write_fields(writer, entry.before);
     }
     value_write_key_uuid(writer, "id", entry.id);
     if (merged)
@@ -154,7 +158,8 @@ enum status control_members_removed(struct request *request, struct mp_writer *w
 {
     CLEANUP(listing_done) struct listing listing = { 0 };
     struct page page = { .node = request->node,
-                         .with_fields = ARGUMENT(request, private)->flag };
+                         .with_fields = ARGUMENT(request, private)->flag,
+                         .own = ARGUMENT(request, own)->flag };
     enum status status;
 
     if ((status = read_request(request, &page)) != OK ||

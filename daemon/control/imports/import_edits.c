@@ -55,6 +55,15 @@ static enum status list_added(struct walk *walk, const struct history_entry *ent
     return status == NOT_FOUND ? list(walk, entry, time_s) : status;
 }
 
+/* An import that fills in an applicant from HQ has added the member too. */
+static bool adds(struct slice value, struct history_entry *entry)
+{
+    return slice_is_text(entry->op, "add") ||
+           (history_read(value, entry) &&
+            slice_is_text(history_field(entry->before, slice_of_text(LAYER_OWN "name")),
+                          "\xa0"));
+}
+
 static enum status visit(void *context, uint64_t number, uint64_t time_s, struct slice value)
 {
     struct walk *walk = context;
@@ -85,8 +94,7 @@ static enum status visit(void *context, uint64_t number, uint64_t time_s, struct
         return OK;
     }
     if (walk->added)
-        return imported && slice_is_text(entry.op, "add") ? list_added(walk, &entry, time_s)
-                                                          : OK;
+        return imported && adds(value, &entry) ? list_added(walk, &entry, time_s) : OK;
     /* One imported change of each second stays, because the result depends on its time. */
     if (imported && time_s == walk->mark_s && time_s == walk->newer_mark_s) {
         history_skips_add(walk->skips, number + 1);

@@ -67,6 +67,7 @@ enum status control_members_status_rule(struct request *request, struct mp_write
     mp_write_key_bool(writer, "applications", classes_have_applications(request->node));
     listing_write(writer, "cases", &cases);
     mp_write_key_text(writer, "mirror_field", mirror_mark_field(request->node));
+    mp_write_key_bool(writer, "own", true);
     if (dates.by_clock != 0)
         mp_write_key_text(writer, "today", date_format(dates.by_clock, text));
     mp_map_end(writer, map);

@@ -2,6 +2,8 @@
 /* record.c - Merge the fields of a record's tiers into one sorted map for a reply. */
 #include "daemon/control/members/record.h"
 #include "daemon/control/values.h"
+#include "daemon/gate/link_facts.h"
+#include "daemon/own/history.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "proto/members/layers.h"
@@ -99,7 +101,7 @@ static bool is_said_apart(struct slice name)
            slice_is_text(name, "seq") || slice_is_text(name, "updated");
 }
 
-static void gather_value(struct record_view *view, struct slice value)
+static void gather_value(struct record_view *view, struct slice value, bool with_hidden)
 {
     struct slice last = SLICE_NONE;
     struct mp_reader reader;
@@ -115,7 +117,8 @@ static void gather_value(struct record_view *view, struct slice value)
 
         if (reader.status != OK)
             return;
-        if (!is_said_apart(name) && !layers_is_hidden(name) && !has_field(view, name))
+        if (!is_said_apart(name) && (with_hidden || !layers_is_hidden(name)) &&
+            !has_field(view, name))
             view->fields[view->field_count++] = (struct field_view){ name, raw };
     }
 }
@@ -123,9 +126,9 @@ static void gather_value(struct record_view *view, struct slice value)
 void record_view_gather(struct record_view *view)
 {
     view->field_count = 0;
-    gather_value(view, view->change->value[TIER_FEDERATION]);
-    gather_value(view, view->hq);
-    gather_value(view, view->chapter);
+    gather_value(view, view->change->value[TIER_FEDERATION], false);
+    gather_value(view, view->hq, false);
+    gather_value(view, view->chapter, false);
 }
 
 bool field_view_text(const struct field_view *field, struct slice *out_text)
@@ -194,6 +197,34 @@ static void write_fields(struct record_view *view, struct mp_writer *writer)
 void record_view_write_member(struct record_view *view, struct mp_writer *writer)
 {
     record_view_gather(view);
+    gather_said(view);
+    write_fields(view, writer);
+}
+
+void record_view_write_own(struct record_view *view, struct mp_writer *writer)
+{
+    const struct slice values[] = { view->change->value[TIER_FEDERATION], view->hq,
+                                    view->chapter };
+    uint8_t own[LAYERS_SIZE_MAX], hq_id[ID_SIZE], bytes[64];
+    struct mp_writer map;
+
+    if (!view->feed->replica.own || !link_state_of(view->hq).known ||
+        !uuid_parse(history_text(values, HQ_ID_FIELD), hq_id)) {
+        record_view_write_member(view, writer);
+        return;
+    }
+    const struct linked_person person = link_facts_person(view->node, hq_id);
+    const struct link_terms terms = link_facts_terms(view->node, &person, values);
+
+    mp_writer_init(&map, bytes, sizeof bytes);
+    mp_write_map(&map, 3);
+    mp_write_key_uint(&map, "at_hq", terms.at_hq);
+    mp_write_key_uint(&map, "ended_before",
+                      terms.ended_before < 0 ? 0 : (uint64_t)terms.ended_before);
+    mp_write_key_uint(&map, "fee", terms.fee);
+    view->field_count = 0;
+    push(view, FIELD_INTERNAL_PREFIX "terms", in_buffer(&map));
+    gather_value(view, layers_own_form(values, own), true);
     gather_said(view);
     write_fields(view, writer);
 }

@@ -131,14 +131,14 @@ static enum status find_by_id(struct save *save, struct store_txn *txn)
 }
 
 /* Find a member who was entered without an external id, but is certainly this person. */
-static enum status find_by_address(struct save *save)
+static enum status find_person(struct save *save, enum member_key by)
 {
     struct node *node = save->request->node;
     struct member_search search;
     struct found_member member;
     uint8_t number[ID_SIZE];
 
-    member_index_search(node, BY_PERSON, save->op.fields, &search);
+    member_index_search(node, by, save->op.fields, &search);
     while (member_index_next(&search)) {
         if (member_index_key(BY_NUMBER, search.values, number))
             continue;
@@ -150,6 +150,14 @@ static enum status find_by_address(struct save *save)
             choose(save, &member);
     }
     return search.status == NOT_FOUND ? OK : request_store_error(save->request, search.status);
+}
+
+static enum status find_by_address(struct save *save)
+{
+    const enum status status =
+        save->request->node->self->is_hq ? OK : find_person(save, BY_COVERED);
+
+    return status == OK && !save->found ? find_person(save, BY_PERSON) : status;
 }
 
 /* Check whether the client names a version, and has therefore seen the member as stored. */

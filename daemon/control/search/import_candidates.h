@@ -19,7 +19,7 @@ enum status import_candidates_new(struct slice argument,
                                   struct import_candidates **out_candidates) MUST_CHECK;
 void import_candidates_free(struct import_candidates **candidates);
 /* Return whether the member has one of the keys, or a custom field that no earlier member
- * had.  Linked members match too, because the importer decides whether they count as absent. */
+ * had.  Linked members match too, because the importer compares both of their layers. */
 bool import_candidates_match(struct import_candidates *candidates,
                              const struct record_view *view);
 /* Return the sketch of the member that was last passed to import_candidates_match(). */

@@ -255,7 +255,10 @@ static enum status take_row(struct page *page, const struct node_feed *feed,
         return OK;
     if (!revoked_filter_passes(&page->revoked, page->request->node, feed, change->id))
         return OK;
-    record_view_write_member(&page->view, page->rows);
+    if (ARGUMENT(page->request, own)->flag)
+        record_view_write_own(&page->view, page->rows);
+    else
+        record_view_write_member(&page->view, page->rows);
     page->count++;
     return page->rows->status;
 }

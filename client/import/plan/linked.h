@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* linked.h - Work out what a linked member shows, because a plan has only the chapter's layer.
+ *
+ * decide.c calls this module for each row that matches a member. */
+#ifndef CHAPTERCTL_PLAN_LINKED_H
+#define CHAPTERCTL_PLAN_LINKED_H
+
+#include "client/import/state.h"
+
+/* Derive the fields of a member who has layers, with the changes of `plan` unless it is NULL. */
+void linked_derive(const struct import *import, const struct import_member *member,
+                   const struct plan *plan, struct layers *out_layers);
+/* Set import->before, and `enters` and `repeats` in import->plan. */
+void linked_prepare(struct import *import, const struct csv_row *row,
+                    const struct import_member *member, bool exported);
+
+#endif
