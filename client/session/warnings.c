@@ -9,6 +9,7 @@
 #include "client/output/report.h"
 #include "proto/base/words.h"
 #include "proto/fields.h"
+#include "proto/members/application.h"
 #include "proto/members/person.h"
 #include "proto/record.h"
 
@@ -35,11 +36,33 @@ void warnings_report_unknown(const struct options *options, const json_t *fields
     }
 }
 
-void warnings_report_fields(const struct options *options, const json_t *fields)
+static bool is_shared(const json_t *who_sees, const char *name)
+{
+    const json_t *rows = json_object_get(who_sees, "fields");
+
+    for (size_t i = 0; i < json_array_size(rows); i++)
+        if (strcmp(json_text(json_array_get(rows, i), "field"), name) == 0)
+            return strcmp(json_text(json_array_get(rows, i), "tier"), "chapter") != 0;
+    return application_has_field(slice_of_text(name)) || strcmp(name, HQ_ERASED_FIELD) == 0;
+}
+
+void warnings_report_fields(struct session *session, const struct options *options,
+                            const char *id, json_t *fields)
 {
     const char *mail = json_text(fields, "mail");
+    json_auto_t *private = json_object();
+    json_auto_t *who_sees = NULL;
+    const char *name;
+    json_t *value;
 
-    warnings_report_unknown(options, fields, "it stays in this chapter");
+    json_object_foreach(fields, name, value)
+    {
+        if (who_sees == NULL && id[0] != '\0' && !words_contain(FIELDS_ALL "id", name))
+            who_sees = session_look_up(session, "members.who_sees", "id", id);
+        if (!is_shared(who_sees, name))
+            (void)json_object_set(private, name, value);
+    }
+    warnings_report_unknown(options, private, "it stays in this chapter");
     if (mail[0] != '\0' && !mail_is_refused(slice_of_text(mail)) &&
         strcasecmp(mail, "yes") != 0)
         report_warning(options, "the field \"mail\" is only for unsubscribing (mail=no). Put "

@@ -119,6 +119,7 @@ enum argument_form {
     X(region, FORM_TEXT)                                                                       \
     X(remaining, FORM_TEXT)                                                                    \
     X(remove, FORM_BOOL)                                                                       \
+    X(renews_here, FORM_BOOL)                                                                  \
     X(scope, FORM_TEXT)                                                                        \
     X(search, FORM_TEXT)                                                                       \
     X(secret, FORM_TEXT)                                                                       \

@@ -31,16 +31,17 @@ def until(question, text):
 
 
 def hold_endings(hq, chapter):
-    """Let HQ erase two of seven approved members, and end the memberships of the others."""
-    ids = [sign_up(hq, "Leaver%d" % number, chapter.code) for number in range(7)]
-    until(lambda: "Leaver6" in own(chapter), "the applicants arrive")
+    """Let HQ erase six of eleven approved members, and end the memberships of the others."""
+    ids = [sign_up(hq, "Leaver%d" % number, chapter.code) for number in range(11)]
+    until(lambda: len(leavers(chapter)) == 11, "the applicants arrive")
     chapter.ctl(*COMMAND, "approve", "all")
     chapter.stop()
-    hq.apply([{"op": "put", "id": x, "fields": {"status": "left"}} for x in ids[2:]])
-    for erased in ids[:2]:
+    hq.apply([{"op": "put", "id": x, "fields": {"status": "left"}} for x in ids[6:]])
+    for erased in ids[:6]:
         hq.ask("members.erase", id=erased)
     chapter.start()
-    until(lambda: (told(chapter, "endings-waiting") or {}).get("values") == {"count": 7}, "alarm")
+    until(lambda: (told(chapter, "endings-waiting") or {}).get("values") == {"count": 6}, "alarm")
+    until(lambda: leavers(chapter).count("left") == 5, "only the erasures wait")
 
 
 def leavers(node):
@@ -68,15 +69,19 @@ def check_answers_and_undo(hq, fr):
 
 
 def check_review_and_erasure(hq, fr):
-    person = sign_up(hq, "Own", "fr")
+    person = sign_up(hq, "Own", "fr", email="other@example.org")
     until(lambda: "1 applicant from HQ" in fr.ctl(*COMMAND)[2], "the review is mentioned")
+    _, out, err = fr.ctl(*COMMAND, "approve", "all")
+    check(out == "approved: 3\n" and "may already be a member, and was left out" in err, (out, err))
+    equal(waiting(fr), [("Own", "fr", "pending")])
+    fr.ctl(*COMMAND, "--undo")
     fr.ctl("import", "review", "all", "same")
     check(not told(fr, "applicants-in-review"), "the notice ends with the review")
     hq.ask("members.erase", id=person)
     member = own(fr)["Own"]["id"]
     alarm = until(lambda: told(fr, "erased-at-hq"), "the alarm")
     equal(alarm["values"], {"count": 1, "member": member})
-    fr.ctl("members", "edit", member, "hq_erased=")
+    equal(fr.ctl("members", "edit", member, "hq_erased=")[2], "")
     until(lambda: not told(fr, "erased-at-hq"), "the alarm ends")
 
 
@@ -91,7 +96,9 @@ def test_answers():
         fr.add(name="Own", email="own@example.org")
         fr.add(name="Walk", status="pending", joined="2020-02-02")
         sign_up(hq, "Ann", "fr lu")
-        sign_up(hq, "Bob", "fr")
+        hq.ctl("tiers", "set", "shirt=hq")
+        said = hq.ctl("members", "add", "name=Bob", "applies_to=fr", "shirt=M", "hat=L")[2]
+        check(said.count("stays in this chapter") == 1 and '"hat"' in said, said)
         until(lambda: waiting(hq) == [("Ann", "fr", "pending"), ("Bob", "fr", "pending"),
                                       ("Ann", "lu", "not-received")], "HQ lists who waits")
         equal([row[0] for row in waiting(fr)], ["Ann", "Bob", "Walk"])
@@ -120,14 +127,14 @@ def test_endings_wait_for_confirmation():
     with Federation() as f:
         fr = f.join("fr", listen=False)
         hold_endings(f.hq, fr)
-        check("erases 2 of them" in told(fr, "endings-waiting")["text"], "the alarm warns")
-        held = {"confirmed": False, "due": 7, "erasures": 2}
+        check("erased 6 members" in told(fr, "endings-waiting")["text"], "the alarm warns")
+        held = {"confirmed": False, "due": 6, "erasures": 6, "members": []}
         for options in ([], ["--confirm", "--dry-run"]):
             equal(fr.json("members", "lapse", *options)["endings"], held)
         equal(fr.ask("members.lapse", confirm=True, count=1)["endings"], held)
         asked = answer(fr, ["members", "lapse", "--confirm"], b"n\n", 1)
-        check("erased 2 members" in asked, asked)
-        equal(leavers(fr), ["active"] * 7)
+        check("erased 6 members" in asked, asked)
+        equal(leavers(fr).count("active"), 6)
         answer(fr, ["members", "lapse", "--confirm"], b"y\n", 0)
         until(lambda: leavers(fr) == ["left"] * 5 and not told(fr, "endings-waiting"), "they end")
 

@@ -3,14 +3,16 @@
 
 from answering_test import hold_endings, leavers, own, told, until
 from api import equal
+from applying import approve, becomes, sign_up
 from browser import browser_of, run
-from federation import Federation, check
+from federation import BIN, Federation, check
+from former import former_programs
 from web_days_test import finish_dialog
 
 LIST = """name,email,applies_to
 Ann Lee,ann@example.org,fr lu
 Bob Roy,bob@example.org,fr
-Cy Known,cy@example.org,fr
+Cyril Known,cy@example.org,fr
 """
 
 
@@ -25,10 +27,12 @@ def select(browser, member):
 
 def answer_applicants(browser, fr):
     browser.open("federation")
-    browser.sees(".waiting-applicants", "2 applications are waiting")
+    browser.sees(".waiting-applicants", "3 applications are waiting")
     browser.press("Show applicants")
+    browser.sees(".review", "Is Cyril Known the same person")
     select(browser, own(fr)["Bob Roy"])
     browser.sees(".selection button", "Approve")
+    check("Transfer" not in browser.sees(".selection").text, "a transfer is offered")
     browser.fits("applicants")
     browser.press("Decline", ".selection button")
     browser.sees("#message", "1 applicant was declined.")
@@ -36,14 +40,17 @@ def answer_applicants(browser, fr):
     browser.sees("#message", "The change was undone for 1 member.")
 
     browser.open("members")
-    for name in ("Ann Lee", "Cy Known"):
+    for name in ("Ann Lee", "Cy Known", "Cyril Known"):
         select(browser, own(fr)[name])
     browser.press("Approve", ".selection button")
     browser.sees("#message", "1 applicant was approved.")
     browser.sees("#message", "1 member was skipped. Only pending members")
+    browser.sees("#message", "1 applicant was left out")
     browser.open("member/" + own(fr)["Bob Roy"]["id"])
     browser.press("Decline", ".heading button")
-    browser.sees(".member-summary", "Resigned")
+    browser.sees(".member-summary", "Declined")
+    browser.open("members")
+    browser.sees("tbody .badge", "Declined")
     browser.open("changes")
     browser.sees(".recent-changes li", "Approved: Ann Lee")
 
@@ -55,11 +62,38 @@ def answer_applicants(browser, fr):
     browser.sees("#field-name")
     check(not browser.all(".member-form .own label"), "the daemon's fields cannot be edited")
 
-    browser.open("lists")
+    browser.open("member/" + own(fr)["Cyril Known"]["id"])
     browser.sees(".review", "applies to your chapter")
     shows_no_internals(browser)
     browser.press("Same person")
-    until(lambda: "hq_link" in own(fr)["Cy Known"], "the member is linked")
+    browser.sees(".member-summary", "Active")
+    equal(sorted(own(fr)), ["Ann Lee", "Bob Roy", "Cyril Known"])
+
+
+def choose_who_charges(browser, hq, fr):
+    ann = own(fr)["Ann Lee"]["id"]
+    hq.ctl("members", "edit", own(hq)["Ann Lee"]["id"], "expires=2090-12-31")
+    hq.ctl("members", "year", "ends=12-31", "grace_days=9")
+    until(lambda: "expires" in own(fr)["Ann Lee"], "the date arrives")
+    browser.open("member/" + ann)
+    browser.sees(".member-summary", "Renews at headquarters")
+    check(not {"Renew", "Transfer"} & {x.text for x in browser.all("main button")}, "dead buttons")
+    browser.open("members?status=active&renews=here")
+    browser.sees(".count", "1 member")
+    browser.open("members?status=active")
+    browser.sees(".count", "2 members")
+    browser.press("", "#pick-all")
+    browser.press("Renew", ".selection button")
+    browser.sees("dialog", "1 member renews at headquarters")
+    finish_dialog(browser, "Cancel")
+    browser.open("settings")
+    browser.sees("main p", "follows the year of headquarters")
+    browser.choose("#field-fee", "chapter")
+    browser.type("#field-grace_days", "\n")
+    browser.sees("#message", "The membership year was saved.")
+    year = fr.ask("members.year")
+    equal((year["fee"], year["ends_from"], year["grace_from"]), ("chapter", "hq", "hq"))
+    until(lambda: "link_note" not in fr.ask("members.get", id=ann), "the chapter charges")
 
 
 def see_answers(browser, hq):
@@ -76,42 +110,70 @@ def see_answers(browser, hq):
     browser.fits("choose-chapters")
     finish_dialog(browser, "Save")
     equal(own(hq)["Ann Lee"]["applies_to"], "fr")
+    browser.open("add")
+    browser.sees("#field-name")
+    browser.type("#field-name", "Di Form")
+    browser.sees(".membership .hint", "City and phone stay at headquarters")
+    browser.choose(".membership .field:last-child select", "lu")
+    browser.press("Add member")
+    browser.sees(".applications", "Not received by the chapter yet")
 
 
 def confirm_endings(browser, fr):
     browser.press("See what to do")
     browser.press("Review and confirm")
-    browser.sees("dialog", "lapsed, ended or erased 7 of your members")
+    browser.sees("dialog", "has erased 6 of your members")
     browser.fits("endings")
-    browser.press("Yes, erase 2 members", "dialog label")
+    browser.press("Yes, erase 6 members", "dialog label")
     finish_dialog(browser, "Confirm")
     until(lambda: leavers(fr) == ["left"] * 5, "the endings are applied")
+
+
+def confirm_held_changes(hq, older):
+    member = approve(older, sign_up(hq, "Ed Held", older.code, language="en"))
+    older.ctl("members", "edit", member, "language=de")
+    older.stop()
+    older.bin = BIN
+    older.start()
+    until(lambda: told(older, "links-waiting"), "the alarm")
+    with browser_of(older) as browser:
+        browser.press("See what to do")
+        browser.press("Review and confirm")
+        browser.sees("dialog li", "Ed Held (Language: German → English)")
+        browser.fits("held-changes")
+        finish_dialog(browser, "Confirm")
+    becomes(older, member, language="en")
 
 
 def test_apply_and_approve():
     with Federation() as f:
         hq, fr = f.hq, f.join("fr", listen=False)
-        f.join("lu", listen=False, start=False)
+        f.bin = former_programs() or BIN
+        lu = f.join("lu", listen=False, start=False)
+        f.bin = BIN
         fr.add(name="Cy Known", email="cy@example.org")
         with browser_of(hq) as browser:
             browser.open("lists")
             browser.drop("signups.csv", LIST.encode())
             browser.press("Import 3")
             browser.sees(".receipt h2", "signups.csv was imported")
-        until(lambda: len(own(fr)) == 3, "the applicants arrive")
+        until(lambda: len(own(fr)) == 4 and told(fr, "applicants-in-review"), "the applicants arrive")
         with browser_of(fr) as browser:
             answer_applicants(browser, fr)
+            choose_who_charges(browser, hq, fr)
         with browser_of(hq) as browser:
             see_answers(browser, hq)
         hold_endings(hq, fr)
         with browser_of(fr) as browser:
             confirm_endings(browser, fr)
-            hq.ask("members.erase", id=own(hq)["Cy Known"]["id"])
+            hq.ask("members.erase", id=own(hq)["Cyril Known"]["id"])
             alarm = until(lambda: told(fr, "erased-at-hq"), "the alarm")
             browser.open("member/" + alarm["values"]["member"])
             browser.sees(".caution", "Headquarters has erased this person")
             browser.press("Keep the member")
             until(lambda: not told(fr, "erased-at-hq"), "the alarm ends")
+        if lu.bin != BIN:
+            confirm_held_changes(hq, lu.start())
 
 
 if __name__ == "__main__":

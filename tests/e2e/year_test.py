@@ -89,6 +89,11 @@ def setting(node: Node, *words: str) -> tuple[object, ...]:
     return year["ends"], year["ends_from"], year["grace_days"], year["grace_from"]
 
 
+def published(node: Node) -> dict[str, object]:
+    return {change["chapter"]: change["fields"] for change in node.ask("log", limit=500)["changes"]
+            if change["type"] == "settings"}
+
+
 def check_inheritance(f: Dated, chapter: Node, with_file: Node) -> None:
     """R26.5.  Both chapters begin with a year of their own."""
     check("inherit" in f.hq.ctl("members", "year", "ends=06-30", "grace_days=20")[1], "not said")
@@ -104,8 +109,7 @@ def check_inheritance(f: Dated, chapter: Node, with_file: Node) -> None:
     equal(setting(chapter, "grace_days=hq"), ("06-30", "hq", 20, "hq"))
     equal(setting(with_file, "ends=hq"), ("06-30", "hq", 2, "file"))
     f.agree()
-    equal({change["chapter"]: change["fields"] for change in f.hq.ask("log", limit=500)["changes"]
-           if change["type"] == "settings"},
+    equal(published(f.hq),
           {"hq": {"ends": 630, "grace_days": 20}, "fr": {}, "be": {"ends": 1231},
            "lu": {"fee": 2, "lapse_after_days": 2}})
 

@@ -103,13 +103,15 @@ static void describe(const json_t *preview, char text[TEXT_SIZE])
                  " %lld of the members already %s to another chapter, and %s there.", elsewhere,
                  json_plural(preview, "elsewhere", "belongs", "belong"),
                  json_plural(preview, "elsewhere", "stays", "stay"));
-    if (linked != 0)
-        text_add(text, TEXT_SIZE, " %lld of the members joined through HQ, and %s on its list.",
-                 linked, json_plural(preview, "linked", "stays", "stay"));
     if (linked != 0 && into[0] != '\0' && strcmp(into, "hq") != 0)
         text_add(text, TEXT_SIZE,
-                 " %s gets them as new applicants, without what %s has recorded about them.",
-                 into, code);
+                 " %lld of them %s from HQ, which passes open applications on to %s.", linked,
+                 json_plural(preview, "linked", "is an applicant or former member",
+                             "are applicants or former members"),
+                 into);
+    else if (linked != 0)
+        text_add(text, TEXT_SIZE, " %lld of the members joined through HQ, and %s on its list.",
+                 linked, json_plural(preview, "linked", "stays", "stay"));
     if (members > elsewhere + linked && into[0] != '\0')
         describe_handover(preview, who, text);
     else if (members > elsewhere + linked)

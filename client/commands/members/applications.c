@@ -29,6 +29,7 @@ struct waiting {
     const char *own;
     bool approves;        /* the rows are about to be approved */
     json_t *chapters;     /* the reply to "chapters.list" */
+    json_t *in_review;    /* the set of the ids with an open question */
     json_t *not_received; /* the set of the chapters that lack an applicant */
 };
 
@@ -92,14 +93,37 @@ static void add_unanswered(struct waiting *waiting, const json_t *member)
 static void add_pending(struct waiting *waiting, const json_t *member)
 {
     const bool is_known = strstr(json_text(member, "tags"), KNOWN_ADDRESS_TAG) != NULL;
+    const bool is_asked = json_object_get(waiting->in_review, json_text(member, "id")) != NULL;
 
     if (is_known)
         report_warning(session_options(waiting->rows.session),
                        "%s has the e-mail address of another member. Merge the two, or approve "
                        "this applicant by id",
                        json_text(member, "id"));
-    if (!is_known || !waiting->approves)
+    if (is_asked)
+        report_warning(
+            session_options(waiting->rows.session),
+            "%s (%s) may already be a member, and was left out. See: chapterctl import review",
+            json_text(member, "name"), json_text(member, "id"));
+    if (!(is_known || is_asked) || !waiting->approves)
         add_row(waiting, member, waiting->own, "pending");
+}
+
+static enum exit_code find_questions(struct waiting *waiting)
+{
+    json_auto_t *args = json_object();
+    CLEANUP(pages_done)
+    struct pages pages = pages_of(waiting->rows.session, "review.list", args);
+    json_t *review;
+    size_t at;
+
+    waiting->in_review = json_object();
+    while (pages_next(&pages))
+        json_array_foreach(json_object_get(pages.reply, "reviews"), at, review)
+        {
+            (void)json_object_set_new(waiting->in_review, json_text(review, "id"), json_null());
+        }
+    return pages.code;
 }
 
 /* Add the rows for this node's members who have the status. */
@@ -302,7 +326,7 @@ COMMAND(members_applications, "members", "applications", "[approve|decline ID...
         "\n"
         "approve sets the status of pending members to active, and decline sets it to\n"
         "left. Other members stay as they are. An approved applicant from HQ joins\n"
-        "today.\n"
+        "today. approve all leaves out those who may already be members.\n"
         "\n"
         "  --undo  take back the latest answer, so that its members are pending again\n"
         "\n"
@@ -315,6 +339,7 @@ static void waiting_done(struct waiting *waiting)
 {
     list_done(&waiting->rows);
     json_decref(waiting->chapters);
+    json_decref(waiting->in_review);
     json_decref(waiting->not_received);
 }
 
@@ -351,6 +376,8 @@ static enum exit_code run_members_applications(struct session *session,
     if (arguments.word_count == 0)
         return list_waiting(&waiting);
     waiting.approves = strcmp(arguments.words[0], "approve") == 0;
+    if (all && waiting.approves && (code = find_questions(&waiting)) != EXIT_OK)
+        return code;
     code = all ? find_waiting(&waiting, "pending") : waiting.rows.code;
     return code == EXIT_OK ? answer(&waiting.rows, arguments.words[0]) : code;
 }

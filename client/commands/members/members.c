@@ -105,6 +105,8 @@ static enum exit_code apply_one(struct session *session, json_t *args, json_t *o
     if (code != EXIT_OK)
         return code;
     result = json_array_get(json_object_get(reply, "results"), 0);
+    warnings_report_fields(session, session_options(session), json_text(result, "id"),
+                           json_object_get(operation, "fields"));
     written_explain_older(reply, operation, result);
     if (json_flag(result, "ok"))
         print_applied(session, result, done);
@@ -176,7 +178,6 @@ static enum exit_code run_members_add(struct session *session, struct arguments 
         (void)json_object_set(operation, "id", json_object_get(fields, "id"));
         (void)json_object_del(fields, "id");
     }
-    warnings_report_fields(options, fields);
     return apply_one(session, arguments.args, operation, "added");
 }
 
@@ -244,7 +245,6 @@ static enum exit_code run_members_edit(struct session *session, struct arguments
         return code;
     }
     json_decref(member);
-    warnings_report_fields(options, json_object_get(operation, "fields"));
     return apply_one(session, arguments.args, operation, "changed");
 }
 
@@ -300,9 +300,9 @@ COMMAND(members_lapse, "members", "lapse", "[--confirm] [--dry-run]",
         "Members in their grace period stay active. See: chapterctl help members year\n"
         "\n"
         "  --confirm  go ahead even if this affects more than five members and more\n"
-        "             than 10% of the active members. This also confirms the lapses,\n"
-        "             resignations and erasures from HQ that wait for the same reason.\n"
-        "  --dry-run  show the numbers, and change nothing\n",
+        "             than 10% of the active members. This also confirms the erasures\n"
+        "             from HQ and the changes to linked members after an upgrade.\n"
+        "  --dry-run  show what would happen, and change nothing\n",
         RULES({ "--confirm", "confirm", ARGUMENT_FLAG },
               { "--dry-run", "dry_run", ARGUMENT_FLAG }));
 

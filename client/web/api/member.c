@@ -133,7 +133,7 @@ static void add_field_warning(void *result, const char *text)
     (void)warnings_add(result, "field-name", NULL, json_string(text));
 }
 
-static void add_warnings(json_t *fields, json_t *result)
+static void add_warnings(struct session *session, json_t *fields, json_t *result)
 {
     const struct listener listener = { .context = result, .notice = add_field_warning };
     const json_t *cleared = json_object_get(result, "cleared");
@@ -141,7 +141,8 @@ static void add_warnings(json_t *fields, json_t *result)
     /* The daemon has not stored these as custom fields. */
     (void)json_object_del(fields, "chapter");
     (void)json_object_del(fields, "seq");
-    warnings_report_fields(&(struct options){ .listener = &listener }, fields);
+    warnings_report_fields(session, &(struct options){ .listener = &listener },
+                           json_text(result, "id"), fields);
     for (size_t i = 0; i < json_array_size(cleared); i++) {
         const char *name = json_string_value(json_array_get(cleared, i));
 
@@ -165,7 +166,7 @@ static void save(struct api_call *call)
         http_add_header(call->out, "Idempotent-Replayed", "true");
         created = json_object_set_new(result, "created", json_true()) == 0;
     }
-    add_warnings(json_object_get(call->args, "fields"), result);
+    add_warnings(call->reply.session, json_object_get(call->args, "fields"), result);
     if (created) {
         warnings_add_duplicates(call->reply.session, result);
         http_add_header(call->out, "Location", API_ROOT "/members/%s", json_text(result, "id"));

@@ -4,26 +4,24 @@ import { undoButton } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { el, fill } from "./dom.js";
 import { field } from "./forms.js";
-import { _, locale, number } from "./language.js";
-import { appliedTo } from "./member_applications.js";
+import { _, number } from "./language.js";
+import { appliedTo, chapterChoices, sharingHint } from "./member_applications.js";
 import { say } from "./message.js";
-import { ask, change } from "./server.js";
+import { change } from "./server.js";
 
 export async function chooseChapters({ member, name, changed }) {
     const before = appliedTo(member);
-    const options = (await ask("chapters.list")).chapters
-        .filter(({ chapter, state }) => chapter !== "hq" && (state !== "revoked" || before.includes(chapter)))
-        .map(({ chapter, name: text }) => [chapter, text || chapter]).sort((a, b) => a[1].localeCompare(b[1], locale));
+    const options = await chapterChoices(before);
     const lists = el("div", { onchange: () => lists.lastChild.querySelector("select").value && addList("") });
     const addList = (value) => lists.append(field(
         `choice-${lists.children.length}`, fill(_("Choice {count}"), { count: number(lists.children.length + 1) }),
-        { value }, [["", _("None")], ...options]));
+        { value }, options));
 
     [...before, ""].forEach(addList);
     const outcome = await openDialog({
         title: fill(_("Chapters of {name}"), { name }),
         content: [el("p", {}, _("Each chapter approves or declines the application. If you take a chapter off the list, the membership there ends.")),
-                  lists],
+                  lists, el("p", { class: "hint" }, sharingHint)],
         confirm: _("Save"),
         run: (values) => change({ op: "put", id: member.id, fields: { applies_to: Object.values(values).join(" ") || "none" },
                                   expect: { applies_to: member.applies_to ?? null } }),

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* action_lapse.js - Name the expired members who wait for confirmation, and mark them as lapsed.
- * The same request confirms the endings from headquarters that wait. */
+ * The same request confirms the erasures and changes from headquarters that wait. */
 import { counted, drawGroup, undoButton } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { el } from "./dom.js";
+import { fieldName, fieldValue } from "./fields.js";
 import { _, locale, n_ } from "./language.js";
 import { say } from "./message.js";
 import { ask } from "./server.js";
@@ -24,10 +25,22 @@ function drawMembers({ lapsed, members }) {
     return group;
 }
 
+/* Translate the daemon's "status: active -> lapsed, expires: none -> 2030-12-31". */
+const sayChanges = (text) => text.replace(/(\w+): (.*?) -> (.*?)(?=, [^,:]+: |$)/g, (all, field, ...values) =>
+    `${fieldName(field)}: ${values.slice(0, 2).map((value) => value === "none" ? _("(empty)") : fieldValue(field, value)).join(" → ")}`);
+
+const drawChanges = (members, count) => el("details", { class: "affected long", open: true },
+    el("summary", {}, el("span", {}, counted(n_("{count} member will change to match the record at headquarters.",
+                                                "{count} members will change to match their records at headquarters.", count), count))),
+    el("ul", { tabindex: "0" }, members.map(({ name, changes }) => el("li", {}, el("bdi", {}, name), ` (${sayChanges(changes)})`)),
+       count > members.length && el("li", {}, counted(_("and {count} more"), count - members.length))),
+    el("p", {}, _("If your chapter collects its own fee from them, say so in Settings first.")));
+
 /* Without the tick, the expired members lapse and all the endings go on waiting. */
-const drawEndings = ({ due, erasures }, required) => el("div", { class: "caution" },
-    el("p", {}, counted(n_("Headquarters has lapsed, ended or erased {count} of your members. If you confirm, the same happens here.",
-                           "Headquarters has lapsed, ended or erased {count} of your members. If you confirm, the same happens to them here.", due), due),
+const drawEndings = ({ due, erasures, members = [] }, required) => el("div", { class: "caution" },
+    due > erasures && drawChanges(members, due - erasures),
+    erasures > 0 && el("p", {}, counted(n_("Headquarters has erased {count} of your members. If you confirm, the same happens here.",
+                                           "Headquarters has erased {count} of your members. If you confirm, the same happens to them here.", erasures), erasures),
        " ", _("If you did not expect this, ask headquarters first.")),
     erasures > 0 && el("label", { class: "choice" }, el("input", { type: "checkbox", name: "erase", required }),
         el("span", {}, counted(n_("Yes, erase {count} member. This cannot be undone.",

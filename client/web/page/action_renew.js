@@ -28,6 +28,12 @@ function localToday() {
     return new Date(now - now.getTimezoneOffset() * 60000).toISOString().slice(0, 10);
 }
 
+const renewsAtHq = ({ warnings = [] }) => warnings.some(({ code }) => code === "renews-at-hq" || code === "hq-decides");
+
+const drawAtHq = (members, linked) => drawGroup(counted(
+    n_("{count} member renews at headquarters, and is active only while the membership there is.",
+       "{count} members renew at headquarters, and are active only while their memberships there are.", members.length), members.length), members, linked);
+
 function drawNewDates(results) {
     const dates = results.filter(({ ok, repeated }) => ok && !repeated).map(({ expires }) => expires).sort();
     const distinct = [...new Set(dates)];
@@ -45,7 +51,7 @@ function drawNewDates(results) {
     const failed = results.filter(({ ok }) => !ok);
     const reasons = failed.map((failure) => new Problem(422, failure).message);
 
-    return [lines.map((line) => el("p", {}, el("strong", {}, line))),
+    return [lines.map((line) => el("p", {}, el("strong", {}, line))), drawAtHq(results.filter(renewsAtHq), false),
             repeated > 0 && el("p", {}, counted(
                 n_("{count} member will be skipped, because they already got this renewal in the last 24 hours.",
                    "{count} members will be skipped, because they already got this renewal in the last 24 hours.",
@@ -144,7 +150,7 @@ function conclude(selection, { run, results, terms }) {
     const renewed = results.filter(({ changed }) => changed);
     const repeated = results.filter((result) => result.repeated && !result.changed);
     const same = results.filter((result) => result.ok && !result.repeated && !result.changed);
-    const inactive = results.filter(({ ok, status }) => ok && status !== "active");
+    const inactive = results.filter((result) => result.ok && result.status !== "active" && !renewsAtHq(result));
     const noted = same.length > 0 && Boolean(terms.amount ?? terms.paid);
     const again = async () =>
         conclude(selection, await send(repeated.map(({ id }) => id), { ...terms, confirm: true }));
@@ -157,7 +163,7 @@ function conclude(selection, { run, results, terms }) {
         drawGroup([counted(n_("{count} member was already paid until that date.",
                               "{count} members were already paid until that date.", same.length), same.length),
                    noted && [" ", _("The payment was noted.")]], same),
-        drawFailures(results.filter(({ ok }) => !ok)),
+        drawFailures(results.filter(({ ok }) => !ok)), drawAtHq(results.filter(renewsAtHq)),
         drawGroup(counted(n_("{count} member is still not active, because a renewal reactivates only lapsed members. Edit their status to count them.",
                              "{count} members are still not active, because a renewal reactivates only lapsed members. Edit their status to count them.",
                              inactive.length), inactive.length), inactive),

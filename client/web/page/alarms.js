@@ -22,7 +22,7 @@ const links = [
     [["source-unreadable", "source-too-short", "source-header", "source-question", "source-undone", "source-stopped",
       "source-columns"], "#/lists", _("Show the scheduled import")],
     [["lapses-foreseen", "year-offered", "year-suggested"], "#/settings", _("Set the membership year")],
-    [["applicants-in-review"], "#/lists", _("Show applicants")],
+    [["applicants-in-review"], "#/members?status=pending", _("Show applicants")],
     [["amounts-lost"], "#/funding", _("Show funding")],
 ];
 

@@ -70,10 +70,11 @@ function drawPreview(preview, nodes) {
                 members), { name, count: number(members), active: number(active) }),
         counted(elsewhere, n_("{count} of them already belongs to another chapter and stays there.",
                               "{count} of them already belong to another chapter and stay there.", elsewhere)),
-        counted(linked, n_("{count} of them joined through headquarters and stays on its list.",
-                           "{count} of them joined through headquarters and stay on its list.", linked)),
-        linked > 0 && into && into !== "hq" &&
-            fill(_("{receiver} gets those who joined through headquarters as new applicants."), { receiver }),
+        linked > 0 && fill(into && into !== "hq"
+            ? n_("{count} of them is an applicant or former member from headquarters, which passes open applications on to {receiver}.",
+                 "{count} of them are applicants or former members from headquarters, which passes open applications on to {receiver}.", linked)
+            : n_("{count} of them joined through headquarters and stays on its list.",
+                 "{count} of them joined through headquarters and stay on its list.", linked), { count: number(linked), receiver }),
         ...count <= 0 ? [] : into ? sayHandover(preview, count, receiver) : sayDeletion(preview, count),
         !preview.revoked && _("The chapter is permanently excluded from the federation."),
         !preview.dissolved && _("Its officers are deleted. The figures, dues and certificates of past count"

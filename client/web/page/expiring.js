@@ -39,7 +39,7 @@ function sayCounted({ in_grace: inGrace, waiting }, { paidUp, cost }) {
 }
 
 function drawWarning(day, terms, page) {
-    const list = { status: "active", to: day.expires_to, chapter: page.isHq && page.chapter };
+    const list = { status: "active", to: day.expires_to, chapter: page.isHq && page.chapter, renews: !page.isHq && "here" };
 
     return el("p", { class: "caution expiring screen-only" },
         el("strong", {}, fill(n_("{count} membership will have expired by the count on {date}.",

@@ -46,7 +46,7 @@ export const statuses = {
     pending: _("Pending"),
     lapsed: _("Lapsed"),
     suspended: _("Suspended"),
-    left: _("Resigned"),
+    left: _("Left"),
 };
 
 export const tiers = {
@@ -109,8 +109,14 @@ export function fieldValue(field, value) {
     }
 }
 
-export const drawStatus = (status) =>
-    el("span", { class: `badge ${status}` }, fieldValue("status", status));
+export const isLinked = ({ chapter, hq_link: link, hq_version: version, applies_to: named = "none" }) =>
+    chapter === "hq" ? Boolean(version) && named !== "none" : link === "home" || link === "extra";
+
+/* The key under which a row of the table has the daemon's link_note. */
+export const LINK_NOTE = "chapterd:note";
+
+export const drawStatus = (status, linkNote) =>
+    el("span", { class: `badge ${status}` }, linkNote === "declined" ? _("Declined") : fieldValue("status", status));
 
 /* Leave out the fields that the daemon keeps for an application.  Without a link or a version among the
  * fields, the other names are custom fields. */

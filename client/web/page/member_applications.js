@@ -4,12 +4,12 @@ import { undoButton } from "./bulk.js";
 import { el } from "./dom.js";
 import { endingNames, endingOf } from "./endings.js";
 import { fieldValue } from "./fields.js";
-import { _ } from "./language.js";
+import { _, locale } from "./language.js";
 import { action, say } from "./message.js";
 import { ask, change } from "./server.js";
 
 const answerNames = new Map([
-    ["pending", _("Waiting for an answer")], ["active", _("Approved")], ["left", _("Declined or resigned")],
+    ["pending", _("Waiting for an answer")], ["active", _("Approved")], ["left", _("Declined or left")],
     ["removed", _("Removed by the chapter")], [undefined, _("Not received by the chapter yet")],
 ]);
 
@@ -24,6 +24,13 @@ const wordsOf = (text = "") => text.split(" ").filter((word) => word !== "" && w
 
 /* The codes in a record of headquarters.  Without a version, the field is an ordinary one. */
 export const appliedTo = (member) => member.hq_version ? wordsOf(member.applies_to) : [];
+
+export const sharingHint = _("City and phone stay at headquarters, unless your administrator shares these fields with the chapters.");
+
+/* List [code, name] for the chapters that take applications, and for those in `chosen`. */
+export const chapterChoices = async (chosen = []) => [["", _("None")], ...(await ask("chapters.list")).chapters
+    .filter(({ chapter, state }) => chapter !== "hq" && (state !== "revoked" || chosen.includes(chapter)))
+    .map(({ chapter, name }) => [chapter, name || chapter]).sort((a, b) => a[1].localeCompare(b[1], locale))];
 
 export async function drawApplications(member, nameOf) {
     if (member.chapter !== "hq" || !member.hq_version) {

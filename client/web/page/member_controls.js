@@ -42,9 +42,7 @@ const hints = new Map([
     ["tags", _("Separate tags with commas.")],
 ]);
 
-function drawSelect(field, stored) {
-    const options = choices.get(field)(stored);
-
+function drawSelect(field, stored, options = choices.get(field)(stored)) {
     if (!options.some(([value]) => value === stored)) {
         options.unshift([stored, field === "language" ? languageName(stored) : stored]);
     }
@@ -70,7 +68,8 @@ export class Control {
     #shown;
 
     /* The input has no name, because a chapter's field called "elements" would hide the form's own. */
-    constructor(field, id, stored) {
+    constructor(field, id, stored, special = null) {
+        this.special = special; /* {options, hint}, in place of the usual control */
         this.field = field;
         this.id = id;
         this.element = el("div", { class: "field" });
@@ -78,9 +77,10 @@ export class Control {
     }
 
     show(stored) {
-        const hint = hints.get(isTagsField(this.field) ? "tags" : this.field);
+        const hint = this.special?.hint ?? hints.get(isTagsField(this.field) ? "tags" : this.field);
+        const input = this.special ? drawSelect(this.field, stored, this.special.options) : drawInput(this.field, stored);
 
-        this.input = Object.assign(drawInput(this.field, stored), { id: this.id, autocomplete: "off" });
+        this.input = Object.assign(input, { id: this.id, autocomplete: "off" });
         this.#stored = stored;
         this.#shown = this.input.value;
         this.element.replaceChildren(el("label", { for: this.id }, el("bdi", {}, fieldName(this.field))), this.input);

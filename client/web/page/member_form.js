@@ -7,6 +7,7 @@ import { busy, button, el, fill, replace } from "./dom.js";
 import { fieldName, fieldsOf, isTagsField, splitTags, textOf, withoutLinkFields } from "./fields.js";
 import { field, FieldError, markField, unmarkFields } from "./forms.js";
 import { _, n_, number } from "./language.js";
+import { chapterChoices, sharingHint } from "./member_applications.js";
 import { Control } from "./member_controls.js";
 import { Draft, MemberGone } from "./member_draft.js";
 import { editableFields, groupsOf, isOwnField, isPlainField } from "./member_fields.js";
@@ -27,10 +28,10 @@ async function newMember() {
     return { kind: "individual", status: "active", joined: today, expires: proposed ?? "" };
 }
 
-function addControl(draft, name, value) {
+function addControl(draft, name, value, special) {
     const id = isOwnField(name) ? `field-own-${draft.controls.size}` : `field-${name}`;
 
-    draft.controls.set(name, new Control(name, id, value));
+    draft.controls.set(name, new Control(name, id, value, special));
     return draft.controls.get(name);
 }
 
@@ -69,7 +70,7 @@ function drawTagChoices(control, tags) {
         offered.map(({ tag }) => button(el("bdi", {}, tag), () => add(tag))));
 }
 
-function drawGroups(draft, values, facets, classes, page) {
+function drawGroups(draft, values, facets, classes, page, chapters) {
     const used = withoutLinkFields(facets.fields.map(({ field: name }) => name));
     const tags = [...fieldsOf(values), ...used].find(isTagsField) ?? "tags";
     const fields = new Set([...editableFields(classes), tags, ...fieldsOf(values), ...used.filter(isOwnField)]);
@@ -84,7 +85,8 @@ function drawGroups(draft, values, facets, classes, page) {
     const groups = groupsOf([...fields].filter((name) => isCustom(name) || isPlainField(name, page)));
 
     return groups.map(({ key, title, fields: names }) => el("section", { class: `card ${key}` },
-        el("h2", {}, title), el("div", { class: "controls" }, names.map(drawField), key === "own" && adder)));
+        el("h2", {}, title), el("div", { class: "controls" }, names.map(drawField), key === "own" && adder,
+            key === "membership" && chapters.length > 1 && addControl(draft, "applies_to", "", { options: chapters, hint: sharingHint }).element)));
 }
 
 function showMistakes(problems, mistakes) {
@@ -144,7 +146,7 @@ export async function showForm(main, page, id) {
     const back = adding ? lastTableAddress() : `#/member/${id}`;
     const problems = el("div", { class: "problems" });
     const done = el("button", { class: "main" }, adding ? _("Add member") : _("Save"));
-    const groups = drawGroups(draft, values, facets, await fetchClasses(), page);
+    const groups = drawGroups(draft, values, facets, await fetchClasses(), page, adding && page.isHq ? await chapterChoices() : []);
     let saved = false;
 
     const hasInput = () => !saved && [...draft.controls.values()].some(

@@ -3,7 +3,7 @@
 import { approveMembers, chooseChapters, declineMembers, removeMembers, renewMembers, transferMembers } from "./actions.js";
 import { el, fill, replace } from "./dom.js";
 import { askToErase, erasedHere, showErasure } from "./erasure.js";
-import { drawStatus, fieldName, fieldsOf, isTagsField, splitTags, tiers } from "./fields.js";
+import { drawStatus, fieldName, fieldsOf, isLinked, isTagsField, splitTags, tiers } from "./fields.js";
 import { _, date, time } from "./language.js";
 import { follow } from "./live.js";
 import { drawApplications, drawLinkNotes } from "./member_applications.js";
@@ -14,6 +14,7 @@ import { describeAbsence, destinationOf, fetchReport, isErased, isRestorable, lo
 import { action, say, trouble } from "./message.js";
 import { addressOf, go } from "./navigation.js";
 import { backLink, heading } from "./pieces.js";
+import { drawReview, fetchReviews } from "./reviews.js";
 import { ask, chapterNames } from "./server.js";
 import { lastTableAddress } from "./table_state.js";
 import { drawConsequences } from "./written.js";
@@ -53,10 +54,11 @@ function drawDetails(member, seen, page) {
            el("table", { class: "member-details" }, el("tbody", {}, fields.map(drawRow)))));
 }
 
-function drawSummary(member, own) {
-    return el("p", { class: "member-summary" }, drawStatus(member.status),
+function drawSummary(member, own, linkNote) {
+    return el("p", { class: "member-summary" }, drawStatus(member.status, linkNote),
               member.expires ? el("strong", {}, fill(_("Paid until {date}"), { date: date(member.expires) }))
                              : own && el("span", {}, _("No expiry date")),
+              linkNote === "renews-at-hq" && el("span", {}, _("Renews at headquarters")),
               member.mail?.trim().toLowerCase() === "no" && el("span", {}, _("Unsubscribed from mailings")));
 }
 
@@ -69,7 +71,7 @@ function drawPendingTransfer(report, nameOf) {
         el("a", { href: "#/transfers" }, _("View transfers")));
 }
 
-function drawMember(main, page, { member, revoked, applications }, seen, nameOf) {
+function drawMember(main, page, { member, revoked, link_note: linkNote, applications, question }, seen, nameOf) {
     const { id, name = _("(no name)") } = member;
     const own = member.chapter === page.chapter;
     const editable = own && !page.readOnly;
@@ -81,16 +83,17 @@ function drawMember(main, page, { member, revoked, applications }, seen, nameOf)
         revoked && el("p", { class: "note" }, fill(_("{chapter} is closed, so this record is not counted or used for mail."), { chapter })),
         !revoked && !own && el("p", { class: "detail" },
             fill(_("This member belongs to {chapter}. Only that chapter can make changes."), { chapter })),
-        own && drawLinkNotes(member, editable, changed));
+        own && drawLinkNotes(member, editable, changed),
+        question && drawReview(question, (kept) => go(`#/member/${kept}`, { replace: true })));
     const history = el("div", {}, el("p", { class: "hint" }, _("Loading the history")));
 
     replace(main, backLink(lastTableAddress(), _("Members")),
         el("div", { class: "heading" },
-           el("div", {}, el("h1", {}, el("bdi", {}, name)), drawSummary(member, own)),
+           el("div", {}, el("h1", {}, el("bdi", {}, name)), drawSummary(member, own, linkNote)),
            editable && el("div", { class: "tools" }, el("a", { class: "button", href: `#/member/${id}/edit` }, _("Edit")),
                           member.status === "pending"
-                              ? [act(_("Decline"), declineMembers), act(_("Approve"), approveMembers, "main")]
-                              : act(_("Renew"), renewMembers, "main"))),
+                              ? [act(_("Decline"), declineMembers), !question && act(_("Approve"), approveMembers, "main")]
+                              : !linkNote && act(_("Renew"), renewMembers, "main"))),
         notes,
         el("div", { class: "member-page" },
            el("div", {}, applications, drawDetails(member, seen, page)),
@@ -98,7 +101,7 @@ function drawMember(main, page, { member, revoked, applications }, seen, nameOf)
               el("section", { class: "card screen-only" }, el("h2", {}, _("More actions")),
                  el("div", { class: "more-actions" }, drawDataLink(id),
                     editable && page.isHq && act(_("Choose chapters"), chooseChapters),
-                    editable && [act(_("Transfer"), transferMembers), act(_("Remove"), removeMembers)],
+                    editable && [!isLinked(member) && act(_("Transfer"), transferMembers), act(_("Remove"), removeMembers)],
                     erasable && drawEraseButton(id, name))),
               own && el("section", { class: "card" }, el("h2", {}, _("History")), history))));
     if (own) {
@@ -165,8 +168,9 @@ export async function showMember(main, page, id) {
 
     if (found.member !== undefined) {
         const applications = await drawApplications(found.member, nameOf);
+        const question = found.member.status === "pending" && !page.readOnly && (await fetchReviews(true)).find((review) => review.id === id);
 
-        drawMember(main, page, { ...found, applications }, seen.value ?? await ask("members.who_sees", { id }), nameOf);
+        drawMember(main, page, { ...found, applications, question }, seen.value ?? await ask("members.who_sees", { id }), nameOf);
         await watchMember(main, page, found);
         return;
     }

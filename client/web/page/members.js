@@ -34,6 +34,7 @@ class MemberTable {
     /* While it is loading, the keyboard must not select from the old rows either. */
     #results = el("div", { class: "results", onclick: (event) =>
         event.target.matches(".loading .pick input") && event.preventDefault() });
+    #questions = el("section", { tabindex: "-1", hidden: true });
     #summary = el("p", { class: "count", role: "status" });
     #exportButton = action(_("Export this list"), async () =>
         this.#run("exportMembers", { ids: await idsOf(this.#request(), this.#page.signal) }), "quiet");
@@ -57,7 +58,7 @@ class MemberTable {
         const choose = async () => await chooseColumns(this.#page, this.#lists.facets.fields.map(({ field }) => field),
                                                        this.#hasClasses()) && this.load();
 
-        return [this.#filters.element,
+        return [this.#filters.element, this.#questions,
                 el("div", { class: "table-bar" },
                    el("div", { class: "summary" }, this.#summary, el("div", { class: "tools" },
                       action(_("Columns"), choose, "quiet"), this.#exportButton)),
@@ -88,7 +89,7 @@ class MemberTable {
                 await lists; /* they name the field that holds the last names */
             }
             const request = this.#request();
-            const [reply] = await Promise.all([pageOf(request, pageNumber(state), this.#page.signal), lists]);
+            const [reply] = await Promise.all([pageOf(request, pageNumber(state), this.#page.signal), lists, this.#loadQuestions()]);
 
             if (ticket !== this.#loads) {
                 return;
@@ -130,6 +131,13 @@ class MemberTable {
 
     #chapter() {
         return chapterOf(this.#state, this.#page);
+    }
+
+    async #loadQuestions() {
+        this.#questions.hidden = this.#state.status !== "pending" || this.#page.readOnly;
+        if (!this.#questions.hidden) {
+            await (await import("./reviews.js")).drawReviews(this.#questions, () => this.load(), true);
+        }
     }
 
     async #loadLists() {

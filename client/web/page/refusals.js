@@ -50,7 +50,7 @@ const texts = new Map(Object.entries({
     "too-old": _("This was too long ago and can no longer be undone."),
 
     /* An application to a chapter */
-    "lapses-at-hq": _("This member lapses when the membership at headquarters does. Choose Suspended or Resigned instead."),
+    "renews-at-hq": _("Your settings say that members who joined at headquarters renew there."),
     "linked-member": _("This is not possible for a member who joined at headquarters. Ask headquarters to change their record."),
     "too-many-chapters applies_to": _("Choose at most {limit} chapters."),
     "unknown-chapter": _("There is no chapter with the code {chapter}."),
@@ -60,7 +60,6 @@ const texts = new Map(Object.entries({
     "email-taken": _("A member of your chapter already has this e-mail address."),
     "part-of-dissolution": _("This transfer is part of merging or dissolving a chapter, and cannot be withdrawn."),
     "transfer-arrived": _("The member has already arrived. Ask the other chapter to transfer them back."),
-    "merge-keep-other": _("Chapters already have this person through the record that would be removed. Keep that record instead."),
     "merge-linked": _("These members belong to two different records at headquarters. Ask headquarters to merge those."),
     "transfer-linked": _("This person joined through headquarters and cannot be transferred. Headquarters can change their chapters instead."),
     "transfer-pending": _("A transfer of this member is already under way."),

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reviews.js - Ask, one row at a time, whether an imported row is an existing member. */
+/* reviews.js - Ask, one row at a time, whether an imported row or an applicant is an existing member. */
 import { busy, button, el, fill, replace } from "./dom.js";
 import { fieldName, fieldsOf, fieldValue, textOf } from "./fields.js";
 import { _, n_, number } from "./language.js";
 import { say, trouble } from "./message.js";
 import { ask, pages } from "./server.js";
 import { drawConsequences } from "./written.js";
+
+const isApplicant = (review) => review.fields.hq_link !== undefined;
 
 function drawPair({ fields: row, member }) {
     const sides = [[row.hq_link ? _("Applicant") : _("In the file"), row], member && [_("Existing member"), member]].filter(Boolean);
@@ -19,8 +21,8 @@ function drawPair({ fields: row, member }) {
         el("tbody", {}, fieldsOf({ ...member, ...row }).filter((field) => !row.hq_link || field !== "status").map(drawRow)));
 }
 
-function drawReview(review, answered) {
-    const applies = review.fields.hq_link !== undefined;
+export function drawReview(review, answered) {
+    const applies = isApplicant(review);
     const problems = el("div", {});
     const name = review.fields.name ?? "";
     const answer = (text, word) => button(text, (event) => busy(event.target, async () => {
@@ -29,33 +31,41 @@ function drawReview(review, answered) {
         if (notes.length > 0) {
             say(fill(_("{name} was saved."), { name }), ...notes);
         }
-        await answered();
+        await answered(word === "same" ? review.member.id : review.id);
     }).catch((error) => replace(problems, trouble(error))));
 
     return el("div", { class: "card question review" },
         el("h3", {}, fill(review.member ? _("Is {name} the same person as this member?")
                                         : _("Is {name} a new member?"), { name })),
         el("p", { class: "detail sentence" }, applies
-            ? _("This person joined at headquarters and applies to your chapter. A member already has the same e-mail address.")
+            ? _("This person joined at headquarters and applies to your chapter. A member already has the same name or e-mail address.")
             : review.reason), drawPair(review), problems,
         el("div", { class: "tools" },
            review.member && answer(_("Same person: update the member"), "same"),
-           answer(applies ? _("Add as a new applicant") : _("Add as a new member"), "new"),
-           answer(applies ? _("Ignore this application") : _("Skip this row"), "skip")));
+           answer(applies ? _("Another person: keep the applicant") : _("Add as a new member"), "new"),
+           !applies && answer(_("Skip this row"), "skip")));
 }
 
-/* changed() is called after each answer. */
-export async function drawReviews(place, changed) {
+/* Fetch the questions about applicants, or else those about imported rows. */
+export async function fetchReviews(applicants) {
     const reviews = [];
 
     for await (const page of pages("review.list")) {
-        reviews.push(...page.reviews);
+        reviews.push(...page.reviews.filter((review) => isApplicant(review) === applicants));
     }
+    return reviews;
+}
+
+/* changed() is called after each answer. */
+export async function drawReviews(place, changed, applicants = false) {
+    const reviews = await fetchReviews(applicants);
+    const title = applicants ? n_("{count} applicant may already be a member", "{count} applicants may already be members", reviews.length)
+                             : n_("One row needs your answer", "{count} rows need your answer", reviews.length);
+
     replace(place, reviews.length > 0 && [
-        el("h2", { tabindex: "-1" }, fill(n_("One row needs your answer", "{count} rows need your answer",
-                                             reviews.length), { count: number(reviews.length) })),
+        el("h2", { tabindex: "-1" }, fill(title, { count: number(reviews.length) })),
         drawReview(reviews[0], async () => {
-            await Promise.all([drawReviews(place, changed), changed()]);
+            await Promise.all([drawReviews(place, changed, applicants), changed()]);
             (place.querySelector("h2") ?? place).focus();
         }),
     ]);

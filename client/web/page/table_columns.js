@@ -2,7 +2,7 @@
 /* table_columns.js - Choose the member table's columns, and draw its header and its rows. */
 import { openDialog } from "./dialog.js";
 import { el, fillText } from "./dom.js";
-import { drawStatus, fieldName, fieldValue, isTagsField, splitTags, standardFields, textOf } from "./fields.js";
+import { drawStatus, fieldName, fieldValue, isTagsField, LINK_NOTE, splitTags, standardFields, textOf } from "./fields.js";
 import { _ } from "./language.js";
 import { recall, remember } from "./preferences.js";
 import { LAST_NAME } from "./table_state.js";
@@ -86,7 +86,7 @@ function drawValue(member, field, chapterName) {
 
     switch (field) {
     case "status":
-        return value !== "" && drawStatus(value);
+        return value !== "" && drawStatus(value, member[LINK_NOTE]);
     case "chapter":
         return el("bdi", {}, chapterName(value));
     case "tags":

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* table_requests.js - Ask the daemon for the members that the member table shows or selects. */
-import { kinds, statuses } from "./fields.js";
+import { kinds, LINK_NOTE, statuses } from "./fields.js";
 import { _, countries, locale } from "./language.js";
 import { ask } from "./server.js";
 import { chapterOf, LAST_NAME, PAGE_SIZE, sortOf } from "./table_state.js";
@@ -24,7 +24,7 @@ export function requestOf(state, page, { chapters, facets }) {
     const { field, descending } = sortOf(state);
     const sorted = field === LAST_NAME ? facets.last_names ?? "name" : field;
     const all = { search, status, kind, country, tag, region, expires_from: from, expires_to: to, class: state.class,
-                  fields: state.field && state.value && { [state.field]: state.value },
+                  fields: state.field && state.value && { [state.field]: state.value }, renews_here: state.renews === "here",
                   chapter: chapterOf(state, page), sort: `${descending ? "-" : ""}${sorted}`,
                   by: field === LAST_NAME && "last_name", order: orderOf(field, chapters) };
 
@@ -56,6 +56,7 @@ export async function pageOf(request, number, signal) {
 
         reply = await askComplete("members.find", { ...request, limit: PAGE_SIZE - members.length,
                                                     offset: (number - 1) * PAGE_SIZE + members.length }, signal);
+        reply.link_notes?.forEach((note, at) => { reply.members[at][LINK_NOTE] = note; });
         reply.members.unshift(...members);
     }
     return reply;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* table_selection.js - Keep the members that are selected in the table, and offer actions on them. */
 import { button, el, fill, update } from "./dom.js";
+import { isLinked, LINK_NOTE } from "./fields.js";
 import { _, n_, number } from "./language.js";
 import { action, warn } from "./message.js";
 import { idsOf } from "./table_requests.js";
@@ -18,7 +19,7 @@ const ACTIONS = [
 ];
 
 export class Selection {
-    #members = new Map(); /* id -> {chapter, name, status}, as far as they are known */
+    #members = new Map(); /* id -> the member, as far as the fields are known */
     #page;
     #source;
     #since = null; /* the table's position when the first member was selected */
@@ -89,11 +90,11 @@ export class Selection {
         this.bar.querySelector(".tools button")?.focus();
     }
 
-    #set({ id, chapter, name, status }, selected) {
+    #set(member, selected) {
         if (selected) {
-            this.#members.set(id, { chapter, name, status });
+            this.#members.set(member.id, member);
         } else {
-            this.#members.delete(id);
+            this.#members.delete(member.id);
         }
     }
 
@@ -170,7 +171,9 @@ export class Selection {
         const own = [...this.#members.values()].every(({ chapter }) => chapter === this.#page.chapter);
         const pending = [...this.#members.values()].filter(({ status }) => status === "pending").length;
         const actions = pending === count ? [...ANSWERS, ...ACTIONS] : [...ACTIONS, ...pending > 0 ? ANSWERS : []];
-        const offered = actions.filter(([, , changes, needed = count]) =>
+        const useless = { transferMembers: [...this.#members.values()].every(isLinked),
+                          renewMembers: [...this.#members.values()].every((member) => member[LINK_NOTE]) };
+        const offered = actions.filter(([, name, changes, needed = count]) => !useless[name] &&
             needed === count && (!changes || (own && !this.#page.readOnly)));
 
         this.bar.hidden = count === 0;

@@ -6,7 +6,7 @@
 import { addressOf } from "./navigation.js";
 
 export const PAGE_SIZE = 50;
-export const FILTERS = ["status", "class", "from", "to", "country", "tag", "kind", "chapter", "region", "field", "value"];
+export const FILTERS = ["status", "class", "from", "to", "country", "tag", "kind", "chapter", "region", "field", "value", "renews"];
 export const LAST_NAME = "last_name"; /* an order, but not a field */
 
 let lastAddress = "#/members";

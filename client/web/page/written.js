@@ -20,6 +20,8 @@ export const warnings = {
     "cut-off": _("The unsubscription is saved here, but headquarters does not accept this"
       + " chapter's changes at the moment. Ask headquarters to stop writing to this address."),
     "likely-duplicate": _("Another member has the same member number. Change one of the numbers, or merge the two records."),
+    "hq-decides": _("The record at headquarters decides what is shown and counted for this member. Ask headquarters to change it."),
+    "renews-at-hq": _("The membership at headquarters needs its own renewal. When it lapses, the member lapses here too."),
     "number-dropped": _("The former member number now belongs to someone else, and was not restored."),
 };
 

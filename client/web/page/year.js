@@ -17,7 +17,7 @@ const nameOf = (day, parts) => new Date(`2000-${day}`).toLocaleDateString(locale
 export const saySuggestion = (day) =>
     fill(_("Most of your memberships end on {day}."), { day: nameOf(day, { month: "long", day: "numeric" }) });
 
-function drawFacts({ ends, grace_days: grace, proposed }) {
+function drawFacts({ ends, grace_days: grace, proposed, ends_from: from, is_hq: isHq }) {
     return [
         el("h3", {}, ends ? fill(_("Memberships end on {day}"), { day: nameOf(ends, { month: "long", day: "numeric" }) })
                           : _("Memberships have no common end")),
@@ -27,11 +27,13 @@ function drawFacts({ ends, grace_days: grace, proposed }) {
                 : _("Each renewal adds a full year."), " ",
            grace > 0 && fill(n_("Expired members stay active for {count} day.",
                                 "Expired members stay active for {count} days.", grace), { count: number(grace) })),
+        isHq && el("p", {}, _("Chapters follow this year and grace period unless they set their own. Chapters from before version 1.2.0 are asked first.")),
+        from === "hq" && el("p", {}, _("Your chapter follows the year of headquarters, and its grace period unless you have your own.")),
     ];
 }
 
 function drawForm(year, saved) {
-    const [month = "", day = ""] = year.ends?.split("-") ?? [];
+    const [month = "", day = ""] = year.ends_from === "hq" ? ["hq"] : year.ends?.split("-") ?? [];
     const months = Array.from({ length: 12 }, (unused, at) => twoDigits(at + 1))
         .map((value) => [value, nameOf(`${value}-01`, { month: "long" })]);
     const graceHint = year.grace_in_file
@@ -39,17 +41,20 @@ function drawForm(year, saved) {
         : _("Expired members stay active and are counted for this long. Then they lapse without confirmation.");
 
     return form([
-        field("month", _("Last month of the year"), { value: month }, [["", _("No common end")], ...months]),
+        field("month", _("Last month of the year"), { value: month },
+              [...year.is_hq ? [] : [["hq", _("Same as headquarters")]], ["", _("No common end")], ...months]),
         field("ends", _("Last day"), { type: "number", min: 1, max: 31, value: day && Number(day) }),
         field("grace_days", _("Grace period in days (optional)"),
-              { type: "number", min: 0, max: 365, value: year.grace_in_file ? null : year.grace_days, hint: graceHint }),
+              { type: "number", min: 0, max: 365, value: year.grace_from === "own" ? year.grace_days : null, hint: graceHint }),
+        !year.is_hq && field("fee", _("Members who joined at headquarters renew"), { value: year.fee ?? "" }, [
+            ["", _("At headquarters, if they have an end date there")], ["hq", _("Always at headquarters")], ["chapter", _("At this chapter")]]),
     ], _("Save"), async (values) => {
-        if (values.month && !values.ends) {
+        if (Number(values.month) && !values.ends) {
             throw new FieldError("ends", _("Enter a day."));
         }
         await ask("members.year_set", { fields: {
-            ends: values.month ? `${values.month}-${twoDigits(Number(values.ends))}` : null,
-            grace_days: values.grace_days ? Number(values.grace_days) : null } });
+            ends: Number(values.month) ? `${values.month}-${twoDigits(Number(values.ends))}` : values.month ?? "none", fee: values.fee ?? null,
+            grace_days: values.grace_days ? Number(values.grace_days) : year.grace_from === "own" && year.grace_days === null ? "none" : null } });
         await saved();
     });
 }

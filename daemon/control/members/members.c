@@ -185,6 +185,8 @@ enum status control_members_get(struct request *request, struct mp_writer *write
     if ((status = record_view_init(&view, request->node, feed, txn, &change, true)) != OK)
         return request_store_error(request, status);
     const size_t map = mp_map_begin(writer);
+    if (record_view_link_note(&view) != LINK_NOTE_NONE)
+        mp_write_key_text(writer, "link_note", link_note_name(record_view_link_note(&view)));
     mp_write_text(writer, "member");
     record_view_write_member(&view, writer);
     if (view.feed->replica.revoked)

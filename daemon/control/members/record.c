@@ -6,7 +6,8 @@
 #include "daemon/own/history.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
-#include "proto/members/layers.h"
+#include "proto/members/application.h"
+#include "proto/members/link_rule.h"
 
 #include <sodium.h>
 #include <stdlib.h>
@@ -61,6 +62,30 @@ bool record_view_text(const struct record_view *view, const char *name, struct s
             mp_map_get_text(values[i], name, out_text))
             return true;
     return false;
+}
+
+/* An approval fills in the join date, so an applicant without one was never a member. */
+enum link_note record_view_link_note(const struct record_view *view)
+{
+    const struct slice values[] = { view->change->value[TIER_FEDERATION], view->hq,
+                                    view->chapter };
+    struct member_facts facts;
+    struct slice text;
+
+    member_facts_of(values[TIER_FEDERATION], &facts);
+    if (!view->feed->replica.own || facts.hq_link == HQ_LINK_NONE)
+        return LINK_NOTE_NONE;
+    if (facts.status == MEMBER_LEFT && record_view_text(view, ANSWERED_FIELD, &text) &&
+        !record_view_text(view, "joined", &text) &&
+        !link_is_listed(view->feed->stored.origin, view->change->id, values))
+        return LINK_NOTE_DECLINED;
+    return record_view_text(view, LAYER_OWN "expires", &text) ? LINK_NOTE_RENEWS_AT_HQ
+                                                              : LINK_NOTE_NONE;
+}
+
+const char *link_note_name(enum link_note note)
+{
+    return (const char *[]){ "", "declined", "renews-at-hq" }[note];
 }
 
 void record_view_version(const struct record_view *view, char out[RECORD_VERSION_SIZE])

@@ -49,6 +49,11 @@ bool field_view_text(const struct field_view *field, struct slice *out_text);
 void record_view_write_member(struct record_view *view, struct mp_writer *writer);
 /* Do the same, but write a linked member in the own form (proto/members/layers.h). */
 void record_view_write_own(struct record_view *view, struct mp_writer *writer);
+
+/* What only the hidden fields tell about one of this chapter's linked members. */
+enum link_note { LINK_NOTE_NONE, LINK_NOTE_DECLINED, LINK_NOTE_RENEWS_AT_HQ };
+enum link_note record_view_link_note(const struct record_view *view);
+const char *link_note_name(enum link_note note);
 /* Write only the stored fields, without id, chapter, seq and updated. */
 void record_view_write_fields(struct record_view *view, struct mp_writer *writer);
 /* Hash the visible fields and the sequence number into hexadecimal digits.  Unlike the sequence

@@ -212,6 +212,8 @@ static bool matches(const struct search *search, const struct search_entry *entr
            (!search->classes.wanted ||
             classes_find(&search->classes.declared, slice_of_text(entry->class_name)) ==
                 search->classes.chosen) &&
+           (entry->link_note != LINK_NOTE_RENEWS_AT_HQ ||
+            !ARGUMENT(search->request, renews_here)->flag) &&
            (search->days == 0 || expires_soon(search, entry)) &&
            (!search->by_tag || search_entry_has_tag(entry, search->tag)) &&
            (search->field.name.size == 0 || has_choice(search, entry)) &&
@@ -252,7 +254,8 @@ static enum status scan_feed(struct search *search, uint32_t index)
 
 /* Read the member from the store, because an outdated index entry may name a removed member. */
 static enum status list_member(struct node *node, struct store_txn *txn,
-                               const struct search_hit *hit, struct listing *page)
+                               const struct search_hit *hit, struct listing *page,
+                               struct listing *notes)
 {
     struct record_view view;
     struct store_row row;
@@ -264,13 +267,16 @@ static enum status list_member(struct node *node, struct store_txn *txn,
         value_is_removal(row.value[TIER_FEDERATION]))
         return status == NOT_FOUND ? OK : status;
     members_row_as_change(&row, &change);
-    if ((status = record_view_init(&view, node, hit->feed, txn, &change, true)) == OK)
-        record_view_write_member(&view, listing_add(page));
-    return status;
+    if ((status = record_view_init(&view, node, hit->feed, txn, &change, true)) != OK)
+        return status;
+    record_view_write_member(&view, listing_add(page));
+    mp_write_text(listing_add(notes), link_note_name(record_view_link_note(&view)));
+    return OK;
 }
 
 /* List the ids or the members of the page.  Sets `*out_cut` if not all of them fit. */
-static enum status list_page(struct search *search, struct listing *page, bool *out_cut)
+static enum status list_page(struct search *search, struct listing *page, struct listing *notes,
+                             bool *out_cut)
 {
     const size_t count = search->order.count;
     size_t at = search->offset < count ? (size_t)search->offset : count;
@@ -285,7 +291,8 @@ static enum status list_page(struct search *search, struct listing *page, bool *
         if (search->brief)
             value_write_uuid(listing_add(page), search->order.hits[at].entry->id);
         else
-            status = list_member(search->request->node, txn, &search->order.hits[at], page);
+            status =
+                list_member(search->request->node, txn, &search->order.hits[at], page, notes);
     *out_cut = at < to;
     return status == OK ? OK : request_store_error(search->request, status);
 }
@@ -331,11 +338,13 @@ static bool lacks_changes(const struct search *search)
 static enum status write_answer(struct search *search, struct mp_writer *writer)
 {
     CLEANUP(listing_done) struct listing page = { 0 };
+    CLEANUP(listing_done) struct listing notes = { 0 };
     bool cut = false;
     enum status status;
 
     listing_init(&page);
-    if ((status = list_page(search, &page, &cut)) != OK)
+    listing_init(&notes);
+    if ((status = list_page(search, &page, &notes, &cut)) != OK)
         return status;
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "active", search->active);
@@ -348,6 +357,8 @@ static enum status write_answer(struct search *search, struct mp_writer *writer)
         listing_write(writer, "ids", &page);
     if (lacks_changes(search))
         mp_write_key_bool(writer, "incomplete", true);
+    if (notes.count != 0)
+        listing_write(writer, "link_notes", &notes);
     if (!search->brief)
         listing_write(writer, "members", &page);
     if (search->brief && search->complete)

@@ -190,6 +190,7 @@ static void read_facts(const struct record_view *member, struct search_entry *en
     struct slice text;
 
     memcpy(entry->id, member->change->id, ID_SIZE);
+    entry->link_note = (uint8_t)record_view_link_note(member);
     if (record_view_text(member, "status", &text))
         entry->status = (uint8_t)member_status_of(text);
     if (record_view_text(member, "kind", &text))
