@@ -75,7 +75,9 @@ def check_review_and_erasure(hq, fr):
     check(out == "approved: 3\n" and "may already be a member, and was left out" in err, (out, err))
     equal(waiting(fr), [("Own", "fr", "pending")])
     fr.ctl(*COMMAND, "--undo")
-    fr.ctl("import", "review", "all", "same")
+    question, = fr.ask("review.list")["reviews"]
+    merged = fr.json("import", "review", question["id"], "same")
+    equal((merged["member"], merged["import"]), (question["member"]["id"], None))
     check(not told(fr, "applicants-in-review"), "the notice ends with the review")
     hq.ask("members.erase", id=person)
     member = own(fr)["Own"]["id"]

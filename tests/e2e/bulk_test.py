@@ -340,9 +340,9 @@ def selections(f, fr, lu):
 
 def test_excel_in_the_words_of_the_pages():
     """The file comes back unchanged, and restores values that were deleted."""
-    words = {"en": ("Member number", "Paid until", "Payment date", "Status", "Resigned"),
+    words = {"en": ("Member number", "Paid until", "Payment date", "Status", "Left"),
              "fr": ("Numéro d'adhérent", "Payé jusqu'au", "Date du paiement", "Statut",
-                    "Démission"),
+                    "Parti"),
              "es": ("Número de socio", "Pagado hasta", "Fecha del pago", "Estado", "Baja")}
     standard = {"external_id": "007", "city": "Lyon", "country": "FR", "language": "fr",
                 "phone": "+33 1",

@@ -153,7 +153,7 @@ def check_questions(node, browser):
                  "Eve Roy,Suisse,<b>zork</b>,2020\nBob Ito,Hexagone,active,\n".encode())
     browser.sees(".question", "<b>zork</b>")
     check(len(browser.all(".question button")) == 1, "one list instead of eight buttons")
-    browser.sees(".question option", "Resigned")
+    browser.sees(".question option", "Left")
     browser.fits("import-value")
     answer(browser, "Suspended")
     browser.sees(".file-totals", "Suspended")

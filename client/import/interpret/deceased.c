@@ -35,7 +35,7 @@ void deceased_tell(const struct status_columns *columns, const struct csv_row *r
               row_status_of_cell(columns, column->at, text).status == MEMBER_LEFT))
             continue;
         notices_add(columns->reading->notices, row->line, NULL, "deceased",
-                    "this person has died, and gets the status Resigned like every former "
+                    "this person has died, and gets the status Left like every former "
                     "member. The list's own word is kept in a custom field");
         return;
     }

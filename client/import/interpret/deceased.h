@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* deceased.h - Keep and report the fact that a member has died.
  *
- * Such a member gets the status left, which pages call "Resigned".  values.c asks this module
+ * Such a member gets the status left, which pages call "Left".  values.c asks this module
  * whether the list's own word needs a field, and values_row.c calls it for each such row. */
 #ifndef CHAPTERCTL_DECEASED_H
 #define CHAPTERCTL_DECEASED_H

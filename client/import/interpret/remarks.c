@@ -229,7 +229,7 @@ static void ask_about(struct remarks *remarks, const struct csv_row *row, size_t
                   full_name_label(reading->survey, row, label), READING_TEXT(text));
     questions_sample(questions, text);
     if ((suggested & REMARK_LEFT) != 0) {
-        questions_choice_person(questions, "left", value, N_("Resigned: no longer a member"));
+        questions_choice_person(questions, "left", value, N_("Left: no longer a member"));
         questions_choice_person(questions, "lapsed", value,
                                 N_("Lapsed: the membership has run out"));
         questions_choice_person(questions, "suspended", value,

@@ -55,7 +55,7 @@ static void offer_meanings(const struct status_columns *columns,
         [MEMBER_PENDING] = N_("Pending: not a member yet"),
         [MEMBER_LAPSED] = N_("Lapsed: the membership has run out"),
         [MEMBER_SUSPENDED] = N_("Suspended: not counted for the time being"),
-        [MEMBER_LEFT] = N_("Resigned: no longer a member"),
+        [MEMBER_LEFT] = N_("Left: no longer a member"),
     };
     struct questions *questions = columns->reading->questions;
     const enum column_holds holds = column->kind.holds;

@@ -74,7 +74,7 @@ struct slice page_value_of(const char *field, struct slice value)
     static const char *const statuses[MEMBER_STATUS_COUNT] = {
         [MEMBER_ACTIVE] = N_("Active"), [MEMBER_PENDING] = N_("Pending"),
         [MEMBER_LAPSED] = N_("Lapsed"), [MEMBER_SUSPENDED] = N_("Suspended"),
-        [MEMBER_LEFT] = N_("Resigned"),
+        [MEMBER_LEFT] = N_("Left"),
     };
     static const char *const kinds[KIND_COUNT] = {
         [KIND_INDIVIDUAL] = N_("Person"),

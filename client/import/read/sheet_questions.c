@@ -109,8 +109,8 @@ static void ask_struck_rows(struct import *import, const struct sheet_head *head
                     answer == SHEET_IMPORT
                         ? ngettext("%llu struck-out row is imported",
                                    "%llu struck-out rows are imported", count)
-                        : ngettext("%llu struck-out row gets the status Resigned",
-                                   "%llu struck-out rows get the status Resigned", count),
+                        : ngettext("%llu struck-out row gets the status Left",
+                                   "%llu struck-out rows get the status Left", count),
                     count);
         return;
     }
@@ -124,7 +124,7 @@ static void ask_struck_rows(struct import *import, const struct sheet_head *head
     add_names(questions, rows);
     if (can_mark(head))
         questions_choice(questions, "struck_rows", word(SHEET_LEFT),
-                         "These people have left: give them the status Resigned");
+                         "These people have left: give them the status Left");
     questions_choice(questions, "struck_rows", word(SHEET_SKIP), "Skip struck-out rows");
     questions_choice(questions, "struck_rows", word(SHEET_IMPORT),
                      "Import struck-out rows like the others");

@@ -201,7 +201,7 @@ enum status control_review_answer(struct request *request, struct mp_writer *wri
                               result.field[0] == '\0' ? "" : ": ", result.error);
     const size_t map = mp_map_begin(writer);
     value_write_key_uint_if(writer, "import", import != 0, import);
-    value_write_key_uuid(writer, "member", import == 0 ? NULL : result.id);
+    value_write_key_uuid(writer, "member", answer == REVIEW_SKIP ? NULL : result.id);
     consequences_write_status(writer, &result);
     consequences_write_warnings(writer, &result);
     mp_map_end(writer, map);
