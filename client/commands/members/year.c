@@ -67,8 +67,8 @@ COMMAND(members_year, "members", "year", "[FIELD=VALUE...]",
         "  fee=WHO       who charges the members who joined at HQ: hq or chapter\n"
         "\n"
         "Each can be none. A chapter inherits HQ's year with ends=hq grace_days=hq.\n"
-        "A field that you leave out stays as it is, and FIELD= clears it. No member's\n"
-        "end date changes. Lapses follow the new setting from the next midnight (UTC).\n"
+        "A field that you leave out stays as it is, and FIELD= clears it. Only fee\n"
+        "changes end dates. Lapses follow a new year from the next midnight (UTC).\n"
         "\n"
         "Example:\n"
         "  chapterctl members year ends=12-31 grace_days=30\n");

@@ -46,8 +46,9 @@ function drawForm(year, saved) {
         field("ends", _("Last day"), { type: "number", min: 1, max: 31, value: day && Number(day) }),
         field("grace_days", _("Grace period in days (optional)"),
               { type: "number", min: 0, max: 365, value: year.grace_from === "own" ? year.grace_days : null, hint: graceHint }),
-        !year.is_hq && field("fee", _("Members who joined at headquarters renew"), { value: year.fee ?? "" }, [
-            ["", _("At headquarters, if they have an end date there")], ["hq", _("Always at headquarters")], ["chapter", _("At this chapter")]]),
+        !year.is_hq && field("fee", _("Members who joined at headquarters renew"), { value: year.fee ?? "",
+            hint: _("By default, they renew at headquarters if they have an end date there. Their dates and statuses follow your choice at once.") }, [
+            ["", _("Default")], ["hq", _("Always at headquarters")], ["chapter", _("At this chapter")]]),
     ], _("Save"), async (values) => {
         if (Number(values.month) && !values.ends) {
             throw new FieldError("ends", _("Enter a day."));
@@ -77,6 +78,6 @@ export async function drawYear(place, page) {
     replace(place, el("div", { class: "card" }, drawFacts(year), !page.readOnly && [
         suggested && el("p", {}, saySuggestion(suggested), " ", button(_("Use this day"), adopt)),
         guardForm(drawForm(year, saved), page.signal),
-        el("p", { class: "hint" }, _("Saving changes no member's date. Members lapse by the new setting from the next"
+        el("p", { class: "hint" }, _("Setting the year changes no member's date. Members lapse by the new setting from the next"
           + " midnight (UTC). Those who have already lapsed stay lapsed."))]));
 }
