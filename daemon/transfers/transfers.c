@@ -554,8 +554,8 @@ enum status transfers_accept(struct node *node, const struct transfer_view *view
         (status = write_member(node, op, member, result)) != OK)
         return status;
     /* A linked member is combined with the person's other row by itself (R29.14). */
-    const bool is_linked =
-        transfers_link_objection((struct slice[TIERS_ALL]){ op.fields }) != NULL;
+    const bool is_linked = transfer_is_link_field((struct slice[TIERS_ALL]){ op.fields },
+                                                  slice_of_text(HQ_LINK_FIELD));
 
     taken.new.apart = how->again;
     taken.new.merges = how->into != NULL;
