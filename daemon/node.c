@@ -36,6 +36,7 @@
 #include "daemon/members/retier.h"
 #include "daemon/members/tagging.h"
 #include "daemon/members/tiers_preset.h"
+#include "daemon/members/year_publish.h"
 #include "daemon/messages.h"
 #include "daemon/own/address.h"
 #include "daemon/own/batch.h"
@@ -44,7 +45,6 @@
 #include "daemon/own/lapse_survey.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/write.h"
-#include "daemon/own/year.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/census_upgrade.h"
@@ -676,7 +676,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             node->turn->more |= staging_merge_slice(node);
             node->turn->more |= persons_slice(node);
             keys_turn(node);
-            year_turn(node);
+            year_publish_turn(node);
             address_turn(node);
             transfers_turn(node);
             remind_turn(node);

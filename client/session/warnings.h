@@ -11,7 +11,8 @@
  * what happens to such a field, and must read well after "so". */
 void warnings_report_unknown(const struct options *options, const json_t *fields,
                              const char *consequence);
-/* Warn about such names among the fields just sent for the member `id`, unless they are shared.  Also warn about an address in "mail". */
+/* Warn about such names among the fields just sent for the member `id`, unless they are
+ * shared.  Also warn about an address in "mail". */
 void warnings_report_fields(struct session *session, const struct options *options,
                             const char *id, json_t *fields);
 /* Add a warning to the result of a write, and return the warning.  Take ownership of text. */

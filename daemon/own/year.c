@@ -1,17 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* year.c - Store the membership year, and compute with days of the year. */
+/* year.c - Read the membership year, and compute with days of the year. */
 #include "daemon/own/year.h"
-#include "daemon/own/typed_records.h"
-#include "daemon/records/day_start.h"
-#include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
-#include "proto/record.h"
+#include "proto/members/typed_records.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -114,41 +110,29 @@ enum status year_settings(struct node *node, struct year_settings *out_own)
     return read_own(node, turn_read(node), out_own);
 }
 
-enum status year_store(struct node *node, struct year_settings own)
+bool year_is_unpublished(struct node *node, struct year_settings *own)
 {
-    uint8_t id[ID_SIZE] = { 0 };
-    uint8_t bytes[128];
-    struct mp_writer writer;
-
-    mp_writer_init(&writer, bytes, sizeof bytes);
-    const size_t map = mp_map_begin(&writer);
-    for (int key = 0; key < YEAR_KEYS; key++)
-        if (own.of[key] != YEAR_UNSET) {
-            mp_write_text(&writer, keys[key].name);
-            mp_write_int(&writer, own.of[key]);
-        }
-    mp_map_end(&writer, map);
-    typed_records_mark_id(RECORD_SETTINGS, id);
-    return typed_records_put(node, RECORD_SETTINGS, id, mp_writer_bytes(&writer), SLICE_NONE);
-}
-
-void year_turn(struct node *node)
-{
-    struct year_settings own;
     struct year_settings published;
-    const char *error;
-    const char *remedy;
+    struct year_settings hq;
 
-    if (node->turn->failed || year_settings(node, &own) != OK)
-        return;
+    if (node->turn->failed || year_settings(node, own) != OK)
+        return false;
     (void)read_record(node, turn_read(node), node->feeds->own, &published);
     /* Until HQ has settings, it makes no difference whether a chapter inherits them. */
-    if (typed_records_none(node, feeds_find(node, "hq"), RECORD_SETTINGS))
-        published.of[YEAR_OPT_IN] = own.of[YEAR_OPT_IN];
-    if (memcmp(&own, &published, sizeof own) != 0 &&
-        signing_ready(node, &error, &remedy) == OK && !day_start_holds(node) &&
-        year_store(node, own) == OK)
-        log_event(LOG_NOTICE, "event=year_published");
+    if (read_record(node, turn_read(node), feeds_find(node, "hq"), &hq) != OK)
+        published.of[YEAR_OPT_IN] = own->of[YEAR_OPT_IN];
+    return memcmp(own, &published, sizeof published) != 0;
+}
+
+void year_write(struct mp_writer *writer, struct year_settings own)
+{
+    const size_t map = mp_map_begin(writer);
+    for (int key = 0; key < YEAR_KEYS; key++)
+        if (own.of[key] != YEAR_UNSET) {
+            mp_write_text(writer, keys[key].name);
+            mp_write_int(writer, own.of[key]);
+        }
+    mp_map_end(writer, map);
 }
 
 struct year year_of(const struct node *node)

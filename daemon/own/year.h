@@ -34,11 +34,10 @@ struct year_settings {
 };
 
 void year_load(struct node *node, struct store_txn *txn);
-/* Follow HQ's settings, and publish those from the configuration file or an older version. */
-void year_turn(struct node *node);
+/* Get this node's settings.  Both functions also bring year_of() up to date. */
 enum status year_settings(struct node *node, struct year_settings *out_own) MUST_CHECK;
-/* Return TOO_LARGE if the feed is full. */
-enum status year_store(struct node *node, struct year_settings own) MUST_CHECK;
+bool year_is_unpublished(struct node *node, struct year_settings *own);
+void year_write(struct mp_writer *writer, struct year_settings own);
 /* Return the year that applies at this node, without reading the store. */
 struct year year_of(const struct node *node);
 /* Return the year that applies at the origin of a feed, as far as this node knows. */

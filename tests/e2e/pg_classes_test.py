@@ -18,6 +18,7 @@ def count(f):
     """Close a date.  lu signs no breakdown, as an older node would, and HQ counts be."""
     fr, lu, be = (f.join(code, listen=False) for code in ("fr", "lu", "be"))
     f.hq.ctl("classes", "set", "student=no-vote", "senior=vote")
+    fr.ctl("members", "year", "fee=hq", "grace_days=none")  # a record without a table
     f.agree()
     for node in (fr, fr, lu, be):
         node.add(name="Student", member_class="student")

@@ -157,7 +157,7 @@ def test_apply_and_approve():
             browser.drop("signups.csv", LIST.encode())
             browser.press("Import 3")
             browser.sees(".receipt h2", "signups.csv was imported")
-        until(lambda: len(own(fr)) == 4 and told(fr, "applicants-in-review"), "the applicants arrive")
+        until(lambda: len(own(fr)) == 4 and told(fr, "applicants-in-review"), "the applicants")
         with browser_of(fr) as browser:
             answer_applicants(browser, fr)
             choose_who_charges(browser, hq, fr)

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* year.c - Handle "members.year" and "members.year_set".  own/year.h keeps the setting, and the
  * figures come from the survey of members/lapse.h. */
-#include "daemon/own/year.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/form.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/gate/membership.h"
+#include "daemon/members/year_publish.h"
 #include "daemon/own/lapse_survey.h"
 #include "daemon/records/calendar.h"
 #include "daemon/turn/log.h"
@@ -189,7 +189,7 @@ enum status control_members_year_set(struct request *request, struct mp_writer *
     if ((status = read_setting(request, own.of)) != OK ||
         (status = server_may_write(request)) != OK)
         return status;
-    if ((status = year_store(node, own)) != OK)
+    if ((status = year_publish(node, own)) != OK)
         return form_written(request, status);
     year_load(node, turn_read(node));
     log_event(LOG_NOTICE, "event=year_set ends=%04d grace_days=%d fee=%s uid=%lld",
