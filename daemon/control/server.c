@@ -399,9 +399,9 @@ enum status server_may_write_for(struct request *request, enum signing_purpose p
     if (status == OK)
         return await_count(request);
     /* Wait only during startup.  After that, HQ's roster could take a long time to arrive. */
-    if (status != AGAIN || turn_now(node) >= node->self->started_ms + SIGN_WAIT_MS)
+    if (status != AGAIN || turn_now(node) >= signing_wait_end_ms(node))
         return request_refuse(request, why_not_signing(node, status), REFUSED, remedy, "%s",
                               error);
-    request->due_ms = node->self->started_ms + SIGN_WAIT_MS;
+    request->due_ms = signing_wait_end_ms(node);
     return AGAIN;
 }

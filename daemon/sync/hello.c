@@ -371,6 +371,8 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
     /* An older peer has had only a brief hello on a link that this node dialled. */
     if (!hello.reply || (*out_first && !link->summaries) || BUG(HELLO_ANSWERED_ALWAYS))
         send_hello(node, link, HELLO_REPLY | (brief ? HELLO_BRIEF : 0));
+    if (!node->signing->hello_done)
+        node->signing->hello_ms = turn_now(node);
     node->signing->hello_done = true;
     evidence_show(node, link);
     evidence_show_lone_heads(node, link);
@@ -482,7 +484,7 @@ int64_t hello_next_ms(const struct node *node)
     for (size_t i = 0; i < node->links->count; i++)
         if (node->links->list[i].hello_due_ms != 0 && node->links->list[i].hello_due_ms < due)
             due = node->links->list[i].hello_due_ms;
-    if (signing_awaits_peers(node) && node->self->started_ms + SIGN_WAIT_MS < due)
-        due = node->self->started_ms + SIGN_WAIT_MS;
+    if (signing_awaits_peers(node) && signing_wait_end_ms(node) < due)
+        due = signing_wait_end_ms(node);
     return due;
 }

@@ -45,6 +45,12 @@ void signing_note_claim(struct node *node, uint64_t epoch, uint64_t seq)
     signing->claimed_seq = seq;
 }
 
+int64_t signing_wait_end_ms(const struct node *node)
+{
+    return (node->signing->hello_ms != 0 ? node->signing->hello_ms : node->self->started_ms) +
+           SIGN_WAIT_MS;
+}
+
 bool signing_awaits_peers(const struct node *node)
 {
     const struct signing *signing = node->signing;
@@ -52,8 +58,7 @@ bool signing_awaits_peers(const struct node *node)
     const bool behind =
         feed_compare(signing->claimed_epoch, signing->claimed_seq, mine->epoch, mine->seq) > 0;
 
-    return (!signing->hello_done || behind) &&
-           turn_now(node) < node->self->started_ms + SIGN_WAIT_MS;
+    return (!signing->hello_done || behind) && turn_now(node) < signing_wait_end_ms(node);
 }
 
 enum status signing_ready(struct node *node, const char **out_error, const char **out_remedy)

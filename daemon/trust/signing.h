@@ -23,6 +23,7 @@ struct void_key {
 
 struct signing {
     bool hello_done;                     /* a hello has been exchanged since startup */
+    int64_t hello_ms;                    /* when the first one arrived */
     uint64_t claimed_epoch, claimed_seq; /* the latest position given to signing_note_claim() */
     struct epoch_own own_epoch;
     enum epoch_phase phase;
@@ -55,6 +56,8 @@ void signing_explain_former(const struct node *node, const char **out_error,
                             const char **out_remedy);
 /* Record a position in this node's feed that a peer claims to hold, without proof. */
 void signing_note_claim(struct node *node, uint64_t epoch, uint64_t seq);
+/* Return the end of the wait below: SIGN_WAIT_MS after the start, or after the first hello. */
+int64_t signing_wait_end_ms(const struct node *node);
 /* Check whether the node has just started and may be an old copy: it has had no hello, or some
  * peer has claimed a newer head.  The wait ends after SIGN_WAIT_MS, because a peer can lie. */
 bool signing_awaits_peers(const struct node *node);
