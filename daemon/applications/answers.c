@@ -78,8 +78,9 @@ static void add_chapter(struct node *node, struct survey *survey, const char *co
             survey->status = hq_links_add(node, answer.feed, member.id, survey->record->id);
         answer.word = member_status_name(member.status);
         answer.qualifies =
-            named && !place->entry.is_group &&
+            !place->entry.is_group &&
             typed_records_get(node, answer.feed, RECORD_MEMBER, member.id, &row) &&
+            (named || link_facts_is_ahead(survey->record, &row)) &&
             link_facts_status(survey->record, &row, year_of_feed(node, answer.feed),
                               today_begun(node)) == MEMBER_ACTIVE;
     } else if (named &&

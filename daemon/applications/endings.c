@@ -358,5 +358,6 @@ enum status endings_turn(struct node *node)
          left--, endings->next++)
         if ((status = left == 0 ? AGAIN : judge(node, &people->entries[endings->next])) != OK)
             return status;
-    return (status = matching_check_keys(node)) == OK ? end_pass(node) : status;
+    status = matching_check_keys(node, &node->intake->unmatched);
+    return status == OK ? end_pass(node) : status;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* hq_links.c - Index the links in the stored rows, in slices. */
 #include "daemon/applications/hq_links.h"
+#include "daemon/gate/merges.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/member_scan.h"
 #include "daemon/turn/feeds.h"
@@ -185,5 +186,8 @@ bool hq_links_find(struct node *node, uint32_t feed, const uint8_t hq_id[ID_SIZE
             *out = other;
         found = true;
     }
-    return found;
+    /* The record of a merge outlasts a restore that loses tier hq. */
+    return found ||
+           (merges_resolve_at(node, node->feeds->list[feed]->stored.origin, made) == OK &&
+            get(node, feed, made, hq_id, false, out));
 }

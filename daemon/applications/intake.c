@@ -158,20 +158,23 @@ static enum status take_unlinked(struct node *node, const struct arrival *arriva
 {
     struct linked_member member = { .link = HQ_LINK_NONE };
     struct member_search search;
-    struct slice values[TIERS_ALL];
-    enum status status;
+    struct slice values[TIERS_ALL] = { arrival->entry.fields };
+    enum status status = NOT_FOUND;
+    uint8_t key[ID_SIZE];
 
-    if (arrival->has_key)
-        member_index_search_hash(node, arrival->key, &search);
-    else
+    memcpy(key, arrival->key, ID_SIZE);
+    if (!arrival->has_key) {
         member_index_search(node, BY_PERSON, arrival->entry.fields, &search);
-    status = matching_find(&search, !arrival->has_key, member.id);
-    if (status == NOT_FOUND && arrival->has_key)
-        return id_table_next(&node->intake->unmatched, arrival->key, NULL) != NULL
-                   ? OK
-                   : id_table_add(&node->intake->unmatched, arrival->key, arrival->key);
-    if (status == NOT_FOUND)
-        status = choose_id(node, arrival, member.id);
+        if ((status = matching_find(&search, true, member.id)) == NOT_FOUND)
+            status = choose_id(node, arrival, member.id);
+    }
+    /* The chapter may enter the person later, even one whom it has erased. */
+    if (status == NOT_FOUND && (arrival->has_key || member_index_key(BY_HASH, values, key))) {
+        member_index_search_hash(node, key, &search);
+        if ((status = matching_find(&search, false, member.id)) == NOT_FOUND &&
+            id_table_next(&node->intake->unmatched, key, NULL) == NULL)
+            return id_table_add(&node->intake->unmatched, key, key);
+    }
     if (status != OK)
         return status == NOT_FOUND ? OK : status;
     if (typed_records_get_member(node, member.id, values))

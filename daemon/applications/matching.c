@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* matching.c - Compare linked members with the chapter's other members by name and address. */
 #include "daemon/applications/matching.h"
-#include "daemon/applications/intake.h"
 #include "daemon/applications/link_write.h"
+#include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
 #include "daemon/members/merge.h"
 #include "daemon/members/reviews.h"
@@ -27,10 +27,16 @@ static bool is_free(const struct slice values[TIERS_ALL], bool or_ended)
 
 enum status matching_find(struct member_search *search, bool or_ended, uint8_t out_id[ID_SIZE])
 {
+    uint8_t hq_id[ID_SIZE];
     bool found = false;
 
     while (member_index_next(search)) {
-        if (!is_free(search->values, or_ended))
+        /* Even an inactive record takes the place of one that HQ no longer has. */
+        const bool replaces = search->by == BY_HASH &&
+                              uuid_parse(history_text(search->values, HQ_ID_FIELD), hq_id) &&
+                              link_facts_person(search->node, hq_id).status == MEMBER_NONE;
+
+        if (!is_free(search->values, or_ended || replaces))
             continue;
         if (found && memcmp(out_id, search->member.id, ID_SIZE) != 0)
             return NOT_FOUND;
@@ -40,9 +46,8 @@ enum status matching_find(struct member_search *search, bool or_ended, uint8_t o
     return found && search->status == NOT_FOUND ? OK : search->status;
 }
 
-enum status matching_check_keys(struct node *node)
+enum status matching_check_keys(struct node *node, const struct id_table *keys)
 {
-    const struct id_table *keys = &node->intake->unmatched;
     struct member_search search;
     uint8_t id[ID_SIZE];
     enum status status = NOT_FOUND;
@@ -80,6 +85,16 @@ static bool was_kept_apart(struct node *node, const struct linked_member *member
            updated_s <= node->self->upgraded_s;
 }
 
+/* Of two pending sign-ups of one person, only the later one gets the question. */
+static bool is_earlier_sign_up(const struct slice values[TIERS_ALL], struct slice fields)
+{
+    const int order =
+        slice_compare(history_text(values, HQ_ID_FIELD),
+                      history_text((struct slice[TIERS_ALL]){ fields }, HQ_ID_FIELD));
+
+    return order < 0 || !slice_is_text(history_text(values, "status"), "pending");
+}
+
 /* Keep a question about an applicant for as long as a member has the same address or name. */
 static enum status ask_if_similar(struct node *node, const struct linked_member *member,
                                   struct slice fields)
@@ -88,14 +103,16 @@ static enum status ask_if_similar(struct node *node, const struct linked_member 
         enum member_key by;
         const char *reason;
     } likenesses[] = { { BY_ADDRESS, "applied at headquarters with a member's e-mail address" },
-                       { BY_NAME, "applied at headquarters with a member's name" } };
+                       { BY_NAME, "applied at headquarters with a member's name" },
+                       { BY_PERSON, "has a second record at headquarters" } };
     struct review review = { .has_member = true, .fields = fields };
     struct member_search search;
 
     for (size_t i = 0; i < COUNT_OF(likenesses); i++) {
         member_index_search(node, likenesses[i].by, fields, &search);
         while (member_index_next(&search))
-            if (is_free(search.values, true)) {
+            if (likenesses[i].by == BY_PERSON ? is_earlier_sign_up(search.values, fields)
+                                              : is_free(search.values, true)) {
                 memcpy(review.member, search.member.id, ID_SIZE);
                 review.reason = slice_of_text(likenesses[i].reason);
                 return reviews_add_as(node, &review, member->id);
@@ -123,13 +140,18 @@ enum status matching_follow(struct node *node, const struct linked_member *membe
 
     if (hq_links_find(node, node->feeds->own, hq_id, &other) &&
         memcmp(other.id, member->id, ID_SIZE) != 0)
-        return is_listed ? unite(node, member->id, other.id)
-                         : unite(node, other.id, member->id);
+        return is_listed || (other.status == MEMBER_PENDING && !other.matched)
+                   ? unite(node, member->id, other.id)
+                   : unite(node, other.id, member->id);
     if (is_listed)
         return reviews_forget(node, member->id, NULL);
     mp_writer_init_heap(&fields, LAYERS_SIZE_MAX);
     if ((status = history_shown_fields(values, &fields)) != OK)
         return status;
+    /* HQ has undone a merge, which had led the person's first row to another record. */
+    application_member_id(hq_id, node->self->code, other.id);
+    if (is_linked && typed_records_get_member(node, other.id, values) && is_free(values, true))
+        return unite(node, other.id, member->id);
     member_index_search(node, BY_PERSON, mp_writer_bytes(&fields), &search);
     if ((status = matching_find(&search, is_linked, other.id)) != NOT_FOUND)
         return status == OK && !was_kept_apart(node, member, other.id)

@@ -18,6 +18,6 @@ enum status matching_find(struct member_search *search, bool or_ended,
 enum status matching_follow(struct node *node, const struct linked_member *member,
                             const uint8_t hq_id[ID_SIZE]) MUST_CHECK;
 /* Ask HQ again if a member now has one of the keys for which intake.h found nobody. */
-enum status matching_check_keys(struct node *node) MUST_CHECK;
+enum status matching_check_keys(struct node *node, const struct id_table *keys) MUST_CHECK;
 
 #endif

@@ -38,6 +38,9 @@ bool linked_check(struct node *node, const struct write_op *op, enum hq_link was
     const struct field_edit person = fields_edit(scratch, HQ_ID_FIELD);
     const struct slice link = fields_edit(scratch, HQ_LINK_FIELD).text;
     const bool is_linked = hq_link_is_linked(hq_link_of(link));
+    const struct field_edit version = fields_edit(scratch, HQ_VERSION_FIELD);
+    const bool has_other_layer =
+        op->source == FROM_MERGE && !slice_equal(version.text, version.old);
     /* A mirrored list has a member again whom it had removed, or a dissolution brings one. */
     const bool returns = !fields_is_present(scratch) &&
                          (policy_of(op)->link == LINK_REFILLED ||
@@ -57,7 +60,7 @@ bool linked_check(struct node *node, const struct write_op *op, enum hq_link was
         return linked_keep_field(scratch, op, HQ_LINK_FIELD, result);
     }
     if (!(policy_of(op)->link == LINK_RESTORED || returns) ||
-        (was != HQ_LINK_NONE && slice_equal(person.text, person.old)))
+        (was != HQ_LINK_NONE && slice_equal(person.text, person.old) && !has_other_layer))
         return fields_is_present(scratch) || !is_linked
                    ? keep_link(scratch, op, result)
                    : fields_refuse(result, REFUSAL("linked-member"), REFUSED, SLICE_NONE,
