@@ -151,7 +151,7 @@
     X(REVOKED_NOT_ERASED, "a member whom HQ erased stays in the revoked feed")                 \
     X(REVOKED_PURGE_NOT_AWAITED, "the purge of a revoked feed needs no confirmation")          \
     X(DISSOLUTION_OUTRANKED, "a restored HQ prefers its own entry to a forgotten dissolution") \
-    X(HOME_NOT_AWAITED, "HQ names a new home while the former one still has the link")         \
+    X(IN_EVERY_SHARE, "HQ puts a person who has a home into every chapter's bill")             \
     X(APPLICANT_TOLD_TO_ALL, "HQ sends an applicant to chapters that are not named")           \
     X(ANSWER_HIDES_SURPLUS, "a chapter's answer counts as an edit of HQ's record")             \
     X(OLD_LINK_KEPT, "a chapter keeps its link with HQ's former key")                          \

@@ -287,7 +287,7 @@ static int try_bugs(const struct options *options)
         batch.allowed = options->batch.allowed;
         if (bug >= BUG_DECISION_BEHIND_HORIZON && bug <= BUG_DISSOLUTION_OUTRANKED)
             batch.allowed |= FAULTS_OF_DISSOLUTIONS;
-        if (bug >= BUG_HOME_NOT_AWAITED && bug <= BUG_ANSWER_HIDES_SURPLUS)
+        if (bug >= BUG_IN_EVERY_SHARE && bug <= BUG_ANSWER_HIDES_SURPLUS)
             batch.allowed |= FAULTS_OF_APPLICATIONS;
         if (bug >= BUG_OLD_LINK_KEPT && bug <= BUG_EPOCH_LEFT_OPEN)
             batch.allowed |= FAULTS_OF_REPLACEMENTS;

@@ -7,6 +7,7 @@
 
 #include "daemon/days/ledger.h"
 #include "daemon/days/rolls.h"
+#include "daemon/days/shares.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
@@ -18,13 +19,17 @@
 #include "tests/sim/sim_residents.h"
 
 #define STATES_MAX 512
+#define DERIVED_IDS 4 /* a chapter needs another one after an erasure or a merge */
 
 struct sim_applicant applicants[SIM_APPLICANTS_MAX];
+const char *const sim_applicant_classes[SIM_APPLICANTS_MAX + 1] = { "p0", "p1", "p2", "p3",
+                                                                    "p4", "p5", "p6", "p7",
+                                                                    "p8", "p9", "" };
 
-/* Whom a chapter's feed bills at one of its heads. */
+/* What a node's feed has at one of its heads. */
 struct state {
     uint64_t epoch, seq;
-    unsigned billed;
+    unsigned changes[SIM_APPLICANTS_MAX]; /* a copy of seen.changes */
     uint32_t active[HQ_LINK_COUNT];
     unsigned own; /* the people who are the chapter's own members, and not linked */
 };
@@ -35,23 +40,17 @@ static struct {
         struct state states[STATES_MAX];
         size_t state_count;
         unsigned voters[SIM_DAYS]; /* the people who have been on its roll */
-        unsigned homes;            /* the people whose home it was when it last could sign */
         unsigned settled;          /* the people whom it had when it last could sign */
     } nodes[SIM_APPLICATION_NODES_MAX];
-    unsigned ever_revoked;
-    unsigned rolled_back; /* the nodes that have yet to learn that they are old copies */
-    int last_home[SIM_APPLICANTS_MAX];
+    unsigned dissolved;
+    unsigned
+        changes[SIM_APPLICANTS_MAX]; /* how often a node has changed what decides the bill */
 } seen;
 
 void sim_applicants_forget(void)
 {
     memset(applicants, 0, sizeof applicants);
     memset(&seen, 0, sizeof seen);
-}
-
-static bool has_several(unsigned set)
-{
-    return (set & (set - 1)) != 0;
 }
 
 bool sim_knows_erasure(int index, int origin, const uint8_t id[ID_SIZE])
@@ -131,84 +130,173 @@ static void copy_field(const struct slice values[TIERS_ALL], const char *name, c
         out[0] = '\0';
 }
 
+/* Return a value of the chapter's layer (R29.4). */
+static struct slice own_text(const struct slice values[TIERS_ALL], const char *name)
+{
+    char hidden[FIELD_NAME_MAX + 1];
+
+    (void)snprintf(hidden, sizeof hidden, "chapterd:own:%s", name);
+    return history_text(values,
+                        history_field(values, slice_of_text(hidden)).size != 0 ? hidden : name);
+}
+
 static void read_member(const struct change *row, const struct slice values[TIERS_ALL],
                         struct sim_member *out)
 {
-    char version[24];
-
     out->present = true;
     memcpy(out->id, row->id, ID_SIZE);
+    out->listed = own_text(values, "name").size != 0;
     out->has_hq_id = history_text(values, HQ_ID_FIELD).size != 0;
+    out->has_term = own_text(values, "expires").size != 0;
+    out->unsubscribed = slice_is_text(history_text(values, "mail"), "no");
     out->status = member_status_of(history_text(values, "status"));
+    out->answer = member_status_of(own_text(values, "status"));
+    out->answered_s = application_number(history_text(values, ANSWERED_FIELD));
     out->link = hq_link_of(history_text(values, HQ_LINK_FIELD));
-    copy_field(values, HQ_VERSION_FIELD, version, sizeof version);
-    out->version = strtoull(version, NULL, 10);
+    out->version = application_number(history_text(values, HQ_VERSION_FIELD));
     copy_field(values, "name", out->name, sizeof out->name);
     copy_field(values, "email", out->email, sizeof out->email);
     copy_field(values, APPLIES_TO_FIELD, out->applies_to, sizeof out->applies_to);
+    copy_field(values, APPLIED_FIELD, out->applied, sizeof out->applied);
     copy_field(values, ANSWERS_FIELD, out->answers, sizeof out->answers);
     copy_field(values, HOME_FIELD, out->home, sizeof out->home);
 }
 
-/* A chapter's own member may meet the applicant through a handover or a recovery, which is no
- * fault of the application.  The linked one of the two is followed then. */
-static void take_row(int index, size_t k, const struct sim_member *member, bool was_made)
+/* When two rows are combined, the answer with the higher rank stays. */
+static int rank_of(enum member_status answer)
+{
+    static const int ranks[MEMBER_STATUS_COUNT] = { [MEMBER_PENDING] = 1,
+                                                    [MEMBER_LEFT] = 2,
+                                                    [MEMBER_LAPSED] = 3,
+                                                    [MEMBER_ACTIVE] = 3,
+                                                    [MEMBER_SUSPENDED] = 4 };
+
+    return ranks[answer];
+}
+
+static int closeness(const struct sim_member *member)
+{
+    return 4 * member->has_hq_id + 2 * hq_link_is_linked(member->link) +
+           !sim_member_is_blank(member);
+}
+
+/* Of several rows, follow the one that is tied most closely to HQ's record. */
+static void take_row(int index, size_t k, const struct sim_member *member)
 {
     struct sim_applicant *applicant = &applicants[k];
     struct sim_member *other = &applicant->at[index];
+    struct sim_rows *rows = &applicant->rows[index];
 
-    /* R29.12: a restore has left nothing by which the chapter could know one of the two. */
-    if (other->present && world.restored[index] &&
-        (sim_member_is_blank(member) || sim_member_is_blank(other))) {
-        if (sim_member_is_blank(other))
-            *other = *member;
-        return;
-    }
-    if (other->present && hq_link_is_linked(other->link) && hq_link_is_linked(member->link))
-        sim_fail("%s has two linked members for applicant %zu", world.nodes[index].code, k);
-    if (other->present && !was_made && (other->made || member->made) &&
-        applicant->entered == 1u << index && !world.restored[index])
-        sim_fail("%s adds applicant %zu, who is its member", world.nodes[index].code, k);
-    if (other->present && applicant->entered == 0)
+    if (other->present && applicant->entered == 0 && seen.dissolved == 0 &&
+        !world.restored[index])
         sim_fail("%s has two members for applicant %zu", world.nodes[index].code, k);
-    if (!other->present || hq_link_is_linked(member->link) ||
-        (member->made && !hq_link_is_linked(other->link)))
+    if (!other->present || closeness(member) > closeness(other))
         *other = *member;
+    /* R29.12: a restore has left nothing by which the chapter could know the person. */
+    if (world.restored[index] && sim_member_is_blank(member))
+        return;
+    rows->count++;
+    rows->with_hq_id += member->has_hq_id;
+    rows->has_term |= member->has_term;
+    rows->unsubscribed |= member->unsubscribed;
+    if (rank_of(member->answer) > rank_of(rows->answer))
+        rows->answer = member->answer;
+    if (!member->has_hq_id)
+        rows->unlinked = *member;
+}
+
+static bool is_made(int index, size_t k, const uint8_t id[ID_SIZE])
+{
+    uint8_t made[ID_SIZE];
+
+    memcpy(made, applicants[k].id, ID_SIZE);
+    for (int i = 0; i < DERIVED_IDS; i++) {
+        application_member_id(made, world.nodes[index].code, made);
+        if (memcmp(made, id, ID_SIZE) == 0)
+            return true;
+    }
+    return false;
+}
+
+bool sim_applicant_is_erased(const uint8_t member[ID_SIZE])
+{
+    for (size_t k = 0; k < SIM_APPLICANTS_MAX; k++)
+        for (int i = 1; i < world.plan.nodes && applicants[k].erasure_asked; i++)
+            if (is_made(i, k, member))
+                return true;
+    return false;
+}
+
+static bool is_row_of(int index, size_t k, const uint8_t id[ID_SIZE],
+                      const struct slice values[TIERS_ALL])
+{
+    uint8_t other[ID_SIZE];
+
+    sim_applicant_id(k, index, other);
+    if (index == 0 || memcmp(id, other, ID_SIZE) == 0)
+        return memcmp(id, other, ID_SIZE) == 0;
+    if (uuid_parse(history_text(values, HQ_ID_FIELD), other))
+        return memcmp(other, applicants[k].id, ID_SIZE) == 0;
+    return tells_of(history_text(values, "email"), k, true) ||
+           memcmp(id, applicants[k].at[index].id, ID_SIZE) == 0 || is_made(index, k, id);
 }
 
 static void read_person(int index, struct store_txn *txn, size_t k, struct state *state)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     const uint32_t generation = feeds_own(world.nodes[index].node)->stored.tier[0].generation;
-    struct sim_applicant *applicant = &applicants[k];
-    const bool was_made = applicant->at[index].made;
     struct slice values[TIERS_ALL];
-    uint8_t made[ID_SIZE];
     struct change row;
 
-    application_member_id(applicant->id, world.nodes[index].code, made);
-    applicant->at[index].present = false;
+    applicants[k].at[index].present = false;
+    applicants[k].rows[index] = (struct sim_rows){ .count = 0 };
     if (generation == 0 || store_cursor_open(txn, generation, TIERS_BOTH, 0, &cursor) != OK)
         return;
     while (store_cursor_next(&cursor, &row) == OK) {
-        struct sim_member member = { .made = memcmp(row.id, made, ID_SIZE) == 0 };
-
         if (row.type != RECORD_MEMBER || !(row.tiers & TIERS_FEDERATION) ||
             value_is_removal(row.value[TIER_FEDERATION]) ||
-            store_get_values(txn, &row, values) != OK)
+            store_get_values(txn, &row, values) != OK || !is_row_of(index, k, row.id, values))
             continue;
-        if (index == 0 ? memcmp(row.id, applicant->id, ID_SIZE) != 0
-                       : !member.made && !tells_of(history_text(values, "email"), k, true) &&
-                             memcmp(row.id, applicant->at[index].id, ID_SIZE) != 0)
-            continue;
+        struct sim_member member = { .made = is_made(index, k, row.id) };
+
         read_member(&row, values, &member);
-        take_row(index, k, &member, was_made);
-        if (!member.made && !hq_link_is_linked(member.link))
+        take_row(index, k, &member);
+        if ((member.listed || !member.made) && !hq_link_is_linked(member.link))
             state->own |= 1u << k;
-        else if (member.status == MEMBER_ACTIVE && member.link != HQ_LINK_EXTRA)
-            state->billed |= 1u << k;
         state->active[member.link] += member.status == MEMBER_ACTIVE;
     }
+}
+
+/* Only the secretary, a dissolution or HQ's erasure changes what a chapter has entered. */
+static void check_own_facts(int index, size_t k, const struct sim_rows *before)
+{
+    struct sim_applicant *applicant = &applicants[k];
+    const struct sim_rows *rows = &applicant->rows[index];
+    const struct sim_member *offered = &applicant->offered;
+    const int rise = rank_of(rows->answer) - rank_of(before->answer);
+    unsigned *asked = applicant->asked[index];
+
+    if (index == applicant->receiver && rank_of(rows->answer) >= rank_of(offered->answer) &&
+        rows->has_term >= offered->has_term && rows->unsubscribed >= offered->unsubscribed)
+        applicant->receiver = 0;
+    if (index == 0 || world.restored[index] || (seen.dissolved >> index & 1) ||
+        applicant->erasure_asked ||
+        ((applicant->removed >> index & 1) && rows->count != before->count))
+        return;
+    if (rows->has_term < before->has_term || rows->unsubscribed < before->unsubscribed)
+        sim_fail("%s loses the end date or the unsubscription of applicant %zu",
+                 world.nodes[index].code, k);
+    if (rows->answer == before->answer || (rise > 0 && rows->answer == MEMBER_PENDING) ||
+        (rise >= 0 && seen.dissolved != 0) ||
+        (rise == 0 && (rows->has_term || before->count > 1)))
+        return;
+    if (asked[rows->answer] != 0)
+        asked[rows->answer]--;
+    else if (rows->answer == MEMBER_LAPSED && rows->has_term && asked[MEMBER_ACTIVE] != 0)
+        asked[MEMBER_ACTIVE]--;
+    else if (rows->count < 2) /* otherwise an answer may have uncovered that of the other row */
+        sim_fail("the answer of %s to applicant %zu changes by itself", world.nodes[index].code,
+                 k);
 }
 
 static void trace_member(int index, size_t k, const struct sim_member *member)
@@ -216,11 +304,13 @@ static void trace_member(int index, size_t k, const struct sim_member *member)
     if (!member->present)
         sim_trace("%s lacks applicant %zu", world.nodes[index].code, k);
     else
-        sim_trace("%s has applicant %zu: %s, link %d, version %llu, %s (%s; %s; %s)%s",
-                  world.nodes[index].code, k, member_status_name(member->status),
+        sim_trace("%s has applicant %zu in %u rows: %s, answer %s, link %d, version %llu, %s "
+                  "(%s; %s; %s)%s",
+                  world.nodes[index].code, k, applicants[k].rows[index].count,
+                  member_status_name(member->status), member_status_name(member->answer),
                   (int)member->link, (unsigned long long)member->version, member->name,
                   member->applies_to, member->answers, member->home,
-                  member->made || index == 0 ? "" : ", its own");
+                  !member->listed || index == 0 ? "" : ", its own");
 }
 
 static void read_feed(int index)
@@ -237,6 +327,7 @@ static void read_feed(int index)
         struct sim_applicant *applicant = &applicants[k];
         const struct sim_member *member = &applicant->at[index];
         const struct sim_member before = *member;
+        const struct sim_rows rows = applicant->rows[index];
 
         if (!applicant->signed_up && applicant->entered == 0)
             continue;
@@ -246,14 +337,26 @@ static void read_feed(int index)
         world.hits[FAULT_MATCH] += member->present && !member->made &&
                                    hq_link_is_linked(member->link) &&
                                    before.link == HQ_LINK_NONE;
-        if (member->present != before.present || member->status != before.status ||
+        world.hits[FAULT_REHOME] += before.home[0] != '\0' && member->home[0] != '\0' &&
+                                    strcmp(member->home, before.home) != 0;
+        if (member->present != before.present || rows.count != applicant->rows[index].count ||
+            member->answer != before.answer || member->status != before.status ||
             member->link != before.link || member->version != before.version ||
             strcmp(member->answers, before.answers) != 0 ||
             strcmp(member->home, before.home) != 0)
             trace_member(index, k, member);
+        check_own_facts(index, k, &rows);
+        seen.changes[k] +=
+            rows.count != applicant->rows[index].count || member->status != before.status ||
+            member->version != before.version || member->has_term != before.has_term ||
+            strcmp(member->answers, before.answers) != 0 ||
+            strcmp(member->home, before.home) != 0;
+        state.changes[k] = seen.changes[k];
     }
     ASSERT(chapter->state_count < STATES_MAX);
-    chapter->states[chapter->state_count++] = state;
+    /* No node sees the second history of a revoked chapter that was rolled back. */
+    if (!world.tainted[index] || !sim_is_shut_out(index))
+        chapter->states[chapter->state_count++] = state;
 }
 
 /* --- after each turn ---------------------------------------------------------------------- */
@@ -266,7 +369,7 @@ static void check_erasures(int index, size_t k)
     const bool is_new = member->present && !(*settled >> k & 1);
 
     *settled = (*settled & ~(1u << k)) | (unsigned)member->present << k;
-    if (is_new && applicant->erasure_asked && (index == 0 || member->made) &&
+    if (is_new && applicant->erasure_asked && (index == 0 || !member->listed) &&
         !world.restored[index] && sim_knows_erasure(index, 0, applicant->id))
         sim_fail("applicant %zu, whom HQ has erased, returns to %s", k,
                  world.nodes[index].code);
@@ -277,7 +380,7 @@ static void check_erasures(int index, size_t k)
         if (member->present && !world.restored[index])
             sim_fail("%s has applicant %zu, whom it has erased", world.nodes[index].code, k);
     } else if (is_new && (applicant->erased >> index & 1) && !world.restored[index] &&
-               hq_link_is_linked(member->link)) {
+               member->made && !(applicant->reapplied >> index & 1) && seen.dissolved == 0) {
         sim_fail("%s adds applicant %zu, whom it has erased", world.nodes[index].code, k);
     }
 }
@@ -297,62 +400,31 @@ static void note_decision(int index, struct sim_applicant *applicant)
         decision->witnesses &= ~(1u << index); /* it has dropped the tombstone */
 }
 
-/* R29.8: a restored HQ cannot wait for a chapter whose approval it has lost altogether. */
-static void note_forgotten(struct sim_applicant *applicant)
+/* The receiver must get the answers that HQ holds when it dissolves a chapter. */
+static void note_dissolution(int index)
 {
     struct node *hq = world.nodes[0].node;
-    const int home = sim_node_of(applicant->at[0].home);
+    const struct roster_node *place = roster_find(hq, world.nodes[index].code);
+    struct change row;
 
-    for (int i = 1; i < world.plan.nodes && home > 0; i++) {
-        const struct sim_member *member = &applicant->at[i];
-        const uint32_t feed = feeds_find(hq, world.nodes[i].code);
-        struct member_facts facts = { .status = MEMBER_NONE };
-        struct change row;
+    if ((seen.dissolved >> index & 1) || place == NULL || place->entry.dissolved == 0)
+        return;
+    seen.dissolved |= 1u << index;
+    for (struct sim_applicant *applicant = applicants;
+         applicant < applicants + SIM_APPLICANTS_MAX; applicant++) {
+        struct sim_member *member = &applicant->offered;
 
-        if (i == home || !member->present || !hq_link_is_linked(member->link))
+        if (sim_node_of(place->entry.into) <= 0 ||
+            !typed_records_get(hq, feeds_find(hq, place->entry.code), RECORD_MEMBER,
+                               applicant->at[index].id, &row))
             continue;
-        if (feed != NO_PEER && typed_records_get(hq, feed, RECORD_MEMBER, member->id, &row) &&
-            (member->made || mp_map_get(row.value[TIER_HQ], HQ_ID_FIELD).size != 0))
-            member_facts_of(row.value[TIER_FEDERATION], &facts);
-        if (member->link == HQ_LINK_HOME && facts.hq_link != HQ_LINK_HOME &&
-            !(facts.hq_link == HQ_LINK_EXTRA && facts.status == MEMBER_ACTIVE))
-            applicant->forgotten |= 1u << i;
+        read_member(&row,
+                    (struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] },
+                    member);
+        if (member->has_hq_id && member->answer != MEMBER_PENDING)
+            applicant->receiver = sim_node_of(place->entry.into);
     }
     store_abort(&hq->turn->txn);
-}
-
-/* A chapter recovers to the state that HQ holds.  If HQ was restored too, that can be from
- * before the chapter gave up being the home. */
-static void note_home(int index, size_t k)
-{
-    const struct sim_member *member = &applicants[k].at[index];
-    const bool is_home = member->present && member->link == HQ_LINK_HOME;
-    unsigned *homes = &seen.nodes[index].homes;
-
-    if (is_home && !(*homes >> k & 1) && world.nodes[index].was_recovering && world.restored[0])
-        applicants[k].forgotten |= 1u << index;
-    *homes = (*homes & ~(1u << k)) | (unsigned)is_home << k;
-}
-
-static void check_one_home(size_t k)
-{
-    unsigned homes = 0;
-
-    for (int i = 1; i < world.plan.nodes; i++) {
-        const struct node *node = world.nodes[i].node;
-
-        if (node != NULL && !node->signing->recovering &&
-            !((seen.ever_revoked | seen.rolled_back | applicants[k].forgotten) >> i & 1) &&
-            applicants[k].at[i].present && applicants[k].at[i].link == HQ_LINK_HOME)
-            homes |= 1u << i;
-    }
-    if (has_several(homes))
-        sim_fail("applicant %zu has two homes", k);
-    if (homes != 0) {
-        world.hits[FAULT_REHOME] +=
-            seen.last_home[k] != 0 && seen.last_home[k] != __builtin_ctz(homes);
-        seen.last_home[k] = __builtin_ctz(homes);
-    }
 }
 
 static const struct state *state_at(int index, const struct tally *tally)
@@ -401,11 +473,7 @@ void sim_applicants_check(int index)
         return;
     chapter = &seen.nodes[index];
     for (int i = 1; i < world.plan.nodes && index == 0; i++)
-        seen.ever_revoked |= (unsigned)sim_is_shut_out(i) << i;
-    if (node->signing->recovering)
-        seen.rolled_back &= ~(1u << index);
-    else if (world.tainted[index] && marks[0].seq < chapter->mark[0].seq)
-        seen.rolled_back |= 1u << index;
+        note_dissolution(i);
     if (memcmp(chapter->mark[0].hash, marks[0].hash, HASH_SIZE) != 0 ||
         memcmp(chapter->mark[1].hash, marks[1].hash, HASH_SIZE) != 0) {
         memcpy(chapter->mark, marks, sizeof chapter->mark);
@@ -416,19 +484,24 @@ void sim_applicants_check(int index)
             read_roll(index, day);
         store_abort(&node->turn->txn);
     }
-    for (size_t k = 0; k < SIM_APPLICANTS_MAX; k++) {
-        if (!applicants[k].signed_up)
-            continue;
-        note_decision(index, &applicants[k]);
-        if (index == 0 && world.restored[0] && !node->signing->recovering)
-            note_forgotten(&applicants[k]);
-        if (!node->signing->recovering && !(seen.rolled_back >> index & 1))
-            note_home(index, k);
-        check_one_home(k);
-    }
+    for (size_t k = 0; k < SIM_APPLICANTS_MAX; k++)
+        if (applicants[k].signed_up)
+            note_decision(index, &applicants[k]);
 }
 
 /* --- count dates -------------------------------------------------------------------------- */
+
+struct bill_basis {
+    bool has_shares;
+    const struct state *state; /* at the head that the tally names, or NULL */
+    struct breakdown figures;
+};
+
+static uint64_t count_class(struct bill_basis *bill, size_t k, enum hq_link link)
+{
+    return breakdown_line_count(breakdown_line_of(&bill->figures, sim_applicant_classes[k]),
+                                link);
+}
 
 static void check_breakdown(const struct tally_record *record, const struct state *state)
 {
@@ -448,38 +521,77 @@ static void check_breakdown(const struct tally_record *record, const struct stat
     }
 }
 
-/* Go by the tallies that count at HQ, which may be HQ's own counts of absent chapters. */
-static void check_bills(int32_t date)
+/* Get the figures for which the node `viewer` bills a chapter, or those that HQ has counted.
+ * They may come from HQ's count of an absent chapter. */
+static bool read_bill(int viewer, int index, int32_t date, bool paid_up, struct bill_basis *out)
 {
     static struct ledger_day held;
-    struct node *hq = world.nodes[0].node;
-    unsigned billed = 0;
+    struct node *node = world.nodes[viewer].node;
+    const char *code = world.nodes[index].code;
+    struct ledger_entry entry;
+    enum ledger_slot slot;
+    struct slice shares;
+    const bool found = ledger_get_day(node, date, &held) == OK && held.opened &&
+                       ledger_index_of(&held.day, code) < held.day.result.count &&
+                       ledger_get_counting(node, &held.day, ledger_index_of(&held.day, code),
+                                           &entry, &slot) == OK;
 
-    if (ledger_get_day(hq, date, &held) != OK || !held.opened)
-        return;
-    for (size_t i = 0; i < held.day.result.count; i++) {
-        const int index = sim_node_of(held.day.tallies[i].code);
-        const struct state *state;
-        struct ledger_entry entry;
-        enum ledger_slot slot;
+    if (found) {
+        out->has_shares = held.day.result.shares.exists;
+        out->state = state_at(index, &entry.record.tally);
+        if (viewer == 0 && out->state != NULL)
+            check_breakdown(&entry.record, out->state);
+        (void)tally_breakdown(&entry.record, &out->figures);
+        if (shares_get(node, &held.day.result.shares, &shares) != OK ||
+            !share_apply(shares, code, paid_up, &out->figures))
+            sim_fail("%s lacks the shares of a count date", world.nodes[viewer].code);
+    }
+    store_abort(&node->turn->txn);
+    return found;
+}
 
-        if (index <= 0 || ledger_get_counting(hq, &held.day, i, &entry, &slot) != OK ||
-            (state = state_at(index, &entry.record.tally)) == NULL)
+/* If nothing has changed since HQ counted, the bill goes to the home that the person ends with.
+ * A chapter that has the person as an unlinked member may pay in its place. */
+static void check_payer(size_t k, int payer, const struct bill_basis *at_hq)
+{
+    const struct sim_applicant *applicant = &applicants[k];
+    const struct sim_member *record = &applicant->at[0];
+    const int home = record->present && record->home[0] != '\0' ? sim_node_of(record->home) : 0;
+
+    for (int i = 0; i < world.plan.nodes; i++)
+        if (world.restored[i] || sim_is_shut_out(i))
+            return;
+    if (at_hq->state != NULL && at_hq->state->changes[k] == seen.changes[k] && payer != home &&
+        (applicant->entered == 0 || payer != 0))
+        sim_fail("applicant %zu is billed to %s instead of %s", k, world.nodes[payer].code,
+                 world.nodes[home].code);
+}
+
+/* Add up the bills as HQ shows them, or as each chapter shows its own. */
+static void check_bills(int32_t date, bool at_chapters, bool paid_up)
+{
+    static struct bill_basis at_hq;
+    static struct bill_basis bill;
+    uint64_t billed[SIM_APPLICANTS_MAX + 1] = { 0 };
+    int payers[SIM_APPLICANTS_MAX + 1] = { 0 };
+    const bool counted = read_bill(0, 0, date, paid_up, &at_hq) && at_hq.has_shares;
+
+    for (int i = 1; i < world.plan.nodes; i++) {
+        if (!read_bill(at_chapters && !sim_is_shut_out(i) ? i : 0, i, date, paid_up, &bill))
             continue;
-        check_breakdown(&entry.record, state);
-        /* A restore has lost HQ's first count of an absent chapter, so it has counted again. */
-        if (ledger_is_hqs(slot) && world.restored[0] && entry.record.tally.at > held.opened_s)
-            continue;
-        sim_trace("%s counted the applicants %x at %llu:%llu", world.nodes[index].code,
-                  state->billed, (unsigned long long)state->epoch,
-                  (unsigned long long)state->seq);
-        for (size_t k = 0; k < SIM_APPLICANTS_MAX; k++) {
-            if (!(state->billed >> k & 1) || (applicants[k].forgotten >> index & 1))
-                continue;
-            if (billed >> k & 1)
-                sim_fail("applicant %zu is billed twice", k);
-            billed |= 1u << k;
+        for (size_t k = 0; k <= SIM_APPLICANTS_MAX; k++) {
+            billed[k] += count_class(&bill, k, HQ_LINK_HOME);
+            payers[k] = count_class(&bill, k, HQ_LINK_HOME) != 0 ? i : payers[k];
         }
+    }
+    for (size_t k = 0; k <= SIM_APPLICANTS_MAX; k++) {
+        if (k < SIM_APPLICANTS_MAX && billed[k] > 1)
+            sim_fail("applicant %zu is billed twice", k);
+        if (counted && billed[k] > count_class(&at_hq, k, HQ_LINK_NONE))
+            sim_fail("more applicants are billed than HQ has counted");
+        if (counted && !paid_up && k < SIM_APPLICANTS_MAX &&
+            count_class(&at_hq, k, HQ_LINK_NONE) != 0)
+            check_payer(k, payers[k], &at_hq);
     }
 }
 
@@ -488,7 +600,8 @@ void sim_applicants_check_days(void)
     for (int day = 0; day < SIM_DAYS; day++) {
         unsigned voters = 0;
 
-        check_bills(sim_dates[day]);
+        for (int way = 0; way < 4; way++)
+            check_bills(sim_dates[day], way / 2 != 0, way % 2 != 0);
         for (int i = 0; i < world.plan.nodes; i++) {
             if (voters & seen.nodes[i].voters[day])
                 sim_fail("applicant %d has two votes",

@@ -1,18 +1,44 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sim_applicants_final.c - Check that HQ and the chapters agree about each applicant once the
  * faults have stopped. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "daemon/applications/applications.h"
 #include "daemon/erasure/erase.h"
-#include "daemon/gate/linked.h"
+#include "daemon/gate/link_facts.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "tests/sim/sim_applicants.h"
+#include "tests/sim/sim_days.h"
 
 static const struct roster_entry *entry_of(int index)
 {
     return &roster_find(world.nodes[0].node, world.nodes[index].code)->entry;
+}
+
+static int receiver_of(const char *code)
+{
+    int index = sim_node_of(code);
+
+    while (index > 0 && entry_of(index)->dissolved != 0)
+        index = sim_node_of(entry_of(index)->into);
+    return index;
+}
+
+/* Return when the record last began to name the chapter, or -1 if it never did. */
+static int64_t applied_s(const struct sim_member *record, int index)
+{
+    struct slice text = slice_of_text(record->applied);
+    char code[CODE_SIZE];
+    uint64_t time_s;
+    int64_t last_s = -1;
+
+    while (application_next_time(&text, code, &time_s))
+        if (receiver_of(code) == index && (int64_t)time_s > last_s)
+            last_s = (int64_t)time_s;
+    return last_s;
 }
 
 /* List the chapters that HQ's record names, with receivers in place of dissolved ones. */
@@ -24,10 +50,8 @@ static size_t list_named(const struct sim_member *record, int out[APPLIES_TO_MAX
     if (applies_to_parse(slice_of_text(record->applies_to), &list) != OK)
         return 0;
     for (size_t i = 0; i < list.count; i++) {
-        int index = sim_node_of(list.codes[i]);
+        const int index = receiver_of(list.codes[i]);
 
-        while (index > 0 && entry_of(index)->dissolved != 0)
-            index = sim_node_of(entry_of(index)->into);
         if (index > 0 && !sim_is_shut_out(index))
             out[count++] = index;
     }
@@ -64,13 +88,57 @@ static const char *unsettled_named(const struct sim_applicant *applicant, int in
         return "a chapter's answer";
     if (is_ahead(member, record))
         return NULL;
-    if (!is_linked(member) && record->status == MEMBER_ACTIVE &&
-        ((member->present && member->has_hq_id) || !(applicant->removed >> index & 1)))
+    if (!(member->present && member->has_hq_id) && record->status == MEMBER_ACTIVE &&
+        !(applicant->removed >> index & 1))
         return "the arrival of an applicant";
-    if (is_linked(member) && ((member->made && strcmp(member->name, record->name) != 0) ||
-                              strcmp(member->email, record->email) != 0))
+    if (is_linked(member) &&
+        (strcmp(member->name, record->name) != 0 || strcmp(member->email, record->email) != 0))
         return "HQ's values at a chapter";
     return NULL;
+}
+
+static bool is_gone(const struct sim_member *record)
+{
+    return !record->present || record->status == MEMBER_PENDING;
+}
+
+/* Apply the table of R29.9, without the daemon's code. */
+static enum member_status status_by_rule(const struct sim_applicant *applicant, int index,
+                                         bool dropped)
+{
+    const struct sim_member *record = &applicant->at[0];
+    const struct sim_member *member = &applicant->at[index];
+    const long grace_days = strtol(sim_days_setting("lapse_after_days"), NULL, 10);
+    const bool overdue =
+        member->has_term && today_begun(world.nodes[index].node) >= sim_dates[0] + grace_days;
+    const enum member_status alone =
+        member->answer == MEMBER_ACTIVE && overdue ? MEMBER_LAPSED : member->answer;
+
+    if (is_gone(record))
+        return member->listed ? alone : MEMBER_LEFT;
+    if (record->status == MEMBER_LEFT || dropped)
+        return MEMBER_LEFT;
+    if (member->answer == MEMBER_LEFT &&
+        applied_s(record, index) >= (int64_t)member->answered_s)
+        return MEMBER_PENDING;
+    if (member->answer != MEMBER_ACTIVE && member->answer != MEMBER_LAPSED)
+        return member->answer;
+    if (record->status != MEMBER_ACTIVE)
+        return MEMBER_LAPSED;
+    return record->has_term ? MEMBER_ACTIVE : alone;
+}
+
+/* The same name and address make a link, whichever side had the person first. */
+static bool lacks_link(const struct sim_applicant *applicant, int index)
+{
+    const struct sim_member *record = &applicant->at[0];
+    const struct sim_rows *rows = &applicant->rows[index];
+
+    return !is_gone(record) && applied_s(record, index) >= 0 &&
+           rows->count == rows->with_hq_id + 1 &&
+           (rows->with_hq_id == 0 || !applicant->at[index].listed) &&
+           strcmp(rows->unlinked.name, record->name) == 0 &&
+           strcmp(rows->unlinked.email, record->email) == 0;
 }
 
 static const char *unsettled_chapter(const struct sim_applicant *applicant, int index,
@@ -79,22 +147,31 @@ static const char *unsettled_chapter(const struct sim_applicant *applicant, int 
     const struct sim_member *record = &applicant->at[0];
     const struct sim_member *member = &applicant->at[index];
 
+    if (index == applicant->receiver && !world.restored[0] && !applicant->erasure_asked &&
+        !(applicant->removed >> index & 1))
+        return "the answer of a dissolved chapter";
     /* R29.12: nothing says any longer whose row this was. */
     if (!member->present ||
         (world.restored[index] && member->link == HQ_LINK_ENDED && sim_member_is_blank(member)))
         return NULL;
-    if ((member->made && sim_knows_erasure(0, 0, applicant->id)) ||
+    if ((((member->made && !member->listed) || member->has_hq_id) &&
+         sim_knows_erasure(0, 0, applicant->id)) ||
         sim_knows_erasure(index, index, member->id))
         return "the erasure of an applicant";
-    if (is_linked(member) && (!record->present || record->status == MEMBER_LEFT))
-        return "the end of a link whose record is gone";
-    if (is_linked(member) && dropped && !is_ahead(member, record))
-        return "the end of a link to a chapter that was dropped";
-    if (member->made && member->status == MEMBER_ACTIVE &&
-        (!is_linked(member) || record->status == MEMBER_LAPSED ||
-         record->status == MEMBER_SUSPENDED))
-        return "the lapse of a member";
-    return NULL;
+    if (applicant->rows[index].with_hq_id > 1)
+        return "the merge of two linked members";
+    if (lacks_link(applicant, index))
+        return "the link of a chapter's own member";
+    if (!member->has_hq_id)
+        return is_linked(member) ? "the end of a link without an id" : NULL;
+    if (!is_gone(record) && record->status != MEMBER_LEFT &&
+        (is_ahead(member, record) || record->applies_to[0] == '\0'))
+        return NULL;
+    if (is_linked(member) != !(is_gone(record) || record->status == MEMBER_LEFT || dropped))
+        return is_linked(member) ? "the end of a link" : "the return of a link";
+    return member->status != status_by_rule(applicant, index, dropped)
+               ? "the status of a linked member"
+               : NULL;
 }
 
 /* R29.9: a chapter cannot tell a removal that has left no trace from a record that a
@@ -102,7 +179,7 @@ static const char *unsettled_chapter(const struct sim_applicant *applicant, int 
 static bool is_lost(const struct sim_applicant *applicant)
 {
     struct node *hq = world.nodes[0].node;
-    const struct linked_person person = linked_person_of(hq, applicant->id);
+    const struct linked_person person = link_facts_person(hq, applicant->id);
 
     store_abort(&hq->turn->txn);
     if (world.restored[0] && !hq->applications->in_use)
@@ -138,8 +215,9 @@ static const char *unsettled_person(const struct sim_applicant *applicant)
     }
     /* A restored HQ may have forgotten that the person named a chapter. */
     for (int i = 1; i < world.plan.nodes; i++)
-        if (qualifies(applicant, i) &&
-            (home == 0 || (!(named >> home & 1) && sim_node_of(record->home) == i)))
+        if (qualifies(applicant, i) && is_ahead(&applicant->at[i], record) &&
+            (home == 0 ||
+             (!(named >> home & 1) && strcmp(world.nodes[i].code, world.nodes[home].code) < 0)))
             home = i;
     for (int i = 1; i < world.plan.nodes && problem == NULL; i++) {
         const struct sim_member *member = &applicant->at[i];

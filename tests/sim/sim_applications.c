@@ -9,6 +9,7 @@
 
 #include "daemon/applications/endings.h"
 #include "daemon/members/reviews.h"
+#include "daemon/records/classes.h"
 #include "daemon/trust/signing.h"
 #include "tests/sim/sim_applicants.h"
 #include "tests/sim/sim_dissolutions.h"
@@ -18,7 +19,7 @@ bool sim_has_applications(void)
     return world.plan.faults >> FAULT_APPLY & 1;
 }
 
-static void draw_id(size_t k, int index, uint8_t out_id[ID_SIZE])
+void sim_applicant_id(size_t k, int index, uint8_t out_id[ID_SIZE])
 {
     uint64_t dice = sim_mix(world.plan.seed, 6300 + 10 * k + (uint64_t)index);
 
@@ -29,7 +30,7 @@ void sim_applications_forget(void)
 {
     sim_applicants_forget();
     for (size_t k = 0; k < SIM_APPLICANTS_MAX; k++)
-        draw_id(k, 0, applicants[k].id);
+        sim_applicant_id(k, 0, applicants[k].id);
 }
 
 /* --- requests ----------------------------------------------------------------------------- */
@@ -81,8 +82,30 @@ static void end_op(struct mp_writer *writer, int index, const uint8_t id[ID_SIZE
 
 /* --- the operators' commands -------------------------------------------------------------- */
 
+static void declare_classes(void)
+{
+    struct mp_writer writer;
+
+    sim_begin_request(&writer, "classes.set", 1);
+    mp_write_text(&writer, "fields");
+    mp_write_map(&writer, SIM_APPLICANTS_MAX);
+    for (size_t k = 0; k < SIM_APPLICANTS_MAX; k++)
+        mp_write_key_text(&writer, sim_applicant_classes[k], "vote");
+    ask(0, &writer);
+}
+
+static bool has_classes(void)
+{
+    struct node *hq = world.nodes[0].node;
+    struct classes classes;
+    const bool has = classes_get(hq, &classes) == OK && classes.count != 0;
+
+    store_abort(&hq->turn->txn);
+    return has;
+}
+
 /* A chapter may have an even person already, whom it recognizes by a constant address. */
-static void write_person(struct mp_writer *writer, size_t k)
+static void write_person(struct mp_writer *writer, size_t k, const char *member_class)
 {
     char text[SIM_APPLICANT_TEXT_SIZE];
 
@@ -90,7 +113,11 @@ static void write_person(struct mp_writer *writer, size_t k)
                    k % 2 == 0 ? 0 : applicants[k].edits);
     mp_write_key_text(writer, "email", text);
     mp_write_key_text(writer, "kind", "individual");
-    (void)snprintf(text, sizeof text, SIM_APPLICANT_NAME " %u", k, applicants[k].edits);
+    if (member_class != NULL)
+        mp_write_key_text(writer, CLASS_FIELD, member_class);
+    /* Names that differ only in digits count as the same. */
+    (void)snprintf(text, sizeof text, SIM_APPLICANT_NAME " a%co%c", k, "bdfglmnprt"[k],
+                   "bdfglmnprt"[applicants[k].edits % 10]);
     mp_write_key_text(writer, "name", text);
 }
 
@@ -101,6 +128,8 @@ static void sign_up(size_t k, uint32_t list)
     struct applies_to chapters = { 0 };
     char text[APPLIES_TO_TEXT_SIZE];
     struct mp_writer writer;
+    const bool has_class = has_classes();
+    unsigned named = 0;
 
     if (applicant->erasure_asked)
         return;
@@ -110,15 +139,20 @@ static void sign_up(size_t k, uint32_t list)
 
         if (chapter > 0 && chapter < world.plan.nodes &&
             applies_to_add(&chapters, world.nodes[chapter].code))
-            applicant->named |= 1u << chapter;
+            named |= 1u << chapter;
     }
+    applicant->reapplied |=
+        named &
+        (world.restored[0] || (applicant->removed & 1) ? applicant->named : applicant->dropped);
+    applicant->dropped |= applicant->named & ~named;
+    applicant->named |= named;
     applicant->signed_up = true;
     applicant->list = list;
     begin_op(&writer, 1);
     mp_write_text(&writer, "fields");
-    mp_write_map(&writer, 4);
+    mp_write_map(&writer, 4 + (size_t)has_class);
     mp_write_key_text(&writer, APPLIES_TO_FIELD, applies_to_format(&chapters, text));
-    write_person(&writer, k);
+    write_person(&writer, k, has_class ? sim_applicant_classes[k] : NULL);
     end_op(&writer, 0, applicant->id, "put");
 }
 
@@ -127,26 +161,29 @@ static void enter(int chapter, size_t k)
     struct mp_writer writer;
     uint8_t id[ID_SIZE];
 
-    if (chapter == 0 || k % 2 != 0 || applicants[k].signed_up)
+    if (chapter == 0 || k % 2 != 0 || applicants[k].erasure_asked)
         return;
+    applicants[k].asked[chapter][MEMBER_ACTIVE]++;
     applicants[k].entered |= 1u << chapter;
-    draw_id(k, chapter, id);
+    sim_applicant_id(k, chapter, id);
     begin_op(&writer, 1);
     mp_write_text(&writer, "fields");
     mp_write_map(&writer, 3);
-    write_person(&writer, k);
+    write_person(&writer, k, NULL);
     end_op(&writer, chapter, id, "put");
 }
 
 /* A secretary who reactivates a member whose link has ended gets a member of their own, so the
  * request expects the link. */
-static void set_status(int index, const struct sim_member *member, uint32_t status)
+static void set_status(int index, struct sim_applicant *applicant, uint32_t status)
 {
+    const struct sim_member *member = &applicant->at[index];
     struct mp_writer writer;
 
     if (!member->present || (index != 0 && !hq_link_is_linked(member->link)) ||
         status == MEMBER_NONE || status >= MEMBER_STATUS_COUNT)
         return;
+    applicant->asked[index][status]++;
     begin_op(&writer, 2);
     mp_write_text(&writer, "expect");
     mp_write_map(&writer, 1);
@@ -158,6 +195,22 @@ static void set_status(int index, const struct sim_member *member, uint32_t stat
     mp_write_map(&writer, 1);
     mp_write_key_text(&writer, "status", member_status_name((enum member_status)status));
     end_op(&writer, index, member->id, "put");
+}
+
+/* A chapter's term ends at the first midnight.  HQ's outlasts the run, and makes HQ charge. */
+static void set_term(int index, struct sim_applicant *applicant)
+{
+    struct mp_writer writer;
+
+    if (!applicant->at[index].present)
+        return;
+    begin_op(&writer, 1);
+    mp_write_text(&writer, "fields");
+    mp_write_map(&writer, index == 0 ? 1 : 2);
+    mp_write_key_text(&writer, "expires", index == 0 ? "2027-06-30" : "2026-09-30");
+    if (index != 0)
+        mp_write_key_text(&writer, "mail", "no");
+    end_op(&writer, index, applicant->at[index].id, "put");
 }
 
 /* Say that each row in review is the member whom it resembles. */
@@ -250,6 +303,8 @@ void sim_applications_act(const struct sim_action *action)
         applicant->decision = (struct sim_decision){ .seq = 0 };
     if (action->kind == ACTION_GROUP) {
         make_group(action->a);
+    } else if (action->kind == ACTION_CLASSES && action->a == 0) {
+        declare_classes();
     } else if (action->kind == ACTION_APPLY && action->a == 0) {
         sign_up(k, argument);
     } else if (action->kind == ACTION_EDIT && action->a == 0) {
@@ -258,7 +313,9 @@ void sim_applications_act(const struct sim_action *action)
     } else if (action->kind == ACTION_ENTER) {
         enter(action->a, k);
     } else if (action->kind == ACTION_STATUS) {
-        set_status(action->a, &applicant->at[action->a], argument);
+        set_status(action->a, applicant, argument);
+    } else if (action->kind == ACTION_TERM) {
+        set_term(action->a, applicant);
     } else if (action->kind == ACTION_REVIEW) {
         answer_reviews(action->a);
     } else if (action->kind == ACTION_CONFIRM) {

@@ -6,7 +6,7 @@
 #include "tests/sim/sim_dissolutions.h"
 #include "tests/sim/sim_restores.h"
 
-#define CROWD 7       /* so many endings in one chapter wait for its secretary */
+#define CROWD 7       /* so many erasures in one chapter wait for its secretary */
 #define WRITES_KEPT 3 /* of ordinary members, which only cost time here */
 #define LOAD_MS 14000
 /* This file draws the restores, revocations and midnights itself. */
@@ -104,11 +104,19 @@ static void draw_sign_up(struct drawing *drawing, uint32_t person, uint32_t list
 
     if (person % 2 == 0 && chance(drawing, 30)) {
         const int chapter = chance(drawing, 50) ? first_of(drawing, list) : (int)(list % 10);
+        const int64_t span_ms = chance(drawing, 50) ? 400 : 10000;
 
-        add(drawing, 100 + below(drawing, 400), ACTION_ENTER, chapter, 0, person);
+        add(drawing, 100 + below(drawing, span_ms), ACTION_ENTER, chapter, 0, person);
         add(drawing, at_ms + 1200 + within(drawing, 8000), ACTION_REVIEW, chapter, 0, person);
     }
     draw_application(drawing, at_ms, person, list);
+    if (chance(drawing, 20))
+        add(drawing, at_ms + within(drawing, 8000), ACTION_TERM, 0, 0, person);
+    if (chance(drawing, 25)) {
+        const int chapter = first_of(drawing, list);
+
+        add(drawing, at_ms + 1200 + within(drawing, 2000), ACTION_TERM, chapter, 0, person);
+    }
 }
 
 /* Do one thing to a person's record, and often take it back later. */
@@ -188,8 +196,9 @@ static void draw_dissolution(struct drawing *drawing, int chapter)
         sim_plan_add(drawing->plan,
                      (struct sim_action){ at_ms, ACTION_DISSOLVE, chapter, receiver, 0 });
     for (uint32_t person = 0; person < drawing->people && receiver != 0; person++)
-        add(drawing, at_ms + 2000 + within(drawing, 4000), ACTION_STATUS, receiver,
-            MEMBER_ACTIVE, person);
+        if (chance(drawing, 50))
+            add(drawing, at_ms + 2000 + within(drawing, 4000), ACTION_STATUS, receiver,
+                MEMBER_ACTIVE, person);
 }
 
 /* A change of home takes from a few milliseconds to a few seconds. */
@@ -199,6 +208,7 @@ static void draw_midnight(struct drawing *drawing)
     const uint32_t evening_ms = 1 + below(drawing, 3000);
 
     drawing->plan->faults |= 1ull << FAULT_MIDNIGHT;
+    add(drawing, 20, ACTION_CLASSES, 0, 0, 0);
     add(drawing, 50, ACTION_DECLARE, 0, 0, 0);
     sim_plan_add(drawing->plan, (struct sim_action){ midnight_ms - evening_ms, ACTION_EVENING,
                                                      0, 0, evening_ms });

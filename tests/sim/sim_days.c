@@ -174,10 +174,22 @@ void sim_days_act(const struct sim_action *action)
 
 /* --- after each turn ---------------------------------------------------------------------- */
 
+/* A lapse derives a linked member again, who has left if HQ's record has just ended (R29.9). */
 static bool is_true(const struct tally_record *record, const struct sim_truth *truth)
 {
-    return record->waiting == truth->expired &&
-           memcmp(&record->figures, &truth->figures, sizeof truth->figures) == 0;
+    struct figures figures = truth->figures;
+
+    for (uint32_t left = 0; memcmp(&record->figures, &figures, sizeof figures) != 0; left++) {
+        if (left == truth->linked_lapses)
+            return false;
+        figures_add(&figures,
+                    &(struct member_facts){ .kind = KIND_INDIVIDUAL, .status = MEMBER_LAPSED },
+                    -1);
+        figures_add(&figures,
+                    &(struct member_facts){ .kind = KIND_INDIVIDUAL, .status = MEMBER_LEFT },
+                    1);
+    }
+    return record->waiting == truth->expired;
 }
 
 static bool is_linked_with_hq(struct node *node)

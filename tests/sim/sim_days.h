@@ -16,7 +16,8 @@ extern const int32_t sim_dates[SIM_DAYS];
 
 struct sim_truth {
     struct figures figures;
-    uint64_t expired; /* active members who expired before the date */
+    uint64_t expired;       /* active members who expired before the date */
+    uint32_t linked_lapses; /* individuals with a link who lapse at this midnight */
 };
 
 /* Compute the tally that the node's members must give on the date (sim_days_model.c). */

@@ -107,6 +107,8 @@ void sim_days_count(struct node *node, int32_t date, struct sim_truth *out)
             member->facts.status = MEMBER_LAPSED;
         else
             out->expired += member->expires < date;
+        out->linked_lapses +=
+            member->facts.status == MEMBER_LAPSED && member->facts.hq_link != HQ_LINK_NONE;
         figures_add(&out->figures, &member->facts, 1);
     }
 }

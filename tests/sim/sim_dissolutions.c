@@ -14,6 +14,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "proto/members/transfer.h"
+#include "tests/sim/sim_applicants.h"
 #include "tests/sim/sim_residents.h"
 
 #define LOOK_EVERY_MS 400
@@ -522,7 +523,8 @@ static void answer_offer(int index, const struct transfer *offer)
     const struct sim_resident *resident = sim_resident_of(offer->member);
     const bool refuses =
         secretary->refusals > 0 ||
-        (secretary->was_refused && resident != NULL && resident->erasure.asked);
+        (secretary->was_refused &&
+         (resident != NULL ? resident->erasure.asked : sim_applicant_is_erased(offer->member)));
     struct mp_writer writer;
     char id[UUID_TEXT_SIZE];
 

@@ -191,10 +191,12 @@ _Static_assert(FAULT_COUNT <= 64, "a set of faults has 64 bits");
     X(HESITATE, "hesitate", "the operator of a answers no offer for value ms")                 \
     X(GONE, "gone", "the machine of a is switched off, for good if HQ revokes a")              \
     X(GROUP, "group", "HQ makes chapter a an interest group")                                  \
+    X(CLASSES, "classes", "HQ declares a member class for each person")                        \
     X(ENTER, "enter", "chapter a adds a person as its own member (sim_applications.h)")        \
     X(APPLY, "apply", "HQ's record of a person names the chapters, one digit for each")        \
     X(EDIT, "edit", "a person gets another name at HQ, and perhaps another address")           \
     X(STATUS, "status", "node a gives a person that enum member_status")                       \
+    X(TERM, "term", "node a gives a person an end date, and a chapter unsubscribes them")      \
     X(REMOVE, "remove", "node a removes a person")                                             \
     X(RETURN, "return", "node a restores a person whom it has removed")                        \
     X(EXPUNGE, "expunge", "node a erases a person")                                            \

@@ -345,10 +345,12 @@ static void act(const struct sim_action *action)
         sim_dissolutions_act(action);
         break;
     case ACTION_GROUP:
+    case ACTION_CLASSES:
     case ACTION_ENTER:
     case ACTION_APPLY:
     case ACTION_EDIT:
     case ACTION_STATUS:
+    case ACTION_TERM:
     case ACTION_REMOVE:
     case ACTION_RETURN:
     case ACTION_EXPUNGE:
