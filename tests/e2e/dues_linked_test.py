@@ -123,7 +123,7 @@ def test_shares_follow_hq():
         de.ctl("members", "edit", late[1], "expires=" + EXPIRED)
         twice = sign_up(hq, "Eva Paz", "fr")
         approve(fr, twice)
-        de.add(name="Eva Paz", email="eva.paz@example.org")
+        unlinked = de.add(name="Eva Paz", email="eva.paz@example.org")["id"]
         second = sign_up(hq, "Daniel Oz", "de")
         de.ctl("members", "edit", approve(de, second), "status=suspended")
         hq.ctl("days", "declare", DAY, *RATES)
@@ -154,6 +154,10 @@ def test_shares_follow_hq():
         recover(f)
         f.hurry_to(f.now() + 60)
         f.signed(DAY, missing=["fr"])
+        equal(hq.json("days", "show", DAY)["twice_counted"], [{"chapter": "de", "id": twice}])
+        hq.ctl("members", "edit", twice, "applies_to=fr de")  # too late for de's tally
+        linked(de, twice, id=unlinked)
+        becomes(hq, twice, answers="fr:active de:active")
         has(hq.ctl("days", "close", DAY, "--without", "fr")[1], twice + " may count twice: de")
         fr.start()
         f.hurry_until(lambda: fr.json("days", "show", DAY)["closed"], MENDED, "fr has the result")

@@ -1,18 +1,73 @@
 # SPDX-License-Identifier: MPL-2.0
-"""A chapter on the last release takes an applicant, gets its bill and follows HQ's recovery."""
+"""Applicants, dues and a recovery while HQ, and then only a chapter, runs the last release."""
 
 import os
+import tempfile
 
 from answering_test import told, until
 from api import equal
 from applying import approve, becomes, linked, sign_up
 from dated import Dated
-from federation import BIN, check, main
+from days_test import bytes_of, refused
+from dues_test import has
+from federation import BIN, MENDED, check, main, wait_until
 from former import former_programs
 from hq_restore_test import recover, restore
 from year_test import published, setting
 
+EARLIER = "2031-12-20"
 DAY = "2032-01-01"
+
+
+def amounts(node, date):
+    return [row["amount"] for row in node.json("dues", date)["rows"]]
+
+
+def certificate(f, node, date, *options):
+    path = os.path.join(tempfile.mkdtemp(dir=f.dir), "certificate")
+    node.ctl("counts", "certificate", date, "-o", path, *options)
+    return path
+
+
+def close(f, date):
+    f.agree()
+    f.pass_to(date)
+    f.signed(date)
+    f.hq.ctl("days", "close", date)
+    f.agree()
+
+
+def upgrade(node):
+    node.stop()
+    node.bin = BIN
+    node.start()
+
+
+def check_former_hq(f, de, fr):
+    """A date without shares is billed by the labels, before and after HQ's upgrade."""
+    close(f, EARLIER)
+    equal(amounts(de, EARLIER), [1000, 400])
+    before = bytes_of(certificate(f, f.hq, EARLIER, "--detailed"))
+    upgrade(f.hq)
+    wait_until(lambda: not fr.json("days", "show", DAY)["rates"], MENDED, "HQ hides the rates")
+    f.agree()
+    for node in (f.hq, de, fr):
+        equal(amounts(node, EARLIER), [1000, 400])
+        equal(bytes_of(certificate(f, node, EARLIER, "--detailed")), before)
+
+
+def check_former_chapter(f, de, fr):
+    close(f, DAY)
+    for node in (f.hq, de):
+        equal(amounts(node, DAY), [1000, 1400])
+    refused(fr, ["dues", DAY], "no dues rates")
+    has(" ".join(f.hq.ctl("status", check=False)[1].split()), "to see dues: fr")
+    day = fr.json("days", "show", DAY)
+    equal((day["memberships"] - day["linked"], day["voters"]["individuals"]), (3, 2))
+    fr.ctl("certificate", certificate(f, de, DAY))
+    refused(fr, ["certificate", certificate(f, de, DAY, "--detailed")], "format version")
+    equal({row["amount"] for row in
+           de.json("certificate", certificate(f, fr, DAY, "--detailed"))["rows"]}, {None})
 
 
 def check_year_after_upgrade(f, fr):
@@ -32,25 +87,22 @@ def check_year_after_upgrade(f, fr):
 def test_a_year_with_a_former_chapter():
     if not (former := former_programs()):
         return
-    with Dated(begins="2031-12-10 12:00") as f:
-        hq = f.hq
-        f.bin = former
-        fr = f.join("fr")
+    f = Dated(begins="2031-12-10 12:00")
+    f.bin = former
+    with f:
+        hq, fr = f.hq, f.join("fr")
         fr.ctl("members", "year", "grace_days=7")
         f.bin = BIN
+        de = f.join("de")
         hq.ctl("classes", "set", "student=no-vote")
-        ann = approve(fr, sign_up(hq, "Ann Abel", "fr"))
-        becomes(fr, ann, hq_link="home")
+        becomes(de, approve(de, sign_up(hq, "Dan Oz", "de")), hq_link="home")
         fr.ctl("members", "add", "name=Bob Ito", "member_class=student")
-        hq.ctl("days", "declare", DAY, "--for", "election", "--currency", "EUR",
-               "--rate", "individual=10", "--rate", "student=4")
-        f.agree()
-        f.pass_to(DAY)
-        equal(f.signed(DAY)["voters"]["individuals"], 1)
-        hq.ctl("days", "close", DAY)
-        f.agree()
-        for node in (hq, fr):
-            equal([row["amount"] for row in node.json("dues", DAY)["rows"]], [1400])
+        for date in (EARLIER, DAY):
+            hq.ctl("days", "declare", date, "--for", "election", "--currency", "EUR",
+                   "--rate", "individual=10", "--rate", "student=4")
+        check_former_hq(f, de, fr)
+        becomes(fr, approve(fr, sign_up(hq, "Ann Abel", "fr")), hq_link="home")
+        check_former_chapter(f, de, fr)
 
         backup = os.path.join(f.dir, "backup")
         hq.ctl("backup", backup)
@@ -59,6 +111,7 @@ def test_a_year_with_a_former_chapter():
         f.agree()
         linked(fr, sign_up(hq, "Cid Roy", "fr"))
         check_year_after_upgrade(f, fr)
+        equal(amounts(fr, DAY), [1000, 1400])
 
 
 if __name__ == "__main__":

@@ -219,7 +219,7 @@ def check_linked_members(f, fr, browser):
     """One more person joins through HQ, so two chapters and HQ have a record of them."""
     when = "2031-07-15"
     de = f.join("de")
-    join_both(f, de, fr, "Ann Lee")
+    ann = join_both(f, de, fr, "Ann Lee")[0]
     f.hq.ctl("days", "declare", when, "--for", "election", *RATES)
     f.agree()
     f.pass_to(when)
@@ -240,11 +240,30 @@ def check_linked_members(f, fr, browser):
     browser.press("Include the classes and the dues")
     browser.sees(".certified", "had 11 active members")
     browser.fits("certificate-linked")
+    check_share_notes(f, de, ann, browser)
     with browser_of(fr) as at_fr:
         at_fr.open("day/" + when)
         at_fr.sees(".dues .day-notes", "1 member is not billed here")
         look_up(at_fr, "Ann Lee", "are on its roll instead")
         at_fr.fits("day-linked-chapter")
+
+
+def check_share_notes(f, de, ann, browser):
+    """de has not heard that Ann now prefers fr, and has a member who is also on HQ's list."""
+    when = "2031-08-01"
+    for node in de, f.hq:
+        node.add(name="Eva Paz", email="eva.paz@example.org")
+    f.hq.ctl("days", "declare", when, *RATES)
+    f.agree()
+    de.stop()
+    f.hq.ctl("members", "edit", ann, "applies_to=fr de")
+    f.pass_to(when)
+    f.signed(when, missing=["de"])
+    browser.open("day/" + when)
+    browser.sees(".day-notes", "some members may count twice")
+    f.hq.ctl("days", "close", when, "--without", "de")
+    browser.press("All statements")
+    browser.sees(".statement .day-notes", "0 in the records of headquarters, 1 in the chapter's")
 
 
 def test_classes_and_payment():

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* day_fuzz.c - any bytes as a tally, a day, a certificate, and the inside of a roll's line. */
+/* day_fuzz.c - any bytes as a tally, a day, a certificate, shares and a roll's line. */
 #include "proto/members/bill.h"
 #include "proto/members/certificate.h"
 #include "proto/members/roll.h"
@@ -48,6 +48,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (certificate_check(bytes, &certificate) ==
         NULL) /* nobody but the example's keys signs */
         ASSERT(kinds_sum(certificate.result.active) == 9);
+    members = (struct breakdown){ .known = true };
+    if (share_apply(bytes, "fr", size % 2, &members))
+        ASSERT(members.count <= 1 + CLASSES_MAX);
     try_line(bytes);
     return 0;
 }

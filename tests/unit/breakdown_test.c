@@ -232,6 +232,55 @@ static void test_the_largest_lists_fit(void **state)
     check_hidden_from_older_nodes(&made.day);
 }
 
+static void test_a_share_replaces_the_linked_members(void **state)
+{
+    const struct breakdown own = {
+        true, 1, { { "", .active = { 9 }, .home = { { 3, 0 } }, .extra = { { 2, 0 } } } }
+    };
+    struct breakdown billed = own;
+
+    (void)state;
+    sample_day_add_shares(&made);
+    assert_true(share_apply(SLICE_NONE, "fr", false, &billed));
+    assert_int_equal(breakdown_linked(&billed, NULL), 5);
+    for (int variant = 0; variant < 3; variant++) {
+        billed = own;
+        assert_true(
+            share_apply(made.shares, variant == 0 ? "lu" : "fr", variant == 1, &billed));
+        assert_int_equal(billed.lines[0].active[0], 4);
+        assert_int_equal(breakdown_linked(&billed, NULL), variant);
+    }
+    assert_false(
+        share_apply(slice_of(made.shares.data, made.shares.size - 1), "fr", true, &billed));
+    breakdown_by_kind((uint32_t[KINDS]){ UINT32_MAX }, &billed);
+    assert_true(share_apply(made.shares, "fr", false, &billed));
+    assert_int_equal(breakdown_linked(&billed, NULL), 0);
+    billed.known = true; /* the sum would overflow */
+    assert_false(share_apply(made.shares, "fr", false, &billed));
+}
+
+static void test_a_certificate_with_shares(void **state)
+{
+    struct mp_writer writer;
+
+    (void)state;
+    sample_day_init(&made);
+    sample_day_add_classes(&made);
+    sample_day_add_shares(&made);
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    sample_day_write_detailed(&made, &writer);
+    assert_null(certificate_check(mp_writer_bytes(&writer), &certificate));
+    assert_true(slice_equal(certificate.shares, made.shares));
+    bytes[writer.size - 1] ^= 1;
+    assert_non_null(certificate_check(mp_writer_bytes(&writer), &certificate));
+    /* Leave out the shares, and call the rest version 2. */
+    bytes[0]--;
+    bytes[1]--;
+    writer.size -= made.shares.size + 2;
+    assert_string_equal(certificate_check(mp_writer_bytes(&writer), &certificate),
+                        "its rates and voting rights are not the ones that HQ signed");
+}
+
 static void test_a_detailed_certificate(void **state)
 {
     struct breakdown breakdown;
@@ -288,6 +337,8 @@ int main(void)
         cmocka_unit_test(test_older_nodes_see_no_rates),
         cmocka_unit_test(test_older_nodes_see_no_rates_for_linked_members),
         cmocka_unit_test(test_the_largest_lists_fit),
+        cmocka_unit_test(test_a_share_replaces_the_linked_members),
+        cmocka_unit_test(test_a_certificate_with_shares),
         cmocka_unit_test(test_a_detailed_certificate),
         cmocka_unit_test(test_a_certificate_proves_its_linked_members),
     };

@@ -24,6 +24,7 @@ struct sample_day {
     struct day day;
     /* as sample_day_write_certificate() signed them */
     struct slice breakdowns[SAMPLE_TALLIES], supplement;
+    struct slice shares;
 };
 
 /* The line at index of a roll of so many individuals, and its root. */
@@ -112,6 +113,24 @@ static inline void sample_day_add_classes(struct sample_day *made)
            classes_set(&terms->no_vote, slice_of_text("student"), false));
 }
 
+/* fr is the home of two students.  If only paid-up members count, it is the home of one. */
+static inline void sample_day_add_shares(struct sample_day *made)
+{
+    static uint8_t list[128];
+    struct home_share share = { .ordinary.count = 0 };
+    struct mp_writer writer;
+
+    mp_writer_init(&writer, list, sizeof list);
+    share_write(&writer, "de", &share);
+    breakdown_line_add(breakdown_line_of(&share.ordinary, "student"), 0, HQ_LINK_HOME,
+                       (struct breakdown_part){ 2, 1 });
+    breakdown_line_add(breakdown_line_of(&share.paid_up, "student"), 0, HQ_LINK_HOME,
+                       (struct breakdown_part){ 1, 0 });
+    share_write(&writer, "fr", &share);
+    made->shares = mp_writer_bytes(&writer);
+    made->day.result.shares = made->records[1].shares = shares_id_of(made->shares);
+}
+
 /* Gives day its list and marks, too. */
 static inline void sample_day_write_certificate(struct sample_day *made, struct mp_writer *out)
 {
@@ -134,7 +153,8 @@ static inline void sample_day_write_certificate(struct sample_day *made, struct 
     crypto_hash_sha256(made->day.result.list, (const uint8_t *)hashes, sizeof hashes);
     mp_writer_init(&writer, values[SAMPLE_TALLIES], sizeof values[0]);
     day_write(&writer, &made->day, &made->next);
-    made->supplement = mp_map_get(mp_writer_bytes(&writer), "supplement");
+    made->supplement = mp_map_get(mp_writer_bytes(&writer),
+                                  made->shares.size != 0 ? "share_supplement" : "supplement");
     succession_sign(&made->succession, made->succeeded_by, &made->next, &succession);
 
     mp_write_array(out, 5);
@@ -155,14 +175,17 @@ static inline void sample_day_write_detailed(struct sample_day *made, struct mp_
 
     mp_writer_init(&writer, ordinary, sizeof ordinary);
     sample_day_write_certificate(made, &writer);
-    mp_write_array(out, 4);
-    mp_write_uint(out, CERTIFICATE_DETAILED_VERSION);
+    mp_write_array(out, made->shares.size != 0 ? 5 : 4);
+    mp_write_uint(out, made->shares.size != 0 ? CERTIFICATE_SHARES_VERSION
+                                              : CERTIFICATE_DETAILED_VERSION);
     mp_write_bin(out, ordinary, writer.size);
     mp_write_raw(out, made->supplement);
     mp_write_array(out, SAMPLE_TALLIES);
     for (size_t i = 0; i < SAMPLE_TALLIES; i++)
         mp_write_bin(out, made->breakdowns[i].size != 0 ? made->breakdowns[i].data : ordinary,
                      made->breakdowns[i].size);
+    if (made->shares.size != 0)
+        mp_write_bin(out, made->shares.data, made->shares.size);
 }
 
 #endif

@@ -157,6 +157,28 @@ static inline void check_day_classes(const struct vector *vector)
     assert_int_equal(terms_class_rate(&day.result.terms, "student")->rate, 400);
 }
 
+static inline void make_certificate_shares(struct vector *vector)
+{
+    struct mp_writer writer;
+
+    sample_day_init(&vector_day);
+    sample_day_add_classes(&vector_day);
+    sample_day_add_shares(&vector_day);
+    begin_bytes(vector, &writer);
+    sample_day_write_detailed(&vector_day, &writer);
+    end_bytes(vector, &writer);
+}
+
+static inline void check_certificate_shares(const struct vector *vector)
+{
+    static struct certificate certificate;
+    struct breakdown share = { .known = true };
+
+    assert_null(certificate_check(vector_bytes(vector), &certificate));
+    assert_true(share_apply(certificate.shares, "fr", false, &share));
+    assert_int_equal(breakdown_linked(&share, NULL), 2);
+}
+
 static inline void make_roll_line(struct vector *vector)
 {
     char text[ROLL_LINE_SIZE];

@@ -343,6 +343,12 @@ FORM("day-classes", "day",
      "# count.  lu has no breakdown.",
      make_day_classes, check_day_classes, LABELS("day record"))
 
+FORM("certificate-shares", "day",
+     "# That day's detailed certificate, if fr is the home of two students, or of one paid-up.",
+     make_certificate_shares, check_certificate_shares,
+     LABELS("detailed certificate", "version", "certificate", "supplement", "breakdowns", "fr",
+            "hq", "lu", "shares"))
+
 FORM("certificate", "day",
      "# The certificate of that day.  HQ changed its key after it opened it, and counted lu "
      "itself.",

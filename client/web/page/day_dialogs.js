@@ -3,7 +3,7 @@
 import { drawProblems, problemsOf } from "./alarms.js";
 import { notesOfDifferences } from "./day_classes.js";
 import { drawPayment, drawTerms, readPayment } from "./day_form.js";
-import { drawNotes, note, noteChapters, notesOfExpired, notesOfSigning, noteWithoutClasses } from "./day_notes.js";
+import { drawNotes, note, noteChapters, notesOfExpired, notesOfSigning, noteTwice, noteWithoutClasses } from "./day_notes.js";
 import { describeRates, isMonthly, membersOf, purposeOf, purposes, types } from "./day_terms.js";
 import { openDialog } from "./dialog.js";
 import { el, fill, fillText, replace } from "./dom.js";
@@ -135,7 +135,7 @@ export async function closeDay(when, nameOf) {
             el("p", {}, _("Closing makes these figures and rates final. It cannot be undone.")), totals,
             drawNotes(noteChapters(_("{names}: no valid signed count. Headquarters will use its own count,"
               + " from the last changes that it received."), day.missing, nameOf),
-                      notesOfExpired(day, day.chapters, nameOf), notesOfSigning(day, nameOf),
+                      notesOfExpired(day, day.chapters, nameOf), notesOfSigning(day, nameOf), noteTwice(day, nameOf),
                       noteWithoutClasses(day.without_classes, nameOf), notesOfDifferences(day, nameOf)),
             differing.map(({ chapter }, at) => el("label", { class: "choice" }, boxes[at], note(day.for === "election"
                 ? _("Use the count of headquarters for {name}. The chapter will then have no voter roll.")
