@@ -24,6 +24,7 @@ struct walk {
     const struct counting *counting;
     struct id_table linked;   /* application_member_id() -> the person's rows in that chapter */
     struct id_table unlinked; /* hq_id, or name and address -> a chapter that counts them */
+    struct id_table ahead;    /* hq_id -> a chapter whose row is newer than the record */
     struct year years[ORIGINS_MAX];
 };
 
@@ -92,7 +93,12 @@ static enum status index_row(struct walk *walk, uint32_t feed, const struct chan
         !uuid_parse(history_text(values, HQ_ID_FIELD), key))
         return status;
     const struct linked_person person = link_facts_person(walk->node, key);
+    struct change record;
 
+    if (typed_records_get(walk->node, walk->counting->feed, RECORD_MEMBER, key, &record) &&
+        link_facts_is_ahead(&record, row) &&
+        (status = id_table_add(&walk->ahead, key, (const uint8_t *)code)) != OK)
+        return status;
     application_member_id(person.id, code, key);
     return is_counted ? id_table_add(&walk->unlinked, person.id, (const uint8_t *)code)
                       : id_table_add(&walk->linked, key, row->id);
@@ -100,6 +106,9 @@ static enum status index_row(struct walk *walk, uint32_t feed, const struct chan
 
 static enum status index_chapter(struct walk *walk, uint32_t feed)
 {
+    if (feed == NO_PEER || feed == walk->counting->feed ||
+        counted_as(walk->node, feed) != COUNTED_IN_TOTAL)
+        return OK;
     CLEANUP(member_scan_close) struct member_scan scan = scan_of(walk->node, feed);
 
     walk->years[feed] = year_of_feed(walk->node, feed);
@@ -147,11 +156,15 @@ static void find_home(const struct walk *walk, const struct change *record,
 
     if (other == NULL && member_index_key(BY_PERSON, values, key))
         other = id_table_next(&walk->unlinked, key, NULL);
-    if (other != NULL)
+    if (other != NULL) {
         member->also_in = (const char *)other->id;
-    else if (link_facts_named(walk->node, values[TIER_HQ], &named))
-        for (size_t i = 0; i < named.count && member->paid_home == NO_PEER; i++)
-            try_home(walk, record, named.codes[i], member);
+        return;
+    }
+    (void)link_facts_named(walk->node, values[TIER_HQ], &named);
+    while ((other = id_table_next(&walk->ahead, record->id, other)) != NULL)
+        (void)applies_to_add(&named, (const char *)other->id);
+    for (size_t i = 0; i < named.count && member->paid_home == NO_PEER; i++)
+        try_home(walk, record, named.codes[i], member);
 }
 
 /* --- the count ---------------------------------------------------------------------------- */
@@ -162,10 +175,11 @@ enum status counting_walk(struct node *node, const struct counting *counting,
     CLEANUP(member_scan_close) struct member_scan scan = scan_of(node, counting->feed);
     struct walk walk = { .node = node, .counting = counting };
 
-    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count && scan.status == OK; feed++)
-        if (counting->homes_on != 0 && feed != counting->feed &&
-            counted_as(node, feed) == COUNTED_IN_TOTAL)
-            scan.status = index_chapter(&walk, feed);
+    /* Go backward, because a table returns its newest entry first. */
+    for (size_t i = node->roster->count; i > 0 && counting->homes_on != 0 && scan.status == OK;
+         i--)
+        scan.status =
+            index_chapter(&walk, feeds_find(node, node->roster->list[i - 1]->entry.code));
     while (member_scan_next(&scan)) {
         struct slice values[TIERS_ALL];
         const struct member_facts facts = read_row(&scan.row, values);
@@ -190,6 +204,7 @@ enum status counting_walk(struct node *node, const struct counting *counting,
         scan.status = visit(context, &member);
     }
     id_table_done(&walk.linked);
+    id_table_done(&walk.ahead);
     id_table_done(&walk.unlinked);
     return member_scan_result(&scan);
 }

@@ -335,6 +335,10 @@ def test_restores_change_nothing():
         recover(f)
         for chapter in de, fr:
             catch_up(f, chapter)
+        date = hq.ask("days.list")["earliest"]
+        hq.ctl("days", "declare", date, "--currency", "EUR", "--rate", "individual=1")
+        wait_until(lambda: [row["share"] for row in hq.ask("dues.estimate", date=date)["rows"]]
+                   == [0, 2], MENDED, "fr is billed for both")
         becomes(hq, late, applies_to=None, answers="fr:active", home="fr")
         becomes(hq, ada, applies_to="de", answers="de:left fr:active", home="fr")
         becomes(fr, second, hq_link="home", status="active", email="new@example.org")
