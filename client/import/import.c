@@ -12,6 +12,7 @@
 #include "client/import/apply/rejects.h"
 #include "client/import/apply/reviews.h"
 #include "client/import/apply/send.h"
+#include "client/import/interpret/chapter_column.h"
 #include "client/import/interpret/class_column.h"
 #include "client/import/interpret/notes.h"
 #include "client/import/match/load.h"
@@ -78,7 +79,9 @@ static enum exit_code match_and_plan(struct import *import)
     if ((exit_code = decide_matches(import)) != EXIT_OK)
         return exit_code;
     /* Only now is it known whether a question about categories asks for the classes too. */
-    if (class_column_ask(values_reading(import->row_values), import->settings->by_person))
+    if ((import->settings->by_person &&
+         chapter_column_offer(values_reading(import->row_values))) ||
+        class_column_ask(values_reading(import->row_values), import->settings->by_person))
         return state_check_questions(import);
     if ((exit_code = decide_rows(import)) != EXIT_OK ||
         (exit_code = state_check_questions(import)) != EXIT_OK ||

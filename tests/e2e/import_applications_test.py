@@ -1,14 +1,18 @@
 # SPDX-License-Identifier: MPL-2.0
 """HQ's list names the chapters that people apply to, and a chapter's list takes them over."""
 
+import re
+
 from api import api_of, equal
 from applying import begin_applications, linked, members, sign_up
 from federation import Federation, check, main, wait_until
 from import_classes_test import NAMES, codes, give, listed
 from list_server import ListServer, alarms, runs, written
 from mirror_test import load, named, roster, text_of
+from page_server import page_of
 
 MIRROR = ("--apply", "--mode=mirror")
+HIDDEN = re.compile("chapterd:(?!mirrored)")
 
 
 def until(question, wanted, text):
@@ -40,6 +44,50 @@ def check_cells(hq):
         equal(read(cell), wanted)
 
 
+def check_adoption(hq, de):
+    """The page asks about a column of chapters, and the preview tells what the links change."""
+    hq.ctl("classes", "set", "student=vote")
+    rows = [("Dee Fox", "active", "student"), ("Eva Gil", "lapsed", ""), ("Fay Hart", "active", "")]
+    for name, _, _ in rows:
+        de.add(name=name, email=name[:3] + "@example.org")
+    wait_until(lambda: "Fay Hart" in str(hq.ask("members.list", chapter="de")), 30, "HQ's copy")
+    text = "Name,Email,Status,Grade,Chapter\n" + "".join(
+        "%s,%s@example.org,%s,%s,Germany\n" % (x[0], x[0][:3], *x[1:]) for x in rows)
+    with page_of(hq) as page:
+        page.enter()
+        stop = page.send_list(text.encode())[1]
+        check("which-chapters" in codes(stop), stop)
+        equal([x["answer"] for x in stop["questions"][-1]["choices"]],
+              ["applies_to = Chapter", "applies_to = none"])
+        check("which-class" not in codes(stop), stop)
+    check("applies_to" not in give(hq, text, options=())["preview"]["rows"][0]["fields"],
+          "a script's list has changed its meaning")
+    result = give(hq, text.replace("Fay@", "other@"), "applies_to = Chapter",
+                  "member_class = Grade", options=())
+    equal([x["text"].split(": ")[1] for x in result["notices"] if x["code"].startswith("links-")],
+          ["2, such as Dee Fox, Eva Gil", "1, such as Eva Gil", "1, such as Dee Fox"])
+
+
+def check_hidden(node, api):
+    member = named(node, NAMES[1])["id"]
+    node.ctl("members", "edit", member, "status=left", "email=covered@example.org")
+    for command in (["export"], ["tiers", "list"], ["members", "history", member], ["log"],
+                    ["members", "show", member], ["members", "list"]):
+        check(not HIDDEN.search(node.ctl(*command)[1]), command)
+    for reply in (api.get("/members"), api.get("/changes"), node.ask("bulk.list"),
+                  node.ask("members.find", search="Bob"), node.ask("members.facets")):
+        check(not HIDDEN.search(str(reply)), reply)
+
+
+def check_guard(hq):
+    people = [{"name": x["name"], "email": x["email"]} for x in members(hq)][:12]
+    for change in {"applies_to": "none"}, {"status": "left"}, {"expires": "2020-01-01"}:
+        text = text_of([x | change for x in people])
+        equal(codes(give(hq, text)), ["many-leave"])
+        equal(codes(give(hq, text_of([x | change for x in people[:7]]), options=())), [])
+    equal(give(hq, text, "accept = many-leave")["changed"], 12)
+
+
 def test_the_list_at_hq():
     with Federation() as f, api_of(f.hq) as api:
         hq = f.hq
@@ -64,7 +112,7 @@ def test_the_list_at_hq():
         until(lambda: own(de, "hq_link"), ["home", "extra", "extra"], "de is the home")
         until(lambda: own(hq, "home"), ["de", None, None], "HQ names the home")
         check_unchanged(hq, exports[hq])  # The daemon's fields are out of date in both.
-        check_unchanged(de, exports[de].replace("pending", "active", 1))
+        check_unchanged(de, re.sub("(Ann Abel.*)pending", r"\1active", exports[de]))
         for node in hq, de:
             check_unchanged(node, node.ctl("export")[1])
         layers = de.ask("members.list", chapter="de", own=True)["members"]
@@ -80,6 +128,7 @@ def test_the_list_at_hq():
                     target = path if method == "PUT" else "/members/" + member["id"]
                     saved = client.expect(200, method, target, member)["member"]
                     equal((saved, "hq_version" in saved), (member, True))
+            check_hidden(de, at_de)
 
         equal(give(hq, listed("applies_to", "", "", ""), options=MIRROR)["same"], 3)
         result = give(hq, listed("applies_to", "de", "none", "dc de"), options=())
@@ -88,6 +137,8 @@ def test_the_list_at_hq():
 
         give(dc, "name,applies_to\nZoe Roy,Atlantis\n")
         equal(own(dc, "applies_to"), [None, "Atlantis"])
+        check_hidden(hq, api)
+        check_adoption(hq, de)
 
 
 def check_entering(hq, fr, api, tool):
@@ -194,6 +245,7 @@ def test_a_chapter_that_mirrors_its_own_tool():
         until(lambda: ann(fr, "name", "country", "expires", "status"),
               [NAMES[0], "FR", None, "active"], "the chapter's own values remain")
         check_entering(hq, fr, api, tool)
+        check_guard(hq)
 
 
 if __name__ == "__main__":

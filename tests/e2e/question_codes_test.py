@@ -101,8 +101,9 @@ LISTS = {
         "@", "2@")],
     "second-copy": [listed("Member number", *range(201, 207), names=KNOWN).replace("@", "2@")],
 }
-# See questions_test.py, source_broken_test.py and import_classes_test.py.
-ELSEWHERE = {"unreadable-map", "same-value", "which-class"}
+# See questions_test.py, source_broken_test.py, import_classes_test.py and
+# import_applications_test.py.
+ELSEWHERE = {"unreadable-map", "same-value", "which-class", "which-chapters", "many-leave"}
 
 
 def save(federation, code):

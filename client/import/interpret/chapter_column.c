@@ -93,20 +93,25 @@ static struct slice next_unknown(struct cell_reader *reader)
     return SLICE_NONE;
 }
 
-/* Until somebody has applied, a column is HQ's own field unless a cell is a list of
- * chapters. */
-static bool is_custom(const struct reading *reading, size_t at)
+/* Count the different values of a column that are lists of chapters. */
+static size_t count_known(const struct reading *reading, size_t at)
 {
-    if (!reading->chapters->unused || at == COLUMN_NONE)
-        return false;
+    size_t count = 0;
+
     for (size_t i = 0; i < reading->values[at].count; i++) {
         struct cell_reader reader = { .reading = reading,
                                       .rest = distinct_text(&reading->values[at], i) };
 
-        if (next_unknown(&reader).size == 0 && reader.list.count != 0)
-            return false;
+        count += next_unknown(&reader).size == 0 && reader.list.count != 0;
     }
-    return true;
+    return count;
+}
+
+/* Until somebody has applied, a column is HQ's own field unless a cell is a list of
+ * chapters. */
+static bool is_custom(const struct reading *reading, size_t at)
+{
+    return reading->chapters->unused && at != COLUMN_NONE && count_known(reading, at) == 0;
 }
 
 size_t chapter_column_find(const struct reading *reading, struct layout *layout)
@@ -146,6 +151,39 @@ enum status chapter_column_read(const struct reading *reading, struct slice cell
     if (separators < cell.size) /* only a word takes a person out of all chapters */
         (void)applies_to_format(&reader.list, out);
     return OK;
+}
+
+bool chapter_column_offer(const struct reading *reading)
+{
+    char label[CLAIMS_LABEL_SIZE];
+    size_t offered = 0;
+
+    if (reading->chapters == NULL || reading->chapters_at != COLUMN_NONE || reading->exported ||
+        reading->scheduled || map_has(reading->map, APPLIES_TO_FIELD, slice_of_text(MAP_NONE)))
+        return false;
+    for (size_t i = 0; i < reading->survey->count; i++) {
+        const enum column_holds holds = reading->survey->column[i].holds;
+        const size_t known =
+            holds == HOLDS_OWN || holds == HOLDS_CATEGORY ? count_known(reading, i) : 0;
+
+        if (known == 0 || (known * 2 <= reading->values[i].count &&
+                           !claims_may_mean(reading->survey, i, HOLDS_CHAPTER)))
+            continue;
+        const struct slice name = claims_label(reading->survey, i, label);
+
+        if (offered++ == 0)
+            questions_add(
+                reading->questions, "which-chapters", SLICE_NONE,
+                "The list seems to name chapters. Each of them can receive its people as "
+                "applicants. Which column has the chapters that people apply to?");
+        questions_choice(reading->questions, APPLIES_TO_FIELD, name, "%.*s, such as \"%.*s\"",
+                         READING_TEXT(name),
+                         READING_TEXT(distinct_text(&reading->values[i], 0)));
+    }
+    if (offered > 0)
+        questions_choice(reading->questions, APPLIES_TO_FIELD, slice_of_text(MAP_NONE),
+                         "No column has the chapters");
+    return offered > 0;
 }
 
 void chapter_column_ask(const struct reading *reading, const struct csv_row *row,

@@ -96,7 +96,8 @@ static bool is_candidate(const struct reading *reading, size_t at)
             (column->holds == HOLDS_OWN && !column->reasons && column->spare == HOLDS_OWN &&
              profile_mostly(&column->profile, SHAPE_WORDS) &&
              !profile_mostly(&column->profile, SHAPE_ANSWER))) &&
-           reading->values[at].count > 0 && !reading->values[at].incomplete;
+           at != reading->chapters_at && reading->values[at].count > 0 &&
+           !reading->values[at].incomplete;
 }
 
 bool class_column_ask(const struct reading *reading, bool by_person)

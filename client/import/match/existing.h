@@ -81,7 +81,7 @@ struct slice existing_text(const struct import_member *member, const char *field
 struct slice existing_name(const struct import_member *member);
 /* Check for an applicant from HQ whom the chapter has neither entered nor answered. */
 bool existing_is_waiting(const struct import_member *member);
-/* Check whether the chapter `code` has entered the member, so that its list should have them. */
+/* Check whether the chapter `code` has entered the member, and not only answered. */
 bool existing_is_entered(const struct import_member *member, const char *code);
 struct paid_term existing_term(const struct import_member *member);
 /* Check whether a mirrored list has had the member. */

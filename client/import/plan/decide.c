@@ -20,6 +20,7 @@
 #include "client/import/plan/consent.h"
 #include "client/import/plan/implausible.h"
 #include "client/import/plan/linked.h"
+#include "client/import/plan/new_links.h"
 #include "client/import/plan/outdated.h"
 #include "client/import/plan/removed.h"
 #include "client/import/plan/reverts.h"
@@ -449,6 +450,7 @@ struct checks {
     struct row_notes notes;
     struct distinct class_words; /* that have been asked about */
     struct distinct chapter_words;
+    json_t *applicants;       /* see new_links.h */
     struct removed removed;   /* the members whom a mirror can bring back */
     struct refused_row stale; /* the next row to plan again */
 };
@@ -476,6 +478,7 @@ static void count_row(struct import *import, struct checks *checks, const struct
     counts->added += action == PLAN_ADD;
     counts->changed += action == PLAN_CHANGE;
     counts->same += action == PLAN_SAME;
+    new_links_note(checks->applicants, import, member);
     row_notes_count(&checks->notes, import, row, verdict, member);
     if (action == PLAN_REJECT && import->plan.unknown_class)
         class_column_ask_word(values_reading(import->row_values), import->file_row,
@@ -575,6 +578,7 @@ static enum exit_code check_row(struct import *import, const struct csv_row *row
 
 static enum exit_code checks_init(struct checks *checks, struct import *import)
 {
+    checks->applicants = json_object();
     checks->symptoms.unlisted = import->counts.absent;
     checks->lapses_accepted =
         questions_accepted(&import->questions, import->map, IMPLAUSIBLE_MOST_LAPSE);
@@ -585,6 +589,7 @@ static void checks_done(struct checks *checks)
 {
     reverts_done(&checks->reverts);
     removed_done(&checks->removed);
+    json_decref(checks->applicants);
 }
 
 enum exit_code decide_rows(struct import *import)
@@ -593,7 +598,8 @@ enum exit_code decide_rows(struct import *import)
     enum exit_code exit_code;
 
     if ((exit_code = checks_init(&checks, import)) != EXIT_OK ||
-        (exit_code = rows_each(import, "checking", check_row, &checks)) != EXIT_OK)
+        (exit_code = rows_each(import, "checking", check_row, &checks)) != EXIT_OK ||
+        (exit_code = new_links_tell(checks.applicants, import)) != EXIT_OK)
         return exit_code;
     row_notes_tell(&checks.notes, import);
     exit_code = absent_plan(import, &checks.reverts);

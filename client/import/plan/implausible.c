@@ -9,7 +9,10 @@
 #include "client/csv/reader.h"
 #include "client/import/match/compare.h"
 #include "client/import/match/repeats.h"
+#include "client/import/plan/row_notes.h"
 #include "client/import/read/ending.h"
+#include "proto/members/application.h"
+#include "proto/members/guard.h"
 
 #define ROWS_MIN 5           /* fewer rows are easy to check in the preview */
 #define NUMBERS_SURE 10      /* so many wrong numbers are a question in a file of any length */
@@ -93,6 +96,15 @@ void implausible_count(struct symptoms *symptoms, const struct import *import,
     else if (member->active && plan->kept_expires &&
              has_passed(plan, columns_cell(row, columns->expires)))
         count(symptoms, SYMPTOM_LAPSES, name, ": ", columns_cell(row, columns->expires));
+    /* The end of a term that was already stored is no sign of a bad list. */
+    if (member->active && import->chapters.count > 0 &&
+        (row_notes_drops_chapter(import) ||
+         (status != MEMBER_NONE &&
+          !(status == MEMBER_LAPSED && has_passed(plan, plan->stored.expires)) &&
+          existing_text(member, HQ_VERSION_FIELD).size > 0 &&
+          !applies_to_includes(slice_of_text(APPLIES_TO_NONE),
+                               existing_text(member, APPLIES_TO_FIELD)))))
+        count(symptoms, SYMPTOM_LEAVES, name, "", SLICE_NONE);
     count_change(symptoms, import, name, verdict);
     same_value_count(&symptoms->same, import);
 }
@@ -238,6 +250,23 @@ static void add_question(struct import *import, enum symptom symptom, const char
                       found, total);
 }
 
+/* The chapters follow HQ without a guard of their own. */
+static void ask_leaving(const struct symptoms *symptoms, struct import *import)
+{
+    const uint64_t active = import->members.active_count + symptoms->unlisted;
+
+    if (!guard_is_exceeded(symptoms->count[SYMPTOM_LEAVES], active) ||
+        questions_block(&import->questions) || !is_open(import, IMPLAUSIBLE_MOST_LAPSE) ||
+        !is_open(import, "many-leave"))
+        return;
+    questions_add(&import->questions, "many-leave", SLICE_NONE,
+                  "%" PRIu64 " of the %" PRIu64 " active members would lose their membership "
+                  "or application in a chapter. Is that right?",
+                  symptoms->count[SYMPTOM_LEAVES], active);
+    add_samples(symptoms, import, SYMPTOM_LEAVES);
+    questions_choice_accept(&import->questions, N_("Yes, import the file as it is"));
+}
+
 void implausible_ask(const struct symptoms *symptoms, struct import *import)
 {
     const struct import_counts *counts = &import->counts;
@@ -278,6 +307,7 @@ void implausible_ask(const struct symptoms *symptoms, struct import *import)
                              "No: find the members without the file's numbers");
         questions_choice_accept(&import->questions, N_("Yes, import the file as it is"));
     }
+    ask_leaving(symptoms, import);
     if (!questions_block(&import->questions))
         same_value_ask(&symptoms->same, import,
                        matched / 2 < ROWS_MIN ? ROWS_MIN : matched / 2 + 1);

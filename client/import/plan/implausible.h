@@ -16,6 +16,7 @@ enum symptom {
     SYMPTOM_NUMBER,  /* the member number disagrees with the stored one */
     SYMPTOM_SHARED,  /* another person in the file has the same member number */
     SYMPTOM_LAPSES,  /* an active member lapses or leaves */
+    SYMPTOM_LEAVES,  /* at HQ, an active person's membership in a chapter ends */
     SYMPTOM_EXPIRED, /* a new member is lapsed only because of the end date */
     SYMPTOM_RENAMED, /* the name changes by more than its spelling */
     SYMPTOM_ADDRESS, /* the e-mail address is replaced */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* linked.c - Apply the daemon's rule (link_rule.h) to a member as "members.list" has sent it. */
+/* linked.c - Apply the daemon's rule (link_rule.h) to a member from "members.list". */
 #include "client/import/plan/linked.h"
 
 #include "client/csv/write.h"

@@ -7,7 +7,7 @@
 
 #include "client/import/state.h"
 
-/* Derive the fields of a member who has layers, with the changes of `plan` unless it is NULL. */
+/* Derive the fields of a layered member, with the changes of `plan` unless it is NULL. */
 void linked_derive(const struct import *import, const struct import_member *member,
                    const struct plan *plan, struct layers *out_layers);
 /* Set import->before, and `enters` and `repeats` in import->plan. */

@@ -28,7 +28,7 @@ static bool keeps_status(const struct import *import)
                 0);
 }
 
-static bool drops_chapter(const struct import *import)
+bool row_notes_drops_chapter(const struct import *import)
 {
     for (size_t i = 0; i < import->plan.change_count; i++) {
         const struct plan_change *change = &import->plan.changes[i];
@@ -52,7 +52,7 @@ void row_notes_count(struct row_notes *notes, const struct import *import,
     count_if(notes, ROW_NAMESAKE, verdict->namesake && plan->action == PLAN_ADD, import);
     if (member == NULL)
         return;
-    count_if(notes, ROW_WITHDRAWN, drops_chapter(import), import);
+    count_if(notes, ROW_WITHDRAWN, row_notes_drops_chapter(import), import);
     count_if(notes, ROW_UNSUBSCRIBED,
              columns->mail != COLUMN_NONE && mail_is_refused(import->values[columns->mail]) &&
                  !mail_is_refused(columns_cell(row, columns->mail)) &&

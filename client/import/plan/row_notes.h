@@ -25,6 +25,8 @@ struct row_notes {
     char first[ROW_NOTE_COUNT][FULL_NAME_LABEL_SIZE];
 };
 
+/* Check whether import->plan takes a person out of a chapter. */
+bool row_notes_drops_chapter(const struct import *import);
 /* Count the row in import->plan.  member is NULL if no member matches. */
 void row_notes_count(struct row_notes *notes, const struct import *import,
                      const struct csv_row *row, const struct match_verdict *verdict,

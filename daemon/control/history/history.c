@@ -166,7 +166,7 @@ static void write_fields(struct mp_writer *writer, const struct held *held)
         while (mp_fields_next(&field)) {
             struct mp_writer *item;
 
-            if (slice_is_text(field.name, "updated"))
+            if (slice_is_text(field.name, "updated") || layers_is_hidden(field.name))
                 continue;
             item = listing_add(&fields);
             const size_t map = mp_map_begin(item);

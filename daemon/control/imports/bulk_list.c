@@ -135,11 +135,13 @@ static enum status read_subject(struct list *list, const struct import *record,
 static void write_field_names(struct mp_writer *writer, struct slice fields)
 {
     struct mp_fields field = mp_fields_of(fields, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
+    CLEANUP(listing_done) struct listing names = { 0 };
 
-    mp_write_text(writer, "fields");
-    mp_write_array(writer, field.left);
+    listing_init(&names);
     while (mp_fields_next(&field))
-        mp_write_str(writer, field.name);
+        if (!layers_is_hidden(field.name))
+            mp_write_str(listing_add(&names), field.name);
+    listing_write(writer, "fields", &names);
 }
 
 static enum status write_bulk(struct list *list, const struct import *record)

@@ -5,7 +5,9 @@
 #include "daemon/control/values.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
+#include "proto/base/mp_fields.h"
 #include "proto/base/text_add.h"
+#include "proto/members/layers.h"
 
 #include <stdio.h>
 
@@ -23,22 +25,21 @@ static const struct transfer *leading(const struct transfer_view *view)
 /* Pass on only text values, because the fields come from another chapter. */
 static void write_fields(struct mp_writer *writer, struct slice fields)
 {
-    struct slice last = SLICE_NONE;
+    struct mp_fields field = mp_fields_of_validated(fields, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
+    const size_t map = mp_map_begin(writer);
     struct mp_reader reader;
-    size_t count;
 
-    mp_reader_init_validated(&reader, fields);
-    count = mp_read_map(&reader, RECORD_FIELDS_MAX);
-    mp_write_map(writer, count);
-    for (size_t i = 0; i < count; i++) {
-        mp_write_str(writer, mp_read_key(&reader, &last));
-        if (mp_peek(&reader) == MP_STR) {
-            mp_write_raw(writer, mp_read_raw(&reader, RECORD_SIZE_MAX));
-        } else {
-            (void)mp_read_raw(&reader, RECORD_SIZE_MAX);
+    while (mp_fields_next(&field)) {
+        if (layers_is_hidden(field.name))
+            continue;
+        mp_write_str(writer, field.name);
+        mp_reader_init_validated(&reader, field.raw);
+        if (mp_peek(&reader) == MP_STR)
+            mp_write_raw(writer, field.raw);
+        else
             mp_write_nil(writer);
-        }
     }
+    mp_map_end(writer, map);
 }
 
 void transfer_reply_one(struct mp_writer *writer, struct node *node,
