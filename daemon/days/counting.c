@@ -87,7 +87,7 @@ static enum status index_row(struct walk *walk, uint32_t feed, const struct chan
     uint8_t key[ID_SIZE];
     enum status status = OK;
 
-    if (is_counted && member_index_key(BY_PERSON, values, key))
+    if (is_counted && member_index_key(BY_HASH, values, key))
         status = id_table_add(&walk->unlinked, key, (const uint8_t *)code);
     if (status != OK || facts.hq_link == HQ_LINK_NONE ||
         !uuid_parse(history_text(values, HQ_ID_FIELD), key))
@@ -154,7 +154,7 @@ static void find_home(const struct walk *walk, const struct change *record,
     struct applies_to named;
     uint8_t key[ID_SIZE];
 
-    if (other == NULL && member_index_key(BY_PERSON, values, key))
+    if (other == NULL && member_index_key(BY_HASH, values, key))
         other = id_table_next(&walk->unlinked, key, NULL);
     if (other != NULL) {
         member->also_in = (const char *)other->id;

@@ -124,6 +124,7 @@ def test_shares_follow_hq():
         twice = sign_up(hq, "Eva Paz", "fr")
         approve(fr, twice)
         unlinked = de.add(name="Eva Paz", email="eva.paz@example.org")["id"]
+        hq.add(name="Eve Paz", email="eva.paz@example.org")  # a relative, who counts once
         second = sign_up(hq, "Daniel Oz", "de")
         de.ctl("members", "edit", approve(de, second), "status=suspended")
         hq.ctl("days", "declare", DAY, *RATES)
@@ -167,7 +168,8 @@ def test_shares_follow_hq():
         has(de.ctl("dues", DAY, "de")[1], "home of 2, but its own list showed 4")
         path = os.path.join(f.dir, "fr.cert")
         fr.ctl("counts", "certificate", DAY, "-o", path, "--detailed")
-        equal(by_chapter(fr.json("certificate", path), "amount"), {"de": 3000, "fr": 1000, "hq": None})
+        equal(by_chapter(fr.json("certificate", path), "amount"),
+              {"de": 3000, "fr": 1000, "hq": None})
 
 
 if __name__ == "__main__":
