@@ -156,6 +156,8 @@ def check_entering(hq, fr, api, tool):
     load(fr, [fay | {"status": "pending"}], "--apply")
     equal([named(fr, name)["status"] for name in names[:3]], ["active", "active", "pending"])
 
+    for person in people[:2]:  # An import spares a member who changes while it runs.
+        linked(fr, person, hq_link="home")
     rows = tool + [dict.fromkeys(tool[0], "") | row | {"status": "active"}
                    for row in (rows[1], hal | {"email": "hal@example.com"})]
     result = load(fr, rows, *MIRROR)
@@ -235,6 +237,7 @@ def test_a_chapter_that_mirrors_its_own_tool():
         equal(ann(fr, "status", "name"), ["left", "Zoe Quist"])
         hq.ctl("members", "edit", ids[hq], "status=active", "applies_to=fr")
         until(lambda: ann(hq, "answers", "home"), ["fr:active", "fr"], "the link is back")
+        until(lambda: ann(fr, "hq_link"), ["home"], "the label has arrived")
         whole, tool = tool, [row for row in tool if row["name"] != NAMES[0]]
         run(removed=1, missing=1)
         until(lambda: ann(hq, "answers"), ["fr:removed"], "HQ sees the removal")
