@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* applying.c - Validate "applies_to", and number the versions of a record that has it. */
 #include "daemon/gate/applying.h"
+#include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
 #include "daemon/gate/policy.h"
 #include "daemon/own/batch.h"
@@ -114,11 +115,11 @@ static void date_applications(struct node *node, const struct write_op *op,
 
     if (applies_to_parse(named.text, &after) != OK)
         return;
-    if (!application_takes_part(scratch->old) || applies_to_parse(named.old, &before) != OK)
-        before.count = 0;
+    (void)link_facts_named(node, scratch->old[TIER_HQ], &before);
     for (size_t i = 0; i < after.count; i++)
         add_time(text, applied, after.codes[i],
-                 applies_to_has(&before, after.codes[i]) ? 0 : now_s);
+                 applies_to_has(&before, link_facts_receiver(node, after.codes[i])) ? 0
+                                                                                    : now_s);
     for (size_t i = 0; i < before.count; i++)
         add_time(text, applied, before.codes[i], 0);
     for (size_t i = 0; i < COUNT_OF(others); i++)

@@ -67,8 +67,7 @@ struct link_terms link_facts_terms(struct node *node, const struct linked_person
 
 /* --- at HQ -------------------------------------------------------------------------------- */
 
-/* Return the chapter that takes the applications to `code` now, or "". */
-static const char *receiver_of(const struct node *node, const char *code)
+const char *link_facts_receiver(const struct node *node, const char *code)
 {
     const struct roster_node *place = roster_find(node, code);
 
@@ -91,7 +90,7 @@ bool link_facts_named(const struct node *node, struct slice value, struct applie
         applies_to_parse(text, &stored) != OK || application_version(value) == 0)
         return false;
     for (size_t i = 0; i < stored.count; i++) {
-        const char *code = receiver_of(node, stored.codes[i]);
+        const char *code = link_facts_receiver(node, stored.codes[i]);
 
         if (code[0] != '\0')
             (void)applies_to_add(out, code);
@@ -109,7 +108,8 @@ bool link_facts_applied(const struct node *node, struct slice value, const char 
 
     (void)mp_map_get_text(value, APPLIED_FIELD, &text);
     while (application_next_time(&text, named, &time_s))
-        if (strcmp(receiver_of(node, named), code) == 0 && (!found || time_s > *out_time_s)) {
+        if (strcmp(link_facts_receiver(node, named), code) == 0 &&
+            (!found || time_s > *out_time_s)) {
             *out_time_s = time_s;
             found = true;
         }

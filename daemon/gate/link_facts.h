@@ -25,6 +25,8 @@ struct linked_person link_facts_person(struct node *node, const uint8_t hq_id[ID
 struct link_terms link_facts_terms(struct node *node, const struct linked_person *person,
                                    const struct slice values[TIERS_ALL]);
 
+/* Return the chapter that takes the applications to `code` now, or "". */
+const char *link_facts_receiver(const struct node *node, const char *code);
 /* HQ: Read "applies_to" in tier hq of a record, with each dissolved chapter replaced by its
  * receiver and without revoked chapters.  Return false if the record lacks the field. */
 bool link_facts_named(const struct node *node, struct slice value, struct applies_to *out);

@@ -197,8 +197,9 @@ static bool other_wins(const struct choice *choice, struct slice name, struct sl
 
     if (slice_is_text(name, APPLIED_FIELD)) /* the gate adds it to the kept record's */
         return other.size != 0;
-    if (layers_is_link(name) && !slice_is_text(name, ANSWERED_FIELD) &&
-        (choice->others_link || choice->has_layers))
+    if (slice_is_text(name, ANSWERED_FIELD))
+        return slice_compare(other, preferred) > 0;
+    if (layers_is_link(name) && (choice->others_link || choice->has_layers))
         return choice->others_link;
     if (slice_is_text(name, "expires"))
         return choice->others_end;

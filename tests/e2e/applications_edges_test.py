@@ -138,6 +138,8 @@ def test_dissolution():
                               (waiting, "pending"), (ended, "active")):
             linked(lu, at_hq, status=status)
         wait_until(lambda: len(members(lu)) == 6, MENDED, "each person has one row")
+        hq.ctl("members", "edit", declined, "applies_to=lu", "language=lb")
+        linked(lu, declined, status="left", language="lb")
         check(hq.status()["alarms"] == [], hq.status())
         result = report(hq, ended)
         check(("linked", "lu") in in_nodes(result), result)

@@ -152,7 +152,8 @@ def test_the_fields_are_checked():
         member = linked(de, ada)["id"]
         for node, who, field in ((hq, ada, "home=de"), (hq, ada, "answers=de:active"),
                                  (de, member, "hq_link=home"), (de, member, "hq_id="),
-                                 (de, member, "chapterd:own:name=A"), (de, member, "chapterd:link="),
+                                 (de, member, "chapterd:own:name=A"),
+                                 (de, member, "chapterd:link="),
                                  (hq, ada, "chapterd:applied="), (de, local, "hq_link=extra")):
             check("automatically" in refusal(node, "members", "edit", who, field), field)
         check("headquarters" in refusal(de, "members", "add", "name=B", "hq_link=extra"), "add")
