@@ -123,6 +123,25 @@ static enum status ask_if_similar(struct node *node, const struct linked_member 
     return reviews_forget(node, member->id, NULL);
 }
 
+/* Find the person's former row, which a merge that HQ has undone led to another record. */
+static bool find_former(struct node *node, const struct linked_member *member,
+                        const uint8_t hq_id[ID_SIZE], uint8_t id[ID_SIZE])
+{
+    const struct id_table *matched = &node->hq_links->feeds[node->feeds->own].matched;
+    const struct id_entry *entry = NULL;
+    struct slice values[TIERS_ALL];
+
+    application_member_id(hq_id, node->self->code, id);
+    while (!typed_records_get_member(node, id, values) || !is_free(values, true) ||
+           link_is_listed(node->self->code, id, values) ||
+           link_state_of(values[TIER_HQ]).applied_s < member->state.applied_s) {
+        if ((entry = id_table_next(matched, hq_id, entry)) == NULL)
+            return false;
+        memcpy(id, entry->id, ID_SIZE);
+    }
+    return true;
+}
+
 enum status matching_follow(struct node *node, const struct linked_member *member,
                             const uint8_t hq_id[ID_SIZE])
 {
@@ -148,9 +167,7 @@ enum status matching_follow(struct node *node, const struct linked_member *membe
     mp_writer_init_heap(&fields, LAYERS_SIZE_MAX);
     if ((status = history_shown_fields(values, &fields)) != OK)
         return status;
-    /* HQ has undone a merge, which had led the person's first row to another record. */
-    application_member_id(hq_id, node->self->code, other.id);
-    if (is_linked && typed_records_get_member(node, other.id, values) && is_free(values, true))
+    if (is_linked && find_former(node, member, hq_id, other.id))
         return unite(node, other.id, member->id);
     member_index_search(node, BY_PERSON, mp_writer_bytes(&fields), &search);
     if ((status = matching_find(&search, is_linked, other.id)) != NOT_FOUND)
