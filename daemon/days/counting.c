@@ -14,6 +14,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
+#include "proto/bug.h"
 
 #include <stdlib.h>
 
@@ -234,7 +235,7 @@ static enum status add_member(void *context, const struct counted_member *member
         return OK;
     billed.link = HQ_LINK_HOME;
     billed.expired = member->expired || member->paid_home != member->home;
-    counting_add(&sums->shares[member->home].ordinary, &billed);
+    counting_add(&sums->shares[BUG(IN_EVERY_SHARE) ? 0 : member->home].ordinary, &billed);
     billed.expired = member->expired || !has_paid;
     counting_add(&sums->shares[has_paid ? member->paid_home : member->home].paid_up, &billed);
     return OK;
@@ -279,7 +280,7 @@ enum status counting_with_shares(struct node *node, const struct day_terms *term
         const uint32_t feed = feeds_find(node, code);
 
         if (feed != NO_PEER)
-            share_write(out_shares, code, &shares[feed]);
+            share_write(out_shares, code, &shares[BUG(IN_EVERY_SHARE) ? 0 : feed]);
     }
     free(shares);
     return status == OK ? out_shares->status : status;
