@@ -32,7 +32,7 @@ static enum status read_record(struct node *node, struct store_txn *txn, uint32_
         node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
     uint8_t id[ID_SIZE] = { 0 };
     struct mp_reader reader;
-    struct store_row row;
+    struct store_row row = { .tiers = 0 };
 
     typed_records_mark_id(RECORD_SETTINGS, id);
     const enum status status = txn == NULL       ? node->turn->error
