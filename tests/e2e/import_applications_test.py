@@ -80,12 +80,18 @@ def check_hidden(node, api):
 
 
 def check_guard(hq):
-    people = [{"name": x["name"], "email": x["email"]} for x in members(hq)][:12]
-    for change in {"applies_to": "none"}, {"status": "left"}, {"expires": "2020-01-01"}:
-        text = text_of([x | change for x in people])
-        equal(codes(give(hq, text)), ["many-leave"])
-        equal(codes(give(hq, text_of([x | change for x in people[:7]]), options=())), [])
-    equal(give(hq, text, "accept = many-leave")["changed"], 12)
+    people = [{name: x[name] for name in ("name", "email", "status", "applies_to")}
+              for x in members(hq)]
+
+    def questions(count, change, *options):
+        text = text_of([x | change for x in people[:count]] + people[count:])
+        return codes(give(hq, text, options=options))
+
+    for change in {"applies_to": "none"}, {"status": "left"}:
+        equal(questions(12, change, *MIRROR), ["many-leave"])
+        equal(questions(7, change, "--mode=mirror") + questions(12, change), [])
+    equal(questions(12, {"status": "lapsed"}, "--mode=mirror"), [])
+    equal(questions(12, change, *MIRROR, "--force"), [])
 
 
 def test_the_list_at_hq():

@@ -11,6 +11,7 @@
 #include "client/import/match/repeats.h"
 #include "client/import/plan/row_notes.h"
 #include "client/import/read/ending.h"
+#include "client/import/settings.h"
 #include "proto/members/application.h"
 #include "proto/members/guard.h"
 
@@ -96,11 +97,11 @@ void implausible_count(struct symptoms *symptoms, const struct import *import,
     else if (member->active && plan->kept_expires &&
              has_passed(plan, columns_cell(row, columns->expires)))
         count(symptoms, SYMPTOM_LAPSES, name, ": ", columns_cell(row, columns->expires));
-    /* The end of a term that was already stored is no sign of a bad list. */
+    /* A lapse is a sign of a bad list only if it cuts a stored term short. */
     if (member->active && import->chapters.count > 0 &&
         (row_notes_drops_chapter(import) ||
          (status != MEMBER_NONE &&
-          !(status == MEMBER_LAPSED && has_passed(plan, plan->stored.expires)) &&
+          (status != MEMBER_LAPSED || paid_time_runs(plan->stored, plan->statuses.today)) &&
           existing_text(member, HQ_VERSION_FIELD).size > 0 &&
           !applies_to_includes(slice_of_text(APPLIES_TO_NONE),
                                existing_text(member, APPLIES_TO_FIELD)))))
@@ -250,12 +251,14 @@ static void add_question(struct import *import, enum symptom symptom, const char
                       found, total);
 }
 
-/* The chapters follow HQ without a guard of their own. */
+/* The chapters follow HQ without a guard of their own.  A script's import goes on, unless it is
+ * a mirror, which expects such a guard. */
 static void ask_leaving(const struct symptoms *symptoms, struct import *import)
 {
     const uint64_t active = import->members.active_count + symptoms->unlisted;
 
-    if (!guard_is_exceeded(symptoms->count[SYMPTOM_LEAVES], active) ||
+    if (!(import->settings->by_person || import->mode == PLAN_MIRROR) || import->force ||
+        !guard_is_exceeded(symptoms->count[SYMPTOM_LEAVES], active) ||
         questions_block(&import->questions) || !is_open(import, IMPLAUSIBLE_MOST_LAPSE) ||
         !is_open(import, "many-leave"))
         return;
