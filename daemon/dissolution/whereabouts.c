@@ -190,6 +190,21 @@ enum status whereabouts_note_move(struct node *node, const struct trail_stop *he
     return moved ? OK : TOO_LARGE;
 }
 
+static bool has_own_facts(const struct slice values[TIERS_ALL])
+{
+    struct layers layers;
+
+    layers_read(values, &layers);
+    for (size_t i = 0; i < layers.count; i++) {
+        const struct layer_field *field = &layers.fields[i];
+
+        if (field->own.size != 0 && !layers_is_link(field->name) &&
+            !slice_is_text(field->name, "kind") && !slice_is_text(field->own, "pending"))
+            return true;
+    }
+    return false;
+}
+
 bool whereabouts_stays_at_hq(const char *chapter, const char *into, const struct change *member)
 {
     const struct slice values[TIERS_ALL] = { member->value[TIER_FEDERATION],
@@ -204,10 +219,9 @@ bool whereabouts_stays_at_hq(const char *chapter, const char *into, const struct
 
     if (history_text(values, HQ_ID_FIELD).size == 0 || (is_linked && !has_receiver))
         return is_linked;
-    const struct slice covered = history_text(values, LAYER_OWN "status");
-    const bool has_answer =
-        (is_linked || link_state_of(values[TIER_HQ]).known) &&
-        (covered.size != 0 ? member_status_of(covered) : facts.status) != MEMBER_PENDING;
+    const bool has_answer = link_state_of(values[TIER_HQ]).known
+                                ? has_own_facts(values)
+                                : is_linked && facts.status != MEMBER_PENDING;
 
     return !(has_receiver && has_answer) && !link_is_listed(chapter, member->id, values);
 }

@@ -14,7 +14,7 @@
 
 #include <stdio.h>
 
-#define APPLIED_SIZE 1000 /* room for at least 26 chapters, with the named ones first */
+#define APPLIED_SIZE 800 /* room for at least 20 chapters, with the named ones first */
 
 static bool refuse(struct write_result *result, struct refusal refusal, const char *error)
 {
@@ -129,6 +129,23 @@ static void date_applications(struct node *node, const struct write_op *op,
         set_text(scratch, room, APPLIED_FIELD, text);
 }
 
+/* The other answers follow from the chapters' feeds, but only the record remembers a
+ * removal. */
+static void keep_removals(struct write_scratch *scratch, const struct applies_to *list,
+                          struct mp_writer *room)
+{
+    const struct slice answers = fields_edit(scratch, ANSWERS_FIELD).text;
+    char text[2 * APPLIES_TO_TEXT_SIZE] = "";
+
+    for (size_t i = 0; i < list->count && scratch->removed; i++)
+        if (slice_is_text(application_answer(answers, list->codes[i]), ANSWER_REMOVED))
+            text_add(text, sizeof text, "%s:" ANSWER_REMOVED " ", list->codes[i]);
+    fields_drop(scratch, HOME_FIELD);
+    fields_drop(scratch, ANSWERS_FIELD);
+    if (text[0] != '\0')
+        set_text(scratch, room, ANSWERS_FIELD, text);
+}
+
 /* The daemon must not overwrite a custom field that has the name of one of its own. */
 static bool may_take_part(struct write_scratch *scratch, const struct write_op *op,
                           struct write_result *result)
@@ -198,16 +215,14 @@ bool applying_check(struct node *node, const struct write_op *op, struct write_r
                        !linked_keep_field(scratch, op, HOME_FIELD, result) ||
                        !(refills || linked_keep_field(scratch, op, HQ_VERSION_FIELD, result))))
         return false;
-    if (!takes_part) {
-        fields_drop(scratch, ANSWERS_FIELD);
-        fields_drop(scratch, HOME_FIELD);
-    }
     if (!takes_part || !slice_equal(named.text, named.old)) {
         if (!read_list(node, named.text, &list, result))
             return false;
         set_text(scratch, &room, APPLIES_TO_FIELD, applies_to_format(&list, text));
         node->linked->changed |= list.count != 0 && !op->trial;
     }
+    if (!takes_part)
+        keep_removals(scratch, &list, &room);
     if (!takes_part || !slice_equal(fields_edit(scratch, APPLIES_TO_FIELD).text, named.old) ||
         fields_edit(scratch, APPLIED_FIELD).given)
         date_applications(node, op, &room);

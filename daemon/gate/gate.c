@@ -40,8 +40,8 @@ static enum status store(struct node *node, const struct write_op *op, const cha
     if (status != OK || (status = member_index_note(node, op, result->id)) != OK)
         return status;
     node->linked->changed |= !node->self->is_hq;
-    /* The chapters' answers cannot spoil a plan. */
-    if (policy_of(op)->link != LINK_SET || !node->self->is_hq)
+    /* The other side's facts cannot spoil a plan. */
+    if (policy_of(op)->link != LINK_SET)
         import_lock_note(node, op, result->id);
     return movers_note(node, op);
 }

@@ -276,6 +276,14 @@ static bool derive(struct row *row)
     return true;
 }
 
+static bool is_published(const struct node *node, const char *name, struct slice text)
+{
+    struct slice stored;
+
+    return mp_map_get_text(node->layered->stored[TIER_HQ], name, &stored) &&
+           slice_equal(stored, text);
+}
+
 /* R29.4: no value reaches a node that would not get it from its owner. */
 static enum tier tier_of(struct row *row, const struct write_field *stored)
 {
@@ -291,7 +299,8 @@ static enum tier tier_of(struct row *row, const struct write_field *stored)
     if (layers_is_link(field->name))
         return TIER_HQ;
     if (slice_is_text(field->name, CLASS_FIELD) && member_class_in_use(node))
-        return !is_own || field->own.size == 0 ||
+        return !is_own || field->own.size == 0 || is_published(node, CLASS_FIELD, field->own) ||
+                       is_published(node, LAYER_OWN CLASS_FIELD, field->own) ||
                        (classes_get(node, &classes) == OK &&
                         classes_find(&classes, field->own) != NULL)
                    ? TIER_HQ

@@ -38,9 +38,8 @@ bool linked_check(struct node *node, const struct write_op *op, enum hq_link was
     const struct field_edit person = fields_edit(scratch, HQ_ID_FIELD);
     const struct slice link = fields_edit(scratch, HQ_LINK_FIELD).text;
     const bool is_linked = hq_link_is_linked(hq_link_of(link));
-    const struct field_edit version = fields_edit(scratch, HQ_VERSION_FIELD);
-    const bool has_other_layer =
-        op->source == FROM_MERGE && !slice_equal(version.text, version.old);
+    /* Of two rows with one link, HQ has kept only one up to date. */
+    const bool has_other_layer = op->source == FROM_MERGE;
     /* A mirrored list has a member again whom it had removed, or a dissolution brings one. */
     const bool returns = !fields_is_present(scratch) &&
                          (policy_of(op)->link == LINK_REFILLED ||

@@ -113,7 +113,10 @@ enum status local_facts_keep(struct node *node, const struct write_op *op, const
     const bool present = fields_is_present(scratch);
 
     if (present && policy_is_listed(op)) {
-        if (value_is_removal(mp_map_get(op->fields, "status")))
+        /* A record that enters an applicant from HQ gets the status of a new member. */
+        if (value_is_removal(mp_map_get(op->fields, "status")) &&
+            !(fields_edit(scratch, "name").old.size == 0 &&
+              slice_is_text(fields_edit(scratch, "status").old, "pending")))
             fields_revert(scratch, "status");
         keep_unsubscription(node, op, result);
     }

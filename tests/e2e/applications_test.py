@@ -72,6 +72,7 @@ def test_from_sign_up_to_resignation():
         edit(hq, waiting, "status=active")
         linked(de, waiting, status="pending")
         equal(record(de, member)["street"], "Old Street")
+        check("Corrected Street" in de.ctl("members", "history", member)[1], "all data is reported")
         edit(fr, second, "mail=no")
         edit(hq, ada, "street=New Street", "mail=yes")
         becomes(de, member, street="New Street", mail=None)
@@ -263,6 +264,8 @@ def test_an_erasure_follows():
         for person in people[2], stays:
             becomes(hq, person, answers="de:removed")
             edit(hq, person, "language=de")
+        for verb in "remove", "restore":
+            hq.ctl("members", verb, people[2])
         gone_from_files([de], "Erased There")  # the removed member's tombstone is gone too
         de.stop()
         de.start()

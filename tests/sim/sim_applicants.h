@@ -77,8 +77,8 @@ struct sim_applicant {
     struct sim_rows rows[SIM_APPLICATION_NODES_MAX];
 };
 extern struct sim_applicant applicants[SIM_APPLICANTS_MAX];
-/* Each person has a member class of their own, so the signed figures say who is billed.  The last
- * entry is for people without a class. */
+/* Each person has a member class of their own, so the signed figures say who is billed.  The
+ * last entry is for people without a class. */
 extern const char *const sim_applicant_classes[SIM_APPLICANTS_MAX + 1];
 
 /* Compute the id under which a node's operator enters the person. */

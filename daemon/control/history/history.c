@@ -22,6 +22,7 @@
 #include "proto/base/text_key.h"
 
 #include <sodium.h>
+#include <stdio.h>
 
 /* The sections that learn names and addresses come before those that match by them. */
 static held_section *const sections[] = { held_changes,     held_copies, held_transfers,
@@ -164,13 +165,21 @@ static void write_fields(struct mp_writer *writer, const struct held *held)
             mp_fields_of(held->current[tier], RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
 
         while (mp_fields_next(&field)) {
+            const struct slice name = layers_base_name(field.name);
+            /* A value that the other layer covers is personal data too. */
+            const bool is_covered = name.size != field.name.size;
+            char label[FIELD_NAME_MAX + sizeof " (not shown)"];
             struct mp_writer *item;
 
-            if (slice_is_text(field.name, "updated") || layers_is_hidden(field.name))
+            if (slice_is_text(name, "updated") || layers_is_hidden(name) ||
+                (is_covered && (field.raw.size == 1 ||
+                                slice_equal(field.raw, history_field(held->current, name)))))
                 continue;
+            (void)snprintf(label, sizeof label, "%.*s%s", (int)name.size,
+                           (const char *)name.data, is_covered ? " (not shown)" : "");
             item = listing_add(&fields);
             const size_t map = mp_map_begin(item);
-            value_write_key_text(item, "field", field.name);
+            mp_write_key_text(item, "field", label);
             mp_write_key_text(item, "tier", tier_name((enum tier)tier));
             value_write_key(item, "value", field.raw);
             mp_map_end(item, map);
