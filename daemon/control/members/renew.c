@@ -30,6 +30,7 @@ struct renewal {
     uint8_t id[ID_SIZE];
     bool found;
     bool repeated;
+    bool ends_at_hq; /* so the member is no life member, even without a term here */
     enum member_status status;
     int32_t expires; /* before the renewal */
 };
@@ -143,6 +144,7 @@ static enum status look_up(struct node *node, struct store_txn *txn, struct rene
     if ((status = record_view_init(&view, node, own, txn, &change, true)) != OK)
         return status;
     renewal->found = true;
+    renewal->ends_at_hq = record_view_text(&view, LAYER_HQ "expires", &text);
     if (record_view_text(&view, "status", &text))
         renewal->status = member_status_of(text);
     if (!record_view_text(&view, "expires", &text) || !date_parse(text, &renewal->expires))
@@ -226,7 +228,7 @@ static struct refusal refusal_of(const struct renewal *renewal, int32_t until,
         (void)snprintf(out_error, CONTROL_TEXT_SIZE, "this chapter has no member with that id");
         return REFUSAL("no-member");
     }
-    if (membership_is_endless(renewal->status, renewal->expires)) {
+    if (membership_is_endless(renewal->status, renewal->expires) && !renewal->ends_at_hq) {
         (void)snprintf(out_error, CONTROL_TEXT_SIZE,
                        "the membership never expires, so a renewal would shorten it. To give "
                        "it an end, use chapterctl members edit ID expires=DATE");
