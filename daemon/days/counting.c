@@ -90,9 +90,11 @@ static enum status index_row(struct walk *walk, uint32_t feed, const struct chan
 
     if (is_counted && member_index_key(BY_HASH, values, key))
         status = id_table_add(&walk->unlinked, key, (const uint8_t *)code);
-    if (status != OK || facts.hq_link == HQ_LINK_NONE ||
-        !uuid_parse(history_text(values, HQ_ID_FIELD), key))
+    if (status != OK || facts.hq_link == HQ_LINK_NONE)
         return status;
+    /* A derived id names the person even if tier hq is missing. */
+    if (!uuid_parse(history_text(values, HQ_ID_FIELD), key))
+        return id_table_add(&walk->linked, row->id, row->id);
     const struct linked_person person = link_facts_person(walk->node, key);
     struct change record;
 
