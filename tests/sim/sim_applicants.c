@@ -421,7 +421,7 @@ static void note_dissolution(int index)
         read_member(&row,
                     (struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] },
                     member);
-        if (member->has_hq_id && member->answer != MEMBER_PENDING)
+        if (member->has_hq_id && (member->answer != MEMBER_PENDING || member->has_term))
             applicant->receiver = sim_node_of(place->entry.into);
     }
     store_abort(&hq->turn->txn);
