@@ -308,7 +308,11 @@ enum status reminders_screen(struct node *node, uint32_t feed, const struct wire
     if (node->self->is_hq || feed == node->feeds->own || place == NULL ||
         !(chunk->tiers & TIERS_FEDERATION))
         return OK;
-    const bool forgotten = is_rewrite_forgotten(node, feed, &place->entry);
+    /* A peer may hold a forgotten rewrite too, whose head would be rejected only at the end. */
+    const bool forgotten =
+        is_rewrite_forgotten(node, feed, &place->entry) ||
+        (chunk->epoch > place->entry.epoch && stored->tier[TIER_FEDERATION].horizon != 0 &&
+         strcmp(stored->origin, "hq") != 0);
 
     if (!forgotten && place->entry.state != CHAPTER_REVOKED)
         return OK;
