@@ -186,7 +186,12 @@ static enum status consider(struct node *node, struct reply *reply, const struct
     }
     entry.home = hq_link_is_linked(member.link) && member.status == MEMBER_ACTIVE &&
                  slice_is_text(history_text(values, HOME_FIELD), code);
-    if (!is_behind(&member, entry.version, state, applies)) {
+    /* A restore can pair an old version with newer values of tier federation (R24.15). */
+    const bool is_refilled =
+        named && member.state.known && member.version != 0 && entry.version == member.version &&
+        entry.version < node->signing->epoch_first && row->seq >= node->signing->epoch_first;
+
+    if (!is_refilled && !is_behind(&member, entry.version, state, applies)) {
         entry.version = 0;
         return entry.home == (member.link == HQ_LINK_HOME) ? OK : add_entry(reply, entry, NULL);
     }
