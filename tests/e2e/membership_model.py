@@ -1,26 +1,68 @@
 # SPDX-License-Identifier: MPL-2.0
-"""A simple model of one chapter's members, written from client/doc/days.md and chapterctl(1).
+"""What a treasurer expects of a federation: who is a member, who is billed and who votes.
 
-The model never sleeps: it lives through every day in turn.  model_test.py compares real daemons,
-which skip days and get switched off, with it."""
+The model is written from the manuals in client/doc, and knows nothing of records or messages.  It
+lives through every day in turn.  model_test.py compares real daemons, which skip days and get
+switched off, with it."""
 
 import collections
 import dataclasses
 import datetime
+import itertools
 
 DAY = datetime.timedelta(days=1)
 KINDS = ("individual", "organization", "affiliate")
+HQ = "hq"
 
 
 @dataclasses.dataclass
-class Member:
+class Membership:
+    """What one office, HQ or a chapter, has itself said about a person."""
+
+    status: str = "pending"
+    kind: str = "individual"
+    member_class: str | None = None
+    joined: datetime.date | None = None
+    expires: datetime.date | None = None
+    mail: str | None = None
+    updated: datetime.date | None = None
+    entered: bool = True  # False if the chapter knows the person only from HQ
+    linked: bool = False  # the chapter has heard that the person is HQ's member too
+    mail_at_hq: str | None = None  # an unsubscription outlasts the membership of HQ
+    answered: int = 0  # when the status was last set
+
+
+@dataclasses.dataclass(eq=False)
+class Person:
     name: str
     email: str
+    at: dict[str, Membership] = dataclasses.field(default_factory=dict)  # by office
+    applies_to: tuple[str, ...] = ()
+    applied: dict[str, int] = dataclasses.field(default_factory=dict)  # when, also if dropped since
+    removed: dict[str, int] = dataclasses.field(default_factory=dict)  # when, by chapter
+    erased_at_hq: bool = False
+
+
+@dataclasses.dataclass
+class Office:
+    """The settings of HQ or of a chapter.  The value HQ means that the setting is inherited."""
+
+    ends: str | None = HQ
+    grace_days: int | str | None = HQ
+    fee: str | None = None
+    online: bool = True
+
+
+@dataclasses.dataclass
+class Counted:
+    """A member at the start of a count date."""
+
+    person: Person
+    office: str  # counts the person, and has them on its roll
     kind: str
-    status: str
-    expires: datetime.date | None
-    updated: datetime.date
-    member_class: str | None = None
+    member_class: str | None
+    expired: bool
+    payers: dict[str, bool]  # chapter -> whether the person is paid up there, in order of choice
 
 
 @dataclasses.dataclass
@@ -32,106 +74,270 @@ class Terms:
     paid_up: bool = False
     rates: dict[str, int] = dataclasses.field(default_factory=dict)  # in cents
 
+    def payer(self, member):
+        return next((code for code, paid in member.payers.items() if paid or not self.paid_up),
+                    None)
 
-@dataclasses.dataclass
-class Counted:
-    """An active member at the start of a count date."""
+    def dues(self, code, members):
+        return self.rates.get("chapter", 0) + sum(
+            self.rates.get(m.member_class, self.rates[m.kind])
+            for m in members if self.payer(m) == code)
 
-    kind: str
-    member_class: str | None
-    expired: bool
-
-
-@dataclasses.dataclass
-class Tally:
-    members: dict[str, Counted]
-
-    @property
-    def kinds(self):
-        return collections.Counter(m.kind for m in self.members.values())
-
-    @property
-    def expired(self):
-        return sum(m.expired for m in self.members.values())
-
-    def billed(self, terms):
-        return {key: m for key, m in self.members.items() if not (terms.paid_up and m.expired)}
-
-    def dues(self, terms):
-        rates = terms.rates
-        return rates.get("chapter", 0) + sum(
-            rates.get(m.member_class, rates[m.kind]) for m in self.billed(terms).values())
-
-    def roll(self, terms):
-        return {key: m for key, m in self.billed(terms).items()
-                if m.member_class not in terms.no_vote}
+    def votes(self, member):
+        return member.member_class not in self.no_vote and not (self.paid_up and member.expired)
 
 
-class Chapter:
-    def __init__(self, today, grace_days=None):
+def latest(*dates):
+    return max(filter(None, dates), default=None)
+
+
+class Society:
+    def __init__(self, today):
         self.today = today
-        self.grace_days = grace_days
-        self.members = {}
+        self.offices = {HQ: Office(None, None)}
+        self.people = []
+        self.moments = itertools.count(1)  # put applications and answers in order
         self.seen = collections.Counter()  # which situations have occurred
 
-    def active(self):
-        return {key: m for key, m in self.members.items() if m.status == "active"}
+    # Membership years.
 
-    def last_day(self, member):
-        if member.expires is None:
-            return datetime.date.max
-        return member.expires + (self.grace_days or 0) * DAY
+    def year(self, code):
+        """Return the last day of the office's membership year, and its days of grace."""
+        own, hq = self.offices[code], self.offices[HQ]
+        return (hq.ends if own.ends == HQ else own.ends,
+                hq.grace_days if own.grace_days == HQ else own.grace_days)
 
-    def overdue(self):
-        return {key: m for key, m in self.active().items() if self.last_day(m) < self.today}
+    def new_term(self, code):
+        """Return the end of a term that begins today.  The last two months of a year are free."""
+        if ends := self.year(code)[0]:
+            month, day = map(int, ends.split("-"))
+            return datetime.date(self.today.year + (self.today.month + 2 > month), month, day)
+        return None
 
-    def waiting(self):
-        """Return the ids of the overdue members who are in a large group."""
+    def last_day(self, code, own):
+        return own.expires + (self.year(code)[1] or 0) * DAY if own.expires else datetime.date.max
+
+    def overdue(self, code, own):
+        return self.last_day(code, own) < self.today
+
+    def expired(self, own):
+        return own.expires is not None and own.expires < self.today
+
+    # A person's standing.
+
+    def charges(self, person, code):
+        """Return whether a linked person pays the chapter, and not only HQ."""
+        fee = self.offices[code].fee
+        return fee == "chapter" or (fee is None and person.at[HQ].expires is None)
+
+    def status(self, person, code):
+        own, hq = person.at[code], person.at.get(HQ)
+        if not own.linked:
+            return own.status if own.entered else "left"
+        if not hq or hq.status == "left" or code not in person.applies_to:
+            return "left"
+        if own.status == "left" and own.answered < person.applied[code]:
+            return "pending"
+        if own.status in ("pending", "suspended", "left"):
+            return own.status
+        if hq.status != "active":
+            return "lapsed"
+        if self.charges(person, code):
+            return "lapsed" if self.overdue(code, own) else own.status
+        return "active"
+
+    def shown(self, person, code):
+        """Return what the office's list says about the person."""
+        own, hq = person.at[code], person.at.get(HQ)
+        shown = {"status": self.status(person, code), "joined": own.joined}
+        if own.linked and hq.status != "left" and code in person.applies_to:
+            expires = (own.expires if self.charges(person, code) else
+                       hq.expires if self.offices[code].fee else latest(own.expires, hq.expires))
+            shown.update(kind=hq.kind, member_class=hq.member_class, expires=expires,
+                         mail=own.mail or hq.mail)
+        elif own.entered and not own.linked:
+            shown.update(kind=own.kind, member_class=own.member_class, expires=own.expires,
+                         mail=own.mail or own.mail_at_hq)
+        return shown
+
+    def is_active(self, person, code):
+        return code in person.at and self.status(person, code) == "active"
+
+    def counts_at(self, person):
+        """Return the offices that count the person.  Only unlinked memberships make that two."""
+        return [code for code, own in person.at.items()
+                if not own.linked and self.is_active(person, code)]
+
+    def payers(self, person, office):
+        paid = not self.expired(person.at[office])
+        if office != HQ:
+            return {office: paid}
+        if self.counts_at(person) != [HQ]:
+            return {}  # a chapter already pays for the person as its own member
+        return {code: paid and not (self.charges(person, code) and self.expired(person.at[code]))
+                for code in person.applies_to if self.is_active(person, code)}
+
+    def count(self, classes):
+        """Count the members.  A class that HQ has dropped counts as none."""
+        members = []
+        for person in self.people:
+            for code in self.counts_at(person):
+                own = person.at[code]
+                member_class = own.member_class if own.member_class in classes else None
+                members.append(Counted(person, code, own.kind, member_class, self.expired(own),
+                                       self.payers(person, code)))
+        return members
+
+    # Lapses.
+
+    def waiting(self, code, overdue):
+        """Return the overdue people who are in a large group, and so need a confirmation."""
+        ends, grace_days = self.year(code)
         groups = collections.defaultdict(set)
-        overdue = self.overdue()
-        for key, member in overdue.items():
-            if self.grace_days is None:
-                groups["expired together", self.last_day(member)].add(key)
-            if member.updated > self.last_day(member):
-                groups["entered late", member.updated].add(key)
+        for person, last_day in overdue.items():
+            if grace_days is None and last_day.strftime("%m-%d") != ends:
+                groups["expired together", last_day].add(person)
+            if person.at[code].updated > last_day:
+                groups["entered late", person.at[code].updated].add(person)
         waiting = set()
         for (_, day), group in groups.items():
-            total = group | {key for key, m in self.active().items()
-                             if key not in overdue or self.last_day(m) > day}
-            if len(group) > 5 and len(group) * 10 > len(total):
+            if len(group) > 5 and len(group) * 10 > len(group | {
+                    p for p in self.people
+                    if self.is_active(p, code) and overdue.get(p, datetime.date.max) > day}):
                 waiting |= group
         return waiting
 
-    def lapse(self, confirmed=False):
-        for key in self.overdue().keys() - (set() if confirmed else self.waiting()):
-            self.members[key].status = "lapsed"
-            self.members[key].updated = self.today
+    def overdue_at(self, code):
+        """Return the last days of the office's own members who are active but overdue."""
+        return {p: self.last_day(code, own) for p in self.people
+                if (own := p.at.get(code)) and own.status == "active" and own.entered
+                and not own.linked and self.expired(own) and self.overdue(code, own)}
+
+    def lapse(self, code, confirmed=False):
+        overdue = self.overdue_at(code)
+        for person in overdue.keys() - (set() if confirmed else self.waiting(code, overdue)):
+            self.write(person, code, status="lapsed")
             self.seen["confirmed lapse" if confirmed else "lapse"] += 1
 
     def next_day(self):
         self.today += DAY
-        self.lapse()
+        for code in self.offices:
+            self.lapse(code)
 
-    def edit(self, key, **fields):
-        member = self.members[key]
-        changed = dataclasses.replace(member, **fields)
-        if "status" not in fields and changed.expires != member.expires:
-            if member.status == "lapsed" and changed.expires >= self.today:
-                changed.status = "active"
+    # What people and offices do.
+
+    def write(self, person, code, **facts):
+        changed = dataclasses.replace(person.at.get(code, Membership()), **facts)
+        if changed != person.at.get(code):
+            person.at[code] = dataclasses.replace(changed, updated=self.today)
+
+    def enter(self, person, code, **facts):
+        if facts["status"] == "active":
+            facts.setdefault("expires", self.new_term(code))
+        self.combine(person, code, Membership(updated=self.today, **facts))
+
+    def approval_begins_term(self, person, code):
+        own, office, status = person.at[code], self.offices[code], self.status(person, code)
+        if own.linked and not (self.charges(person, code) and (office.fee or office.ends != HQ)):
+            return False
+        if own.expires:
+            return status == "pending" and self.overdue(code, own)
+        return status in ("pending", "left")
+
+    def edit(self, person, code, **facts):
+        own, before = person.at[code], self.status(person, code)
+        if facts.get("status", before) != before:
+            facts["answered"] = next(self.moments)
+        if facts.get("status") == "active":
+            if before == "pending":
+                facts["joined"] = own.joined or self.today
+            if self.approval_begins_term(person, code):
+                facts.setdefault("expires", self.new_term(code) or own.expires)
+        elif "status" not in facts and facts.get("expires") not in (None, own.expires):
+            if own.status == "lapsed" and facts["expires"] >= self.today:
+                facts["status"] = "active"
                 self.seen["renewal of a lapsed member"] += 1
-            elif member.status == "active" and self.last_day(changed) < self.today:
-                changed.status = "lapsed"
-        if changed != member:
-            changed.updated = self.today
-            self.members[key] = changed
+            elif (own.status == "active" and not own.linked
+                  and self.overdue(code, Membership(**facts))):
+                facts["status"] = "lapsed"
+        self.write(person, code, **facts)
 
-    def tally(self, classes):
-        """Count the active members.  A class that HQ has dropped counts as none."""
-        active = self.active()
-        tally = Tally({key: Counted(m.kind, m.member_class if m.member_class in classes else None,
-                                    m.expires is not None and m.expires < self.today)
-                       for key, m in active.items()})
-        self.seen["expired members counted"] += tally.expired > 0
-        self.seen["dropped class counted"] += any(
-            m.member_class not in (None, *classes) for m in active.values())
-        return tally
+    def apply(self, person, codes):
+        for code in codes:
+            if code not in person.applies_to:
+                person.applied[code] = next(self.moments)
+        person.applies_to = codes
+
+    def remove(self, person, code):
+        own = person.at.pop(code)
+        if own.linked:
+            person.removed[code] = next(self.moments)
+        return own
+
+    def erase(self, person, code):
+        """Follow a removal with an erasure, which also answers an application on its way."""
+        person.erased_at_hq = code == HQ
+        person.removed[code] = next(self.moments)
+
+    def combine(self, person, code, other):
+        """Unite two memberships of one person, so that no answer and no payment is lost."""
+        own = person.at.setdefault(code, other)
+        order = ("suspended", "active", "lapsed", "left", "pending")
+        answer = min(own, other, key=lambda m: (order.index(m.status), -m.answered))
+        person.at[code] = dataclasses.replace(
+            own if own.entered else other, status=answer.status, answered=answer.answered,
+            joined=min(filter(None, (own.joined, other.joined)), default=None),
+            expires=latest(own.expires, other.expires), mail=own.mail or other.mail,
+            linked=own.linked or other.linked, updated=self.today)
+
+    def move(self, person, code, own):
+        self.combine(person, code, dataclasses.replace(own, mail=own.mail or own.mail_at_hq))
+
+    def merge(self, person, twin):
+        """HQ finds that the twin is the same person, who has signed up a second time."""
+        person.applies_to = tuple(dict.fromkeys(person.applies_to + twin.applies_to))
+        person.applied |= twin.applied
+        for code, other in twin.at.items():
+            self.combine(person, code, other)
+        self.people.remove(twin)
+
+    def dissolve(self, old, new):
+        for person in self.people:
+            own = person.at.pop(old, None)
+            # An applicant about whom the chapter has said nothing simply applies to the new one.
+            if own and (own.entered or own.status != "pending" or own.expires or own.mail
+                        or own.mail_at_hq):
+                self.move(person, new, own)
+            if old in person.applied:  # either chapter's answer settles both applications
+                named = [person.applied[code] for code in (old, new) if code in person.applies_to]
+                person.applied[new] = min(named, default=person.applied.pop(old))
+            person.applies_to = tuple(dict.fromkeys(
+                new if code == old else code for code in person.applies_to))
+        del self.offices[old]
+
+    def spread_news(self):
+        """Let the chapters that are online hear who has joined or left HQ."""
+        for person in self.people:
+            for code in person.applied:
+                if self.offices[code].online:
+                    self.hear(person, code)
+
+    def hear(self, person, code):
+        own, hq = person.at.get(code), person.at.get(HQ)
+        if not own:
+            if (self.is_active(person, HQ) and code in person.applies_to
+                    and person.applied[code] > person.removed.get(code, 0)):
+                self.write(person, code, entered=False, linked=True, mail_at_hq=hq.mail)
+        elif hq and hq.status != "pending":
+            own.linked = True
+            if code in person.applies_to:
+                own.mail_at_hq = hq.mail
+        elif person.erased_at_hq and not own.entered:
+            del person.at[code]
+        elif person.erased_at_hq:
+            self.write(person, code, linked=False, mail_at_hq=None,
+                       status="left" if own.linked else own.status)
+        elif own.linked:
+            self.write(person, code, linked=False)
+            if own.status == "active" and self.overdue(code, own):
+                self.write(person, code, status="lapsed")

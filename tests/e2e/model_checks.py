@@ -1,0 +1,201 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The comparisons of model_test.py: what the daemons report, against what the model expects."""
+
+import collections
+import dataclasses
+import datetime
+import math
+from fractions import Fraction
+
+from control import rows
+from dated import ROUND_S
+from federation import HEARD, Failed
+from membership_model import HQ, KINDS, Counted
+from model_world import text
+
+
+class Difference(Failed):
+    def __init__(self, message, names):
+        super().__init__(message)
+        self.names = list(names)  # of the people whose stories may explain it
+
+
+@dataclasses.dataclass
+class Count:
+    """The model's count of one date."""
+
+    date: datetime.date
+    members: list[Counted]
+    ids: dict[str, dict[str, str]]  # office -> name -> id, on that date
+
+    def at(self, code):
+        return [m for m in self.members if m.office == code]
+
+
+def equal(what, found, wanted, names=()):
+    if found != wanted:
+        raise Difference("%s: %r, but the model has %r" % (what, found, wanted), names)
+
+
+def eventually(w, compare, *arguments):
+    """Repeat a comparison until it succeeds, or report its last difference."""
+    last = None
+
+    def succeeds():
+        nonlocal last
+        last = None
+        try:
+            compare(w, *arguments)
+        except Difference as difference:
+            last = difference
+        return not last
+
+    try:
+        w.f.hurry_until(succeeds, HEARD + ROUND_S, compare.__name__)
+    except Failed as failed:
+        raise last or failed from None
+
+
+def by_kind(members):
+    return [sum(m.kind == kind for m in members) for kind in KINDS]
+
+
+# The present.
+
+def compare_copies(w):
+    feeds = {code: {feed["chapter"]: feed for feed in w.f.nodes[code].ask("status")["feeds"]}
+             for code in w.online()}
+    for origin in feeds:
+        copies = {feeds[code].get(origin, {}).get("seq") for code in feeds}
+        equal("positions in the feed of " + origin, copies | {feeds[HQ][origin]["hq_seq"]},
+              {feeds[origin][origin]["seq"]})
+
+
+def wait_for_copies(w):
+    eventually(w, compare_copies)
+
+
+def compare_list(w, code, wanted, reader):
+    found = collections.defaultdict(list)
+    for row in rows(w.f.nodes[reader].control, chapter=code):
+        row["linked_to"] = row.get("hq_id") if row.get("hq_link") != "ended" else None
+        found[row.get("name", row["id"])].append(row)
+    for name in {**wanted, **found}:
+        fields = wanted.get(name, ["status"])
+        equal("%s in the list of %s at %s" % (name, code, reader),
+              [{field: row.get(field) for field in fields} for row in found.get(name, [])],
+              [wanted[name]] if name in wanted else [], [name])
+    w.ids[code] = {name: row["id"] for name, (row,) in found.items()}
+
+
+def expected_list(w, code):
+    wanted = {}
+    for person in w.model.people:
+        if code in person.at:
+            wanted[person.name] = {field: text(value)
+                                   for field, value in w.model.shown(person, code).items()}
+            linked = person.at[code].linked and "kind" in wanted[person.name]
+            wanted[person.name]["linked_to"] = w.ids[HQ][person.name] if linked else None
+    return wanted
+
+
+def compare_people(w, reader=None):
+    """Wait until every office's list, or the reader's copy of it, is what the model expects."""
+    w.model.spread_news()
+    for code in w.online():
+        eventually(w, compare_list, code, expected_list(w, code), reader or code)
+    wait_for_copies(w)
+
+
+def compare_total(w):
+    members = w.model.count(w.classes)
+    for code in w.online():
+        counts = w.f.nodes[code].ask("counts")
+        equal("members at %s, in all and by kind" % code,
+              [counts["members"], *(counts[kind + "s"] - counts.get("linked_%ss" % kind, 0)
+                                    for kind in KINDS)], [len(members), *by_kind(members)])
+
+
+def compare_membership_checks(w, person):
+    for code in HQ, w.random.choice(w.chapters()):
+        equal("membership check of %s at %s" % (person.name, code),
+              w.api(code).is_active(email=person.email),
+              bool(w.model.counts_at(person)) if code == HQ else w.model.is_active(person, code),
+              [person.name])
+
+
+# Count dates.
+
+def compare_figures(what, row, members):
+    """Compare signed figures.  These also include linked memberships, which count for nothing
+    and depend on when the chapter heard from HQ."""
+    extra = [row[kind + "s"] - count for kind, count in zip(KINDS, by_kind(members))]
+    expired = row.get("expired", row.get("lapses_waiting")) - sum(m.expired for m in members)
+    if min(extra) < 0 or sum(extra) != row["linked"] or not 0 <= expired <= row["linked"]:
+        raise Difference("%s: %r, but the model has %r unlinked, of whom %d have expired" % (
+            what, row, by_kind(members), sum(m.expired for m in members)), [])
+
+
+def compare_tallies(w, count, day):
+    equal("tallies of %s" % count.date, {row["chapter"] for row in day["chapters"]}, set(count.ids))
+    for row in day["chapters"]:
+        compare_figures("tally for %s" % count.date, row, count.at(row["chapter"]))
+    if w.classes:
+        equal("classes without figures for %s" % count.date,
+              {m.member_class for m in count.members} - {r["class"] for r in day["classes"]}, set())
+        for row in day["classes"]:
+            compare_figures("class for %s" % count.date, row,
+                            [m for m in count.members if m.member_class == row["class"]])
+
+
+def compare_closed_total(w, count):
+    for code in w.online():
+        day = w.f.nodes[code].ask("days.show", date=str(count.date))
+        equal("total for %s at %s" % (count.date, code), day["memberships"] - day["linked"],
+              len(count.members))
+
+
+def compare_dues(w, count, terms):
+    date = str(count.date)
+    wanted = {code: terms.dues(code, count.members) for code in count.ids if code != HQ}
+    for reader in HQ, w.random.choice(w.chapters()):
+        dues = w.f.nodes[reader].json("dues", date)
+        equal("chapters billed for " + date, {row["chapter"] for row in dues["rows"]}, set(wanted))
+        for row in dues["rows"]:
+            code = row["chapter"]
+            names = [p.name for p in w.model.people if code in p.applied
+                     and code in p.at and p.at[code].status != "pending"]
+            items = ", ".join("%(count)d %(name)s at %(rate)d" % item for item in row["items"])
+            equal("dues of %s for %s at %s (%s)" % (code, date, reader, items),
+                  row["amount"], wanted[code], names)
+            expired = sum(not m.payers[code] for m in count.members
+                          if code == (terms.payer(m) or next(iter(m.payers), None)))
+            equal("expired members of %s who are billed, and who are not, for %s" % (code, date),
+                  (row["lapses_waiting"], row["not_billed"]),
+                  (0, expired) if terms.paid_up else (expired, 0), names)
+        equal("total dues for " + date, dues["total"], sum(wanted.values()))
+    expired = any(row["lapses_waiting"] or row["not_billed"] for row in dues["rows"])
+    equal("warning about expired members for " + date,
+          "expired" in "".join(w.f.nodes[reader].ctl("dues", date)[1:]), expired)
+    w.seen["expired members not billed"] += terms.paid_up and expired
+
+
+def compare_election(w, count, terms):
+    date = str(count.date)
+    for code, ids in count.ids.items():
+        names = {key: name for name, key in ids.items()}
+        wanted = {ids[m.person.name] for m in count.at(code) if terms.votes(m)}
+        roll = w.f.nodes[code].json("roll", "export", date)
+        found = {row["id"] for row in roll if "name" in row}
+        wrong = sorted(names.get(key, key) for key in found ^ (wanted & {*w.ids[code].values()}))
+        equal("people wrongly on or off the roll of %s for %s" % (code, date), wrong, [], wrong)
+        equal("size of the roll of %s for %s" % (code, date), len(roll), len(wanted))
+    share = w.random.choice(["1/3", "2/3", "1/2"])
+    voters = sum(m.kind == "individual" and terms.votes(m) for m in count.members)
+    found = w.f.nodes[w.random.choice(w.online())].json("roll", "quorum", date, share)
+    equal("voters and quorum of %s for %s" % (share, date), (found["voters"], found["quorum"]),
+          (voters, math.ceil(voters * Fraction(share))))
+    w.seen["roll"] += 1
+    w.seen["class without a vote"] += any(m.member_class in terms.no_vote for m in count.members)
+    w.seen["expired members without a vote"] += terms.paid_up and any(
+        m.expired for m in count.members)
