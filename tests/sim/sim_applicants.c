@@ -248,6 +248,7 @@ static void read_person(int index, struct store_txn *txn, size_t k, struct state
     struct slice values[TIERS_ALL];
     struct change row;
 
+    memset(state->active, 0, sizeof state->active);
     applicants[k].at[index].present = false;
     applicants[k].rows[index] = (struct sim_rows){ .count = 0 };
     if (generation == 0 || store_cursor_open(txn, generation, TIERS_BOTH, 0, &cursor) != OK)
@@ -255,7 +256,12 @@ static void read_person(int index, struct store_txn *txn, size_t k, struct state
     while (store_cursor_next(&cursor, &row) == OK) {
         if (row.type != RECORD_MEMBER || !(row.tiers & TIERS_FEDERATION) ||
             value_is_removal(row.value[TIER_FEDERATION]) ||
-            store_get_values(txn, &row, values) != OK || !is_row_of(index, k, row.id, values))
+            store_get_values(txn, &row, values) != OK)
+            continue;
+        /* Count everybody, because a row without tier hq may not say whose it is. */
+        state->active[hq_link_of(history_text(values, HQ_LINK_FIELD))] +=
+            member_status_of(history_text(values, "status")) == MEMBER_ACTIVE;
+        if (!is_row_of(index, k, row.id, values))
             continue;
         struct sim_member member = { .made = is_made(index, k, row.id) };
 
@@ -263,7 +269,6 @@ static void read_person(int index, struct store_txn *txn, size_t k, struct state
         take_row(index, k, &member);
         if ((member.listed || !member.made) && !hq_link_is_linked(member.link))
             state->own |= 1u << k;
-        state->active[member.link] += member.status == MEMBER_ACTIVE;
     }
 }
 
