@@ -85,13 +85,6 @@ static enum status follow_hq(struct node *node)
     return OK;
 }
 
-static enum status note_change(struct node *node, const uint8_t hq_id[ID_SIZE])
-{
-    (void)hq_id;
-    node->linked->changed = true;
-    return OK;
-}
-
 static enum status run(struct node *node)
 {
     const bool is_hq = node->self->is_hq;
@@ -106,7 +99,7 @@ static enum status run(struct node *node)
     }
     /* The index follows signed rows. */
     if ((status = batch_seal(node)) != OK ||
-        (status = hq_links_update(node, is_hq ? answers_queue : note_change)) != OK)
+        (status = hq_links_update(node, answers_queue)) != OK)
         return status;
     if (!is_hq)
         return (status = intake_turn(node)) == OK ? endings_turn(node) : status;

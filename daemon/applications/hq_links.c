@@ -75,7 +75,8 @@ static enum status read_row(struct node *node, uint32_t feed, enum tier tier,
              mp_map_get(row->value[TIER_FEDERATION], HQ_LINK_FIELD).size != 0)
         status = hq_links_add(node, feed, row->id, nobody);
     for (const struct id_entry *entry = NULL;
-         status == OK && (entry = id_table_next(people, row->id, entry)) != NULL;)
+         status == OK && node->self->is_hq &&
+         (entry = id_table_next(people, row->id, entry)) != NULL;)
         status = visit(node, entry->id);
     return status;
 }
@@ -96,7 +97,7 @@ static enum status read_tier(struct node *node, uint32_t feed, enum tier tier,
     /* A member can then be gone without a tombstone. */
     if (read->generation != stored->generation ||
         (read->seq != 0 && read->seq < stored->horizon))
-        for (uint32_t i = 0; i < links->people.count && status == OK; i++)
+        for (uint32_t i = 0; i < links->people.count && status == OK && node->self->is_hq; i++)
             status = visit(node, links->people.entries[i].id);
     if (read->generation != stored->generation)
         *read = (struct links_read){ .generation = stored->generation };

@@ -37,7 +37,7 @@ struct linked_member {
     struct link_state state;
 };
 
-/* Called for each person whose record or linked member may have changed. */
+/* Called at HQ for each person whose record or linked member may have changed. */
 typedef enum status hq_links_visit(struct node *node, const uint8_t hq_id[ID_SIZE]);
 
 void hq_links_done(struct hq_links *links);

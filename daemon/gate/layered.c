@@ -235,9 +235,8 @@ static void warn_of_covered(struct row *row, struct link_outcome outcome)
     if (outcome.hq_charges || outcome.status != result->status_after)
         result->warnings &=
             ~(1u << WARNING_OVERDUE | 1u << WARNING_STILL_LAPSED | 1u << WARNING_LAPSES_PAID);
-    result->status_followed = outcome.status != result->status_after
-                                  ? !layers_get(&row->layers, "status").is_hqs
-                                  : result->status_followed;
+    if (outcome.status != result->status_after)
+        result->status_followed = !layers_get(&row->layers, "status").is_hqs;
     result->status_before = row->was.status;
     result->status_after = outcome.status;
     for (size_t i = 0; i < scratch->field_count && !policy_may_link(row->op); i++) {

@@ -238,7 +238,7 @@ static enum status write_applicant(struct node *node, const struct review *revie
                                    const char *who, struct write_result *out_result)
 {
     CLEANUP(merge_done) struct merge merge = { 0 };
-    const struct write_op op = write_op_put(FROM_HQ_REVIEW, review->id, review->fields);
+    const struct write_op op = write_op_put(FROM_HQ, review->id, review->fields);
     struct slice values[TIERS_ALL];
     enum status status = OK;
 

@@ -30,7 +30,6 @@ enum write_source {
     FROM_MIRROR,     /* a row of a list that is the authority on the members */
     FROM_REVIEW,     /* the answer to a row that waited for a review */
     FROM_HQ,         /* the details of a person who has joined at HQ */
-    FROM_HQ_REVIEW,  /* such a person, if an older version left them in review */
     FROM_LINK,       /* the upkeep of a link between HQ's record and a chapter's */
     FROM_UPKEEP,     /* a lapse, new tiers, or the loss of a number to another member */
     FROM_UNDO,       /* an undo, or the restore of a removed member */

@@ -114,32 +114,3 @@ uint64_t census_linked(struct node *node, const struct node_feed *feed)
 {
     return sums_of(node, feed).linked;
 }
-
-static enum status add_active(void *context, const uint8_t key[CENSUS_KEY_SIZE], uint64_t count)
-{
-    uint32_t *active = context;
-    struct census_group group;
-
-    census_group_of(key, &group);
-    if (group.kind <= KIND_NONE || group.kind >= KIND_COUNT)
-        return STORE_DAMAGED;
-    if (group.status == MEMBER_ACTIVE)
-        active[group.kind - 1] += (uint32_t)count;
-    return OK;
-}
-
-enum status census_active(struct node *node, const struct node_feed *feed,
-                          uint32_t out_active[KINDS])
-{
-    static const uint8_t dimension = CENSUS_COUNTRY;
-    const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
-    struct store_txn *txn = turn_read(node);
-    uint32_t active[KINDS] = { 0 };
-    enum status status = txn == NULL ? IO : turn_check(node, census_flush(node));
-
-    if (status == OK && generation != 0)
-        status = store_census_scan(txn, generation, &dimension, 1, add_active, active);
-    if (status == OK)
-        memcpy(out_active, active, sizeof active);
-    return status;
-}

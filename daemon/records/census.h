@@ -43,8 +43,5 @@ uint64_t census_members(struct node *node, const struct node_feed *feed,
                         enum member_status status);
 /* Return how many of the feed's active members are linked, likewise. */
 uint64_t census_linked(struct node *node, const struct node_feed *feed);
-/* Count the feed's active members of each kind. */
-enum status census_active(struct node *node, const struct node_feed *feed,
-                          uint32_t out_active[KINDS]) MUST_CHECK;
 
 #endif
