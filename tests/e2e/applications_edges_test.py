@@ -104,9 +104,10 @@ def test_dissolution():
         for at_hq in (made, erased, ended):
             approve(be, at_hq)
         be.ctl("members", "edit", linked(be, declined)["id"], "status=left")
-        facts = {"joined": "2010-01-01", "expires": "2099-12-31", "mail": "no"}
+        facts = {"joined": "2010-01-01", "expires": "2099-12-31", "mail": "no", "phone": "5550177"}
         be.apply([{"op": "put", "id": linked(be, made)["id"], "fields": facts}])
         linked(be, waiting)
+        be.ctl("tiers", "set", "phone=hq")
         matched, _ = match(hq, be, "Matched")
         lapsed, _ = match(hq, be, "Lapsed")
         hq.ctl("members", "edit", lapsed, "status=lapsed")
@@ -141,6 +142,7 @@ def test_dissolution():
         hq.ctl("members", "edit", declined, "applies_to=lu", "language=lb")
         linked(lu, declined, status="left", language="lb")
         check(hq.status()["alarms"] == [], hq.status())
+        check(not files_hold(hq, b"5550177"), "HQ has only passed the phone number on")
         result = report(hq, ended)
         check(("linked", "lu") in in_nodes(result), result)
 

@@ -35,6 +35,7 @@ def check_cells(hq):
     def read(cell):
         result = give(hq, "name,Applies to\nZoe Roy,\"%s\"\n" % cell, options=())
         check("column-kept" not in codes(result, "notices"), "the column is called private")
+        check("custom field" not in str(result.get("preview")), "the column is called custom")
         return ([x["samples"][0] for x in result["questions"]] if codes(result)
                 else result["preview"]["rows"][0]["fields"].get("applies_to"))
 

@@ -150,7 +150,7 @@ void day_note_elsewhere(const struct options *options, const json_t *rows)
         (void)snprintf(
             note, sizeof note,
             "%s: %lld %s not billed here. A person who joined through HQ is billed only to "
-            "their home chapter.",
+            "their home chapter, and only while HQ's record is active.",
             json_text(row, "chapter"), json_count(row, "billed_elsewhere"),
             json_plural(row, "billed_elsewhere", "member is", "members are"));
         if (json_count(row, "billed_elsewhere") != 0)

@@ -10,10 +10,12 @@
 
 #include "client/base/language.h"
 #include "client/csv/reader.h"
+#include "client/import/interpret/reading.h"
 #include "client/import/interpret/row_status.h"
 #include "client/import/state.h"
 #include "client/import/text.h"
 #include "proto/base/words.h"
+#include "proto/members/application.h"
 #include "proto/members/person.h"
 
 #define VALUES_MAX 32     /* counted separately in one column */
@@ -311,8 +313,10 @@ static const struct import_column *field_of(const struct import *import,
                                                                                       : NULL;
 }
 
-static bool is_extra(const struct import_column *field)
+static bool is_extra(const struct import *import, const struct import_column *field)
 {
+    if (field != NULL && strcmp(field->name, APPLIES_TO_FIELD) == 0)
+        return values_reading(import->row_values)->chapters_at == COLUMN_NONE;
     return field != NULL && field->role == COLUMN_FIELD && field->rule == NULL &&
            strcmp(field->name, "mail") != 0;
 }
@@ -422,7 +426,7 @@ static json_t *describe_meaning(const struct import *import, const struct column
 
     if (meaning != NULL)
         append(text, "", _(meaning));
-    if (is_extra(field))
+    if (is_extra(import, field))
         append_extra(text, field, header);
     else if (field != NULL && meaning == NULL)
         append(text, "", field->name);
@@ -457,8 +461,8 @@ json_t *preview_columns_describe(const struct preview_columns *columns, struct i
                 string_of(columns_cell(header, i)), "holds", header_holds_name(column->holds),
                 "field", field == NULL ? json_null() : string_of(slice_of_text(field->name)),
                 "meaning", describe_meaning(import, column, columns_cell(header, i)), "extra",
-                is_extra(field), "fill_only", field != NULL && field->fill_only, "filled",
-                (json_int_t)column->filled, "examples",
+                is_extra(import, field), "fill_only", field != NULL && field->fill_only,
+                "filled", (json_int_t)column->filled, "examples",
                 other == NULL ? describe_examples(column) : describe_values(columns, import, i),
                 "other_rows", (json_int_t)other_rows, "other_stored",
                 other_stored[0] == '\0' ? json_null() : json_string(other_stored)));
