@@ -150,6 +150,7 @@ static bool is_behind(const struct linked_member *member, uint64_t version,
     if (!member->state.known && !hq_link_is_linked(member->link))
         return applies || (state.known && state.applied_s != 0);
     return state.dropped != member->state.dropped ||
+           (state.known && member->state.known && state.applied_s > member->state.applied_s) ||
            (!state.dropped && version > member->version);
 }
 

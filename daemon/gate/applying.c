@@ -131,15 +131,19 @@ static void date_applications(struct node *node, const struct write_op *op,
 
 /* The other answers follow from the chapters' feeds, but only the record remembers a
  * removal. */
-static void keep_removals(struct write_scratch *scratch, const struct applies_to *list,
+static void keep_removals(struct node *node, const struct applies_to *list,
                           struct mp_writer *room)
 {
+    struct write_scratch *scratch = &node->batch->scratch;
     const struct slice answers = fields_edit(scratch, ANSWERS_FIELD).text;
     char text[2 * APPLIES_TO_TEXT_SIZE] = "";
 
-    for (size_t i = 0; i < list->count && scratch->removed; i++)
-        if (slice_is_text(application_answer(answers, list->codes[i]), ANSWER_REMOVED))
-            text_add(text, sizeof text, "%s:" ANSWER_REMOVED " ", list->codes[i]);
+    for (size_t i = 0; i < list->count && !fields_is_present(scratch); i++) {
+        const char *code = link_facts_receiver(node, list->codes[i]);
+
+        if (slice_is_text(application_answer(answers, code), ANSWER_REMOVED))
+            text_add(text, sizeof text, "%s:" ANSWER_REMOVED " ", code);
+    }
     fields_drop(scratch, HOME_FIELD);
     fields_drop(scratch, ANSWERS_FIELD);
     if (text[0] != '\0')
@@ -222,7 +226,7 @@ bool applying_check(struct node *node, const struct write_op *op, struct write_r
         node->linked->changed |= list.count != 0 && !op->trial;
     }
     if (!takes_part)
-        keep_removals(scratch, &list, &room);
+        keep_removals(node, &list, &room);
     if (!takes_part || !slice_equal(fields_edit(scratch, APPLIES_TO_FIELD).text, named.old) ||
         fields_edit(scratch, APPLIED_FIELD).given)
         date_applications(node, op, &room);

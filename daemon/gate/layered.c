@@ -16,6 +16,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/members/applicants.h"
+#include "proto/members/person.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -122,6 +123,12 @@ bool layered_open(struct node *node, struct write_op *op, struct write_result *r
          mp_map_get(op->fields, LAYER_HQ "name").size != 0);
     if (!fields_merge(scratch, op->fields, result))
         return false;
+    /* HQ has brought the person back, so the chapter may enter them although it has erased
+     * them. */
+    const struct slice name = fields_edit(scratch, "name").text;
+
+    op->again |= name.size != 0 && person_same_name(name, layers_get(&layers, "name").hq) &&
+                 fields_edit(scratch, "email").old.size == 0;
     if (op->source == FROM_RESENT || op->source == FROM_PUT_RESENT)
         ignore_repeated(node, &layers);
     else if (policy_is_listed(op) && !policy_may_link(op))

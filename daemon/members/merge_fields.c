@@ -176,7 +176,7 @@ struct choice {
     bool is_row, has_classes, organization;
     bool preferred_replaced, other_replaced;
     bool others_join, others_end, others_mail, others_link;
-    bool has_layers;
+    bool has_layers, preferred_named, other_named;
     struct applies_to chapters; /* empty: treat "applies_to" like any other field */
     enum member_status status;  /* NONE: treat it like any other field */
 };
@@ -201,6 +201,10 @@ static bool other_wins(const struct choice *choice, struct slice name, struct sl
         return slice_compare(other, preferred) > 0;
     if (layers_is_link(name) && (choice->others_link || choice->has_layers))
         return choice->others_link;
+    /* A layer with only an answer says nothing about the kind or the class. */
+    if (choice->has_layers && choice->preferred_named != choice->other_named &&
+        (slice_is_text(name, "kind") || slice_is_text(name, CLASS_FIELD)))
+        return choice->other_named;
     if (slice_is_text(name, "expires"))
         return choice->others_end;
     if (is_of_term(choice, name) && (choice->preferred_replaced || choice->other_replaced))
@@ -262,6 +266,8 @@ unsigned merge_fields(struct node *node, struct slice preferred, struct slice ot
                           .others_mail = second.unsubscribed, .others_link = link_rank(other)>
                 link_rank(preferred),
         .has_layers = has_layers,
+        .preferred_named = text_in(preferred, "name").size != 0,
+        .other_named = text_in(other, "name").size != 0,
         .chapters = chapters_of(preferred, other),
         .status = suspended                    ? MEMBER_SUSPENDED
                   : has_layers                 ? stronger_answer(first.status, second.status)

@@ -219,8 +219,17 @@ class Society:
             self.write(person, code, status="lapsed")
             self.seen["confirmed lapse" if confirmed else "lapse"] += 1
 
+    def lapse_linked(self):
+        """Lapse those who owe their chapter.  Like anybody else, they return only by renewing."""
+        for person in self.people:
+            for code, own in person.at.items():
+                if (own.linked and own.status == "active" and self.expired(own) and HQ in person.at
+                        and self.charges(person, code) and self.overdue(code, own)):
+                    own.status = "lapsed"
+
     def next_day(self):
         self.today += DAY
+        self.lapse_linked()
         for code in self.offices:
             self.lapse(code)
 
@@ -308,9 +317,10 @@ class Society:
             if own and (own.entered or own.status != "pending" or own.expires or own.mail
                         or own.mail_at_hq):
                 self.move(person, new, own)
-            if old in person.applied:  # either chapter's answer settles both applications
-                named = [person.applied[code] for code in (old, new) if code in person.applies_to]
-                person.applied[new] = min(named, default=person.applied.pop(old))
+            if old in person.applied:  # the later application counts, but does not undo a removal
+                if new in person.applies_to and person.removed.get(new, 0) > person.applied[new]:
+                    person.removed[new] = next(self.moments)
+                person.applied[new] = max(person.applied.pop(old), person.applied.get(new, 0))
             person.applies_to = tuple(dict.fromkeys(
                 new if code == old else code for code in person.applies_to))
         del self.offices[old]
@@ -321,6 +331,7 @@ class Society:
             for code in person.applied:
                 if self.offices[code].online:
                     self.hear(person, code)
+        self.lapse_linked()
 
     def hear(self, person, code):
         own, hq = person.at.get(code), person.at.get(HQ)
