@@ -153,8 +153,6 @@ def test_a_linked_member_is_no_second_record():
         check(found(fr) == ["member-twice"], fr.status())
         person = own(f.hq)[0]["id"]
         f.hq.ctl("members", "edit", person, "applies_to=fr")
-        row, = wait_until(lambda: fr.json("import", "review"), HEARD, "a row to review")
-        fr.ctl("import", "review", row["id"], "same")
         linked(fr, person)
         f.agree()
         all_is_well(f)

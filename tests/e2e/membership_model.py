@@ -30,6 +30,7 @@ class Membership:
     linked: bool = False  # the chapter has heard that the person is HQ's member too
     mail_at_hq: str | None = None  # an unsubscription outlasts the membership of HQ
     answered: int = 0  # when the status was last set
+    came_from: tuple[str, ...] = ()  # the chapters that have transferred this membership
 
 
 @dataclasses.dataclass(eq=False)
@@ -283,10 +284,11 @@ class Society:
             person.removed[code] = next(self.moments)
         return own
 
-    def erase(self, person, code):
+    def erase(self, person, code, own):
         """Follow a removal with an erasure, which also answers an application on its way."""
         person.erased_at_hq = code == HQ
-        person.removed[code] = next(self.moments)
+        for office in (code, *own.came_from):
+            person.removed[office] = next(self.moments)
 
     def combine(self, person, code, other):
         """Unite two memberships of one person, so that no answer and no payment is lost."""
@@ -297,7 +299,8 @@ class Society:
             own if own.entered else other, status=answer.status, answered=answer.answered,
             joined=min(filter(None, (own.joined, other.joined)), default=None),
             expires=latest(own.expires, other.expires), mail=own.mail or other.mail,
-            linked=own.linked or other.linked, updated=self.today)
+            linked=own.linked or other.linked, came_from=own.came_from + other.came_from,
+            updated=self.today)
 
     def move(self, person, code, own):
         self.combine(person, code, dataclasses.replace(own, mail=own.mail or own.mail_at_hq))

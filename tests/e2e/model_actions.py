@@ -274,9 +274,8 @@ class Actions:
         for person, code in self.choose(lambda p, code: code in p.at):
             self.w.tell(person, code + " erases the person", "erasure")
             self.nodes[code].ask("members.erase", id=self.id(person, code))
-            self.forget(person, code)
+            self.model.erase(person, code, self.forget(person, code))
             self.barred.add((person, code))
-            self.model.erase(person, code)
 
     def transfer(self):
         for person, old in self.choose(lambda p, code: code != HQ and self.belongs(p, code)
@@ -302,6 +301,7 @@ class Actions:
             self.nodes[new].ctl("members", "transfers", answer, offer)
             self.barred.add((person, old))
             self.model.move(person, new, self.forget(person, old))
+            person.at[new].came_from += (old,)
             self.w.seen["class transferred"] += person.at[new].member_class is not None
 
     def offers(self, code):

@@ -76,11 +76,9 @@ def test_former_members():
 def test_applicants():
     with Federation() as f:
         fr = f.join("fr")
-        for people in zip(*PEOPLE):
-            ids = [sign_up(f.hq, applies_to="fr", **fields) for fields in people]
-            linked(fr, ids[-1])
-        names = [member["name"] for member in members(fr)]
-        agrees("applicant", lambda _, given: given["name"] not in names)
+        stored = [fr.add(**fields)["id"] for fields, _ in PEOPLE]
+        agrees("applicant",
+               lambda _, given: linked(fr, sign_up(f.hq, applies_to="fr", **given))["id"] in stored)
 
 
 if __name__ == "__main__":

@@ -15,9 +15,10 @@ VARYING = {"as_of", "chapters_current"}
 
 
 class History(Dated):
-    def __init__(self, folder, begins="2027-03-15 09:05"):
+    def __init__(self, folder, begins="2027-03-15 09:05", alone=None):
+        """Call `alone` for each node before it has met another."""
         super().__init__(begins=begins)
-        self.folder = folder
+        self.folder, self.alone = folder, alone
 
     def found(self):
         with tarfile.open(os.path.join(HERE, self.folder, "federation.tar.xz")) as archive:
@@ -27,7 +28,11 @@ class History(Dated):
         for code in ("hq", "fr", "lu"):
             self.nodes[code] = Node(self, code)
             fit_marker(self.nodes[code].dir)
-            self.nodes[code].start()
+            if self.alone:
+                self.alone(self, self.nodes[code].start())
+                self.nodes[code].stop()
+        for node in self.nodes.values():
+            node.start()
         self.hq = self.nodes["hq"]
         for node in self.nodes.values():
             wait_until(lambda: node.status()["node"]["state"] == "ok", MENDED, node.code + " syncs")

@@ -85,11 +85,29 @@ def check_health(f):
     f.check_logs()
 
 
+def check_store(f, node):
+    check_answers(f, [answer for answer in f.recorded["answers"] if answer[0] == node.code])
+    feeds = {code: list(position) for code, position in node.feeds().items()}
+    check(feeds == f.recorded["feeds"], "the feeds have changed: %s" % feeds)
+
+
+def check_layers_change_nothing(f):
+    """Once fr has met HQ, it writes its linked members again, with the same values."""
+    before = [member for code, words, old in f.recorded["answers"]
+              if (code, words) == ("fr", ["members", "list"]) for member in old
+              if member["chapter"] == "fr" and "hq_link" in member]
+    check(len(before) == 2, before)
+
+    def is_rewritten(old):
+        new = record(f.nodes["fr"], old["id"])
+        return new["seq"] > old["seq"] and matches(new, {**old, "seq": new["seq"]})
+
+    wait_until(lambda: all(map(is_rewritten, before)), MENDED, "the members have layers")
+
+
 def test_everything_is_there():
-    with History(VERSION) as f:
-        check_answers(f, f.recorded["answers"])
-        feeds = {code: list(position) for code, position in f.agree().items()}
-        check(feeds == f.recorded["feeds"], "the feeds have changed: %s" % feeds)
+    with History(VERSION, alone=check_store) as f:
+        check_layers_change_nothing(f)
         erasure = f.nodes["fr"].ask("members.erase", id=f.recorded["ids"]["erased"])
         check(erasure["done"] and erasure["clean"], erasure)
         check_nobody_comes_back(f.nodes["fr"])
@@ -117,7 +135,9 @@ def test_the_encrypted_backup():
         fr.start()
         f.hurry_until(lambda: fr.status()["node"]["state"] == "ok", HEARD, "fr is back")
         check_answers(f, [(code, words, old) for code, words, old in f.recorded["answers"]
-                          if code == "fr" and words[:2] == ["members", "show"]])
+                          if code == "fr" and words[:2] == ["members", "show"]
+                          and "hq_link" not in old])
+        check_layers_change_nothing(f)
         check_nobody_comes_back(fr)
         f.agree()
         f.verify_all()
