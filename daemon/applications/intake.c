@@ -153,33 +153,49 @@ static enum status choose_id(struct node *node, const struct arrival *arrival,
     }
 }
 
+/* Link the member with this id, or add them.  Return NOT_FOUND if the gate refuses to add
+ * them. */
+static enum status link_member(struct node *node, const struct arrival *arrival,
+                               const uint8_t id[ID_SIZE])
+{
+    struct linked_member member = { .link = HQ_LINK_NONE };
+    struct slice values[TIERS_ALL];
+
+    memcpy(member.id, id, ID_SIZE);
+    if (typed_records_get_member(node, id, values))
+        member.status = member_status_of(history_text(values, "status"));
+    const enum status status = write_entry_to(node, arrival, &member, HQ_LINK_EXTRA);
+
+    return status == OK && !typed_records_get_member(node, id, values) ? NOT_FOUND : status;
+}
+
 /* Link the member who has the person's name and address, or add an applicant. */
 static enum status take_unlinked(struct node *node, const struct arrival *arrival)
 {
-    struct linked_member member = { .link = HQ_LINK_NONE };
+    const struct slice values[TIERS_ALL] = { arrival->entry.fields };
     struct member_search search;
-    struct slice values[TIERS_ALL] = { arrival->entry.fields };
     enum status status = NOT_FOUND;
     uint8_t key[ID_SIZE];
+    uint8_t id[ID_SIZE];
 
     memcpy(key, arrival->key, ID_SIZE);
     if (!arrival->has_key) {
         member_index_search(node, BY_PERSON, arrival->entry.fields, &search);
-        if ((status = matching_find(&search, true, member.id)) == NOT_FOUND)
-            status = choose_id(node, arrival, member.id);
+        if ((status = matching_find(&search, true, id)) == NOT_FOUND)
+            status = choose_id(node, arrival, id);
+        if (status == OK)
+            status = link_member(node, arrival, id);
     }
     /* The chapter may enter the person later, even one whom it has erased. */
     if (status == NOT_FOUND && (arrival->has_key || member_index_key(BY_HASH, values, key))) {
         member_index_search_hash(node, key, &search);
-        if ((status = matching_find(&search, false, member.id)) == NOT_FOUND &&
-            id_table_next(&node->intake->unmatched, key, NULL) == NULL)
-            return id_table_add(&node->intake->unmatched, key, key);
+        if ((status = matching_find(&search, false, id)) == OK)
+            status = link_member(node, arrival, id);
+        else if (status == NOT_FOUND &&
+                 id_table_next(&node->intake->unmatched, key, NULL) == NULL)
+            status = id_table_add(&node->intake->unmatched, key, key);
     }
-    if (status != OK)
-        return status == NOT_FOUND ? OK : status;
-    if (typed_records_get_member(node, member.id, values))
-        member.status = member_status_of(history_text(values, "status"));
-    return write_entry_to(node, arrival, &member, HQ_LINK_EXTRA);
+    return status == NOT_FOUND ? OK : status;
 }
 
 /* Set `*out_declined` if this chapter should be the home, but HQ has not seen the member's

@@ -29,6 +29,7 @@ struct row {
     struct write_result *result;
     struct member_facts was;
     uint64_t updated_s; /* of the stored row */
+    bool has_new_class; /* member_class.h has admitted it to the chapter's layer */
     struct layers layers;
     struct link_state state;
     struct linked_person person;
@@ -305,7 +306,8 @@ static enum tier tier_of(struct row *row, const struct write_field *stored)
     if (layers_is_link(field->name))
         return TIER_HQ;
     if (slice_is_text(field->name, CLASS_FIELD) && member_class_in_use(node))
-        return !is_own || field->own.size == 0 || is_published(node, CLASS_FIELD, field->own) ||
+        return !is_own || field->own.size == 0 || row->has_new_class ||
+                       is_published(node, CLASS_FIELD, field->own) ||
                        is_published(node, LAYER_OWN CLASS_FIELD, field->own) ||
                        (classes_get(node, &classes) == OK &&
                         classes_find(&classes, field->own) != NULL)
@@ -380,6 +382,7 @@ static bool close_row(struct node *node, struct write_op *op, struct write_resul
 {
     struct write_scratch *scratch = &node->batch->scratch;
     struct row row = { .node = node, .op = op, .result = result };
+    struct slice text;
     bool is_edited = policy_of(op)->link != LINK_SET;
 
     member_facts_of(scratch->old[TIER_FEDERATION], &row.was);
@@ -390,6 +393,8 @@ static bool close_row(struct node *node, struct write_op *op, struct write_resul
     const bool keeps_link =
         link.text.size != 0 && (row.was.hq_link != HQ_LINK_NONE || link.given);
 
+    row.has_new_class =
+        fields_new_text(scratch, CLASS_FIELD, &text) && class_name_is_valid(text);
     if (!put_together(&row))
         return false;
     for (size_t i = 0; i < scratch->field_count; i++) {

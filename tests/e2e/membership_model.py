@@ -318,7 +318,7 @@ class Society:
             own = person.at.pop(old, None)
             # An applicant about whom the chapter has said nothing simply applies to the new one.
             if own and (own.entered or own.status != "pending" or own.expires or own.mail
-                        or own.mail_at_hq):
+                        or own.mail_at_hq or own.member_class):
                 self.move(person, new, own)
             if old in person.applied:  # the later application counts, but does not undo a removal
                 if new in person.applies_to and person.removed.get(new, 0) > person.applied[new]:
