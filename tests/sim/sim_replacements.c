@@ -243,7 +243,8 @@ static void take_list(struct slice result)
 
         if (!is_enrolled(i))
             continue;
-        if (behind && !listed && !world.restored[i])
+        /* If HQ has stopped since its reply, its roster cannot tell whom it has revoked. */
+        if (behind && !listed && !world.restored[i] && world.nodes[0].node != NULL)
             sim_fail("%s has not followed, and HQ does not list it", world.nodes[i].code);
         state.chapters[i].listed = listed;
         state.list_is_empty &= !listed;
