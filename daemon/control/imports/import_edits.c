@@ -8,6 +8,7 @@
 #include "daemon/control/history/history_index.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
+#include "daemon/gate/merges.h"
 #include "daemon/gate/trail.h"
 #include "daemon/io/store.h"
 #include "daemon/members/authors.h"
@@ -55,13 +56,17 @@ static enum status list_added(struct walk *walk, const struct history_entry *ent
     return status == NOT_FOUND ? list(walk, entry, time_s) : status;
 }
 
-/* An import that fills in an applicant from HQ has added the member too. */
-static bool adds(struct slice value, struct history_entry *entry)
+/* An import that fills in an applicant from HQ has added the member too.  After a merge, the
+ * chapter's layer may have come from elsewhere. */
+static bool adds(struct node *node, struct slice value, struct history_entry *entry)
 {
+    uint8_t other[ID_SIZE];
+
     return slice_is_text(entry->op, "add") ||
            (history_read(value, entry) &&
             slice_is_text(history_field(entry->before, slice_of_text(LAYER_OWN "name")),
-                          "\xa0"));
+                          "\xa0") &&
+            merges_latest(node, entry->id, other) == NOT_FOUND);
 }
 
 static enum status visit(void *context, uint64_t number, uint64_t time_s, struct slice value)
@@ -94,7 +99,8 @@ static enum status visit(void *context, uint64_t number, uint64_t time_s, struct
         return OK;
     }
     if (walk->added)
-        return imported && adds(value, &entry) ? list_added(walk, &entry, time_s) : OK;
+        return imported && adds(walk->node, value, &entry) ? list_added(walk, &entry, time_s)
+                                                           : OK;
     /* One imported change of each second stays, because the result depends on its time. */
     if (imported && time_s == walk->mark_s && time_s == walk->newer_mark_s) {
         history_skips_add(walk->skips, number + 1);
