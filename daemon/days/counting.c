@@ -4,6 +4,7 @@
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/own/history.h"
+#include "daemon/own/lapse_survey.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/classes.h"
 #include "daemon/records/member_scan.h"
@@ -74,17 +75,33 @@ bool counting_is_member(struct node *node, const struct change *row)
 
 /* --- homes -------------------------------------------------------------------------------- */
 
-static enum status index_row(struct walk *walk, uint32_t feed, const struct change *row)
+/* Work out whom the chapter lapses before it counts.  A large group waits, and is counted. */
+static enum status read_lapses(struct walk *walk, uint32_t feed, struct lapse_rule *rule)
 {
+    CLEANUP(member_scan_close) struct member_scan scan = scan_of(walk->node, feed);
+    struct lapse_member dates;
+
+    lapse_rule_init(rule, walk->counting->homes_on, walk->years[feed]);
+    while (member_scan_next(&scan))
+        if ((scan.row.tiers & TIERS_FEDERATION) &&
+            lapse_survey_dates(scan.txn, &scan.row, &dates))
+            scan.status = lapse_rule_add(rule, dates, 1);
+    return member_scan_result(&scan) == OK ? lapse_rule_close(rule) : member_scan_result(&scan);
+}
+
+static enum status index_row(struct walk *walk, uint32_t feed, const struct lapse_rule *lapses,
+                             const struct change *row)
+{
+    struct lapse_member dates;
     const char *code = walk->node->feeds->list[feed]->stored.origin;
     struct slice values[TIERS_ALL];
     const struct member_facts facts = read_row(row, values);
     /* A row that was linked after midnight is still unlinked in the chapter's tally. */
-    const bool is_counted =
-        counts(facts)
-            ? !ends_before(values, walk->counting->homes_on - year_grace(walk->years[feed]))
-            : link_state_of(values[TIER_HQ]).since_s >=
-                  (uint64_t)date_midnight(walk->counting->date);
+    const bool is_counted = counts(facts)
+                                ? lapse_survey_dates(&walk->node->turn->txn, row, &dates) &&
+                                      lapse_rule_judge(lapses, dates) != LAPSE_DUE
+                                : link_state_of(values[TIER_HQ]).since_s >=
+                                      (uint64_t)date_midnight(walk->counting->date);
     uint8_t key[ID_SIZE];
     enum status status = OK;
 
@@ -113,10 +130,12 @@ static enum status index_chapter(struct walk *walk, uint32_t feed)
         counted_as(walk->node, feed) != COUNTED_IN_TOTAL)
         return OK;
     CLEANUP(member_scan_close) struct member_scan scan = scan_of(walk->node, feed);
+    CLEANUP(lapse_rule_done) struct lapse_rule lapses = { 0 };
 
     walk->years[feed] = year_of_feed(walk->node, feed);
+    scan.status = read_lapses(walk, feed, &lapses);
     while (member_scan_next(&scan))
-        scan.status = index_row(walk, feed, &scan.row);
+        scan.status = index_row(walk, feed, &lapses, &scan.row);
     return member_scan_result(&scan);
 }
 
