@@ -205,7 +205,8 @@ class Actions:
         for person, code in self.choose(lambda p, code: code != HQ and list(p.at) == [code]
                                         and self.model.is_active(p, code)):
             node = self.nodes[code]
-            self.put(person, code, {"email": "former." + person.email}, self.id(person, code))
+            former = "%s.%s" % (self.model.today, person.email)  # an earlier one may be erased
+            self.put(person, code, {"email": former}, self.id(person, code))
             self.add(person, HQ, {**self.some_facts(), "status": "active"}, (code,))
             self.w.f.hurry_until(lambda: node.json("import", "review"), HEARD,
                                  "%s asks about %s" % (code, person.name))
