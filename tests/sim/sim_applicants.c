@@ -28,6 +28,7 @@ const char *const sim_applicant_classes[SIM_APPLICANTS_MAX + 1] = { "p0", "p1", 
 
 /* What a node's feed has at one of its heads. */
 struct state {
+    uint8_t head[HASH_SIZE];
     uint64_t epoch, seq;
     unsigned changes[SIM_APPLICANTS_MAX]; /* a copy of seen.changes */
     uint32_t active[HQ_LINK_COUNT];
@@ -358,6 +359,7 @@ static void read_feed(int index)
             strcmp(member->home, before.home) != 0;
         state.changes[k] = seen.changes[k];
     }
+    memcpy(state.head, chapter->mark[TIER_FEDERATION].hash, HASH_SIZE);
     ASSERT(chapter->state_count < STATES_MAX);
     /* No node sees the second history of a revoked chapter that was rolled back. */
     if (!world.tainted[index] || !sim_is_shut_out(index))
@@ -438,10 +440,14 @@ static const struct state *state_at(int index, const struct tally *tally)
     const struct state *found = NULL;
 
     for (const struct state *state = chapter->states;
-         state < chapter->states + chapter->state_count; state++)
+         state < chapter->states + chapter->state_count; state++) {
+        /* After a rollback, two histories can have the same sequence number. */
+        if (memcmp(state->head, tally->head, HASH_SIZE) == 0)
+            return state;
         if (state->epoch == tally->epoch && state->seq <= tally->seq &&
             (found == NULL || state->seq >= found->seq))
             found = state;
+    }
     return found;
 }
 
