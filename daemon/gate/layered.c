@@ -127,9 +127,11 @@ bool layered_open(struct node *node, struct write_op *op, struct write_result *r
     /* HQ has brought the person back, so the chapter may enter them although it has erased
      * them. */
     const struct slice name = fields_edit(scratch, "name").text;
+    const struct field_edit email = fields_edit(scratch, "email");
 
-    op->again |= name.size != 0 && person_same_name(name, layers_get(&layers, "name").hq) &&
-                 fields_edit(scratch, "email").old.size == 0;
+    op->again |=
+        name.size != 0 && person_same_name(name, layers_get(&layers, "name").hq) &&
+        (email.old.size == 0 || slice_equal(email.text, layers_get(&layers, "email").hq));
     if (op->source == FROM_RESENT || op->source == FROM_PUT_RESENT)
         ignore_repeated(node, &layers);
     else if (policy_is_listed(op) && !policy_may_link(op))
