@@ -129,19 +129,26 @@ static void date_applications(struct node *node, const struct write_op *op,
         set_text(scratch, room, APPLIED_FIELD, text);
 }
 
-/* The other answers follow from the chapters' feeds, but only the record remembers a
- * removal. */
-static void keep_removals(struct node *node, const struct applies_to *list,
-                          struct mp_writer *room)
+/* The other answers follow from the chapters' feeds, but only the record remembers a removal.
+ * That holds until a merge brings a later application. */
+static void keep_removals(struct node *node, struct mp_writer *room)
 {
     struct write_scratch *scratch = &node->batch->scratch;
-    const struct slice answers = fields_edit(scratch, ANSWERS_FIELD).text;
+    const struct field_edit answers = fields_edit(scratch, ANSWERS_FIELD);
+    const struct field_edit applied = fields_edit(scratch, APPLIED_FIELD);
+    const bool present = fields_is_present(scratch);
     char text[2 * APPLIES_TO_TEXT_SIZE] = "";
+    struct applies_to list;
 
-    for (size_t i = 0; i < list->count && !fields_is_present(scratch); i++) {
-        const char *code = link_facts_receiver(node, list->codes[i]);
+    if (applies_to_parse(fields_edit(scratch, APPLIES_TO_FIELD).text, &list) != OK)
+        list.count = 0;
+    for (size_t i = 0; i < list.count; i++) {
+        const char *code = link_facts_receiver(node, list.codes[i]);
 
-        if (slice_is_text(application_answer(answers, code), ANSWER_REMOVED))
+        if (slice_is_text(application_answer(present ? answers.old : answers.text, code),
+                          ANSWER_REMOVED) &&
+            (!present || application_number(application_answer(applied.text, code)) <=
+                             application_number(application_answer(applied.old, code))))
             text_add(text, sizeof text, "%s:" ANSWER_REMOVED " ", code);
     }
     fields_drop(scratch, HOME_FIELD);
@@ -225,8 +232,8 @@ bool applying_check(struct node *node, const struct write_op *op, struct write_r
         set_text(scratch, &room, APPLIES_TO_FIELD, applies_to_format(&list, text));
         node->linked->changed |= list.count != 0 && !op->trial;
     }
-    if (!takes_part)
-        keep_removals(node, &list, &room);
+    if (!takes_part || op->source == FROM_MERGE)
+        keep_removals(node, &room);
     if (!takes_part || !slice_equal(fields_edit(scratch, APPLIES_TO_FIELD).text, named.old) ||
         fields_edit(scratch, APPLIED_FIELD).given)
         date_applications(node, op, &room);
