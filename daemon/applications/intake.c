@@ -271,7 +271,7 @@ static enum status write_answer(struct node *node)
     if (!declined)
         intake->since = answer.range.until;
     intake->at_ms = turn_now(node) +
-                    (!declined && intake->since < intake->asked.until ? 0 : ASK_SPACING_MS);
+                    (!declined && intake->since + 1 < intake->asked.until ? 0 : ASK_SPACING_MS);
     intake->asked.request = 0;
     mp_writer_done(&intake->answer);
     intake->answer = (struct mp_writer){ .size = 0 };

@@ -229,6 +229,10 @@ static enum status answer(struct node *node, uint32_t feed, size_t *rows_left)
         if (row.type == RECORD_MEMBER && row.tiers == TIERS_BOTH)
             status = consider(node, &reply, &row);
     }
+    /* A later row may have left the range, so the chapter must not think that it knows all. */
+    if (status == OK && row.seq > request->range.until && request->layers &&
+        reply.range.until > reply.range.since)
+        reply.range.until--;
     if (status == OK || status == NOT_FOUND) {
         struct mp_writer *writer = turn_writer(node);
 
