@@ -114,6 +114,7 @@ bool layered_open(struct node *node, struct write_op *op, struct write_result *r
     ASSERT(writer.status == OK);
     scratch->old[TIER_FEDERATION] = scratch->old[TIER_HQ] = SLICE_NONE;
     scratch->old[TIER_CHAPTER] = mp_writer_bytes(&writer);
+    layered->offered = op->source == FROM_TRANSFER ? op->fields : SLICE_NONE;
     /* A row comes back, or arrives, as it was stored. */
     if (policy_of(op)->link == LINK_REFILLED ||
         (policy_of(op)->link == LINK_RESTORED && !fields_is_present(scratch)))
@@ -210,6 +211,29 @@ static void date_answer(struct row *row)
         answered->own = slice_of_text(row->answered);
 }
 
+/* A chapter begins to charge a member through its setting or through a merger.  The member
+ * keeps the term that the row showed, rather than no end or one that no longer applied. */
+static void take_over_term(struct row *row, const struct link_terms *terms)
+{
+    const struct slice offered[TIERS_ALL] = { row->node->layered->offered };
+    const bool arrives = offered[0].size != 0;
+    const struct slice *before = arrives ? offered : row->node->layered->stored;
+    struct layer_field *expires = field_of(&row->layers, "expires");
+    struct layer_field *status = field_of(&row->layers, "status");
+    const enum member_status answer = member_status_of(status->own);
+    const bool has_no_term = terms->fee == FEE_CHAPTER && expires->own.size == 0 &&
+                             layers_get(&row->layers, "name").own.size == 0;
+
+    if (!(arrives || has_no_term) || link_hq_charges(terms->fee, expires->hq) ||
+        !hq_link_is_linked(hq_link_of(history_text(before, HQ_LINK_FIELD))) ||
+        answer == MEMBER_PENDING || answer == MEMBER_LEFT)
+        return;
+    if (history_field(before, slice_of_text(LAYER_OWN "expires")).size != 0)
+        expires->own = history_text(before, "expires");
+    if (arrives && member_status_of(history_text(before, "status")) == MEMBER_ACTIVE)
+        status->own = slice_of_text("active");
+}
+
 static void update_layers(struct row *row, const struct link_terms *terms)
 {
     struct link_state before = link_state_of(row->node->layered->stored[TIER_HQ]);
@@ -233,6 +257,7 @@ static void update_layers(struct row *row, const struct link_terms *terms)
             link_describe_release(&row->layers, row->state, terms, changes, sizeof changes);
     if (before.held && !row->state.held)
         link_drop_copies(&row->layers, terms->fee);
+    take_over_term(row, terms);
 }
 
 /* --- putting together --------------------------------------------------------------------- */

@@ -15,6 +15,7 @@
 struct layered {
     bool is_open;
     struct slice stored[TIERS_ALL];
+    struct slice offered; /* the fields of a member who arrives from a dissolved chapter */
     uint8_t old[LAYERS_SIZE_MAX], given[LAYERS_SIZE_MAX];
     uint8_t edited[LAYERS_SIZE_MAX], derived[LAYERS_SIZE_MAX];
 };

@@ -108,7 +108,12 @@ def test_dissolution():
         be.apply([{"op": "put", "id": linked(be, made)["id"], "fields": facts}])
         linked(be, waiting)
         be.ctl("tiers", "set", "phone=hq")
-        matched, _ = match(hq, be, "Matched")
+        matched, member = match(hq, be, "Matched")
+        # This member last paid the chapter long ago, and has paid HQ since.
+        be.ctl("members", "edit", member, "expires=2001-12-31")
+        hq.ctl("members", "edit", matched, "expires=2098-12-31")
+        becomes(be, member, status="active")
+        lu.ctl("members", "year", "fee=chapter")
         lapsed, _ = match(hq, be, "Lapsed")
         hq.ctl("members", "edit", lapsed, "status=lapsed")
         hq.ctl("members", "remove", ended)
@@ -135,6 +140,7 @@ def test_dissolution():
         result = hq.json(*words, "--wait", "60", timeout=90)
         check(result["done"] and result["linked"] == 1, result)
         linked(lu, made, status="active", hq_link="home", **facts)
+        linked(lu, matched, expires="2098-12-31")
         for at_hq, status in ((matched, "active"), (lapsed, "lapsed"), (declined, "left"),
                               (waiting, "pending"), (ended, "active")):
             linked(lu, at_hq, status=status)

@@ -135,6 +135,15 @@ def test_the_home_is_the_first_chapter_that_has_approved():
         becomes(de, first, hq_link="home")
         becomes(hq, ada, answers="sig:active de:active", home="de")
 
+        # A chapter that begins to charge makes nobody a member for life.
+        edit(hq, ada, "expires=2097-12-31")
+        becomes(de, first, expires="2097-12-31")
+        de.ctl("members", "year", "fee=chapter")
+        edit(hq, ada, "expires=2099-12-31", "language=de")
+        becomes(de, first, expires="2097-12-31", language="de")
+        edit(de, first, "expires=")
+        de.ctl("members", "renew", first, "--until", "2096-12-31")
+
 
 def test_the_fields_are_checked():
     with Federation() as f:

@@ -70,15 +70,10 @@ def play(order):
         for name in "Matched", "Unlinked":
             linked(de, at_hq[name], status="lapsed", hq_link="extra")
         becomes(de, here["Corrected"], language="en")
-        # A chapter that begins to charge can give a first term to someone who has paid HQ.
-        de.ctl("members", "year", "fee=chapter")
-        becomes(de, here["Corrected"], expires=None)
-        de.ctl("members", "renew", here["Corrected"], "--until", "2097-12-31")
-        de.ctl("members", "year", "fee=none")
         # HQ's former values are not taken for the chapter's, and the chapter's are still there.
         for name in here:
             edit(hq, at_hq[name], "status=active", "language=", "expires=")
-        becomes(de, here["Corrected"], language="de", expires="2097-12-31")
+        becomes(de, here["Corrected"], language="de", expires=None)
         becomes(de, here["Renewed"], language=None, expires="2099-12-31")
         becomes(de, here["Declined"], language=None, status="left")
         for name in "Plain", "Lapsed":

@@ -313,8 +313,22 @@ class Society:
             self.combine(person, code, other)
         self.people.remove(twin)
 
+    def is_approved(self, person, code):
+        return (code in person.at and person.at[code].linked
+                and self.status(person, code) not in ("pending", "left"))
+
+    def begin_charging(self, code):
+        """Those who have paid only HQ owe the chapter when that term ends."""
+        for person in self.people:
+            if self.is_approved(person, code) and not person.at[code].entered:
+                own = person.at[code]
+                own.expires = own.expires or self.shown(person, code)["expires"]
+
     def dissolve(self, old, new):
         for person in self.people:
+            if self.is_approved(person, old) and self.charges(person, new):
+                self.write(person, old, expires=self.shown(person, old)["expires"],
+                           **{"status": "active"} if self.is_active(person, old) else {})
             own = person.at.pop(old, None)
             # An applicant about whom the chapter has said nothing simply applies to the new one.
             if own and (own.entered or own.status != "pending" or own.expires or own.mail

@@ -452,6 +452,8 @@ class Actions:
                      for name, value in settings.items()]
         self.w.tell(None, "%s sets %s" % (code, " ".join(arguments)))
         self.nodes[code].ctl("members", "year", *arguments)
+        if settings.get("fee") == "chapter":
+            self.model.begin_charging(code)
         vars(self.model.offices[code]).update(settings)
         wait_for_copies(self.w)
         for code in self.w.online():
