@@ -248,7 +248,7 @@ struct sums {
 static enum status add_member(void *context, const struct counted_member *member)
 {
     const struct sums *sums = context;
-    const bool has_paid = member->paid_home != NO_PEER;
+    const bool has_paid = !member->expired && member->paid_home != NO_PEER;
     struct counted_member billed = *member;
 
     counting_add(sums->all, member);
@@ -257,7 +257,7 @@ static enum status add_member(void *context, const struct counted_member *member
     billed.link = HQ_LINK_HOME;
     billed.expired = member->expired || member->paid_home != member->home;
     counting_add(&sums->shares[BUG(IN_EVERY_SHARE) ? 0 : member->home].ordinary, &billed);
-    billed.expired = member->expired || !has_paid;
+    billed.expired = !has_paid;
     counting_add(&sums->shares[has_paid ? member->paid_home : member->home].paid_up, &billed);
     return OK;
 }

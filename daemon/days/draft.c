@@ -254,23 +254,23 @@ static enum status add_roll(struct node *node, struct tally_record *record)
     return status == MISMATCH ? OK : status;
 }
 
-/* A damaged row must not fail the turn, because the event loop has to repair it.  The tally
- * then has no shares, and also no breakdown if the row is this node's. */
+/* A tally can do without a breakdown if a row is damaged.  It cannot do without its shares,
+ * because the chapters' labels may bill a person twice. */
 static enum status add_breakdown(struct node *node, const struct day_terms *terms,
                                  struct tally_record *record)
 {
     CLEANUP(mp_writer_done) struct mp_writer shares = { 0 };
-    const bool has_shares = node->self->is_hq && calendar_of(node)->applications;
-    enum status status = OK;
+    enum status status;
 
-    if (has_shares && (status = counting_with_shares(node, terms, terms->date, &record->claimed,
-                                                     &shares)) == OK) {
-        record->shares = shares_id_of(mp_writer_bytes(&shares));
-        return shares_keep(node, mp_writer_bytes(&shares));
-    }
-    if (!has_shares || status == STORE_DAMAGED)
+    if (!node->self->is_hq || !calendar_of(node)->applications) {
         status = counting_by_class(node, node->feeds->own, terms, &record->claimed);
-    return status == STORE_DAMAGED ? OK : status;
+        return status == STORE_DAMAGED ? OK : status;
+    }
+    status = counting_with_shares(node, terms, terms->date, &record->claimed, &shares);
+    if (status != OK)
+        return status;
+    record->shares = shares_id_of(mp_writer_bytes(&shares));
+    return shares_keep(node, mp_writer_bytes(&shares));
 }
 
 enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64_t at_most_s,

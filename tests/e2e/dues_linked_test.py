@@ -172,6 +172,29 @@ def test_shares_follow_hq():
               {"de": 3000, "fr": 1000, "hq": None})
 
 
+def test_expired_members_of_two_chapters():
+    with Dated() as f:
+        hq, de, fr = f.hq, f.join("de"), f.join("fr")
+        # Ann has paid fr, but neither her home nor HQ.
+        ann, at_de, _ = join_both(f, de, fr, "Ann Lee")
+        hq.ctl("members", "year", "grace_days=30")
+        de.ctl("members", "year", "fee=chapter")
+        fr.ctl("members", "year", "grace_days=none")
+        for node, member in (de, at_de), (hq, ann):
+            node.ctl("members", "edit", member, "expires=" + EXPIRED)
+        # So many lapses wait, and fr counts them.  Cem belongs to de too, through HQ.
+        for name in "Cem", "Dan", "Eva", "Fay", "Gus", "Hal":
+            fr.add(name=name, email=name + "@example.org", expires=EXPIRED)
+        approve(de, sign_up(hq, "Cem", "de"))
+        hq.ctl("days", "declare", DAY, *RATES)
+        f.agree()
+        f.pass_to(DAY)
+        f.signed(DAY)
+        equal(by_chapter(hq.ask("dues.estimate", date=DAY), "amount"), {"de": 1000, "fr": 6000})
+        hq.ctl("days", "declare", DAY, "--paid-up")
+        equal(by_chapter(hq.ask("dues.estimate", date=DAY), "not_billed"), {"de": 1, "fr": 6})
+
+
 if __name__ == "__main__":
     main(test_billed_once_and_one_vote, test_hq_checks_and_counts_linked_members,
-         test_shares_follow_hq)
+         test_shares_follow_hq, test_expired_members_of_two_chapters)
