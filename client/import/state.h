@@ -120,7 +120,7 @@ struct import {
     uint64_t unknown_rejects;   /* rejected rows that could belong to any member */
     struct import_rejects rejects;
     struct progress progress; /* of the current pass */
-    bool has_own_form;        /* the daemon takes the argument "own" */
+    bool has_chapter_view;    /* the daemon takes the argument "own" */
     bool decided;             /* the columns have been identified */
     bool checked;             /* every row has been checked */
     bool erased_unknown;      /* see struct own_chapter */

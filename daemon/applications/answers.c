@@ -49,14 +49,6 @@ enum status answers_queue(struct node *node, const uint8_t hq_id[ID_SIZE])
 
 /* --- the answers -------------------------------------------------------------------------- */
 
-static struct slice text_of(const struct change *record, const char *name)
-{
-    struct slice text = SLICE_NONE;
-
-    (void)mp_map_get_text(record->value[TIER_HQ], name, &text);
-    return text;
-}
-
 static void add_chapter(struct node *node, struct survey *survey, const char *code, bool named)
 {
     const struct roster_node *place = roster_find(node, code);
@@ -83,8 +75,9 @@ static void add_chapter(struct node *node, struct survey *survey, const char *co
             (named || link_facts_is_ahead(survey->record, &row)) &&
             link_facts_status(survey->record, &row, year_of_feed(node, answer.feed),
                               today_begun(node)) == MEMBER_ACTIVE;
-    } else if (named &&
-               application_answer(text_of(survey->record, ANSWERS_FIELD), code).size != 0) {
+    } else if (named && application_answer(
+                            mp_map_text(survey->record->value[TIER_HQ], ANSWERS_FIELD), code)
+                                .size != 0) {
         /* A tombstone expires, so the former answer remembers a removal. */
         answer.word = ANSWER_REMOVED;
     } else {
@@ -138,8 +131,8 @@ static enum status derive(struct node *node, const uint8_t hq_id[ID_SIZE])
     for (size_t i = survey.count; i > 0; i--)
         if (survey.chapters[i - 1].qualifies)
             home = survey.chapters[i - 1].code;
-    if (slice_is_text(text_of(&record, ANSWERS_FIELD), answers) &&
-        slice_is_text(text_of(&record, HOME_FIELD), home))
+    if (slice_is_text(mp_map_text(record.value[TIER_HQ], ANSWERS_FIELD), answers) &&
+        slice_is_text(mp_map_text(record.value[TIER_HQ], HOME_FIELD), home))
         return OK;
     /* The person has not changed, and the rules for lapses and retention go by this time. */
     (void)mp_map_get_uint(record.value[TIER_FEDERATION], "updated", &op.updated_s);
@@ -159,9 +152,7 @@ enum status answers_slice(struct node *node)
                  left == 0 ? AGAIN : derive(node, answers->queue.entries[answers->next].key)) ==
             OK)
             answers->next++;
-    if (status == OK) {
-        id_table_done(&answers->queue);
-        answers->next = 0;
-    }
+    if (status == OK)
+        answers_done(answers);
     return status;
 }

@@ -100,14 +100,10 @@ static enum status follow_erasure(struct node *node, const struct linked_member 
     if (history_is_nameless(values) || !link_is_listed(node->self->code, member->id, values))
         status = erase(node, member->id);
     else
-        status = link_write(node, member->id, (struct write_op){ .source = FROM_LINK },
-                            (struct link_field[]){ { HQ_ERASED_FIELD, "yes" },
-                                                   { HQ_ID_FIELD, "" },
-                                                   { HQ_LINK_FIELD, "ended" },
-                                                   { HQ_NUMBER_FIELD, "" },
-                                                   { HQ_VERSION_FIELD, "" },
-                                                   { "status", stands_alone ? NULL : "left" },
-                                                   { 0 } });
+        status =
+            LINK_UPDATE(node, member->id, { HQ_ERASED_FIELD, "yes" }, { HQ_ID_FIELD, "" },
+                        { HQ_LINK_FIELD, "ended" }, { HQ_NUMBER_FIELD, "" },
+                        { HQ_VERSION_FIELD, "" }, { "status", stands_alone ? NULL : "left" });
     endings->allowed -= status == OK && is_limited;
     return status;
 }
@@ -135,11 +131,8 @@ static enum status end_lost_link(struct node *node, const uint8_t id[ID_SIZE])
     member_facts_of(values[TIER_FEDERATION], &facts);
     if (!hq_link_is_linked(facts.hq_link) || history_text(values, HQ_ID_FIELD).size != 0)
         return OK;
-    return link_write(
-        node, id, (struct write_op){ .source = FROM_LINK },
-        (struct link_field[]){ { HQ_LINK_FIELD, "ended" },
-                               { "status", history_is_nameless(values) ? "left" : NULL },
-                               { 0 } });
+    return LINK_UPDATE(node, id, { HQ_LINK_FIELD, "ended" },
+                       { "status", history_is_nameless(values) ? "left" : NULL });
 }
 
 static enum status judge(struct node *node, struct id_entry *entry)

@@ -60,7 +60,6 @@ static enum status read_row(struct node *node, uint32_t feed, enum tier tier,
     const struct id_table *people = &node->hq_links->feeds[feed].people;
     const struct slice value = row->value[tier];
     uint8_t hq_id[ID_SIZE];
-    struct slice text;
     enum status status = OK;
 
     if (node->self->is_hq && feed == node->feeds->own)
@@ -68,8 +67,7 @@ static enum status read_row(struct node *node, uint32_t feed, enum tier tier,
                                    id_table_next(&node->hq_links->chapters, row->id, NULL))
                    ? visit(node, row->id)
                    : OK;
-    if (tier == TIER_HQ && mp_map_get_text(value, HQ_ID_FIELD, &text) &&
-        uuid_parse(text, hq_id))
+    if (tier == TIER_HQ && uuid_parse(mp_map_text(value, HQ_ID_FIELD), hq_id))
         status = hq_links_add(node, feed, row->id, hq_id);
     else if (tier == TIER_HQ && !node->self->is_hq &&
              mp_map_get(row->value[TIER_FEDERATION], HQ_LINK_FIELD).size != 0)
@@ -138,17 +136,16 @@ static bool get(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE],
 {
     struct member_facts facts;
     struct change row;
-    struct slice text = SLICE_NONE;
     uint8_t named[ID_SIZE];
 
     if (!typed_records_get(node, feed, RECORD_MEMBER, id, &row))
         return false;
     member_facts_of(row.value[TIER_FEDERATION], &facts);
-    (void)mp_map_get_text(row.value[TIER_HQ], HQ_ID_FIELD, &text);
     /* A derived id names the person even if tier hq is missing. */
     if (facts.hq_link == HQ_LINK_NONE ||
-        (uuid_parse(text, named) ? memcmp(named, hq_id, ID_SIZE) != 0
-                                 : matched || facts.hq_link == HQ_LINK_ENDED))
+        (uuid_parse(mp_map_text(row.value[TIER_HQ], HQ_ID_FIELD), named)
+             ? memcmp(named, hq_id, ID_SIZE) != 0
+             : matched || facts.hq_link == HQ_LINK_ENDED))
         return false;
     *out = (struct linked_member){ .matched = matched,
                                    .status = facts.status,

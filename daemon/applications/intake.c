@@ -63,11 +63,9 @@ static struct arrival arrival_of(struct applicant entry)
     struct arrival arrival = { .entry = entry,
                                .state = link_state_of(entry.fields),
                                .has_layer = mp_map_get(entry.fields, "kind").size != 0 };
-    struct slice key;
 
     arrival.state.dropped |= entry.fields.size == 0;
-    arrival.has_key = mp_map_get_text(entry.fields, APPLICANT_KEY_FIELD, &key) &&
-                      uuid_parse(key, arrival.key);
+    arrival.has_key = uuid_parse(mp_map_text(entry.fields, APPLICANT_KEY_FIELD), arrival.key);
     return arrival;
 }
 
@@ -96,8 +94,7 @@ static enum status write_entry_to(struct node *node, const struct arrival *arriv
     CLEANUP(mp_writer_done) struct mp_writer shared = { 0 };
     const struct applicant *entry = &arrival->entry;
     const struct link_state state = state_after(node, arrival, member);
-    const struct slice email =
-        history_text((struct slice[TIERS_ALL]){ entry->fields }, "email");
+    const struct slice email = mp_map_text(entry->fields, "email");
     char state_text[LINK_STATE_SIZE];
     char hq_id[UUID_TEXT_SIZE];
     char version[24];
@@ -225,9 +222,7 @@ static enum status take(struct node *node, const struct arrival *arrival, bool *
         return write_entry_to(node, arrival, &member, link);
     return link == member.link || member.link == HQ_LINK_ENDED
                ? OK
-               : link_write(
-                     node, member.id, (struct write_op){ .source = FROM_LINK },
-                     (struct link_field[]){ { HQ_LINK_FIELD, hq_link_name(link) }, { 0 } });
+               : LINK_UPDATE(node, member.id, { HQ_LINK_FIELD, hq_link_name(link) });
 }
 
 /* --- the exchange ------------------------------------------------------------------------- */

@@ -75,7 +75,7 @@ enum status link_write(struct node *node, const uint8_t id[ID_SIZE], struct writ
 
     if (!link_may_write(node))
         return REFUSED;
-    if ((status = link_fields(fields, op.fields, &writer)) != OK)
+    if ((status = link_fields(fields, SLICE_NONE, &writer)) != OK)
         return status;
     op.fields = mp_writer_bytes(&writer);
     op.has_id = true;

@@ -18,9 +18,14 @@ bool link_may_write(struct node *node);
 /* Write a map of `fields`, and of those in the map `others` that they do not replace. */
 enum status link_fields(const struct link_field *fields, struct slice others,
                         struct mp_writer *writer) MUST_CHECK;
-/* Put `fields` and op.fields into a member.  Return REFUSED if members may not change now.  A
+/* Put `fields` into a member.  Return REFUSED if members may not change now.  A
  * refusal by the gate is only logged, because a retry would be refused too. */
 enum status link_write(struct node *node, const uint8_t id[ID_SIZE], struct write_op op,
                        const struct link_field *fields) MUST_CHECK;
+
+/* Do the same for the upkeep of a link.  The arguments after `id` are the fields. */
+#define LINK_UPDATE(node, id, ...)                                                             \
+    link_write(node, id, (struct write_op){ .source = FROM_LINK },                             \
+               (struct link_field[]){ __VA_ARGS__, { 0 } })
 
 #endif

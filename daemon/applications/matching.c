@@ -89,8 +89,7 @@ static bool was_kept_apart(struct node *node, const struct linked_member *member
 static bool is_earlier_sign_up(const struct slice values[TIERS_ALL], struct slice fields)
 {
     const int order =
-        slice_compare(history_text(values, HQ_ID_FIELD),
-                      history_text((struct slice[TIERS_ALL]){ fields }, HQ_ID_FIELD));
+        slice_compare(history_text(values, HQ_ID_FIELD), mp_map_text(fields, HQ_ID_FIELD));
 
     return order < 0 || !slice_is_text(history_text(values, "status"), "pending");
 }

@@ -85,10 +85,7 @@ enum status refresh_member(struct node *node, const struct linked_member *member
     state.held = state.known ? state.held && !releases : node->self->upgraded_s != 0;
     node->intake->asks_after_pass |= asks;
     uuid_format(row.person.id, hq_id);
-    return link_write(
-        node, member->id, (struct write_op){ .source = FROM_LINK },
-        (struct link_field[]){ { LINK_STATE_FIELD, link_state_format(state, state_text) },
-                               { HQ_ID_FIELD, hq_id },
-                               { HQ_VERSION_FIELD, asks ? "" : NULL },
-                               { 0 } });
+    return LINK_UPDATE(node, member->id,
+                       { LINK_STATE_FIELD, link_state_format(state, state_text) },
+                       { HQ_ID_FIELD, hq_id }, { HQ_VERSION_FIELD, asks ? "" : NULL });
 }

@@ -75,14 +75,19 @@ static bool was_here_before(struct node *node, const struct slice values[TIERS_A
            gone_find(node, values, accept_same, NULL) == OK;
 }
 
-static enum status add_entry(struct reply *reply, struct applicant entry,
-                             const struct link_field *fields)
+/* Add an entry, with the state and the key or number among its fields unless they are NULL. */
+static enum status add_entry(struct reply *reply, struct applicant entry, const char *key,
+                             const char *state, const char *number)
 {
     CLEANUP(mp_writer_done) struct mp_writer all = { 0 };
-    const enum status status = fields != NULL ? link_fields(fields, entry.fields, &all) : OK;
+    const struct link_field fields[] = { { APPLICANT_KEY_FIELD, key },
+                                         { LINK_STATE_FIELD, state },
+                                         { HQ_NUMBER_FIELD, number },
+                                         { 0 } };
 
-    if (status != OK)
-        return status;
+    if ((state != NULL || entry.fields.size != 0) &&
+        link_fields(fields, entry.fields, &all) != OK)
+        return all.status;
     entry.fields = mp_writer_bytes(&all);
     reply->count++;
     applicant_write(&reply->entries, &entry);
@@ -90,19 +95,16 @@ static enum status add_entry(struct reply *reply, struct applicant entry,
 }
 
 /* Let the chapter link a member whom it has, without telling it who the person is. */
-static enum status add_key(struct reply *reply, const struct change *row,
+static enum status add_key(struct reply *reply, const struct slice values[TIERS_ALL],
                            struct applicant entry, const char *state)
 {
-    const struct slice values[TIERS_ALL] = { row->value[TIER_FEDERATION], row->value[TIER_HQ] };
     char text[UUID_TEXT_SIZE];
     uint8_t key[ID_SIZE];
 
     if (!member_index_key(BY_HASH, values, key))
         return OK;
     uuid_format(key, text);
-    return add_entry(reply, entry,
-                     (struct link_field[]){
-                         { APPLICANT_KEY_FIELD, text }, { LINK_STATE_FIELD, state }, { 0 } });
+    return add_entry(reply, entry, text, state, NULL);
 }
 
 static enum status add_with_fields(struct node *node, struct reply *reply,
@@ -134,11 +136,7 @@ static enum status add_with_fields(struct node *node, struct reply *reply,
     if (shared.status != OK)
         return shared.status;
     entry.fields = mp_writer_bytes(&shared);
-    return add_entry(
-        reply, entry,
-        (struct link_field[]){ { LINK_STATE_FIELD, state },
-                               { HQ_NUMBER_FIELD, number[0] != '\0' ? number : NULL },
-                               { 0 } });
+    return add_entry(reply, entry, NULL, state, number[0] != '\0' ? number : NULL);
 }
 
 /* R29.6: check whether a member lacks something that the record says. */
@@ -182,7 +180,7 @@ static enum status consider(struct node *node, struct reply *reply, const struct
         if (applies && !slice_is_text(answer, ANSWER_REMOVED))
             return add_with_fields(node, reply, row, entry, told);
         return told != NULL && has_applied && status != MEMBER_PENDING
-                   ? add_key(reply, row, entry, told)
+                   ? add_key(reply, values, entry, told)
                    : OK;
     }
     entry.home = hq_link_is_linked(member.link) && member.status == MEMBER_ACTIVE &&
@@ -194,13 +192,13 @@ static enum status consider(struct node *node, struct reply *reply, const struct
 
     if (!is_refilled && !is_behind(&member, entry.version, state, applies)) {
         entry.version = 0;
-        return entry.home == (member.link == HQ_LINK_HOME) ? OK : add_entry(reply, entry, NULL);
+        return entry.home == (member.link == HQ_LINK_HOME)
+                   ? OK
+                   : add_entry(reply, entry, NULL, NULL, NULL);
     }
     if (named)
         return add_with_fields(node, reply, row, entry, told);
-    return add_entry(reply, entry,
-                     told != NULL ? (struct link_field[]){ { LINK_STATE_FIELD, told }, { 0 } }
-                                  : NULL);
+    return add_entry(reply, entry, NULL, told, NULL);
 }
 
 static enum status answer(struct node *node, uint32_t feed, size_t *rows_left)

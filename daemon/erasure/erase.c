@@ -188,8 +188,8 @@ static enum status note_values(struct node *node, const uint8_t id[ID_SIZE],
 static enum status note_version(struct node *node, const uint8_t id[ID_SIZE],
                                 const struct slice values[TIERS_ALL], const char *who)
 {
-    struct own_form room;
-    const struct slice *own = history_own_form(values, &room);
+    struct chapter_view room;
+    const struct slice *own = history_chapter_view(values, &room);
     const enum status status = note_values(node, id, values, who);
 
     return status == OK && own != values && !history_is_nameless(own)

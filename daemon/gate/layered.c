@@ -37,11 +37,6 @@ struct row {
     char answered[24];
 };
 
-static struct layer_field *field_of(struct layers *layers, const char *name)
-{
-    return layers_at(layers, slice_of_text(name));
-}
-
 /* Check whether a user has chosen the status, rather than a list or the daemon. */
 static bool is_answer(const struct write_op *op)
 {
@@ -51,16 +46,17 @@ static bool is_answer(const struct write_op *op)
 
 /* --- taking apart ------------------------------------------------------------------------- */
 
+static bool names_link(struct slice fields)
+{
+    return hq_link_of(mp_map_text(fields, HQ_LINK_FIELD)) != HQ_LINK_NONE;
+}
+
 /* Until somebody has applied, "hq_link" is a custom field whatever its value. */
 static bool has_link(struct node *node, const struct write_op *op)
 {
-    struct slice text;
-
     return !node->self->is_hq &&
-           ((mp_map_get_text(node->batch->scratch.old[TIER_FEDERATION], HQ_LINK_FIELD, &text) &&
-             hq_link_of(text) != HQ_LINK_NONE) ||
-            (mp_map_get_text(op->fields, HQ_LINK_FIELD, &text) &&
-             hq_link_of(text) != HQ_LINK_NONE &&
+           (names_link(node->batch->scratch.old[TIER_FEDERATION]) ||
+            (names_link(op->fields) &&
              (policy_of(op)->link == LINK_SET || classes_have_applications(node))));
 }
 
@@ -104,7 +100,7 @@ bool layered_open(struct node *node, struct write_op *op, struct write_result *r
         return fields_merge(scratch, op->fields, result);
     memcpy(layered->stored, scratch->old, sizeof layered->stored);
     layers_read(layered->stored, &layers);
-    struct layer_field *status = field_of(&layers, "status");
+    struct layer_field *status = layers_edit(&layers, "status");
 
     if (is_answer(op) && member_status_of(status->shown) == MEMBER_PENDING)
         status->own = status->shown; /* an application has reopened the answer */
@@ -118,7 +114,8 @@ bool layered_open(struct node *node, struct write_op *op, struct write_result *r
     /* A row comes back, or arrives, as it was stored. */
     if (policy_of(op)->link == LINK_REFILLED ||
         (policy_of(op)->link == LINK_RESTORED && !fields_is_present(scratch)))
-        op->fields = layers_own_form((struct slice[TIERS_ALL]){ op->fields }, layered->given);
+        op->fields =
+            layers_chapter_view((struct slice[TIERS_ALL]){ op->fields }, layered->given);
     scratch->named_by_hq =
         policy_may_link(op) &&
         (op->hq_layer.size != 0 || layers_get(&layers, "name").hq.size != 0 ||
@@ -146,7 +143,7 @@ bool layered_open(struct node *node, struct write_op *op, struct write_result *r
 static void split_former(struct row *row)
 {
     struct node *node = row->node;
-    struct layer_field *name = field_of(&row->layers, "name");
+    struct layer_field *name = layers_edit(&row->layers, "name");
 
     if (link_is_listed(node->self->code, row->result->id, node->layered->stored) ||
         layers_get(&row->layers, mirror_mark_field(node)).own.size != 0)
@@ -154,12 +151,12 @@ static void split_former(struct row *row)
     name->hq = name->own;
     name->own = SLICE_NONE;
     if (row->was.hq_link == HQ_LINK_ENDED)
-        field_of(&row->layers, "status")->own = slice_of_text("pending");
+        layers_edit(&row->layers, "status")->own = slice_of_text("pending");
 }
 
 static void replace_hq_layer(struct row *row)
 {
-    struct layer_field *name = field_of(&row->layers, "name");
+    struct layer_field *name = layers_edit(&row->layers, "name");
     const struct slice former = name->hq;
     const bool may_be_edited = row->state.held && !link_has_hq_layer(&row->layers);
     struct layers given;
@@ -198,7 +195,7 @@ static void drop_layers(struct layers *layers)
 static void date_answer(struct row *row)
 {
     struct write_scratch *scratch = &row->node->batch->scratch;
-    struct layer_field *answered = field_of(&row->layers, ANSWERED_FIELD);
+    struct layer_field *answered = layers_edit(&row->layers, ANSWERED_FIELD);
     const bool is_new = member_status_of(fields_edit(scratch, "status").old) != MEMBER_LEFT;
     uint64_t time_s = is_new ? today_stamp_s(row->node) : row->updated_s;
 
@@ -218,8 +215,8 @@ static void take_over_term(struct row *row, const struct link_terms *terms)
     const struct slice offered[TIERS_ALL] = { row->node->layered->offered };
     const bool arrives = offered[0].size != 0;
     const struct slice *before = arrives ? offered : row->node->layered->stored;
-    struct layer_field *expires = field_of(&row->layers, "expires");
-    struct layer_field *status = field_of(&row->layers, "status");
+    struct layer_field *expires = layers_edit(&row->layers, "expires");
+    struct layer_field *status = layers_edit(&row->layers, "status");
     const enum member_status answer = member_status_of(status->own);
     const bool has_no_term = terms->fee == FEE_CHAPTER && expires->own.size == 0 &&
                              layers_get(&row->layers, "name").own.size == 0;
@@ -237,7 +234,7 @@ static void take_over_term(struct row *row, const struct link_terms *terms)
 static void update_layers(struct row *row, const struct link_terms *terms)
 {
     struct link_state before = link_state_of(row->node->layered->stored[TIER_HQ]);
-    struct layer_field *name = field_of(&row->layers, "name");
+    struct layer_field *name = layers_edit(&row->layers, "name");
     char changes[8];
 
     if (!before.known && row->was.hq_link != HQ_LINK_NONE &&
@@ -290,7 +287,7 @@ static bool derive(struct row *row)
 {
     struct node *node = row->node;
     const struct link_terms terms = link_facts_terms(node, &row->person, node->layered->stored);
-    struct layer_field *state = field_of(&row->layers, LINK_STATE_FIELD);
+    struct layer_field *state = layers_edit(&row->layers, LINK_STATE_FIELD);
 
     update_layers(row, &terms);
     const struct link_outcome outcome = link_derive(&row->layers, row->state, &terms);
@@ -310,12 +307,16 @@ static bool derive(struct row *row)
     return true;
 }
 
-static bool is_published(const struct node *node, const char *name, struct slice text)
+/* A class that HQ has never declared is a custom value, which stays private. */
+static bool is_private_class(const struct row *row, struct slice name)
 {
-    struct slice stored;
+    const struct slice published = row->node->layered->stored[TIER_HQ];
+    struct classes classes;
 
-    return mp_map_get_text(node->layered->stored[TIER_HQ], name, &stored) &&
-           slice_equal(stored, text);
+    return name.size != 0 && !row->has_new_class &&
+           !slice_equal(name, mp_map_text(published, CLASS_FIELD)) &&
+           !slice_equal(name, mp_map_text(published, LAYER_OWN CLASS_FIELD)) &&
+           (classes_get(row->node, &classes) != OK || classes_find(&classes, name) == NULL);
 }
 
 /* R29.4: no value reaches a node that would not get it from its owner. */
@@ -326,37 +327,28 @@ static enum tier tier_of(struct row *row, const struct write_field *stored)
     const bool is_hidden = field->name.size != stored->name.size;
     const bool is_own =
         is_hidden ? slice_begins(stored->name, slice_of_text(LAYER_OWN)) : !field->is_hqs;
-    struct classes classes;
 
     if (slice_is_text(field->name, "status") || slice_is_text(field->name, HQ_LINK_FIELD))
         return TIER_FEDERATION;
     if (layers_is_link(field->name))
         return TIER_HQ;
     if (slice_is_text(field->name, CLASS_FIELD) && member_class_in_use(node))
-        return !is_own || field->own.size == 0 || row->has_new_class ||
-                       is_published(node, CLASS_FIELD, field->own) ||
-                       is_published(node, LAYER_OWN CLASS_FIELD, field->own) ||
-                       (classes_get(node, &classes) == OK &&
-                        classes_find(&classes, field->own) != NULL)
-                   ? TIER_HQ
-                   : TIER_CHAPTER;
+        return is_own && is_private_class(row, field->own) ? TIER_CHAPTER : TIER_HQ;
     if (is_hidden)
         return tiers_of_value(node->tier_config, field->name, stored->raw, false) ==
                        TIER_CHAPTER
                    ? TIER_CHAPTER
                    : TIER_HQ;
+    const struct slice at_hq[TIERS_ALL] = { row->person.published };
     /* In a row from before the layers, any value may be HQ's. */
     const bool may_be_hqs =
         !is_own ||
         ((!row->state.known || row->state.held) && applicant_is_shared(field->name) &&
          (stored->old_raw.size == 0 || stored->old_tier != TIER_FEDERATION));
 
-    return stored->tier == TIER_FEDERATION && may_be_hqs && !tiers_is_fixed(field->name) &&
-                   history_field((struct slice[TIERS_ALL]){ row->person.published },
-                                 field->name)
-                           .size == 0
-               ? TIER_HQ
-               : stored->tier;
+    if (stored->tier != TIER_FEDERATION || !may_be_hqs || tiers_is_fixed(field->name))
+        return stored->tier;
+    return history_field(at_hq, field->name).size != 0 ? TIER_FEDERATION : TIER_HQ;
 }
 
 static bool is_too_large(const struct mp_writer *writer, struct write_result *result)
@@ -366,7 +358,7 @@ static bool is_too_large(const struct mp_writer *writer, struct write_result *re
                           "the member's record would be larger than 16 KiB");
 }
 
-/* Replace the own form in the scratch area by the row. */
+/* Replace the chapter's view in the scratch area by the row. */
 static bool put_together(struct row *row)
 {
     struct node *node = row->node;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* layered.h - Apply a change to one layer of a linked member, and derive the row again (R29.4).
  *
- * Between layered_open() and layered_close(), the scratch area has the member in the own form
- * (proto/members/layers.h).  The gate's other rules therefore treat the chapter's layer like
- * any member.  Other members pass through unchanged. */
+ * Between layered_open() and layered_close(), the scratch area has the member in the chapter's
+ * view (proto/members/layers.h).  The gate's other rules therefore treat the chapter's layer
+ * like any member.  Other members pass through unchanged. */
 #ifndef CHAPTERD_DAEMON_LAYERED_H
 #define CHAPTERD_DAEMON_LAYERED_H
 

@@ -59,10 +59,17 @@ static enum member_status status_at_hq(struct node *node, const struct linked_pe
 struct link_terms link_facts_terms(struct node *node, const struct linked_person *person,
                                    const struct slice values[TIERS_ALL])
 {
-    return (struct link_terms){ .at_hq = status_at_hq(node, person, values),
+    struct link_terms terms = { .at_hq = status_at_hq(node, person, values),
                                 .fee = year_of(node).fee,
                                 .ended_before = membership_dates(node).ended_before,
                                 .has_classes = member_class_in_use(node) };
+
+    /* A row that already stands alone lapses like any other member (own/lapse_rule.h). */
+    if (link_is_gone(&terms) &&
+        hq_link_of(history_text(values, HQ_LINK_FIELD)) == HQ_LINK_ENDED &&
+        history_text(values, LAYER_OWN "status").size == 0)
+        terms.ended_before = 0;
+    return terms;
 }
 
 /* --- at HQ -------------------------------------------------------------------------------- */
@@ -83,11 +90,10 @@ const char *link_facts_receiver(const struct node *node, const char *code)
 bool link_facts_named(const struct node *node, struct slice value, struct applies_to *out)
 {
     struct applies_to stored;
-    struct slice text;
 
     out->count = 0;
-    if (!mp_map_get_text(value, APPLIES_TO_FIELD, &text) ||
-        applies_to_parse(text, &stored) != OK || application_version(value) == 0)
+    if (applies_to_parse(mp_map_text(value, APPLIES_TO_FIELD), &stored) != OK ||
+        application_version(value) == 0)
         return false;
     for (size_t i = 0; i < stored.count; i++) {
         const char *code = link_facts_receiver(node, stored.codes[i]);
@@ -101,12 +107,11 @@ bool link_facts_named(const struct node *node, struct slice value, struct applie
 bool link_facts_applied(const struct node *node, struct slice value, const char *code,
                         uint64_t *out_time_s)
 {
-    struct slice text = SLICE_NONE;
+    struct slice text = mp_map_text(value, APPLIED_FIELD);
     char named[CODE_SIZE];
     uint64_t time_s;
     bool found = false;
 
-    (void)mp_map_get_text(value, APPLIED_FIELD, &text);
     while (application_next_time(&text, named, &time_s))
         if (strcmp(link_facts_receiver(node, named), code) == 0 &&
             (!found || time_s > *out_time_s)) {
@@ -145,8 +150,8 @@ enum member_status link_facts_status(const struct change *record, const struct c
     if (state.dropped && link_facts_is_ahead(record, member))
         return MEMBER_LEFT;
     layers_read(values, &layers);
-    layers_at(&layers, slice_of_text("kind"))->hq = history_text(at_hq, "kind");
-    layers_at(&layers, slice_of_text("expires"))->hq = history_text(at_hq, "expires");
+    layers_edit(&layers, "kind")->hq = history_text(at_hq, "kind");
+    layers_edit(&layers, "expires")->hq = history_text(at_hq, "expires");
     const struct link_outcome outcome =
         link_derive(&layers, (struct link_state){ .known = true }, &terms);
 

@@ -70,9 +70,9 @@ static enum status load(struct node *node, const uint8_t id[ID_SIZE], struct mp_
 }
 
 /* A merge combines the chapter's layers of linked members. */
-static struct slice own_fields(const struct mp_writer *fields, struct own_form *room)
+static struct slice own_fields(const struct mp_writer *fields, struct chapter_view *room)
 {
-    return history_own_form((struct slice[TIERS_ALL]){ mp_writer_bytes(fields) }, room)[0];
+    return history_chapter_view((struct slice[TIERS_ALL]){ mp_writer_bytes(fields) }, room)[0];
 }
 
 /* --- planning ----------------------------------------------------------------------------- */
@@ -80,7 +80,7 @@ static struct slice own_fields(const struct mp_writer *fields, struct own_form *
 static enum status plan(struct node *node, struct merge *merge, const uint8_t keep[ID_SIZE],
                         struct write_result *result)
 {
-    struct own_form rooms[2];
+    struct chapter_view rooms[2];
     struct slice merged[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
     enum status status = load(node, keep, &merge->keep, result);
 
@@ -234,7 +234,7 @@ enum status merge_row(struct node *node, struct import *import, const struct wri
 {
     CLEANUP(merge_done) struct merge merge = { 0 };
     struct write_op put = *op;
-    struct own_form room;
+    struct chapter_view room;
     enum status status;
 
     if ((status = merges_resolve(node, put.id)) != OK ||

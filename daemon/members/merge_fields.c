@@ -18,18 +18,11 @@ struct side {
     struct slice raw; /* size 0 after the last field */
 };
 
-static struct slice text_in(struct slice fields, const char *name)
-{
-    struct slice text;
-
-    return mp_map_get_text(fields, name, &text) ? text : SLICE_NONE;
-}
-
 static int32_t date_in(struct slice fields, const char *name, int32_t otherwise)
 {
     int32_t date;
 
-    return date_parse(text_in(fields, name), &date) ? date : otherwise;
+    return date_parse(mp_map_text(fields, name), &date) ? date : otherwise;
 }
 
 /* Return the current field's value, and go to the next field. */
@@ -49,12 +42,12 @@ static struct slice take(struct side *side)
 
 static struct side side_of(struct slice fields)
 {
-    struct side side = { .status = member_status_of(text_in(fields, "status")),
+    struct side side = { .status = member_status_of(mp_map_text(fields, "status")),
                          .joined = date_in(fields, "joined", INT32_MAX),
                          .expires = date_in(fields, "expires", MEMBERSHIP_NO_DATE),
-                         .unsubscribed = mail_is_refused(text_in(fields, "mail")),
+                         .unsubscribed = mail_is_refused(mp_map_text(fields, "mail")),
                          .organization =
-                             member_kind_of(text_in(fields, "kind")) == KIND_ORGANIZATION,
+                             member_kind_of(mp_map_text(fields, "kind")) == KIND_ORGANIZATION,
                          .name = SLICE_NONE };
 
     mp_reader_init_validated(&side.reader, fields);
@@ -122,7 +115,7 @@ static enum member_status status_of(const struct side *preferred, const struct s
 
 static bool is_linked(struct slice fields)
 {
-    return hq_link_is_linked(hq_link_of(text_in(fields, HQ_LINK_FIELD)));
+    return hq_link_is_linked(hq_link_of(mp_map_text(fields, HQ_LINK_FIELD)));
 }
 
 /* Rank a record by how much its link says. */
@@ -144,15 +137,15 @@ static enum member_status stronger_answer(enum member_status one, enum member_st
 /* Return a field of a record at HQ that applies to chapters, or an empty slice. */
 static struct slice application_in(struct slice fields, const char *name)
 {
-    return application_version(fields) != 0 && text_in(fields, HQ_LINK_FIELD).size == 0
-               ? text_in(fields, name)
+    return application_version(fields) != 0 && mp_map_text(fields, HQ_LINK_FIELD).size == 0
+               ? mp_map_text(fields, name)
                : SLICE_NONE;
 }
 
 const char *merge_fields_objection(struct slice preferred, struct slice other)
 {
     if (is_linked(preferred) && is_linked(other) &&
-        !slice_equal(text_in(preferred, HQ_ID_FIELD), text_in(other, HQ_ID_FIELD)))
+        !slice_equal(mp_map_text(preferred, HQ_ID_FIELD), mp_map_text(other, HQ_ID_FIELD)))
         return "the two members are linked to different records at HQ. Ask HQ to merge those.";
     return NULL;
 }
@@ -261,13 +254,13 @@ unsigned merge_fields(struct node *node, struct slice preferred, struct slice ot
             has_layers ? latest == &second : is_replaced(&first, &second, &dates),
         .other_replaced =
             has_layers ? first.expires > second.expires : is_replaced(&second, &first, &dates),
-        .others_join =
-            second.joined<first.joined, .others_end = latest == &second,
-                          .others_mail = second.unsubscribed, .others_link = link_rank(other)>
-                link_rank(preferred),
+        .others_join = second.joined < first.joined,
+        .others_end = latest == &second,
+        .others_mail = second.unsubscribed,
+        .others_link = link_rank(preferred) < link_rank(other),
         .has_layers = has_layers,
-        .preferred_named = text_in(preferred, "name").size != 0,
-        .other_named = text_in(other, "name").size != 0,
+        .preferred_named = mp_map_text(preferred, "name").size != 0,
+        .other_named = mp_map_text(other, "name").size != 0,
         .chapters = chapters_of(preferred, other),
         .status = suspended                    ? MEMBER_SUSPENDED
                   : has_layers                 ? stronger_answer(first.status, second.status)

@@ -26,7 +26,7 @@ struct undo_buffers {
     uint8_t mark[HISTORY_ENTRY_SIZE_MAX];
     uint8_t change[HISTORY_ENTRY_SIZE_MAX];
     uint8_t fields[TIERS_ALL * RECORD_SIZE_MAX];
-    struct own_form before, now;
+    struct chapter_view before, now;
 };
 
 void undo_done(struct undo *undo)
@@ -186,7 +186,8 @@ static enum status apply(struct node *node, struct undo *undo, struct write_op o
 /* The person has applied at HQ since, so only the chapter's layer goes. */
 static enum status empty_layer(struct node *node, struct undo *undo, const uint8_t id[ID_SIZE])
 {
-    const struct slice *now = history_own_form(node->batch->scratch.old, &undo->buffers->now);
+    const struct slice *now =
+        history_chapter_view(node->batch->scratch.old, &undo->buffers->now);
     struct mp_fields field = mp_fields_of_validated(now[0], SIZE_MAX, SIZE_MAX);
     struct mp_writer writer;
 
@@ -395,10 +396,10 @@ static enum status put_fields_back(struct node *node, struct undo *undo,
                                               : "was removed later");
         return OK;
     }
-    const struct slice *now = history_own_form(scratch->old, &undo->buffers->now);
+    const struct slice *now = history_chapter_view(scratch->old, &undo->buffers->now);
     struct history_entry own = *change;
 
-    memcpy(own.before, history_own_form(change->before, &undo->buffers->before),
+    memcpy(own.before, history_chapter_view(change->before, &undo->buffers->before),
            sizeof own.before);
     if (undo->undone.action != BULK_NONE && undo->undone.action != BULK_MERGE &&
         any_field_stays(mark, &own, now))

@@ -102,7 +102,7 @@ struct version_field {
 };
 
 struct version {
-    struct own_form room;
+    struct chapter_view room;
     size_t count;
     struct version_field fields[TIERS_ALL * RECORD_FIELDS_MAX];
 };
@@ -192,12 +192,12 @@ enum status history_shown_fields(const struct slice values[TIERS_ALL], struct mp
     return write_version(values, false, writer);
 }
 
-const struct slice *history_own_form(const struct slice values[TIERS_ALL],
-                                     struct own_form *room)
+const struct slice *history_chapter_view(const struct slice values[TIERS_ALL],
+                                         struct chapter_view *room)
 {
     if (mp_map_get(values[TIER_FEDERATION], HQ_LINK_FIELD).size == 0)
         return values;
-    room->values[TIER_FEDERATION] = layers_own_form(values, room->bytes);
+    room->values[TIER_FEDERATION] = layers_chapter_view(values, room->bytes);
     room->values[TIER_HQ] = room->values[TIER_CHAPTER] = SLICE_NONE;
     return room->values;
 }
@@ -219,8 +219,8 @@ void history_write_edit(const struct slice before[TIERS_ALL],
     struct version old;
     struct version new;
 
-    gather(history_own_form(before, &old.room), &old);
-    gather(history_own_form(after, &new.room), &new);
+    gather(history_chapter_view(before, &old.room), &old);
+    gather(history_chapter_view(after, &new.room), &new);
     qsort(old.fields, old.count, sizeof old.fields[0], compare);
     qsort(new.fields, new.count, sizeof new.fields[0], compare);
     for (size_t i = 0, j = 0; i < old.count || j < new.count;) {
@@ -242,7 +242,7 @@ void history_write_edit(const struct slice before[TIERS_ALL],
 /* Gather the fields that tell whether somebody has edited the member.  A link is no edit. */
 static void gather_edited(const struct slice values[TIERS_ALL], struct version *out)
 {
-    const struct slice *own = history_own_form(values, &out->room);
+    const struct slice *own = history_chapter_view(values, &out->room);
     size_t kept = 0;
 
     gather(own, out);

@@ -61,14 +61,15 @@ enum status history_fields(const struct slice values[TIERS_ALL],
 /* Do the same without the hidden fields of a link. */
 enum status history_shown_fields(const struct slice values[TIERS_ALL],
                                  struct mp_writer *writer) MUST_CHECK;
-/* Room for history_own_form(). */
-struct own_form {
+/* Room for history_chapter_view(). */
+struct chapter_view {
     struct slice values[TIERS_ALL];
     uint8_t bytes[LAYERS_SIZE_MAX];
 };
-/* Return a linked member's values in the own form (layers.h), and all others as they are. */
-const struct slice *history_own_form(const struct slice values[TIERS_ALL],
-                                     struct own_form *room);
+/* Return a linked member's values in the chapter's view (layers.h), and all others as they
+ * are. */
+const struct slice *history_chapter_view(const struct slice values[TIERS_ALL],
+                                         struct chapter_view *room);
 /* Write the map of the edit that leads from one version to another, without derived fields. */
 void history_write_edit(const struct slice before[TIERS_ALL],
                         const struct slice after[TIERS_ALL], struct mp_writer *writer);

@@ -129,6 +129,8 @@ enum status mp_reader_finish(const struct mp_reader *reader) MUST_CHECK;
 bool mp_valid(struct slice bytes);
 /* Look up key in a validated map.  Returns the encoded value, or SLICE_NONE if it is absent. */
 struct slice mp_map_get(struct slice map, const char *key);
+/* Return the string under a key of a validated map, or an empty slice if there is none. */
+struct slice mp_map_text(struct slice map, const char *key);
 /* Look up a string or a number in a validated map.  Returns false if the key is absent or its
  * value has another type. */
 bool mp_map_get_text(struct slice map, const char *key, struct slice *out_text);

@@ -59,6 +59,13 @@ bool mp_map_get_text(struct slice map, const char *key, struct slice *out_text)
     return true;
 }
 
+struct slice mp_map_text(struct slice map, const char *key)
+{
+    struct slice text;
+
+    return mp_map_get_text(map, key, &text) ? text : SLICE_NONE;
+}
+
 bool mp_map_get_uint(struct slice map, const char *key, uint64_t *out_number)
 {
     struct mp_reader reader;

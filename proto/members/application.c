@@ -138,9 +138,7 @@ bool application_next_time(struct slice *applied, char out_code[CODE_SIZE],
 
 uint64_t application_version(struct slice value)
 {
-    struct slice text;
-
-    return mp_map_get_text(value, HQ_VERSION_FIELD, &text) ? application_number(text) : 0;
+    return application_number(mp_map_text(value, HQ_VERSION_FIELD));
 }
 
 void application_member_id(const uint8_t hq_id[ID_SIZE], const char *code,

@@ -49,6 +49,11 @@ struct layer_field *layers_at(struct layers *layers, struct slice name)
     return &layers->fields[layers->count - 1];
 }
 
+struct layer_field *layers_edit(struct layers *layers, const char *name)
+{
+    return layers_at(layers, slice_of_text(name));
+}
+
 struct layer_field layers_get(const struct layers *layers, const char *name)
 {
     const struct slice wanted = slice_of_text(name);
@@ -151,8 +156,8 @@ void layers_write(const struct layers *layers, struct mp_writer *writer)
     }
 }
 
-struct slice layers_own_form(const struct slice values[TIERS_ALL],
-                             uint8_t buffer[LAYERS_SIZE_MAX])
+struct slice layers_chapter_view(const struct slice values[TIERS_ALL],
+                                 uint8_t buffer[LAYERS_SIZE_MAX])
 {
     struct mp_writer writer;
     struct layers layers;

@@ -8,8 +8,8 @@
  *   chapterd:own:NAME   the chapter's value, or "", if NAME is not the chapter's to decide
  *   chapterd:hq:NAME    HQ's value, if NAME does not show it
  *
- * The *own form* is the same encoding with every value of the chapter shown.  Edits, undos and
- * merges work on that form. */
+ * The *chapter's view* is the same encoding with every value of the chapter shown.  Edits,
+ * undos and merges work on that view. */
 #ifndef CHAPTERD_PROTO_LAYERS_H
 #define CHAPTERD_PROTO_LAYERS_H
 
@@ -42,15 +42,16 @@ struct slice layers_base_name(struct slice name);
 void layers_read(const struct slice values[TIERS_ALL], struct layers *out_layers);
 /* Find a field, or add an empty one. */
 struct layer_field *layers_at(struct layers *layers, struct slice name);
+struct layer_field *layers_edit(struct layers *layers, const char *name);
 /* Return a copy of a field, which is empty if there is none. */
 struct layer_field layers_get(const struct layers *layers, const char *name);
-/* Turn the layers into the own form. */
+/* Turn the layers into the chapter's view. */
 void layers_show_own(struct layers *layers);
 /* Write one map with the shown and the hidden fields. */
 void layers_write(const struct layers *layers, struct mp_writer *writer);
 
-/* Return the own form of a row as one map in `buffer`. */
-struct slice layers_own_form(const struct slice values[TIERS_ALL],
-                             uint8_t buffer[LAYERS_SIZE_MAX]);
+/* Return the chapter's view of a row as one map in `buffer`. */
+struct slice layers_chapter_view(const struct slice values[TIERS_ALL],
+                                 uint8_t buffer[LAYERS_SIZE_MAX]);
 
 #endif

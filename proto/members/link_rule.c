@@ -128,9 +128,9 @@ static void show(struct layer_field *field, bool is_hqs)
 struct link_outcome link_derive(struct layers *layers, struct link_state state,
                                 const struct link_terms *terms)
 {
-    struct layer_field *status = layers_at(layers, slice_of_text("status"));
-    struct layer_field *expires = layers_at(layers, slice_of_text("expires"));
-    struct layer_field *label = layers_at(layers, slice_of_text(HQ_LINK_FIELD));
+    struct layer_field *status = layers_edit(layers, "status");
+    struct layer_field *expires = layers_edit(layers, "expires");
+    struct layer_field *label = layers_edit(layers, HQ_LINK_FIELD);
     const bool was_linked = hq_link_is_linked(hq_link_of(label->own));
     const bool alone = state.held || link_is_gone(terms);
     const bool hq_covers = !alone && link_has_hq_layer(layers);
@@ -170,7 +170,7 @@ static bool is_copy(const struct layer_field *field, enum fee fee)
 
 void link_drop_copies(struct layers *layers, enum fee fee)
 {
-    struct layer_field *status = layers_at(layers, slice_of_text("status"));
+    struct layer_field *status = layers_edit(layers, "status");
 
     if (has_own_name(layers))
         return;

@@ -213,6 +213,8 @@ def test_the_order_does_not_matter():
             hq.ctl("members", "remove", people[name])
             becomes(de, rows[name], hq_link="ended", status="active", name=name.upper(),
                     expires="2097-01-01")
+            equal(warnings(de, "members", "edit", rows[name], "status=active",
+                           "expires=2002-01-01"), ["overdue"])  # as for any unlinked member
             hq.ctl("members", "restore", people[name])
             becomes(de, rows[name], hq_link="home", name=name, expires="2098-01-01")
             hq.ctl("members", "erase", people[name], check=False)

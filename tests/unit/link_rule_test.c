@@ -36,7 +36,7 @@ static bool shows(const struct layers *layers, const char *name, const char *tex
     return slice_is_text(layers_get(layers, name).shown, text);
 }
 
-/* Both layers must survive the stored form, and then the own form. */
+/* Both layers must survive the stored form, and then the chapter's view. */
 static void check_round_trip(const struct layers *layers)
 {
     uint8_t stored[2048];
@@ -48,7 +48,7 @@ static void check_round_trip(const struct layers *layers)
     mp_writer_init(&writer, stored, sizeof stored);
     layers_write(layers, &writer);
     values[TIER_HQ] = mp_writer_bytes(&writer);
-    values[TIER_HQ] = layers_own_form(values, own);
+    values[TIER_HQ] = layers_chapter_view(values, own);
     layers_read(values, &read);
     for (size_t i = 0; i < layers->count; i++) {
         const struct layer_field *field = layers_at(&read, layers->fields[i].name);

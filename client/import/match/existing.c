@@ -212,10 +212,7 @@ enum status existing_set_line(struct import_members *members, uint64_t number, u
 
 struct slice existing_text(const struct import_member *member, const char *field)
 {
-    struct slice text = SLICE_NONE;
-
-    (void)mp_map_get_text(member->fields, field, &text);
-    return text_trim(text);
+    return text_trim(mp_map_text(member->fields, field));
 }
 
 struct slice existing_name(const struct import_member *member)

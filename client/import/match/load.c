@@ -48,7 +48,7 @@ static enum exit_code load_reserved_names(struct import *import)
         exit_code = session_receive_if_known(import->session, &reply);
     (void)mp_map_get_text(reply, "mirror_field", &field);
     import->members.has_old_marks = !slice_is_text(field, MIRRORED_FIELD);
-    import->has_own_form = mp_map_get(reply, "own").size != 0;
+    import->has_chapter_view = mp_map_get(reply, "own").size != 0;
     mp_reader_init(&reader, mp_map_get(reply, "applications"));
     import->chapters.unused = !mp_read_bool(&reader) && reader.status == OK;
     return exit_code == EXIT_USAGE ? EXIT_OK : exit_code;
@@ -123,7 +123,7 @@ enum exit_code load_members(struct import *import, bool all)
 
     if ((exit_code = own_chapter(import->session, NULL, &own)) != EXIT_OK)
         return exit_code;
-    own.own_form = import->has_own_form;
+    own.chapter_view = import->has_chapter_view;
     exit_code = all ? take_all(import, &own) : take_wanted(import, &own);
     if (exit_code != EXIT_OK)
         return exit_code;

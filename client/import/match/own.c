@@ -130,8 +130,8 @@ static enum exit_code ask(struct walk *walk)
     CLEANUP(mp_writer_done) struct mp_writer writer = { 0 };
 
     mp_writer_init_heap(&writer, CONTROL_SIZE_MAX);
-    mp_write_map(&writer, 3U + walk->own->own_form + walk->by_id + (walk->cursor[0] != '\0') +
-                              (walk->like.size > 0));
+    mp_write_map(&writer, 3U + walk->own->chapter_view + walk->by_id +
+                              (walk->cursor[0] != '\0') + (walk->like.size > 0));
     if (walk->by_id)
         mp_write_key_text(&writer, "by", "id");
     mp_write_key_text(&writer, "chapter", walk->own->code);
@@ -142,7 +142,7 @@ static enum exit_code ask(struct walk *walk)
         mp_write_raw(&writer, walk->like);
     }
     mp_write_key_uint(&writer, "limit", CONTROL_PAGE_ROWS_MAX);
-    if (walk->own->own_form)
+    if (walk->own->chapter_view)
         mp_write_key_bool(&writer, "own", true);
     mp_write_key_bool(&writer, "private", true);
     if (writer.status != OK) {
@@ -257,7 +257,5 @@ enum exit_code own_members_like(struct session *session, const struct own_chapte
 
 struct slice own_field(struct slice member, const char *name)
 {
-    struct slice text = SLICE_NONE;
-
-    return mp_map_get_text(member, name, &text) ? text_trim(text) : SLICE_NONE;
+    return text_trim(mp_map_text(member, name));
 }

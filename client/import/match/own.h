@@ -18,7 +18,7 @@ struct own_chapter {
     bool suspended;      /* HQ has suspended this node's chapter */
     bool revoked;        /* HQ has revoked the chapter `code` */
     bool lacks_names;    /* HQ lacks some changes in tier hq of the chapter `code` */
-    bool own_form;       /* set by the caller: list linked members as layers.h describes */
+    bool chapter_view;   /* set by the caller: list linked members as layers.h describes */
     bool other;          /* `code` is not this node's chapter */
 };
 /* Describe this node's chapter if code is NULL.  Only HQ may name another chapter, because

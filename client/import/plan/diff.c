@@ -99,11 +99,8 @@ static enum exit_code compare_row(struct import *import, const struct csv_row *r
  * there. */
 static bool is_missed(const struct import_member *member)
 {
-    struct slice text = SLICE_NONE;
-    enum member_status status;
+    const enum member_status status = member_status_of(mp_map_text(member->fields, "status"));
 
-    (void)mp_map_get_text(member->fields, "status", &text);
-    status = member_status_of(text);
     return !member->outdated && !member->mentioned && member->line == 0 &&
            status != MEMBER_LAPSED && status != MEMBER_LEFT;
 }

@@ -19,10 +19,7 @@ struct edit {
 
 static int64_t time_in(struct slice map, const char *key)
 {
-    struct slice text = SLICE_NONE;
-
-    (void)mp_map_get_text(map, key, &text);
-    return recency_seconds(text, DATES_UNDECIDED);
+    return recency_seconds(mp_map_text(map, key), DATES_UNDECIDED);
 }
 
 /* Return false if the page is malformed. */

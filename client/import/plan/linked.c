@@ -15,11 +15,11 @@ void linked_derive(const struct import *import, const struct import_member *memb
     (void)mp_map_get_uint(terms, "fee", &fee);
     layers_read((struct slice[TIERS_ALL]){ member->fields }, out_layers);
     if (plan != NULL && plan->enters && import->columns.status == COLUMN_NONE)
-        layers_at(out_layers, slice_of_text("status"))->own = slice_of_text("active");
+        layers_edit(out_layers, "status")->own = slice_of_text("active");
     for (size_t i = 0; plan != NULL && i < plan->change_count; i++) {
         const char *name = import->columns.column[plan->changes[i].column].name;
 
-        layers_at(out_layers, slice_of_text(name))->own = plan->changes[i].text;
+        layers_edit(out_layers, name)->own = plan->changes[i].text;
     }
     (void)link_derive(out_layers, link_state_of(member->fields),
                       &(struct link_terms){ (enum member_status)at_hq, (enum fee)fee,

@@ -73,8 +73,8 @@ static enum exit_code compare(void *context, struct slice member)
         status == MEMBER_PENDING)
         return EXIT_OK;
     layers_read((struct slice[TIERS_ALL]){ member }, &layers);
-    layers_at(&layers, slice_of_text("kind"))->hq = own_field(member, "kind");
-    layers_at(&layers, slice_of_text("expires"))->hq = slice_of_text(expires);
+    layers_edit(&layers, "kind")->hq = own_field(member, "kind");
+    layers_edit(&layers, "expires")->hq = slice_of_text(expires);
     const struct link_outcome outcome =
         link_derive(&layers, (struct link_state){ .applied_s = 1 },
                     &(struct link_terms){ .at_hq = (enum member_status)status });

@@ -58,7 +58,7 @@ enum exit_code removed_fetch(struct import *import, struct removed *removed)
 {
     json_auto_t *args = import->mode == PLAN_MIRROR
                             ? json_pack("{s:b, s:o*}", "private", true, "own",
-                                        import->has_own_form ? json_true() : NULL)
+                                        import->has_chapter_view ? json_true() : NULL)
                             : json_object();
     CLEANUP(pages_done) struct pages pages = pages_of(import->session, "members.removed", args);
 

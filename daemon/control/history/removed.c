@@ -122,7 +122,7 @@ static enum status list_one(const struct page *page, uint64_t number, struct lis
     if (page->with_fields) {
         mp_write_text(writer, "fields");
         if (page->own && link_state_of(entry.before[TIER_HQ]).known)
-            value_write(writer, layers_own_form(entry.before, own));
+            value_write(writer, layers_chapter_view(entry.before, own));
         else
             held_write_fields(writer, entry.before);
     }

@@ -249,7 +249,7 @@ void record_view_write_own(struct record_view *view, struct mp_writer *writer)
     mp_write_key_uint(&map, "fee", terms.fee);
     view->field_count = 0;
     push(view, FIELD_INTERNAL_PREFIX "terms", in_buffer(&map));
-    gather_value(view, layers_own_form(values, own), true);
+    gather_value(view, layers_chapter_view(values, own), true);
     gather_said(view);
     write_fields(view, writer);
 }

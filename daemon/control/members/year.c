@@ -122,9 +122,7 @@ enum status control_members_year(struct request *request, struct mp_writer *writ
 
 static bool says(struct slice fields, const char *name, const char *word)
 {
-    struct slice text;
-
-    return mp_map_get_text(fields, name, &text) && slice_is_text(text, word);
+    return slice_is_text(mp_map_text(fields, name), word);
 }
 
 /* Handle a field that is missing, nil, "hq" or "none".  Return false for any other value. */
@@ -148,13 +146,12 @@ static enum status read_setting(struct request *request, int32_t own[YEAR_KEYS])
     const struct slice fields = ARGUMENT(request, fields)->text;
     const enum status status = form_known(request, names, COUNT_OF(names));
     const bool is_hq = request->node->self->is_hq;
-    struct slice text;
     uint64_t days;
 
     if (status != OK)
         return status;
     if (!read_word(fields, "ends", YEAR_UNSET, 0, &own[YEAR_ENDS]) &&
-        !(mp_map_get_text(fields, "ends", &text) && year_day_parse(text, &own[YEAR_ENDS])))
+        !year_day_parse(mp_map_text(fields, "ends"), &own[YEAR_ENDS]))
         return form_refuse(request, REFUSAL("not-a-day"), "ends",
                            "must be a month and a day, such as 12-31");
     if (says(fields, "ends", "hq"))
