@@ -2,6 +2,7 @@
 """Linked members in transfers, dissolutions, erasures, undos and merges."""
 
 import os
+import time
 
 from applying import approve, becomes, linked, members, record, sign_up
 from erase_test import files_hold
@@ -299,6 +300,30 @@ def test_restore_and_merge():
         becomes(fr, at_fr, hq_id=bert, status="active", name="Bert Berg")
 
 
+def test_returns_after_a_removal_or_an_erasure():
+    with Federation() as f:
+        hq, de = f.hq, f.join("de")
+        anna, bert, carl = (sign_up(hq, name, "de") for name in ("Anna", "Bert", "Carl"))
+        for at_hq, verb in (anna, "remove"), (bert, "erase"), (carl, "erase"):
+            becomes(hq, at_hq, answers="de:pending")
+            de.ctl("members", verb, linked(de, at_hq)["id"], check=False)
+            becomes(hq, at_hq, answers="de:removed")
+        de.ctl("members", "add", "--again", "name=Bert", "email=bert@example.org")
+        linked(de, bert, status="active", hq_link="home")
+
+        # Both apply again, in a later second, while the chapter is offline.
+        de.stop()
+        time.sleep(1)
+        hq.ctl("members", "merge", anna, sign_up(hq, "Anna Berg", "de"))
+        for chapters in "none", "de":
+            hq.ctl("members", "edit", carl, "applies_to=" + chapters)
+        de.start()
+        for at_hq in anna, carl:
+            linked(de, at_hq, status="pending")
+        de.ctl("import", "--apply", write_list(f, "de.csv", "name,email\nCarl,carl@example.org\n"))
+        linked(de, carl, status="active")
+
+
 if __name__ == "__main__":
     main(test_transfers, test_dissolution, test_erasure_report, test_retention, test_undo,
-         test_restore_and_merge)
+         test_restore_and_merge, test_returns_after_a_removal_or_an_erasure)
