@@ -200,6 +200,7 @@ struct sim_node {
     uint32_t starve_in;  /* its allocations until one fails, 0: none does */
     bool hello_came;     /* since its start */
     bool was_recovering; /* after its last turn */
+    uint64_t hq_serial;  /* of the key notice that it had then */
     bool was_keyless;    /* the same: its roster named another key than its own */
     bool was_blank;      /* the same: it had signed nothing, and asked for no epoch */
     int64_t started_ms;
@@ -281,7 +282,7 @@ struct world {
     bool restored[SIM_NODES_MAX]; /* those of which an older copy was put back, or runs, too */
     bool has_backup[SIM_NODES_MAX];
     uint64_t backup_seq[SIM_NODES_MAX]; /* where its own feed stood then */
-    bool rekeyed[SIM_NODES_MAX];        /* former directories of it are worth nothing */
+    unsigned rekeyed[SIM_NODES_MAX];    /* former directories of it are worth nothing */
     bool disk_is_gone[SIM_NODES_MAX];   /* it waits for HQ's operator */
     struct sign_key recovery;           /* HQ's */
     uint64_t hq_epoch_opened;           /* the highest that this key has opened */

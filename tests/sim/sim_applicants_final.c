@@ -148,7 +148,7 @@ static const char *unsettled_chapter(const struct sim_applicant *applicant, int 
     const struct sim_member *member = &applicant->at[index];
 
     if (index == applicant->receiver && !world.restored[0] && !applicant->erasure_asked &&
-        !(applicant->removed >> index & 1))
+        !(applicant->removed >> index & 1) && !sim_knows_erasure(0, 0, applicant->offered.id))
         return "the answer of a dissolved chapter";
     /* R29.12: nothing says any longer whose row this was. */
     if (!member->present ||

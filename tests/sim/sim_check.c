@@ -189,7 +189,8 @@ static bool is_where_it_ended(const struct feed_term *term, const struct feed_ma
 
 /* R4.23, R4.24: After a replacement of HQ's keys, a chapter drops what the thief signed.  A
  * frozen feed looks the same, as does an epoch or a key that a restored HQ has forgotten, and a
- * head that a chapter signed beyond the end at which HQ took custody (R25.2). */
+ * head that a chapter signed beyond the end at which HQ took custody (R25.2).  The roster has
+ * only one former key of each chapter. */
 static bool may_drop(const struct sim_node *sim, int origin, const struct feed_mark *held)
 {
     const struct roster_node *place = roster_find(sim->node, world.nodes[origin].code);
@@ -201,7 +202,8 @@ static bool may_drop(const struct sim_node *sim, int origin, const struct feed_m
                      place->entry.former_seq) > 0)
         return true;
     if (origin != 0)
-        return sim->seen[origin].frozen || (world.restored[0] && world.rekeyed[origin]);
+        return sim->seen[origin].frozen || world.rekeyed[origin] > 1 ||
+               (world.restored[0] && world.rekeyed[origin]);
     return sim_is_forged(held) || held->epoch <= world.hq_epoch_given_up;
 }
 
@@ -440,6 +442,7 @@ void sim_check_node(int index)
     if (store_used_bytes(node->turn->store) > sim->store_size + (1u << 20))
         sim_fail("the store of %s outgrew its map", sim->code);
     sim->was_recovering = node->signing->recovering;
+    sim->hq_serial = node->hq_connection->stated.serial;
     sim->was_keyless = !signing_own_key_in_force(node);
     sim->was_blank =
         node->signing->own_epoch.instance == 0 && node->signing->own_epoch.wanted == 0;

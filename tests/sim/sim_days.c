@@ -23,6 +23,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "daemon/trust/hq_connection.h"
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_dissolutions.h"
 
@@ -218,7 +219,9 @@ static void check_own(int index, int day)
         if (memcmp(record.tally.key, node->self->identity.sign.public_key, KEY_SIZE) != 0 &&
             node->turn->counters.reissued != 0)
             sim_fail("%s puts a tally of a former key again", sim->code);
-        if (node->turn->counters.reissued == 0 && !is_linked_with_hq(node))
+        /* A chapter hangs up at the end of the turn in which it learns of HQ's new key. */
+        if (node->turn->counters.reissued == 0 && !is_linked_with_hq(node) &&
+            sim->hq_serial == node->hq_connection->stated.serial)
             sim_fail("%s signs a tally, and does not hear HQ", sim->code);
     }
     if (!is_sound(index) || feeds_own_mark(node)->epoch != 1)

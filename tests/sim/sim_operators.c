@@ -351,7 +351,7 @@ static void lose_disk(int index)
     sim->crash_in = 0;
     world.disk_is_gone[index] = true;
     world.restored[index] = true;
-    world.rekeyed[index] = true;
+    world.rekeyed[index]++;
     world.has_backup[index] = false;
     world.has_former_key[index] = false;
     world.active = index;
