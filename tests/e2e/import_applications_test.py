@@ -4,7 +4,7 @@
 import re
 
 from api import api_of, equal
-from applying import begin_applications, linked, members, sign_up
+from applying import approve, begin_applications, linked, members, sign_up
 from federation import Federation, check, main, wait_until
 from import_classes_test import NAMES, codes, give, listed
 from list_server import ListServer, alarms, runs, written
@@ -67,6 +67,19 @@ def check_adoption(hq, de):
                   "member_class = Grade", options=())
     equal([x["text"].split(": ")[1] for x in result["notices"] if x["code"].startswith("links-")],
           ["2, such as Dee Fox, Eva Gil", "1, such as Eva Gil", "1, such as Dee Fox"])
+
+
+def check_outdated_export(hq, de):
+    """What HQ's record made an export show does not become the chapter's own answer."""
+    person = sign_up(hq, "Gil Hahn", "de")
+    approve(de, person)
+    for mistake, status in ("status=lapsed", "lapsed"), ("applies_to=none", "left"):
+        hq.ctl("members", "edit", person, mistake)
+        linked(de, person, status=status)
+        export = de.ctl("export")[1]
+        hq.ctl("members", "edit", person, "status=active", "applies_to=de")
+        linked(de, person, status="active", hq_link="home")
+        equal(give(de, export)["changed"], 0)
 
 
 def check_hidden(node, api):
@@ -146,6 +159,13 @@ def test_the_list_at_hq():
         equal(own(dc, "applies_to"), [None, "Atlantis"])
         check_hidden(hq, api)
         check_adoption(hq, de)
+        check_outdated_export(hq, de)
+
+        dc.stop()
+        hq.ctl("chapters", "revoke", "dc")
+        hq.ctl("chapters", "dissolve", "dc", "--into", "de")
+        result = give(hq, listed("applies_to", "de", "dc", "de"), options=())
+        check(result["changed"] == 2 and "leaves-chapter" not in codes(result, "notices"), result)
 
 
 def check_entering(hq, fr, api, tool):

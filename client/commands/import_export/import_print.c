@@ -171,17 +171,21 @@ static const char *shorten(struct slice text, char *out, size_t out_size)
     return out;
 }
 
-static void show_changes(const struct import *import)
+static void show_changes(const struct import *import, bool layered)
 {
     char old[VALUE_SHOWN + 8];
     char text[VALUE_SHOWN + 8];
 
     for (size_t i = 0; i < import->plan.change_count; i++) {
         const struct plan_change *change = &import->plan.changes[i];
+        const char *field = import->columns.column[change->column].name;
+        const bool is_covered =
+            layered && (slice_equal(change->old, change->text) ||
+                        !slice_equal(change->text, layers_get(&import->after, field).shown));
 
-        print_line("           %s: %s -> %s", import->columns.column[change->column].name,
-                   shorten(change->old, old, sizeof old),
-                   shorten(change->text, text, sizeof text));
+        print_line("           %s: %s -> %s%s", field, shorten(change->old, old, sizeof old),
+                   shorten(change->text, text, sizeof text),
+                   is_covered ? " (HQ's record decides what is shown)" : "");
     }
 }
 
@@ -216,7 +220,7 @@ static void print_row(void *context, struct import *import, const struct csv_row
     print_line("%-8s %s: %s%s%s", _(words[action]), import_hint_place(unnamed, place),
                shorten(name, shown, sizeof shown), member == NULL ? "" : "  ", id);
     if (action == PLAN_CHANGE)
-        show_changes(import);
+        show_changes(import, member != NULL && member->layered);
 }
 
 static void print_refusal(void *context, struct import *import, const struct csv_row *row,

@@ -153,6 +153,36 @@ enum status chapter_column_read(const struct reading *reading, struct slice cell
     return OK;
 }
 
+/* Read the field, with each revoked chapter replaced by its receiver. */
+static struct applies_to current_chapters(const struct chapter_list *chapters,
+                                          struct slice text)
+{
+    struct applies_to named = { .count = 0 };
+    struct applies_to current = { .count = 0 };
+
+    if (applies_to_parse(text, &named) != OK)
+        return current;
+    for (size_t i = 0; i < named.count; i++)
+        for (const struct listed_chapter *chapter = chapters->list;
+             chapter < chapters->list + chapters->count; chapter++)
+            if (strcmp(chapter->code, named.codes[i]) == 0)
+                (void)(chapter->revoked ? applies_to_add(&named, chapter->into)
+                                        : applies_to_add(&current, chapter->code));
+    return current;
+}
+
+bool chapter_column_drops(const struct chapter_list *chapters, struct slice old,
+                          struct slice text)
+{
+    const struct applies_to before = current_chapters(chapters, old);
+    const struct applies_to after = current_chapters(chapters, text);
+
+    for (size_t i = 0; i < before.count; i++)
+        if (!applies_to_has(&after, before.codes[i]))
+            return true;
+    return false;
+}
+
 bool chapter_column_offer(const struct reading *reading)
 {
     char label[CLAIMS_LABEL_SIZE];

@@ -17,6 +17,9 @@ size_t chapter_column_find(const struct reading *reading, struct layout *layout)
  * TOO_LARGE if there are too many. */
 enum status chapter_column_read(const struct reading *reading, struct slice cell,
                                 char out[APPLIES_TO_TEXT_SIZE]) MUST_CHECK;
+/* Check whether a new value of the field takes a person out of a chapter. */
+bool chapter_column_drops(const struct chapter_list *chapters, struct slice old,
+                          struct slice text);
 /* Ask about any column that seems to name chapters.  Return whether there is a question. */
 bool chapter_column_offer(const struct reading *reading);
 /* Ask about the unknown chapters in a rejected row of the file, unless `asked` has them. */

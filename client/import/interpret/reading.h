@@ -17,6 +17,7 @@ struct listed_chapter {
     char name[NAME_SIZE_MAX];
     uint64_t code_key, name_key; /* from spelling_exact_key() */
     bool revoked;
+    char into[CODE_SIZE]; /* the receiver of a dissolved chapter */
 };
 
 /* The chapters that a list at HQ can name. */

@@ -28,6 +28,8 @@ static enum exit_code load_chapters(struct import *import)
         listed->code_key = spelling_exact_key(code);
         listed->name_key = spelling_exact_key(name);
         listed->revoked = strcmp(json_text(chapter, "state"), "revoked") == 0;
+        (void)slice_copy_text(slice_of_text(json_text(chapter, "into")), listed->into,
+                              CODE_SIZE);
         chapters->count += !slice_is_text(code, "hq") &&
                            slice_copy_text(code, listed->code, sizeof listed->code) &&
                            slice_copy_text(name, listed->name, sizeof listed->name);

@@ -5,8 +5,8 @@
 #include <inttypes.h>
 
 #include "client/base/language.h"
+#include "client/import/interpret/chapter_column.h"
 #include "client/import/interpret/reading.h"
-#include "proto/members/application.h"
 #include "proto/members/person.h"
 
 static void count_if(struct row_notes *notes, enum row_note note, bool holds,
@@ -34,7 +34,7 @@ bool row_notes_drops_chapter(const struct import *import)
         const struct plan_change *change = &import->plan.changes[i];
 
         if (import->columns.column[change->column].chapters != NULL)
-            return !applies_to_includes(change->text, change->old);
+            return chapter_column_drops(&import->chapters, change->old, change->text);
     }
     return false;
 }
