@@ -267,6 +267,10 @@ static void warn_of_covered(struct row *row, struct link_outcome outcome)
     if (outcome.hq_charges || outcome.status != result->status_after)
         result->warnings &=
             ~(1u << WARNING_OVERDUE | 1u << WARNING_STILL_LAPSED | 1u << WARNING_LAPSES_PAID);
+    if (!outcome.stands_alone)
+        result->warnings &= ~(1u << WARNING_OVERDUE);
+    if (row->op->source == FROM_RENEWAL && outcome.status == MEMBER_LAPSED)
+        result->warnings |= 1u << WARNING_RENEWS_AT_HQ;
     if (outcome.status != result->status_after)
         result->status_followed = !layers_get(&row->layers, "status").is_hqs;
     result->status_before = row->was.status;

@@ -53,7 +53,7 @@ enum membership_warning {
     WARNING_NUMBER_DROPPED, /* the member did not get their former number back */
     WARNING_SUSPENSION_KEPT, /* another program's record did not end a suspension */
     WARNING_HQ_DECIDES,      /* HQ's record covers a value that the write gave */
-    WARNING_RENEWS_AT_HQ,    /* the chapter's end date is later than HQ's, which decides */
+    WARNING_RENEWS_AT_HQ,    /* HQ's membership ends earlier, or is not active */
     WARNING_COUNT
 };
 

@@ -66,6 +66,8 @@ def test_transfers():
         member = approve(de, anna)
         refused(de, "change applies_to at HQ", "members", "transfer", member, "--to", "fr")
         refused(hq, "change applies_to at HQ", "members", "transfer", anna, "--to", "fr")
+        de.ctl("members", "edit", member, "instrument=oboe", "tags=board")
+        refused(de, "private fields: instrument, tags", "members", "transfer", "--all", "--to=fr")
         bert = own(de, "Bert")
         for command in ("transfers.preview", "transfers.offer"):
             result = de.ask(command, to="fr", all=True)
@@ -137,7 +139,7 @@ def test_dissolution():
         check((preview["members"], preview["linked"]) == (6, 1), preview)
         hq.ctl(*words)
         check("Waiting" not in [t["name"] for t in offers(lu, 5)], "only answers are offered")
-        lu.ctl("members", "transfers", "accept", "all")
+        check("lapse" not in lu.ctl("members", "transfers", "accept", "all")[2], "a false warning")
         result = hq.json(*words, "--wait", "60", timeout=90)
         check(result["done"] and result["linked"] == 1, result)
         linked(lu, made, status="active", hq_link="home", **facts)

@@ -138,11 +138,15 @@ def test_the_home_is_the_first_chapter_that_has_approved():
         # A chapter that begins to charge makes nobody a member for life.
         edit(hq, ada, "expires=2097-12-31")
         becomes(de, first, expires="2097-12-31")
-        de.ctl("members", "year", "fee=chapter")
+        check("now lapse" in de.ctl("members", "year", "fee=chapter")[2], "the effect is named")
         edit(hq, ada, "expires=2099-12-31", "language=de")
         becomes(de, first, expires="2097-12-31", language="de")
         edit(de, first, "expires=")
-        de.ctl("members", "renew", first, "--until", "2096-12-31")
+        de.ctl("members", "renew", first, "--until", "2095-12-31")
+        edit(hq, ada, "status=lapsed")
+        becomes(de, first, status="lapsed")
+        check("own renewal" in de.ctl("members", "renew", first, "--until", "2096-12-31")[2],
+              "the renewal says why the member stays lapsed")
 
 
 def test_the_fields_are_checked():

@@ -56,8 +56,8 @@ static void describe_handover(const json_t *preview, const char *who, char text[
     else if (is(preview, "current"))
         text_add(text, TEXT_SIZE,
                  " Private fields, such as phone numbers, do not go along. To keep those, run "
-                 "chapterctl members transfer --all --to %s at %s first. For linked members, "
-                 "run chapterctl tiers set phone=hq there instead.",
+                 "chapterctl members transfer --all --to %s at %s first. That command also "
+                 "says how to keep those of linked members.",
                  into, code);
     else if (!is(preview, "revoked"))
         text_add(text, TEXT_SIZE,

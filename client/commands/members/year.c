@@ -94,5 +94,8 @@ static enum exit_code run_members_year(struct session *session, struct arguments
         print_json(stdout, year);
     else
         print_year(options, year);
+    if (strcmp(json_text(fields, "fee"), "chapter") == 0)
+        report_notice(options, "linked members now lapse if this chapter's own end date for "
+                               "them has passed. Renew them, or undo this with fee=none.");
     return EXIT_OK;
 }

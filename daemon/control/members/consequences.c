@@ -66,8 +66,8 @@ static const struct {
                              "decides what is shown and counted. Ask headquarters to change "
                              "that record." },
     [WARNING_RENEWS_AT_HQ] = { "renews-at-hq", "expires",
-                               "the membership at headquarters needs its own renewal. When it "
-                               "lapses, the member lapses here too." },
+                               "the membership at headquarters needs its own renewal. While it "
+                               "is not active, the member is lapsed here too." },
     [WARNING_SUSPENSION_KEPT] = { "still-suspended", "status",
                                   "the member stays suspended. To end the suspension, edit the "
                                   "member by id." },

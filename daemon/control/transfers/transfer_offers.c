@@ -18,6 +18,8 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/mp_fields.h"
+#include "proto/base/text_add.h"
+#include "proto/members/application.h"
 
 #include <stdlib.h>
 
@@ -93,12 +95,25 @@ static bool is_known_field(const struct node *node, const struct slice values[TI
 
 static enum status check_link(struct request *request, const struct slice values[TIERS_ALL])
 {
+    struct mp_fields field =
+        mp_fields_of(values[TIER_CHAPTER], RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
     const char *objection = transfers_link_objection(values);
+    char names[CONTROL_TEXT_SIZE - 128] = "";
+    char quoted[CONTROL_QUOTE_SIZE];
 
-    return objection == NULL
-               ? OK
-               : request_refuse(request, REFUSAL("transfer-linked"), REFUSED,
-                                "change applies_to at HQ instead", "%s", objection);
+    if (objection == NULL)
+        return OK;
+    while (!request->node->self->is_hq && strlen(names) + sizeof quoted + 2 < sizeof names &&
+           mp_fields_next(&field))
+        if (!field_is_internal(field.name) && !slice_is_text(field.name, "external_id") &&
+            !slice_is_text(field.name, HQ_NUMBER_FIELD))
+            text_add_item(names, sizeof names, ", ", request_quote(field.name, quoted));
+    return request_refuse(
+        request, REFUSAL("transfer-linked"), REFUSED,
+        "change applies_to at HQ instead. A merger moves the member by itself, with the fields "
+        "that HQ has: chapterctl tiers set FIELD=hq",
+        "%s%s%s", objection,
+        names[0] != '\0' ? ". A merger would lose these private fields: " : "", names);
 }
 
 /* --- one member --------------------------------------------------------------------------- */
