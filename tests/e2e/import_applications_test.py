@@ -164,7 +164,7 @@ def test_the_list_at_hq():
         dc.stop()
         hq.ctl("chapters", "revoke", "dc")
         hq.ctl("chapters", "dissolve", "dc", "--into", "de")
-        result = give(hq, listed("applies_to", "de", "dc", "de"), options=())
+        result = give(hq, listed("applies_to", "de", "de", "dc"), options=())
         check(result["changed"] == 2 and "leaves-chapter" not in codes(result, "notices"), result)
 
 
