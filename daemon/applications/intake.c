@@ -205,8 +205,10 @@ static enum status take(struct node *node, const struct arrival *arrival, bool *
 
     if (person.erased)
         return OK;
+    if (arrival->has_key)
+        return take_unlinked(node, arrival);
     if (!hq_links_find(node, node->feeds->own, entry->hq_id, &member))
-        return arrival->has_key || (arrival->has_layer && person.status == MEMBER_ACTIVE)
+        return arrival->has_layer && person.status == MEMBER_ACTIVE
                    ? take_unlinked(node, arrival)
                    : OK;
     /* A restore loses a count that is not signed yet, and the chapter then counts again. */
@@ -218,7 +220,7 @@ static enum status take(struct node *node, const struct arrival *arrival, bool *
     const enum hq_link link = is_home ? HQ_LINK_HOME : HQ_LINK_EXTRA;
 
     *out_declined |= entry->home && !is_home;
-    if (entry->version != 0 && entry->version >= member.version && !arrival->has_key)
+    if (entry->version != 0 && entry->version >= member.version)
         return write_entry_to(node, arrival, &member, link);
     return link == member.link || member.link == HQ_LINK_ENDED
                ? OK

@@ -6,6 +6,7 @@
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/own/history.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/gone.h"
 #include "daemon/trust/roster.h"
@@ -139,6 +140,19 @@ static enum status add_with_fields(struct node *node, struct reply *reply,
     return add_entry(reply, entry, NULL, state, number[0] != '\0' ? number : NULL);
 }
 
+static bool has_other_key(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE],
+                          const struct slice record[TIERS_ALL])
+{
+    struct slice values[TIERS_ALL] = { SLICE_NONE };
+    uint8_t keys[2][ID_SIZE];
+    struct change row;
+
+    if (typed_records_get(node, feed, RECORD_MEMBER, id, &row))
+        memcpy(values, row.value, sizeof row.value);
+    return member_index_key(BY_HASH, record, keys[0]) &&
+           member_index_key(BY_HASH, values, keys[1]) && memcmp(keys[0], keys[1], ID_SIZE) != 0;
+}
+
 /* R29.6: check whether a member lacks something that the record says. */
 static bool is_behind(const struct linked_member *member, uint64_t version,
                       struct link_state state, bool applies)
@@ -173,16 +187,20 @@ static enum status consider(struct node *node, struct reply *reply, const struct
     const enum member_status status = member_status_of(history_text(values, "status"));
     const bool applies = named && status == MEMBER_ACTIVE;
     const char *told = reply->layers ? link_state_format(state, text) : NULL;
+    const bool may_link = told != NULL && has_applied && status != MEMBER_PENDING;
 
     memcpy(entry.hq_id, row->id, ID_SIZE);
     entry.version = has_list ? application_version(value) : 0;
     if (!hq_links_find(node, reply->feed, row->id, &member)) {
         if (applies && !slice_is_text(answer, ANSWER_REMOVED))
             return add_with_fields(node, reply, row, entry, told);
-        return told != NULL && has_applied && status != MEMBER_PENDING
-                   ? add_key(reply, values, entry, told)
-                   : OK;
+        return may_link ? add_key(reply, values, entry, told) : OK;
     }
+    /* A dropped chapter does not learn a new name or address, but may have a row with them. */
+    if (may_link && !named && entry.version >= member.version &&
+        has_other_key(node, reply->feed, member.id, values) &&
+        add_key(reply, values, entry, told) != OK)
+        return NO_MEMORY;
     entry.home = hq_link_is_linked(member.link) && member.status == MEMBER_ACTIVE &&
                  slice_is_text(history_text(values, HOME_FIELD), code);
     /* A restore can pair an old version with newer values of tier federation (R24.15). */
@@ -218,7 +236,7 @@ static enum status answer(struct node *node, uint32_t feed, size_t *rows_left)
                           row.seq <= request->range.until;
          rows++) {
         if (rows == 4 * (size_t)node->self->config.rows_per_slice ||
-            reply.count == APPLICANTS_MAX || reply.entries.size >= APPLICANTS_FILL_SIZE) {
+            reply.count + 2 > APPLICANTS_MAX || reply.entries.size >= APPLICANTS_FILL_SIZE) {
             reply.range.until = reached;
             break;
         }

@@ -22,6 +22,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/members/application.h"
 
 #include <string.h>
 
@@ -40,6 +41,10 @@ static enum status store(struct node *node, const struct write_op *op, const cha
     if (status != OK || (status = member_index_note(node, op, result->id)) != OK)
         return status;
     node->linked->changed |= !node->self->is_hq;
+    /* An answer that HQ gave before the removal would add the person again. */
+    node->linked->ask_again |=
+        op->remove &&
+        mp_map_get(node->batch->scratch.old[TIER_FEDERATION], HQ_LINK_FIELD).size != 0;
     /* The other side's facts cannot spoil a plan. */
     if (policy_of(op)->link != LINK_SET)
         import_lock_note(node, op, result->id);
