@@ -321,6 +321,20 @@ static bool is_outdated(const struct search *search, const struct gone_note *not
            find_destination(search, id, chapter) == NOT_FOUND;
 }
 
+/* Check whether the record that comes back was still a member after the latest erasure.  It is
+ * then a relative's, or that of someone who has rejoined. */
+static bool outlasted_erasures(struct node *node, const struct write_op *op)
+{
+    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_ERASURE);
+    struct change record;
+    bool outlasted = false;
+
+    while (typed_records_next(&records, &record))
+        if (!(outlasted = record.seq < op->removed_seq))
+            break;
+    return outlasted;
+}
+
 static enum status judge_note(void *context, const struct gone_note *note)
 {
     const struct search *search = context;
@@ -333,7 +347,7 @@ static enum status judge_note(void *context, const struct gone_note *note)
                        has_record(search->node, RECORD_DEPARTURE, note)
                    ? refuse(search->result, REFUSAL("matches-erased"), MATCHES_ERASED)
                    : NOT_FOUND;
-    if (!erased && is_outdated(search, note))
+    if (erased ? outlasted_erasures(search->node, search->op) : is_outdated(search, note))
         return NOT_FOUND;
     /* A namesake must not block a restore, which has no --again. */
     if (policy_of(search->op)->mover == MOVER_CHECKED) {
@@ -364,20 +378,6 @@ static enum status check_notes(struct search *search)
         return OK;
     status = gone_find(search->node, values, judge_note, search);
     return status == NOT_FOUND ? OK : status;
-}
-
-/* Check whether the record that comes back was still a member after the latest erasure.  It is
- * then a relative's, or that of someone who has rejoined. */
-static bool outlasted_erasures(struct node *node, const struct write_op *op)
-{
-    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_ERASURE);
-    struct change record;
-    bool outlasted = false;
-
-    while (typed_records_next(&records, &record))
-        if (!(outlasted = record.seq < op->removed_seq))
-            break;
-    return outlasted;
 }
 
 enum status returns_check_person(struct node *node, const struct write_op *op,

@@ -125,13 +125,20 @@ static int link_rank(struct slice fields)
 }
 
 /* A declined second application must not end a membership, so the time does not matter. */
-static enum member_status stronger_answer(enum member_status one, enum member_status other)
+static enum member_status stronger_answer(const struct side *one, const struct side *other,
+                                          const struct membership_dates *dates)
 {
     static const int ranks[MEMBER_STATUS_COUNT] = {
         [MEMBER_PENDING] = 1, [MEMBER_LEFT] = 2, [MEMBER_LAPSED] = 3, [MEMBER_ACTIVE] = 4
     };
 
-    return ranks[other] > ranks[one] ? other : one;
+    const struct side *stronger = ranks[other->status] > ranks[one->status] ? other : one;
+    const struct side *weaker = stronger == one ? other : one;
+    const bool is_renewed =
+        stronger->status == MEMBER_LAPSED && weaker->status != MEMBER_LAPSED &&
+        weaker->expires > stronger->expires && weaker->expires >= dates->ended_before;
+
+    return is_renewed ? MEMBER_ACTIVE : stronger->status;
 }
 
 /* Return a field of a record at HQ that applies to chapters, or an empty slice. */
@@ -263,7 +270,7 @@ unsigned merge_fields(struct node *node, struct slice preferred, struct slice ot
         .other_named = mp_map_text(other, "name").size != 0,
         .chapters = chapters_of(preferred, other),
         .status = suspended                    ? MEMBER_SUSPENDED
-                  : has_layers                 ? stronger_answer(first.status, second.status)
+                  : has_layers                 ? stronger_answer(&first, &second, &dates)
                   : is_row && latest == &first ? MEMBER_NONE
                                                : status_of(&first, &second, latest, &dates)
     };

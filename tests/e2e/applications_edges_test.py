@@ -98,6 +98,12 @@ def test_transfers():
         check(LINK_FIELDS & set(arrived(fr, "Bert")) == {"home"}, "only the custom field moves")
         check(not LINK_FIELDS & set(arrived(fr, "Berta")), "HQ's fields stay behind")
 
+        # Bert is erased at fr and joins de anew.  The old transfer does not block a restore.
+        report(fr, arrived(fr, "Bert")["id"])
+        bert = de.json("members", "add", "--again", "name=Bert", "email=bert@example.org")["id"]
+        for verb in "remove", "restore":
+            de.ctl("members", verb, bert)
+
 
 def test_dissolution():
     with Federation() as f:
@@ -324,6 +330,11 @@ def test_returns_after_a_removal_or_an_erasure():
             linked(de, at_hq, status="pending")
         de.ctl("import", "--apply", write_list(f, "de.csv", "name,email\nCarl,carl@example.org\n"))
         linked(de, carl, status="active")
+
+        # The payment of a pending applicant renews the lapsed row that it is merged with.
+        de.ctl("members", "edit", linked(de, anna)["id"], "expires=2099-12-31")
+        former = de.add(name="Anna", email="anna@example.org", status="lapsed")["id"]
+        becomes(de, former, status="active", expires="2099-12-31")
 
 
 if __name__ == "__main__":

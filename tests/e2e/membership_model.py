@@ -301,6 +301,10 @@ class Society:
             expires=latest(own.expires, other.expires), mail=own.mail or other.mail,
             linked=own.linked or other.linked, came_from=own.came_from + other.came_from,
             updated=self.today)
+        united = person.at[code]
+        if (answer.status == "lapsed" and own.status != other.status
+                and united.expires != answer.expires and not self.overdue(code, united)):
+            united.status = "active"
 
     def move(self, person, code, own):
         self.combine(person, code, dataclasses.replace(own, mail=own.mail or own.mail_at_hq))
