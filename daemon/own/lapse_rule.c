@@ -59,10 +59,10 @@ static void merge_groups(struct lapse_groups *groups, member_order *order)
     groups->count = kept;
 }
 
-/* Count the members of sorted groups whose date is `day` or earlier. */
-static size_t count_up_to(const struct lapse_groups *groups, member_order *order, int32_t day)
+/* Count the members of sorted groups up to and including `limit`. */
+static size_t count_through(const struct lapse_groups *groups, member_order *order,
+                            struct lapse_member limit)
 {
-    const struct lapse_member limit = { .expires = day, .changed = day };
     size_t low = 0;
     size_t high = groups->count;
 
@@ -75,6 +75,11 @@ static size_t count_up_to(const struct lapse_groups *groups, member_order *order
             high = middle;
     }
     return low == 0 ? 0 : (size_t)groups->list[low - 1].up_to;
+}
+
+static size_t count_up_to(const struct lapse_groups *groups, member_order *order, int32_t day)
+{
+    return count_through(groups, order, (struct lapse_member){ day, day });
 }
 
 static size_t count_on(const struct lapse_groups *groups, member_order *order, int32_t day)
@@ -100,11 +105,13 @@ static bool is_large(const struct lapse_rule *rule, size_t size, int32_t day)
 static bool expired_with_many(const struct lapse_rule *rule, struct lapse_member member)
 {
     const int32_t ends = rule->year.ends;
+    const struct lapse_member unguarded = { member.expires, LAPSE_UNGUARDED };
+    const size_t size = count_up_to(&rule->by_expiry, order_by_expiry, member.expires) -
+                        count_through(&rule->by_expiry, order_by_both, unguarded);
 
-    return rule->year.grace_days == YEAR_NO_GRACE &&
+    return member.changed != LAPSE_UNGUARDED && rule->year.grace_days == YEAR_NO_GRACE &&
            (ends == 0 || year_day_next(ends, member.expires) != member.expires) &&
-           is_large(rule, count_on(&rule->by_expiry, order_by_expiry, member.expires),
-                    member.expires);
+           is_large(rule, size, member.expires);
 }
 
 /* An import with wrong dates can give every member a different expiry date in the past. */
@@ -152,7 +159,7 @@ enum status lapse_rule_add(struct lapse_rule *rule, struct lapse_member member, 
     if (rule->by_expiry.count == rule->capacity && make_room(rule) != OK)
         return NO_MEMORY;
     /* The day of a change matters only if it was late. */
-    if (!ends_before(rule, member, member.changed))
+    if (member.changed != LAPSE_UNGUARDED && !ends_before(rule, member, member.changed))
         member.changed = member.expires;
     rule->by_expiry.list[rule->by_expiry.count++] = (struct lapse_group){ member, count, 0 };
     rule->overdue += (uint64_t)count;

@@ -16,10 +16,13 @@
 
 #define LAPSE_NEVER INT32_MAX /* the expiry date of a member who has none */
 
+/* Marks a linked member, who never waits (R29.9) and therefore makes no group large. */
+#define LAPSE_UNGUARDED (INT32_MIN / 2)
+
 /* An active member's dates, in days since 1970. */
 struct lapse_member {
     int32_t expires;
-    int32_t changed;
+    int32_t changed; /* or LAPSE_UNGUARDED */
 };
 
 enum lapse_verdict {

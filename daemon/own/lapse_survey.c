@@ -9,6 +9,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
+#include "proto/members/application.h"
 
 /* --- a member's dates --------------------------------------------------------------------- */
 
@@ -28,6 +29,11 @@ static bool read_dates(enum record_type type, const struct slice values[TIERS_AL
     (void)mp_map_get_uint(value, "updated", &updated_s);
     out->changed =
         updated_s / DATE_SECONDS < DATE_MAX ? (int32_t)(updated_s / DATE_SECONDS) : DATE_MAX;
+    if (hq_link_is_linked(facts.hq_link)) {
+        const struct link_state link = link_state_of(values[TIER_HQ]);
+
+        out->changed = link.known && !link.held ? LAPSE_UNGUARDED : out->changed;
+    }
     /* A member whom HQ charges lapses when HQ's record does. */
     if (!date_parse(history_text(values, "expires"), &out->expires) ||
         (facts.hq_link != HQ_LINK_NONE &&

@@ -186,6 +186,10 @@ def test_expired_members_of_two_chapters():
         for name in "Cem", "Dan", "Eva", "Fay", "Gus", "Hal":
             fr.add(name=name, email=name + "@example.org", expires=EXPIRED)
         approve(de, sign_up(hq, "Cem", "de"))
+        # Five do not wait, and a linked member who expires with them does not change that.
+        for name in "Ida", "Jan", "Kai", "Lea", "Max", "Nia":
+            fr.add(name=name, email=name + "@example.org", expires="2031-06-21")
+        linked(fr, sign_up(hq, "Nia", "fr"), hq_link="home")
         hq.ctl("days", "declare", DAY, *RATES)
         f.agree()
         f.pass_to(DAY)
