@@ -8,6 +8,7 @@
 #include "daemon/io/store.h"
 #include "daemon/records/calendar.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
@@ -164,6 +165,20 @@ static void read_groups(struct slice groups, struct ledger_day *out)
         out->group_count = 0;
 }
 
+/* R23.33: a restored HQ may open a date again.  The chapters may each have received another
+ * opening first, but they agree on the one in HQ's feed. */
+static struct shares_id open_shares(struct node *node, int32_t date, struct shares_id first)
+{
+    struct tally_record current;
+    struct store_row row;
+
+    if (node->self->is_hq ||
+        calendar_get_row(node, RECORD_TALLY, "hq", "hq", date, &row) != OK ||
+        tally_record_read(row.value[TIER_FEDERATION], &current) != OK)
+        return first;
+    return current.shares;
+}
+
 enum status ledger_get_day(struct node *node, int32_t date, struct ledger_day *out)
 {
     char name[META_NAME_SIZE];
@@ -187,7 +202,7 @@ enum status ledger_get_day(struct node *node, int32_t date, struct ledger_day *o
     out->opened_s = opening.record.tally.at;
     if (!out->day.closed) {
         read_chapters(opening.record.chapters, &out->day);
-        out->day.result.shares = opening.record.shares;
+        out->day.result.shares = open_shares(node, date, opening.record.shares);
     }
     read_groups(opening.record.groups, out);
     return OK;
