@@ -290,9 +290,11 @@ static void warn_of_covered(struct row *row, struct link_outcome outcome)
 static bool derive(struct row *row)
 {
     struct node *node = row->node;
-    const struct link_terms terms = link_facts_terms(node, &row->person, node->layered->stored);
+    struct link_terms terms = link_facts_terms(node, &row->person, node->layered->stored);
     struct layer_field *state = layers_edit(&row->layers, LINK_STATE_FIELD);
 
+    if (row->op->source == FROM_MERGE) /* any member lapses at once by a merged end date */
+        terms.ended_before = membership_dates(node).ended_before;
     update_layers(row, &terms);
     const struct link_outcome outcome = link_derive(&row->layers, row->state, &terms);
 
