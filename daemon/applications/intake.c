@@ -163,7 +163,10 @@ static enum status link_member(struct node *node, const struct arrival *arrival,
         member.status = member_status_of(history_text(values, "status"));
     const enum status status = write_entry_to(node, arrival, &member, HQ_LINK_EXTRA);
 
-    return status == OK && !typed_records_get_member(node, id, values) ? NOT_FOUND : status;
+    if (status != OK || !typed_records_get_member(node, id, values))
+        return status == OK ? NOT_FOUND : status;
+    /* The member may be removed before the index has read the row. */
+    return hq_links_add(node, node->feeds->own, id, arrival->entry.hq_id);
 }
 
 /* Link the member who has the person's name and address, or add an applicant. */

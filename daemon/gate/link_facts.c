@@ -151,7 +151,8 @@ enum member_status link_facts_status(const struct change *record, const struct c
         return MEMBER_LEFT;
     layers_read(values, &layers);
     layers_edit(&layers, "kind")->hq = history_text(at_hq, "kind");
-    layers_edit(&layers, "expires")->hq = history_text(at_hq, "expires");
+    if (!state.known || !link_facts_is_ahead(record, member))
+        layers_edit(&layers, "expires")->hq = history_text(at_hq, "expires");
     const struct link_outcome outcome =
         link_derive(&layers, (struct link_state){ .known = true }, &terms);
 
