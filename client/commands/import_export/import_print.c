@@ -185,7 +185,7 @@ static void show_changes(const struct import *import, bool layered)
 
         print_line("           %s: %s -> %s%s", field, shorten(change->old, old, sizeof old),
                    shorten(change->text, text, sizeof text),
-                   is_covered ? " (HQ's record decides what is shown)" : "");
+                   is_covered ? _(" (HQ's record decides what is shown)") : "");
     }
 }
 
