@@ -209,7 +209,7 @@ static void date_answer(struct row *row)
 }
 
 /* A chapter begins to charge a member through its setting or through a merger.  The member
- * keeps the term that the row showed, rather than no end or one that no longer applied. */
+ * keeps the shown end date, because the chapter has none or only an outdated one. */
 static void take_over_term(struct row *row, const struct link_terms *terms)
 {
     const struct slice offered[TIERS_ALL] = { row->node->layered->offered };
