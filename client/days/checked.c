@@ -46,11 +46,11 @@ static json_t *classes_of(const struct breakdown *breakdown)
     for (size_t i = 0; i < breakdown->count && breakdown->known; i++) {
         const struct breakdown_line *line = &breakdown->lines[i];
         const json_int_t extra = (json_int_t)breakdown_line_count(line, HQ_LINK_EXTRA);
-        json_t *row =
-            json_pack("{ss?sIsIsI}", "class", line->name[0] != '\0' ? line->name : NULL,
-                      "expired", (json_int_t)kinds_sum(line->expired), "linked",
-                      (json_int_t)breakdown_line_count(line, HQ_LINK_HOME) + extra,
-                      "billed_elsewhere", extra);
+        json_t *row = json_pack(
+            "{ss?sIsIsIsI}", "class", line->name[0] != '\0' ? line->name : NULL, "expired",
+            (json_int_t)kinds_sum(line->expired), "linked",
+            (json_int_t)breakdown_line_count(line, HQ_LINK_HOME) + extra, "billed_elsewhere",
+            extra, "members", (json_int_t)breakdown_line_count(line, HQ_LINK_NONE));
 
         (void)json_object_update_new(row, figures_of(line->active));
         (void)json_array_append_new(rows, row);
@@ -153,6 +153,10 @@ json_t *checked_summary(const struct checked *checked)
                   (json_int_t)json_array_size(signers) + (json_int_t)json_array_size(by_hq),
                   "signed_by", signers, "counted_by_hq", by_hq, "rows", rows);
     (void)json_object_update_new(summary, figures_of(result->active));
+    (void)json_object_set_new(summary, "members",
+                              certificate->knows_members
+                                  ? json_integer((json_int_t)day_result_members(result))
+                                  : json_null());
     if (result->has_supplement)
         add_details(certificate, summary);
     return summary;

@@ -19,10 +19,11 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "daemon/records/today.h"
 #include "proto/members/certificate.h"
 
 /* The most that a day record needs for its terms, and for each tally. */
-#define TERMS_SIZE (ENVELOPE_SIZE_MAX + 128 + 3 * RATES_MAX * (CLASS_NAME_SIZE + 10))
+#define TERMS_SIZE (ENVELOPE_SIZE_MAX + 288 + 3 * RATES_MAX * (CLASS_NAME_SIZE + 10))
 #define TALLY_SIZE (CODE_SIZE + DAY_MARK_SIZE + 3)
 _Static_assert(TERMS_SIZE + 128 + ORIGINS_MAX * TALLY_SIZE <= RECORD_SIZE_MAX,
                "a result without former rates is one record");
@@ -137,6 +138,7 @@ enum status result_close(struct node *node, struct day *day, const bool *without
     result->seq = feeds_own_mark(node)->seq;
     result->has_supplement = true;
     day->closed = true;
+    day->closed_s = today_stamp_s(node);
     /* With hundreds of chapters and many classes, the former rates may not all fit. */
     while (day->former_count > 0 && size_of(day) + 128 > RECORD_SIZE_MAX)
         day->former_count--;
@@ -144,8 +146,8 @@ enum status result_close(struct node *node, struct day *day, const bool *without
 }
 
 /* R23.17 */
-enum status result_write_certificate(struct node *node, const struct day *day,
-                                     struct mp_writer *writer, const char **out_lacking)
+static enum status write_ordinary(struct node *node, const struct day *day,
+                                  struct mp_writer *writer, const char **out_lacking)
 {
     const struct hq_keys *keys = node->hq_keys;
     size_t successions = 0;
@@ -175,18 +177,28 @@ enum status result_write_certificate(struct node *node, const struct day *day,
     return writer->status;
 }
 
-/* R23.29 */
-enum status result_write_detailed(struct node *node, const struct day *day,
-                                  struct mp_writer *writer, const char **out_lacking)
+/* R23.29, R23.35 */
+enum status result_write_certificate(struct node *node, const struct day *day, bool detailed,
+                                     struct mp_writer *writer, const char **out_lacking)
 {
     CLEANUP(mp_writer_done) struct mp_writer ordinary = { 0 };
     struct slice shares;
     enum status status;
 
+    if (!detailed && day->size.size == 0)
+        return write_ordinary(node, day, writer, out_lacking);
     mp_writer_init_heap(&ordinary, CERTIFICATE_SIZE_MAX);
+    if ((status = write_ordinary(node, day, &ordinary, out_lacking)) != OK)
+        return status;
+    if (!detailed) {
+        mp_write_array(writer, 3);
+        mp_write_uint(writer, CERTIFICATE_MEMBERS_VERSION);
+        mp_write_bin(writer, ordinary.data, ordinary.size);
+        mp_write_bin(writer, day->size.data, day->size.size);
+        return writer->status;
+    }
     *out_lacking = "hq";
-    if ((status = shares_get(node, &day->result.shares, &shares)) != OK ||
-        (status = result_write_certificate(node, day, &ordinary, out_lacking)) != OK)
+    if ((status = shares_get(node, &day->result.shares, &shares)) != OK)
         return status;
     mp_write_array(writer, shares.size != 0 ? 5 : 4);
     mp_write_uint(writer,

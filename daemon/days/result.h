@@ -21,13 +21,9 @@ enum status result_declare(struct node *node, struct day *day) MUST_CHECK;
 enum status result_close(struct node *node, struct day *day, const bool *without) MUST_CHECK;
 
 /* Write the certificate of a closed count date.  If this node lacks a tally, returns NOT_FOUND
- * and names the chapter in `*out_lacking`. */
-enum status result_write_certificate(struct node *node, const struct day *day,
+ * and names the chapter in `*out_lacking`.  A detailed one needs a supplement. */
+enum status result_write_certificate(struct node *node, const struct day *day, bool detailed,
                                      struct mp_writer *writer,
                                      const char **out_lacking) MUST_CHECK;
-/* The same for the detailed certificate.  The date must have a supplement. */
-enum status result_write_detailed(struct node *node, const struct day *day,
-                                  struct mp_writer *writer,
-                                  const char **out_lacking) MUST_CHECK;
 
 #endif

@@ -196,6 +196,19 @@ static const char *check_details(struct mp_reader *reader, const struct parts *p
                : "the figures by class are not the ones that HQ signed";
 }
 
+static const char *check_size(struct mp_reader *reader, const struct parts *parts,
+                              struct certificate *out)
+{
+    const struct slice size = mp_read_bin(reader, ENVELOPE_SIZE_MAX);
+
+    if (mp_reader_finish(reader) != OK)
+        return "it is truncated, damaged, or followed by extra data";
+    return day_size_verify(size, parts->result, parts->keys[parts->succession_count],
+                           &out->result) == OK
+               ? NULL
+               : "its number of members is not the one that HQ signed";
+}
+
 const char *certificate_check(struct slice bytes, struct certificate *out)
 {
     struct mp_reader reader;
@@ -205,13 +218,19 @@ const char *certificate_check(struct slice bytes, struct certificate *out)
     const size_t count = mp_read_array(&reader, 5);
     const uint64_t version = mp_read_uint(&reader, UINT64_MAX);
     const bool with_shares = count == 5 && version == CERTIFICATE_SHARES_VERSION;
+    const bool with_size = count == 3 && version == CERTIFICATE_MEMBERS_VERSION;
 
-    if (!with_shares && (count != 4 || version != CERTIFICATE_DETAILED_VERSION))
+    out->knows_members =
+        with_size || with_shares || (count == 4 && version == CERTIFICATE_DETAILED_VERSION);
+    if (!out->knows_members)
         return check_ordinary(bytes, &parts, out);
     const struct slice ordinary = mp_read_bin(&reader, CERTIFICATE_SIZE_MAX);
     const char *problem = reader.status == OK
                               ? check_ordinary(ordinary, &parts, out)
                               : "it is truncated, damaged, or followed by extra data";
 
-    return problem != NULL ? problem : check_details(&reader, &parts, with_shares, out);
+    if (problem != NULL)
+        return problem;
+    return with_size ? check_size(&reader, &parts, out)
+                     : check_details(&reader, &parts, with_shares, out);
 }

@@ -9,7 +9,8 @@
  *
  * Format: [1, genesis, [succession, ...], result, [tally, ...]].  A detailed certificate adds
  * the figures by class: [2, certificate, supplement, [breakdown, ...]].  Version 3 appends the
- * shares (PROTOCOL.md, section 23). */
+ * shares.  Version 4 adds only the number of members: [4, certificate, size] (PROTOCOL.md,
+ * section 23). */
 #ifndef CHAPTERD_CERTIFICATE_H
 #define CHAPTERD_CERTIFICATE_H
 
@@ -19,12 +20,14 @@
 #define CERTIFICATE_VERSION 1
 #define CERTIFICATE_DETAILED_VERSION 2
 #define CERTIFICATE_SHARES_VERSION 3
+#define CERTIFICATE_MEMBERS_VERSION 4
 #define CERTIFICATE_SIZE_MAX                                                                   \
     ((size_t)ORIGINS_MAX * (ENVELOPE_SIZE_MAX + ENVELOPE_LARGE_MAX) + SHARES_SIZE_MAX)
 
 struct certificate {
     struct genesis genesis;
     struct day_result result;
+    bool knows_members; /* otherwise the file does not show whether any membership is linked */
     struct tally tallies[ORIGINS_MAX]; /* the first result.count entries are used */
     bool by_hq[ORIGINS_MAX];           /* true if a key of HQ signed that tally */
     /* If result.has_supplement is set, the certificate is detailed and has these envelopes.

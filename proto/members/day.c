@@ -9,6 +9,7 @@
 
 static const uint8_t day_tag[TAG_SIZE] = "chapterd day 1";
 static const uint8_t supplement_tag[TAG_SIZE] = "chapterd more 1";
+static const uint8_t size_tag[TAG_SIZE] = "chapterd size 1";
 
 void day_id_of(const uint8_t federation[HASH_SIZE], enum record_type type, const char *origin,
                const char *code, int32_t date, uint8_t out_id[ID_SIZE])
@@ -91,6 +92,51 @@ enum status day_result_read(struct slice envelope, struct day_result *out)
 enum status day_result_verify(struct slice envelope, const uint8_t key[KEY_SIZE])
 {
     return envelope_verify(day_tag, envelope, ENVELOPE_SIZE_MAX, key);
+}
+
+/* --- the number of members ---------------------------------------------------------------- */
+
+uint64_t day_result_members(const struct day_result *result)
+{
+    return kinds_sum(result->active) - result->linked;
+}
+
+static size_t size_sign(const struct day_result *result, struct slice signed_result,
+                        const struct sign_key *key, uint8_t out[ENVELOPE_SIZE_MAX])
+{
+    uint8_t body[ENVELOPE_SIZE_MAX];
+    uint8_t hash[HASH_SIZE];
+    struct mp_writer writer;
+
+    crypto_hash_sha256(hash, signed_result.data, signed_result.size);
+    mp_writer_init(&writer, body, sizeof body);
+    mp_write_array(&writer, 2);
+    mp_write_bin(&writer, hash, HASH_SIZE);
+    mp_write_uint(&writer, day_result_members(result));
+    return envelope_write(size_tag, mp_writer_bytes(&writer), key, out, ENVELOPE_SIZE_MAX);
+}
+
+enum status day_size_verify(struct slice envelope, struct slice result,
+                            const uint8_t key[KEY_SIZE], struct day_result *out)
+{
+    uint8_t named[HASH_SIZE] = { 0 };
+    uint8_t hash[HASH_SIZE];
+    struct envelope opened;
+    struct mp_reader reader;
+
+    if (envelope_read(envelope, ENVELOPE_SIZE_MAX, &opened) != OK ||
+        envelope_verify(size_tag, envelope, ENVELOPE_SIZE_MAX, key) != OK)
+        return INVALID;
+    crypto_hash_sha256(hash, result.data, result.size);
+    mp_reader_init(&reader, opened.body);
+    mp_read_array_exact(&reader, 2);
+    mp_read_bin_exact(&reader, named, HASH_SIZE);
+    const uint64_t members = mp_read_uint(&reader, kinds_sum(out->active));
+
+    if (mp_reader_finish(&reader) != OK || memcmp(named, hash, HASH_SIZE) != 0)
+        return INVALID;
+    out->linked = (uint32_t)(kinds_sum(out->active) - members);
+    return OK;
 }
 
 /* --- the supplement ----------------------------------------------------------------------- */
@@ -226,6 +272,10 @@ static void write_closed(struct mp_writer *writer, const struct day *day,
         plain.shares.exists = false;
         plain.terms.currency[0] = '\0';
     }
+    if (day->result.linked != 0) {
+        mp_write_text(writer, "size");
+        mp_write_bin(writer, supplement, size_sign(&day->result, result, key, supplement));
+    }
     if (day->result.has_supplement) {
         mp_write_text(writer, "supplement");
         mp_write_bin(writer, supplement, supplement_sign(&plain, result, key, supplement));
@@ -252,6 +302,8 @@ void day_write(struct mp_writer *writer, const struct day *day, const struct sig
         mp_write_text(writer, "class_rates");
         terms_write_class_rates(writer, terms);
     }
+    if (day->closed_s != 0)
+        mp_write_key_uint(writer, "closed_at", day->closed_s);
     mp_write_key_uint(writer, "date", (uint64_t)terms->date);
     if (!withdrawn)
         mp_write_key_text(writer, "for", day_purpose_name(terms->purpose));
@@ -318,6 +370,9 @@ static enum status read_closed(struct slice value, struct day *out)
 
     if (day_supplement_read(supplement, out->envelope, &out->result) == OK)
         out->supplement = supplement;
+    mp_reader_init(&reader, mp_map_get(value, "size"));
+    out->size = mp_read_bin(&reader, ENVELOPE_SIZE_MAX);
+    (void)mp_map_get_uint(value, "closed_at", &out->closed_s);
     mp_reader_init(&reader, mp_map_get(value, "tallies"));
     mp_read_array_exact(&reader, out->result.count);
     for (size_t i = 0; i < out->result.count; i++) {

@@ -28,6 +28,8 @@ struct day_result {
     struct shares_id shares;
 };
 
+/* Return the number of members, in which a linked person counts once. */
+uint64_t day_result_members(const struct day_result *result);
 /* Decode a result without verifying its signature.  Returns INVALID if it is malformed. */
 enum status day_result_read(struct slice envelope, struct day_result *out) MUST_CHECK;
 enum status day_result_verify(struct slice envelope, const uint8_t key[KEY_SIZE]) MUST_CHECK;
@@ -38,6 +40,10 @@ enum status day_supplement_read(struct slice envelope, struct slice result,
                                 struct day_result *out) MUST_CHECK;
 enum status day_supplement_verify(struct slice envelope,
                                   const uint8_t key[KEY_SIZE]) MUST_CHECK;
+/* Verify HQ's statement of the number of members for the result that has the envelope `result`,
+ * and set `out->linked` accordingly (R23.35). */
+enum status day_size_verify(struct slice envelope, struct slice result,
+                            const uint8_t key[KEY_SIZE], struct day_result *out) MUST_CHECK;
 /* Extend the hash of a list of envelopes, which starts as zeros.  An envelope may be empty. */
 void day_hash_breakdown(uint8_t hash[HASH_SIZE], struct slice envelope);
 
@@ -45,6 +51,7 @@ void day_hash_breakdown(uint8_t hash[HASH_SIZE], struct slice envelope);
 struct day {
     struct day_result result;
     bool closed;
+    uint64_t closed_s;   /* 0 if HQ did not record the time */
     bool withdrawn;      /* HQ canceled its declaration, so there is no purpose and no rate */
     bool expects_linked; /* the date is not closed, and HQ bills by shares (R23.34) */
     size_t former_count;
@@ -54,6 +61,7 @@ struct day {
     } former[DAY_FORMER_MAX];   /* the rates that HQ has replaced, oldest first */
     struct slice envelope;      /* the signed result; points into the value that was read */
     struct slice supplement;    /* likewise */
+    struct slice size;          /* likewise; only a date with linked members has one */
     struct {
         char code[CODE_SIZE];
         uint8_t mark[DAY_MARK_SIZE]; /* the first bytes of the hash of the chapter's tally */

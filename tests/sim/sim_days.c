@@ -380,7 +380,7 @@ static bool make_certificate(int index, int day, uint8_t out[HASH_SIZE])
     struct ledger_day held;
     const bool closed = ledger_get_day(node, sim_dates[day], &held) == OK && held.day.closed;
     const bool made =
-        closed && result_write_certificate(node, &held.day, writer, &lacking) == OK;
+        closed && result_write_certificate(node, &held.day, false, writer, &lacking) == OK;
 
     store_abort(&node->turn->txn);
     if (!made && (closed || index != 0) && is_sound(sim_node_of(lacking)))

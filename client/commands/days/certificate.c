@@ -12,7 +12,6 @@
 #include "client/output/table.h"
 #include "client/session/session.h"
 #include "proto/base/text_add.h"
-#include "proto/base/words.h"
 #include "proto/members/certificate.h"
 
 #include <errno.h>
@@ -98,7 +97,7 @@ static void print_sentence(const json_t *summary)
 {
     const json_t *by_hq = json_object_get(summary, "counted_by_hq");
     char codes[ORIGINS_MAX * (CODE_SIZE + 1) + 64] = "";
-    const json_int_t members = day_members(summary);
+    const bool once = json_is_integer(json_object_get(summary, "members"));
 
     for (size_t i = 0; i < json_array_size(by_hq); i++)
         text_add(codes, sizeof codes, "%s%s",
@@ -108,8 +107,11 @@ static void print_sentence(const json_t *summary)
                "signed by %zu of %lld %s%s. The certificate does not prove that each member is "
                "a real person, that no one "
                "is counted twice, or when it was signed.",
-               json_text(summary, "name"), json_text(summary, "federation"), members,
-               words_plural((uint64_t)members, "member", "members"), json_text(summary, "date"),
+               json_text(summary, "name"), json_text(summary, "federation"),
+               json_count(summary, once ? "members" : "memberships"),
+               once ? json_plural(summary, "members", "member", "members")
+                    : json_plural(summary, "memberships", "membership", "memberships"),
+               json_text(summary, "date"),
                json_array_size(json_object_get(summary, "signed_by")),
                json_count(summary, "chapters"),
                json_plural(summary, "chapters", "chapter", "chapters"), codes);
@@ -121,7 +123,6 @@ static enum exit_code print_details(const struct options *options, const json_t 
 
     if (json_text(summary, "currency")[0] != '\0')
         print_line("%s", day_rates_text(summary, rates));
-    day_note_linked(options, summary);
     day_note_no_vote(options, summary);
     const enum exit_code code = day_print_classes(options, summary);
 
@@ -195,6 +196,8 @@ static enum exit_code run_certificate(struct session *session, struct arguments 
         if ((code = print_details(options, summary)) != EXIT_OK)
             return code;
     }
+    if (options->form == OUTPUT_TEXT && options->verbose)
+        print_line("Memberships by chapter:");
     if (options->form == OUTPUT_CSV || (options->form == OUTPUT_TEXT && options->verbose))
         return table_print_objects(options, columns, COUNT_OF(columns) - !add_dues(summary),
                                    json_object_get(summary, "rows"));
@@ -240,9 +243,7 @@ COMMAND(counts_certificate, "counts", "certificate", "DATE -o FILE [--detailed]"
         "countries. Anyone can check it with chapterctl certificate FILE.\n"
         "\n"
         "  -o FILE     write the certificate to FILE\n"
-        "  --detailed  include the figures by class, the rates and the voting rights,\n"
-        "              and count a person who joined through HQ only once. Older\n"
-        "              versions cannot check such a file.\n"
+        "  --detailed  include the figures by class, the rates and the voting rights\n"
         "\n"
         "Example:\n"
         "  chapterctl counts certificate 2027-07-01 -o july.cert\n",
@@ -265,8 +266,7 @@ static enum exit_code run_counts_certificate(struct session *session,
     if ((code = issued_get(session, arguments.words[0], json_flag(arguments.args, "detailed"),
                            &issued)) != EXIT_OK)
         return code;
-    if (json_count(issued.reply, "linked") != 0 &&
-        !issued.checked.certificate.result.has_supplement)
+    if (json_count(issued.reply, "linked") != 0 && !issued.checked.certificate.knows_members)
         report_warning(
             options,
             "this certificate counts a person who joined through HQ once at HQ and again at "

@@ -83,8 +83,7 @@ enum status control_days_certificate(struct request *request, struct mp_writer *
                               "be lost if HQ's disk failed");
     }
     mp_writer_init_heap(&file, CERTIFICATE_SIZE_MAX);
-    status = detailed ? result_write_detailed(request->node, &held.day, &file, &lacking)
-                      : result_write_certificate(request->node, &held.day, &file, &lacking);
+    status = result_write_certificate(request->node, &held.day, detailed, &file, &lacking);
     if (status != OK)
         return day_lacks(request, status, lacking);
     crypto_hash_sha256(hash, file.data, file.size);
