@@ -121,10 +121,10 @@ static const struct {
     { "feed_members", "members",
       "Members in this node's copy of the chapter's data, of any status.", NULL },
     { "feed_active_members", "active",
-      "Active members in this node's copy of the chapter's data, as in chapterctl counts.",
+      "Active memberships in this node's copy of the chapter's data, including linked ones.",
       "" },
-    { "feed_linked_members", "linked",
-      "Those of the active members who are also counted at HQ.", "" },
+    { "feed_linked_members", "linked", "Active memberships of people who are counted at HQ.",
+      "" },
     { "feed_group_members", "active",
       "Active members of an interest group, which are in no total.", "group" },
     { "feed_revoked_members", "active",
@@ -220,6 +220,9 @@ void metrics_write(FILE *stream, const json_t *status)
     write_backup(stream, json_object_get(json_object_get(status, "node"), "backup"));
     tally(stream, "alarms", "Number of alarms that need an operator's attention, by level.",
           json_object_get(status, "alarms"), "level", levels);
+    if (json_object_get(status, "members") != NULL) /* not an older daemon */
+        gauge(stream, "members", "Members of the federation, as in chapterctl counts.",
+              json_count(status, "members"));
     write_feeds(stream, json_object_get(status, "feeds"));
     tally(stream, "peers",
           "Number of peers (other nodes with a connection to or from this one), by state.",

@@ -87,6 +87,7 @@ def test_figures():
 
 
 def test_alerts_and_dashboard():
+    check('max(chapterd_members{instance=~".*"})' in dashboard_expressions(), "the headline")
     promtool("check", "rules", os.path.join(MONITORING, "alerts.yml"))
     promtool("test", "rules", os.path.join(MONITORING, "..", "..", "tests", "e2e", "alerts_test.yml"))
     with Federation() as f:

@@ -90,6 +90,17 @@ static void write_heard(struct mp_writer *writer, const struct node *node)
                             (uint64_t)oldest_ms / 1000);
 }
 
+static uint64_t federation_members(struct node *node)
+{
+    uint64_t members = 0;
+
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
+        if (counted_as(node, i) == COUNTED_IN_TOTAL)
+            members += census_members(node, node->feeds->list[i], MEMBER_ACTIVE) -
+                       census_linked(node, node->feeds->list[i]);
+    return members;
+}
+
 static void write_node(struct mp_writer *writer, struct node *node)
 {
     const struct fetch_report fetches = fetch_report_of_all(node);
@@ -361,6 +372,7 @@ enum status control_status(struct request *request, struct mp_writer *writer)
     write_counters(writer, request->node);
     mp_write_text(writer, "feeds");
     write_feeds(writer, request);
+    mp_write_key_uint(writer, "members", federation_members(request->node));
     mp_write_text(writer, "node");
     write_node(writer, request->node);
     if ((status = notices_write(request->node, writer)) != OK)
