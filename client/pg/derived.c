@@ -44,11 +44,11 @@ bool derived_send(struct pg *pg, struct derived *derived, const char *schema)
         const struct derived_table *table = &tables[i];
         char target[SQL_SIZE / 2];
 
-        (void)snprintf(target, sizeof target, "%s.%s (chapter, id, seq, %s%s%s%s%s)", schema,
-                       table->name, columns_since(pg, 6, table->added_in_6), table->columns,
-                       columns_since(pg, 3, table->added_in_3),
-                       columns_since(pg, 5, table->added_in_5),
-                       columns_since(pg, 7, table->added_in_7));
+        (void)snprintf(
+            target, sizeof target, "%s.%s (chapter, id, seq, %s%s%s%s%s%s)", schema,
+            table->name, columns_since(pg, 6, table->added_in_6), table->columns,
+            columns_since(pg, 3, table->added_in_3), columns_since(pg, 5, table->added_in_5),
+            columns_since(pg, 7, table->added_in_7), columns_since(pg, 8, table->added_in_8));
         if (!sql_copy(pg, target, &derived->rows[i]))
             return false;
     }

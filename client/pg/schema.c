@@ -96,10 +96,12 @@ static bool is_usable(struct pg *pg, const struct about *about)
     if (about->version >= SCHEMA_WITH_REGIONS && about->version < VERSION &&
         about->version != pg->schema)
         pg_log(pg,
-               "the schema in %s has version %u. It is kept up to date, but %scounts linked "
-               "members twice. To migrate it, %s.",
+               "the schema in %s has version %u. It is kept up to date, but %s%s. To migrate "
+               "it, %s.",
                pg->name, about->version,
                about->version < SCHEMA_WITH_CLASSES ? "lacks the member classes and " : "",
+               about->version < SCHEMA_WITH_LINKS ? "counts linked members twice"
+                                                  : "lacks the view closed_counts",
                init);
     else if (about->version < VERSION && about->version != pg->schema)
         pg_log(

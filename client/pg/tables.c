@@ -407,6 +407,7 @@ static void write_tally(struct mp_writer *rows, const struct record *record)
 static void write_result(struct mp_writer *rows, const struct record *record)
 {
     const bool with_classes = record->schema >= SCHEMA_WITH_CLASSES;
+    const bool with_members = record->schema >= SCHEMA_WITH_MEMBERS;
     json_auto_t *marks = json_object();
     struct day day;
 
@@ -420,7 +421,7 @@ static void write_result(struct mp_writer *rows, const struct record *record)
         if (json_object_set_new(marks, day.tallies[i].code, json_string(mark)) != 0)
             rows->status = NO_MEMORY;
     }
-    begin_row(rows, record->chapter, record, 3u + with_classes + KINDS);
+    begin_row(rows, record->chapter, record, 3u + with_classes + with_members + KINDS);
     if (with_classes && day.result.has_supplement)
         row_bytes(rows, slice_of(day.result.breakdowns, HASH_SIZE));
     else if (with_classes)
@@ -430,6 +431,8 @@ static void write_result(struct mp_writer *rows, const struct record *record)
     for (size_t kind = 0; kind < KINDS; kind++)
         row_bigint(rows, day.result.active[kind]);
     row_jsonb(rows, marks);
+    if (with_members)
+        row_bigint(rows, (int64_t)(kinds_sum(day.result.active) - day.result.linked));
 }
 
 /* Read only the record that a node reads. */
@@ -453,21 +456,21 @@ const struct derived_table tables[TABLE_COUNT] = {
     { "member", RECORD_MEMBER,
       "kind, status, name, email, mailbox, unsubscribed, country, language, joined, expires,"
       " city, phone, external_id, notes, updated, other",
-      "chapter", write_member, ", shared_country, shared_joined", "", "member_class, ", "",
+      "chapter", write_member, ", shared_country, shared_joined", "", "member_class, ", "", "",
       "" },
     { "chapter", RECORD_CHAPTER, "name, country, state, address", "'hq'", write_chapter, "",
-      ", region, type, dissolved, dissolved_into", "", "", "" },
+      ", region, type, dissolved, dissolved_into", "", "", "", "" },
     { "office", RECORD_OFFICE, "body, seat, holder, appointed_by, begins, ends, other",
-      "chapter", write_office, "", "", "", "", "" },
+      "chapter", write_office, "", "", "", "", "", "" },
     { "income", RECORD_INCOME, "source, year, amount, currency, other", "chapter", write_income,
-      "", "", "", "", "" },
+      "", "", "", "", "", "" },
     { "tally", RECORD_TALLY,
       "date, counted, counted_at, individuals, organizations, affiliates, countries", "chapter",
-      write_tally, ", mark", ", groups", "breakdown, classes, ", "", ", linked" },
+      write_tally, ", mark", ", groups", "breakdown, classes, ", "", ", linked", "" },
     { "result", RECORD_DAY, "date, purpose, individuals, organizations, affiliates, marks",
-      "chapter", write_result, "", "", "breakdowns, ", "", "" },
+      "chapter", write_result, "", "", "breakdowns, ", "", "", ", members" },
     { "class", RECORD_CLASSES, "name, votes", "chapter", write_classes, "", "", "", ", name",
-      "" },
+      "", "" },
 };
 
 size_t tables_count(unsigned schema)

@@ -16,6 +16,7 @@
 #define SCHEMA_WITH_REGIONS 5 /* the first version with regions, groups and dissolutions */
 #define SCHEMA_WITH_CLASSES 6
 #define SCHEMA_WITH_LINKS 7
+#define SCHEMA_WITH_MEMBERS 8
 
 /* A record in the tiers that are held. */
 struct record {
@@ -39,6 +40,7 @@ struct derived_table {
     const char *added_in_6; /* these come first, because `other` takes what is left */
     const char *key;        /* the columns of the primary key after chapter and id */
     const char *added_in_7;
+    const char *added_in_8;
 };
 
 #define TABLE_COUNT 7

@@ -152,6 +152,29 @@ def test_chapters_change():
         unsubscriptions_outlast_the_purge(f, db, ids)
 
 
+def migrated(server, node, version, warning):
+    db = server.database(node.code, node, init=False)
+    scripts = [f"-f{SCHEMA}/{script}.sql" for script in (*range(1, version + 1), "rights")]
+    server.tool("psql", "-X1", "-vON_ERROR_STOP=1", *scripts, db.name)
+    db.psql("GRANT chapterd_writer TO chapterd; GRANT chapterd_reader TO sympa")
+    db.start().proves()
+    says(db.pg("status"), warning)
+    same(migrate(db), version)
+    return db
+
+
+def gauge_shows(node, members):
+    same(node.ask("counts")["members"], members)
+    check(f"\nchapterd_members {members}\n" in node.ctl("metrics")[1], "the gauge of members")
+
+
+def recipes_work(db):
+    with open(SCHEMA + "/../../doc/chapterd-pg.8.md", encoding="utf-8") as file:
+        recipes = [line for line in file if line.startswith("SELECT") and "members" in line]
+    same([db.psql(recipe, "sympa").stdout.split() for recipe in recipes],
+         [["6"], ["DE|3", "FR|3"], [DATE + "|6|"]])
+
+
 def test_linked_members():
     with Dated() as f, postgres.Server() as server:
         fill_linked(f)
@@ -159,14 +182,9 @@ def test_linked_members():
         f.signed(DATE)
         f.hq.ctl("days", "close", DATE)
         settle(f)
-        third = server.database("third", f.nodes["lu"], init=False)
-        scripts = [f"-f{SCHEMA}/{script}.sql" for script in (1, 2, 3, 4, 5, 6, "rights")]
-        server.tool("psql", "-X1", "-vON_ERROR_STOP=1", *scripts, third.name)
-        third.psql("GRANT chapterd_writer TO chapterd; GRANT chapterd_reader TO sympa")
-        third.start().proves()
-        says(third.pg("status"), "counts linked members twice")
-        same(migrate(third), 6)
-        for db in (third, server.database("view", f.hq).start()):
+        for db in (migrated(server, f.nodes["lu"], 6, "counts linked members twice"),
+                   migrated(server, f.nodes["de"], 7, "but lacks the view closed_counts"),
+                   server.database("view", f.hq).start()):
             db.proves()
             totals = db.node.ask("counts")
             row, = db.rows("TABLE counts")
@@ -178,6 +196,12 @@ def test_linked_members():
             same(db.column("SELECT max(members) FROM growth"), [6])
             for view in ("closed_tallies", "closed_tallies_by_region"):
                 same(db.column("SELECT sum(memberships - linked) FROM " + view), [6])
+            recipes_work(db)
+            gauge_shows(db.node, 6)
+            db.psql("DELETE FROM tally WHERE counted IN ('de', 'lu')")
+            same(db.rows("TABLE closed_counts"), [{"date": DATE, "members": 6, "memberships": 10}])
+        f.hq.ctl("chapters", "revoke", "lu")
+        gauge_shows(f.hq, 4)
 
 
 if __name__ == "__main__":

@@ -34,7 +34,7 @@ def refuses(db, reason):
     queries = ["TABLE " + view for view in views]
     queries += ["SELECT count(*) FROM mailman", "SELECT FROM recipients WHERE chapter = 'none'"]
     run = db.psql("\\set ON_ERROR_STOP 0\n" + ";\n".join(queries), "sympa")
-    same((run.stdout, run.stderr.count(reason)), ("", 18))
+    same((run.stdout, run.stderr.count(reason)), ("", 19))
 
 
 def addresses(db):
