@@ -39,6 +39,7 @@ set(quick_input test_rows_that_cannot_be_taken test_values_and_words test_tokens
 set(quick_keys test_of_a_chapter test_of_hq test_by_the_recovery_key)
 set(quick_moves test_hq_moves test_a_chapter_moves)
 set(quick_operator test_for_good_is_asked_for test_own_members_lead)
+set(quick_outsider test_issued test_released test_amounts test_altered)
 set(quick_pg test_tables_and_proof)
 set(quick_pg_lists test_views_wait_for_the_whole_copy)
 set(quick_shut_out test_revoked)

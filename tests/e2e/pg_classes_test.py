@@ -3,6 +3,7 @@
 
 import os
 
+import outsider
 import postgres
 from dated import Dated
 from federation import main
@@ -65,6 +66,7 @@ def compare(db):
 def test_classes():
     with Dated() as f, postgres.Server() as server:
         count(f)
+        outsider.compare(f.hq, DATE)
         db = server.database("view", f.hq, init=False)
         scripts = [f"-f{SCHEMA}/{script}.sql" for script in (1, 2, 3, 4, 5, "rights")]
         server.tool("psql", "-X1", "-vON_ERROR_STOP=1", *scripts, db.name)
