@@ -432,7 +432,7 @@ static void write_result(struct mp_writer *rows, const struct record *record)
         row_bigint(rows, day.result.active[kind]);
     row_jsonb(rows, marks);
     if (with_members)
-        row_bigint(rows, (int64_t)(kinds_sum(day.result.active) - day.result.linked));
+        row_bigint(rows, (int64_t)day_result_members(&day.result));
 }
 
 /* Read only the record that a node reads. */
