@@ -102,8 +102,8 @@ def verdict(data, label="", with_dues=True):
         check(not theirs["valid"], f"only chapterctl accepts {label}: {error}")
         return False
     check(theirs["valid"], f"only chapterctl refuses {label}: {theirs['problem']}")
-    equal(ours.get("members", ours.get("memberships")),
-          theirs["memberships"] - (theirs.get("linked") or 0))
+    size = "memberships" if data[1] == 1 else "members"
+    equal(ours[size], theirs[size])
     if theirs.get("currency") and (with_dues or ours["dues"]):
         equal(ours["dues"], dues_of(theirs["rows"], theirs["currency"]))
     return True
