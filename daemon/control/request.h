@@ -99,10 +99,12 @@ enum argument_form {
     X(newest, FORM_BOOL)                                                                       \
     X(notes, FORM_MAP)                                                                         \
     X(offset, FORM_UINT)                                                                       \
+    X(once, FORM_BOOL)                                                                         \
     X(ops, FORM_LIST)                                                                          \
     X(options, FORM_MAP)                                                                       \
     X(order, FORM_LIST)                                                                        \
     X(outcome, FORM_TEXT)                                                                      \
+    X(overdue, FORM_BOOL)                                                                      \
     X(own, FORM_BOOL)                                                                          \
     X(paid, FORM_DATE)                                                                         \
     X(paid_up, FORM_BOOL)                                                                      \

@@ -71,6 +71,23 @@ def check_today(node):
     equal(node.ask("counts", date="2031-01-01")["members"], 6)
 
 
+def check_member_table(hq, de, lu):
+    def listed(node, **filters):
+        reply = node.ask("members.find", once=True, **filters)
+        equal(node.ask("members.find", once=True, brief=True, **filters)["ids"],
+              [member["id"] for member in reply["members"]])
+        return reply["counted"], sorted(member["chapter"] for member in reply["members"])
+
+    for node in hq, de, lu:
+        equal(listed(node), (node.ask("counts")["members"], ["hq"] * 4 + ["lu"] * 2))
+        equal(listed(node, chapter="de"), (3, ["de"] * 3))
+    equal(listed(hq, region="East"), (3, ["de"] * 3))
+    equal(listed(hq, status="pending"), (0, ["fr", "fr", "ig"]))
+    equal(listed(hq, search="Bob"), (1, ["hq"]))
+    equal(listed(de, search="Bob"), (0, ["de"]))
+    equal([hq.ask("members.find")[key] for key in ("found", "active", "counted")], [14, 11, 6])
+
+
 def check_date(node):
     says(node, ["counts", "--at", DATE], "6 members in", ": 5 individuals, 1 organization")
     equal(table(node, "--at", DATE, "--by", "kind")["individual"][0], "5")
@@ -91,6 +108,7 @@ def test_counted_once():
         nodes = [f.nodes[code] for code in ("hq", "de", "lu")]
         for node in nodes:
             check_today(node)
+        check_member_table(*nodes)
         equal(f.hq.ask("counts")["persons"], 4)
         equal(dupes(f.hq), {"ann@example.org": ["hq", "lu"]})
         f.pass_to(DATE)

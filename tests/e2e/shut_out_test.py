@@ -123,6 +123,7 @@ def are_not_current(f, be, ids):
     check([m["id"] for m in json.loads(out)] == [ids["Ada"]] and "revoked" in error, (out, error))
     found = f.hq.ask("members.find", search="Ada")
     check((found["found"], found["active"]) == (1, 0) and found["revoked"][0]["shown"], found)
+    check(found["counted"] == 0, found)
     found = f.hq.ask("members.find", search="Ada", status="active")
     check(found["members"] == [] and found["active"] == 0, found)
     check(found["revoked"] == [{"chapter": "be", "members": 1, "shown": False}], found)

@@ -98,6 +98,11 @@ def choose_who_charges(browser, hq, fr):
 
 def see_answers(browser, hq):
     ann = own(hq)["Ann Lee"]["id"]
+    browser.open("members")
+    browser.sees(".count strong", "3 members")
+    equal([cell.text.split(", ")[1:] for cell in browser.all("td[data-field=chapter]")],
+          [["Chapter fr"], [], ["Chapter fr"]])
+    browser.fits("one-row-each")
     browser.open("member/" + ann)
     browser.sees(".applications tr:first-child", "Home chapter")
     browser.sees(".applications tr:first-child", "Approved")

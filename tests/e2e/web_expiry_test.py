@@ -21,6 +21,20 @@ def read_the_warnings(browser: Browser) -> None:
     browser.sees(".count", "32 members")
 
 
+def see_the_overdue(browser: Browser, fr: Node) -> None:
+    """Only the daemon's clock has passed New Year.  A membership includes its last day."""
+    paid = fr.add(name="Last Day", expires="2032-01-06")["id"]
+    browser.open("members")
+    browser.sees(".count", "42 members\n30 overdue\n44 records")
+    equal(len(browser.all("tbody .badge", "Overdue")), 30)
+    browser.fits("overdue")
+    browser.choose("#field-status", "overdue")
+    browser.sees(".count", "30 members\n30 overdue\nClear")
+    browser.press("", "tbody a")
+    browser.sees(".member-summary .badge", "Overdue")
+    fr.ctl("members", "remove", paid)
+
+
 def mark_as_lapsed(browser: Browser, fr: Node) -> None:
     browser.open("status")
     browser.press("Mark as lapsed")
@@ -93,6 +107,7 @@ def test_new_year() -> None:
             read_the_warnings(browser)
             f.pass_to("2032-01-06 12:00")
             f.signed("2032-01-05")
+            see_the_overdue(browser, fr)
             mark_as_lapsed(browser, fr)
             set_the_year(browser, fr)
             renew_and_add(browser, fr, ids[0])

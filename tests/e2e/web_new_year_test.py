@@ -88,10 +88,10 @@ def drop_list(browser: Browser, families: list[tuple[str, int, str, str]]) -> No
     browser.drop("members.csv", "\n".join(["Name,E-mail,Category,Paid until", *lines]).encode())
 
 
-def finish_import(browser: Browser, count: int) -> None:
+def finish_import(browser: Browser, count: int, former: int = 0) -> None:
     browser.press("Import %d members" % count, "#import:enabled")
     browser.press("Show the members")
-    browser.sees(".count", "%d members" % count)
+    browser.sees(".count", "%d members" % (count - former))
 
 
 def import_france(browser: Browser) -> None:
@@ -101,7 +101,7 @@ def import_france(browser: Browser) -> None:
         browser.choose(".category select[aria-label*='%s']" % category, name)
     browser.press("The ticked values are members")
     browser.sees(".answers", "senior")
-    finish_import(browser, 30)
+    finish_import(browser, 30, former=2)
 
 
 def import_luxembourg(browser: Browser) -> None:

@@ -25,7 +25,7 @@ def fields_of(at):
 
 def shows(browser, count, first):
     """Wait until the table has settled with this many matches and this first row."""
-    browser.sees(".count strong", count)
+    browser.sees(".count", count)
     browser.sees(".results:not(.loading) tbody tr:first-child th", first)
 
 
@@ -34,7 +34,8 @@ def address(browser):
 
 
 def check_order_and_paging(browser):
-    shows(browser, "1,131 members", MARKUP)
+    browser.sees(".count strong", "1,108 members")  # 23 are pending
+    shows(browser, "1,131 records", MARKUP)
     visible = browser.driver.execute_script(
         "return [...document.querySelectorAll('tbody tr')]"
         ".filter((row) => row.getBoundingClientRect().bottom <= innerHeight).length")
@@ -61,27 +62,27 @@ def check_order_and_paging(browser):
 
 def check_filters_in_the_address(browser):
     browser.choose("#field-country", "BE")
-    shows(browser, "113 members", "Member 0000")
+    shows(browser, "113 records", "Member 0000")
     browser.choose("#field-expiry", "custom")
     browser.choose("#field-from", "2090-11-15")
     browser.choose("#field-to", "2090-11-15")
-    shows(browser, "19 members", "Member 0010")
+    shows(browser, "19 records", "Member 0010")
     browser.choose("#field-status", "pending")
-    shows(browser, "3 members", "Member 0250")
+    shows(browser, "3 records", "Member 0250")
     browser.driver.refresh()
-    shows(browser, "3 members", "Member 0250")
+    shows(browser, "3 records", "Member 0250")
     browser.press("Member 0250", "tbody a")
     browser.sees("h1", "Member 0250")
     browser.driver.back()
-    shows(browser, "3 members", "Member 0250")
+    shows(browser, "3 records", "Member 0250")
     browser.driver.back()
-    shows(browser, "19 members", "Member 0010")
+    shows(browser, "19 records", "Member 0010")
     check(browser.sees("#field-status").get_property("value") == "", "the filter follows Back")
     browser.press("Clear filters")
     shows(browser, "1,131", MARKUP)
     browser.sees("#field-tag option", "Press")
     browser.choose("#field-tag", "Press")
-    shows(browser, "3 members", "Member 0000")
+    shows(browser, "3 records", "Member 0000")
     browser.type("#search", "m2@")
     shows(browser, "1 member", "Member 0002")
     check(address(browser) == "#/members?search=m2%40&tag=Press", address(browser))
@@ -108,7 +109,7 @@ def check_custom_field_and_ranges(browser):
     browser.choose("#field-field", "Group")
     browser.sees("#field-value option", "Youth")
     browser.choose("#field-value", " ")
-    shows(browser, "1,119 members", MARKUP)
+    shows(browser, "1,119 records", MARKUP)
     browser.choose("#field-value", "Youth")
     browser.driver.refresh()
     shows(browser, "12 members", "Member 0007")
@@ -125,7 +126,7 @@ def check_custom_field_and_ranges(browser):
 
 def check_selection(browser, node):
     browser.open("members?country=BE")
-    shows(browser, "113 members", "Member 0000")
+    shows(browser, "113 records", "Member 0000")
     browser.press("", "#pick-all")
     browser.sees(".selection strong", "50 selected")
     browser.press("Select all 113")
@@ -135,7 +136,7 @@ def check_selection(browser, node):
     browser.sees(".results:not(.loading) tbody tr:first-child:has(:checked)", "Member 0500")
     browser.sees(".selection strong", "112 selected")
     browser.type("#search", "member 05")
-    wait_until(lambda: not browser.all(".count", "113 members"), 60, "the search")
+    wait_until(lambda: not browser.all(".count", "113 records"), 60, "the search")
     browser.sees(".selection", "not on this page")
     browser.fits("members")
     browser.choose("#field-country", "FR")
@@ -150,7 +151,7 @@ def check_selection(browser, node):
 def check_stale_selection(browser, node):
     """A member who has left the list is not acted on, and staying on the page keeps a dialog."""
     browser.open("members?tag=board")
-    shows(browser, "3 members", "Member 0000")
+    shows(browser, "3 records", "Member 0000")
     browser.press("", "#pick-all")
     node.ctl("members", "edit", browser.sees("tbody input").get_property("value"), "tags=Press")
     browser.sees("#pick-all").send_keys("\n")
@@ -171,9 +172,9 @@ def check_classes(browser, hq, fr):
     fr.ctl("members", "edit", browser.sees("tbody input").get_property("value"),
            "member_class=student")
     browser.open("members")
-    shows(browser, "1,132 members", MARKUP)
+    shows(browser, "1,132 records", MARKUP)
     browser.choose("#field-class", "none")
-    shows(browser, "1,131 members", MARKUP)
+    shows(browser, "1,131 records", MARKUP)
     browser.choose("#field-class", "student")
     wait_until(lambda: len(browser.all("tbody tr")) == 1, 60, "one student")
     browser.sees("tbody td", "student")
@@ -188,10 +189,10 @@ def check_classes(browser, hq, fr):
 
 def check_headquarters(browser):
     browser.press("Members", "nav a")
-    shows(browser, "1,133 members", MARKUP)
+    shows(browser, "1,133 records", MARKUP)
     browser.sees("th", "Member class")
     browser.choose("#field-region", "Europe")
-    shows(browser, "1,132 members", MARKUP)
+    shows(browser, "1,132 records", MARKUP)
     browser.press("", "#pick-all")
     browser.sees(".selection", "Only a member's own chapter can make changes.")
     check(not browser.all(".selection button", "Renew"), "HQ may renew a chapter's members")

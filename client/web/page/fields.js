@@ -90,7 +90,7 @@ export function fieldValue(field, value) {
     case "kind":
         return kinds[value] ?? value;
     case "status":
-        return statuses[value] ?? value;
+        return value === "overdue" ? _("Overdue") : statuses[value] ?? value;
     case "hq_link":
         return links.get(value) ?? value;
     case "mail":
@@ -112,8 +112,15 @@ export function fieldValue(field, value) {
 export const isLinked = ({ chapter, hq_link: link, hq_version: version, applies_to: named = "none" }) =>
     chapter === "hq" ? Boolean(version) && named !== "none" : link === "home" || link === "extra";
 
+/* List [chapter, answer] for a person who joined at headquarters. */
+export const answersOf = ({ chapter, hq_version: version, answers }) =>
+    chapter === "hq" && version && answers ? answers.split(" ").map((word) => word.split(":")) : [];
+
 /* The key under which a row of the table has the daemon's link_note. */
 export const LINK_NOTE = "chapterd:note";
+
+/* today is the daemon's date, because the browser's may differ. */
+export const shownStatus = ({ status, expires }, today) => status === "active" && expires && expires < today ? "overdue" : status;
 
 export const drawStatus = (status, linkNote) =>
     el("span", { class: `badge ${status}` }, linkNote === "declined" ? _("Declined") : fieldValue("status", status));

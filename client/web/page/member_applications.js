@@ -3,7 +3,7 @@
 import { undoButton } from "./bulk.js";
 import { el } from "./dom.js";
 import { endingNames, endingOf } from "./endings.js";
-import { fieldValue } from "./fields.js";
+import { answersOf, fieldValue } from "./fields.js";
 import { _, locale } from "./language.js";
 import { action, say } from "./message.js";
 import { ask, change } from "./server.js";
@@ -20,10 +20,8 @@ const linkTexts = new Map([
     ["ended", _("Joined at headquarters, but is no longer linked to the record there.")],
 ]);
 
-const wordsOf = (text = "") => text.split(" ").filter((word) => word !== "" && word !== "none");
-
 /* The codes in a record of headquarters.  Without a version, the field is an ordinary one. */
-export const appliedTo = (member) => member.hq_version ? wordsOf(member.applies_to) : [];
+export const appliedTo = ({ hq_version: version, applies_to: codes }) => version && codes && codes !== "none" ? codes.split(" ") : [];
 
 export const sharingHint = _("City and phone stay at headquarters, unless your administrator shares these fields with the chapters.");
 
@@ -38,7 +36,7 @@ export async function drawApplications(member, nameOf) {
     }
     const { chapters } = await ask("chapters.list");
     const sayEnding = (code) => endingNames[endingOf(chapters.find(({ chapter }) => chapter === code) ?? {})];
-    const answers = new Map(wordsOf(member.answers).map((word) => word.split(":")));
+    const answers = new Map(answersOf(member));
     const codes = new Set([...appliedTo(member), ...answers.keys()]);
     const drawRow = (code) => el("tr", {},
         el("th", { scope: "row" }, el("bdi", {}, nameOf(code))),

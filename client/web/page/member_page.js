@@ -3,7 +3,7 @@
 import { approveMembers, chooseChapters, declineMembers, removeMembers, renewMembers, transferMembers } from "./actions.js";
 import { el, fill, replace } from "./dom.js";
 import { askToErase, erasedHere, showErasure } from "./erasure.js";
-import { drawStatus, fieldName, fieldsOf, isLinked, isTagsField, splitTags, tiers } from "./fields.js";
+import { drawStatus, fieldName, fieldsOf, isLinked, isTagsField, shownStatus, splitTags, tiers } from "./fields.js";
 import { _, date, time } from "./language.js";
 import { follow } from "./live.js";
 import { drawApplications, drawLinkNotes } from "./member_applications.js";
@@ -54,8 +54,8 @@ function drawDetails(member, seen, page) {
            el("table", { class: "member-details" }, el("tbody", {}, fields.map(drawRow)))));
 }
 
-function drawSummary(member, own, linkNote) {
-    return el("p", { class: "member-summary" }, drawStatus(member.status, linkNote),
+function drawSummary(member, own, linkNote, today) {
+    return el("p", { class: "member-summary" }, drawStatus(shownStatus(member, today), linkNote),
               member.expires ? el("strong", {}, fill(_("Paid until {date}"), { date: date(member.expires) }))
                              : own && el("span", {}, _("No expiry date")),
               linkNote === "renews-at-hq" && el("span", {}, _("Renews at headquarters")),
@@ -71,7 +71,7 @@ function drawPendingTransfer(report, nameOf) {
         el("a", { href: "#/transfers" }, _("View transfers")));
 }
 
-function drawMember(main, page, { member, revoked, link_note: linkNote, applications, question }, seen, nameOf) {
+function drawMember(main, page, { member, revoked, link_note: linkNote, today, applications, question }, seen, nameOf) {
     const { id, name = _("(no name)") } = member;
     const own = member.chapter === page.chapter;
     const editable = own && !page.readOnly;
@@ -89,7 +89,7 @@ function drawMember(main, page, { member, revoked, link_note: linkNote, applicat
 
     replace(main, backLink(lastTableAddress(), _("Members")),
         el("div", { class: "heading" },
-           el("div", {}, el("h1", {}, el("bdi", {}, name)), drawSummary(member, own, linkNote)),
+           el("div", {}, el("h1", {}, el("bdi", {}, name)), drawSummary(member, own, linkNote, today)),
            editable && el("div", { class: "tools" }, el("a", { class: "button", href: `#/member/${id}/edit` }, _("Edit")),
                           member.status === "pending"
                               ? [act(_("Decline"), declineMembers), !question && act(_("Approve"), approveMembers, "main")]

@@ -120,7 +120,7 @@ class MemberTable {
             return null;
         }
         const [ids] = await Promise.all([
-            idsOf({ ...this.#request(), search: undefined }, signal), this.load({ quietly: true })]);
+            idsOf({ ...this.#request(), search: undefined, once: false }, signal), this.load({ quietly: true })]);
 
         return new Set(ids);
     }
@@ -192,7 +192,7 @@ class MemberTable {
         return isFiltered(this.#state) && button(_("Clear filters"), () => go("#/members"), "quiet");
     }
 
-    #drawTable(members, columns) {
+    #drawTable({ members, today }, columns) {
         const sort = sortOf(this.#state);
         const onSort = (value) => this.#change({ sort: value });
 
@@ -201,11 +201,11 @@ class MemberTable {
                el("td", { class: "pick" }, el("label", {},
                   el("input", { type: "checkbox", id: "pick-all", "aria-label": _("Select all on this page") }))),
                columns.map((field) => drawHeaderCell(field, sort, onSort)), drawOrderChoice(columns, sort, onSort))),
-            el("tbody", {}, members.map((member) => drawRow(member, columns, (code) => this.#chapterName(code)))));
+            el("tbody", {}, members.map((member) => drawRow(member, columns, (code) => this.#chapterName(code), today))));
     }
 
     #drawResults(reply, request) {
-        const { members, found, active } = reply;
+        const { members, found, counted, overdue } = reply;
         const columns = this.#columns();
         const content = JSON.stringify([this.#state, columns, reply]);
         const focused = this.#results.contains(document.activeElement) && document.activeElement.id;
@@ -215,15 +215,16 @@ class MemberTable {
         if (content === this.#drawn) {
             return;
         }
-        const table = this.#drawTable(members, columns);
+        const table = this.#drawTable(reply, columns);
         const rows = el("div", { class: "rows" }, table);
 
         this.#drawn = content;
         this.#exportButton.hidden = found === 0;
-        replace(this.#summary,
-                el("strong", {}, fill(n_("{count} member", "{count} members", found), { count: number(found) })),
-                found > 0 && this.#state.status === "" && el("span", {},
-                    fill(n_("{count} active", "{count} active", active), { count: number(active) })),
+        replace(this.#summary, [
+            (counted > 0 || found === 0) && [n_("{count} member", "{count} members", counted), counted],
+            overdue > 0 && [n_("{count} overdue", "{count} overdue", overdue), overdue],
+            found !== counted && [n_("{count} record", "{count} records", found), found],
+        ].filter(Boolean).map(([text, count], at) => el(at === 0 ? "strong" : "span", {}, fill(text, { count: number(count) }))),
                 this.#drawClear());
         replace(this.#results, drawNotes(reply, this.#state, this.#page, this.#lists.chapters,
                                          (code) => this.#chapterName(code)),

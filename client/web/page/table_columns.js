@@ -2,7 +2,7 @@
 /* table_columns.js - Choose the member table's columns, and draw its header and its rows. */
 import { openDialog } from "./dialog.js";
 import { el, fillText } from "./dom.js";
-import { drawStatus, fieldName, fieldValue, isTagsField, LINK_NOTE, splitTags, standardFields, textOf } from "./fields.js";
+import { answersOf, drawStatus, fieldName, fieldValue, isTagsField, LINK_NOTE, shownStatus, splitTags, standardFields, textOf } from "./fields.js";
 import { _ } from "./language.js";
 import { recall, remember } from "./preferences.js";
 import { LAST_NAME } from "./table_state.js";
@@ -81,14 +81,16 @@ export const drawOrderChoice = (columns, sort, onSort) => el("td", { class: "ord
 
 const nameOf = (member) => member.name || _("(no name)");
 
-function drawValue(member, field, chapterName) {
+function drawValue(member, field, chapterName, today) {
     const value = textOf(member, field);
 
     switch (field) {
     case "status":
-        return value !== "" && drawStatus(value, member[LINK_NOTE]);
+        return value !== "" && drawStatus(shownStatus(member, today), member[LINK_NOTE]);
     case "chapter":
-        return el("bdi", {}, chapterName(value));
+        return [[value, "active"], ...answersOf(member)].filter(([, answer]) => !["left", "removed"].includes(answer))
+            .map(([code, answer], at) => [at > 0 && ", ", el("bdi", {}, chapterName(code)),
+                                          answer !== "active" && ` (${fieldValue("status", answer)})`]);
     case "tags":
         return Object.keys(member).filter(isTagsField).flatMap((key) => splitTags(textOf(member, key)))
             .map((tag) => el("bdi", { class: "tag" }, tag));
@@ -97,7 +99,7 @@ function drawValue(member, field, chapterName) {
     }
 }
 
-export function drawRow(member, columns, chapterName) {
+export function drawRow(member, columns, chapterName, today) {
     return el("tr", {},
         el("td", { class: "pick" }, el("label", {}, el("input", {
             type: "checkbox", id: `pick-${member.id}`, value: member.id,
@@ -105,5 +107,5 @@ export function drawRow(member, columns, chapterName) {
         el("th", { scope: "row" },
            el("a", { href: `#/member/${member.id}`, id: `open-${member.id}` }, el("bdi", {}, nameOf(member)))),
         columns.slice(1).map((field) => el("td", { "data-field": field, "data-title": fieldName(field) },
-                                           drawValue(member, field, chapterName))));
+                                           drawValue(member, field, chapterName, today))));
 }

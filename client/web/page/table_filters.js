@@ -79,7 +79,7 @@ function drawChoices(state, page, { facets, chapters, classes }, change) {
     const wide = page.isHq || listed !== page.chapter;
 
     return [
-        choice("status", fieldName("status"), Object.entries(statuses)),
+        choice("status", fieldName("status"), [...Object.entries(statuses), ["overdue", _("Overdue")]]),
         (state.class !== "" || (classes.length > 0 && seesClasses(state, page))) &&
             choice("class", fieldName("member_class"), [...classes.map((name) => [name, name]), ["none", _("No class")]]),
         drawExpiry(state, change),

@@ -5,7 +5,9 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
+#include "daemon/control/values.h"
 #include "daemon/gate/numbers.h"
+#include "daemon/records/today.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 
@@ -191,6 +193,7 @@ enum status control_members_get(struct request *request, struct mp_writer *write
     record_view_write_member(&view, writer);
     if (view.feed->replica.revoked)
         mp_write_key_bool(writer, "revoked", true);
+    value_write_key_date(writer, "today", today_by_clock());
     record_view_version(&view, version);
     mp_write_key_text(writer, "version", version);
     mp_map_end(writer, map);

@@ -17,24 +17,25 @@
 #include "daemon/control/search/search_query.h"
 #include "daemon/control/values.h"
 #include "daemon/hq/region.h"
-#include "daemon/io/clock.h"
 #include "daemon/members/tags.h"
 #include "daemon/members/tiers_preset.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/counted.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/text_key.h"
+#include "proto/members/application.h"
 
 #include <sodium.h>
 #include <string.h>
 
 #define LIMIT_DEFAULT 50
-#define DAY_SECONDS 86400
 
 struct search {
     struct request *request;
     /* The filters. */
     uint32_t only; /* a feed, or NO_PEER for all */
+    uint32_t hq;   /* HQ's feed, or NO_PEER if the search does not cover it */
     bool by_region;
     char region[REGION_SIZE];
     struct search_query query;
@@ -60,7 +61,9 @@ struct search {
     /* The result. */
     bool complete;
     uint64_t found;
-    uint64_t active; /* active members among those found */
+    uint64_t active;  /* active members among those found */
+    uint64_t counted; /* those of them who are members by the rule of "counts" */
+    uint64_t overdue; /* those of the counted whose end date has passed */
     struct search_order order;
 };
 
@@ -133,13 +136,15 @@ static enum status read_dates(struct request *request, struct search *search)
     const struct argument *to = ARGUMENT(request, expires_to);
 
     search->days = ARGUMENT(request, days)->number;
-    search->today = (int32_t)(clock_wall_s() / DAY_SECONDS);
-    search->expiry.wanted = from->given || to->given;
+    search->today = today_by_clock();
+    search->expiry.wanted = from->given || to->given || ARGUMENT(request, overdue)->flag;
     search->expires_from = from->given ? (int32_t)from->number : INT32_MIN;
     search->expires_to = to->given ? (int32_t)to->number : SEARCH_NO_DATE - 1;
     if (search->expires_from > search->expires_to)
         return request_error(request, USAGE, "swap the two dates",
                              "\"expires_from\" is later than \"expires_to\"");
+    if (ARGUMENT(request, overdue)->flag && search->expires_to >= search->today)
+        search->expires_to = search->today - 1;
     return OK;
 }
 
@@ -220,13 +225,38 @@ static bool matches(const struct search *search, const struct search_entry *entr
            search_query_matches_text(&search->query, entry->text);
 }
 
-static bool is_in_range(struct search *search, const struct node_feed *feed,
-                        const struct search_entry *entry)
+static bool is_in_range(const struct search *search, const struct search_entry *entry)
 {
-    if (!search->expiry.wanted)
-        return true;
-    expiry_filter_count(&search->expiry, feed, entry->expires != SEARCH_NO_DATE);
-    return entry->expires >= search->expires_from && entry->expires <= search->expires_to;
+    return !search->expiry.wanted ||
+           (entry->expires >= search->expires_from && entry->expires <= search->expires_to);
+}
+
+/* Check whether HQ's record stands for this one.  It must match too, or else a filter would
+ * miss an applicant, and a chapter would miss a name that HQ does not publish. */
+static bool is_listed_at_hq(const struct search *search, const struct search_entry *entry)
+{
+    const struct search_field field = { .name = slice_of_text(HQ_ID_FIELD) };
+    struct search_value value;
+    uint8_t id[ID_SIZE];
+
+    if (entry->hq_link == HQ_LINK_NONE || search->hq == NO_PEER ||
+        !ARGUMENT(search->request, once)->flag ||
+        application_is_kept(entry->hq_link, entry->status))
+        return false;
+    if (!search_entry_value(entry, &field, &value) || !uuid_parse(value.choice, id))
+        return hq_link_is_linked(entry->hq_link) && search->query.word_count == 0;
+    entry = search_table_get(
+        &search->request->node->search_index->feed_indexes[search->hq]->table, id);
+    return entry != NULL && matches(search, entry) && is_in_range(search, entry);
+}
+
+/* In a region without HQ, a linked person counts at their home chapter. */
+static bool is_counted(const struct search *search, enum counted_as as, enum hq_link link)
+{
+    if (search->only != NO_PEER)
+        return as != COUNTED_AS_REVOKED;
+    return as == COUNTED_IN_TOTAL &&
+           (!hq_link_is_linked(link) || (link == HQ_LINK_HOME && search->hq == NO_PEER));
 }
 
 static enum status scan_feed(struct search *search, uint32_t index)
@@ -234,16 +264,26 @@ static enum status scan_feed(struct search *search, uint32_t index)
     const struct node *node = search->request->node;
     const struct node_feed *feed = node->feeds->list[index];
     const struct search_table *table = &node->search_index->feed_indexes[index]->table;
+    const enum counted_as as = counted_as(node, index);
 
     for (size_t i = 0; i < table->count; i++) {
         const struct search_entry *entry = search_table_at(table, i);
 
-        if (!matches(search, entry) || !is_in_range(search, feed, entry) ||
+        if (!matches(search, entry) ||
+            (!feed->replica.revoked && is_listed_at_hq(search, entry)))
+            continue;
+        if (search->expiry.wanted)
+            expiry_filter_count(&search->expiry, feed, entry->expires != SEARCH_NO_DATE);
+        if (!is_in_range(search, entry) ||
             !revoked_filter_passes(&search->revoked, search->request->node, feed, entry->id))
             continue;
         search->found++;
         search->active +=
             entry->status == MEMBER_ACTIVE && (search->revoked.named || !feed->replica.revoked);
+        if (entry->status == MEMBER_ACTIVE && is_counted(search, as, entry->hq_link)) {
+            search->counted++;
+            search->overdue += entry->expires < search->today;
+        }
         if (search->limit != 0 && search_order_add(&search->order, feed, table, entry) != OK)
             return NO_MEMORY;
     }
@@ -313,7 +353,7 @@ static void write_position(const struct search *search, struct mp_writer *writer
             continue;
         const uint64_t facts[] = { node->search_index->feed_indexes[i]->version,
                                    node->feeds->list[i]->replica.revoked,
-                                   search->days != 0 ? (uint64_t)search->today : 0 };
+                                   (uint64_t)search->today };
 
         (void)crypto_generichash_update(&state, (const uint8_t *)facts, sizeof facts);
     }
@@ -349,6 +389,7 @@ static enum status write_answer(struct search *search, struct mp_writer *writer)
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "active", search->active);
     mp_write_key_bool(writer, "complete", search->complete);
+    mp_write_key_uint(writer, "counted", search->counted);
     if (cut)
         mp_write_key_bool(writer, "cut", true);
     expiry_filter_write(&search->expiry, writer);
@@ -361,9 +402,11 @@ static enum status write_answer(struct search *search, struct mp_writer *writer)
         listing_write(writer, "link_notes", &notes);
     if (!search->brief)
         listing_write(writer, "members", &page);
+    mp_write_key_uint(writer, "overdue", search->overdue);
     if (search->brief && search->complete)
         write_position(search, writer);
     revoked_filter_write(&search->revoked, writer);
+    value_write_key_date(writer, "today", search->today);
     if (search->by_country)
         tiers_preset_write_chapters(search->request->node, search->only, true, writer);
     mp_map_end(writer, map);
@@ -378,6 +421,8 @@ static enum status answer(struct search *search, struct mp_writer *writer)
     if ((status = read_search(request, search)) != OK ||
         (status = search_index_await(request, search->only, &search->complete)) != OK)
         return status;
+    const uint32_t hq = feeds_find(request->node, "hq");
+    search->hq = hq != NO_PEER && covers(search, hq) ? hq : NO_PEER;
     /* Clients act on the ids, so they never get a part that could pass for the whole. */
     if (search->brief && !search->complete)
         search->limit = 0;

@@ -8,6 +8,7 @@
 #include "proto/base/mp.h"
 #include "proto/base/text_key.h"
 #include "proto/base/words.h"
+#include "proto/members/application.h"
 
 #include <inttypes.h>
 #include <sodium.h>
@@ -191,6 +192,8 @@ static void read_facts(const struct record_view *member, struct search_entry *en
 
     memcpy(entry->id, member->change->id, ID_SIZE);
     entry->link_note = (uint8_t)record_view_link_note(member);
+    entry->hq_link =
+        (uint8_t)hq_link_of(mp_map_text(member->change->value[TIER_FEDERATION], HQ_LINK_FIELD));
     if (record_view_text(member, "status", &text))
         entry->status = (uint8_t)member_status_of(text);
     if (record_view_text(member, "kind", &text))

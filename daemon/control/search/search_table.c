@@ -142,18 +142,25 @@ const struct search_entry *search_table_at(const struct search_table *table, siz
     return table->list[place];
 }
 
+struct search_entry *search_table_get(const struct search_table *table,
+                                      const uint8_t id[ID_SIZE])
+{
+    struct search_entry *item = table->count == 0 ? NULL : *bucket_of(table, id);
+
+    while (item != NULL && memcmp(item->id, id, ID_SIZE) != 0)
+        item = item->next;
+    return item;
+}
+
 void search_table_remove(struct search_table *table, const uint8_t id[ID_SIZE])
 {
     struct search_entry **at;
-    struct search_entry *item;
+    struct search_entry *item = search_table_get(table, id);
 
-    if (table->count == 0)
+    if (item == NULL)
         return;
-    at = bucket_of(table, id);
-    while (*at != NULL && memcmp((*at)->id, id, ID_SIZE) != 0)
+    for (at = bucket_of(table, id); *at != item;)
         at = &(*at)->next;
-    if ((item = *at) == NULL)
-        return;
     *at = item->next;
     unlink_traits(table, item->place);
     if (item->place != --table->count) {

@@ -39,6 +39,9 @@ const struct search_entry *search_table_at(const struct search_table *table, siz
  * previous result, or SEARCH_NO_PLACE to start. */
 uint32_t search_table_find(const struct search_table *table, enum trait trait, uint64_t key,
                            uint32_t after);
+/* Return the entry with this id, or NULL. */
+struct search_entry *search_table_get(const struct search_table *table,
+                                      const uint8_t id[ID_SIZE]);
 void search_table_remove(struct search_table *table, const uint8_t id[ID_SIZE]);
 void search_table_done(struct search_table *table);
 
