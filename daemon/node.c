@@ -13,6 +13,8 @@
 #include "daemon/control/server.h"
 #include "daemon/daily.h"
 #include "daemon/days/days.h"
+#include "daemon/days/homes.h"
+#include "daemon/days/voters.h"
 #include "daemon/dissolution/dissolution.h"
 #include "daemon/erasure/confirmations.h"
 #include "daemon/erasure/erase.h"
@@ -369,6 +371,7 @@ void node_close(struct node **node_pointer)
     search_index_drop_all(node);
     history_index_done(node->history_index);
     audit_done(node->audit);
+    voters_done(node->voters);
     lapse_survey_stop(node->lapse_survey);
     member_index_done(node->member_index);
     import_lock_done(node->import_lock);

@@ -282,7 +282,6 @@ def money(amount: int, currency: str) -> str:
 def check(data: bytes, fingerprint: str = "") -> str:
     """Describe a valid certificate, or raise ValueError."""
     file = Certificate(data)
-    need(fits(fingerprint, "|[0-9a-f]{16,64}"), "a fingerprint has 16 to 64 hexadecimal digits")
     need(file.federation.hex().startswith(fingerprint), "it is of another federation")
     size = f"{file.memberships} memberships" if file.members is None else f"{file.members} members"
     lines = [f"{file.name!r} (fingerprint {file.federation.hex()[:16]}): {size} "

@@ -75,3 +75,29 @@ void envelope_read_code(struct mp_reader *reader, char out[CODE_SIZE])
     if (reader->status == OK)
         memcpy(out, code.data, code.size);
 }
+
+void envelope_begin_about(struct mp_writer *writer, size_t count, struct slice subject)
+{
+    uint8_t hash[HASH_SIZE];
+
+    crypto_hash_sha256(hash, subject.data, subject.size);
+    mp_write_array(writer, count);
+    mp_write_bin(writer, hash, HASH_SIZE);
+}
+
+size_t envelope_read_about(struct slice envelope, struct slice subject,
+                           struct mp_reader *out_reader)
+{
+    uint8_t hash[HASH_SIZE];
+    struct envelope opened;
+
+    mp_reader_init(out_reader, envelope_read(envelope, ENVELOPE_LARGE_MAX, &opened) == OK
+                                   ? opened.body
+                                   : SLICE_NONE);
+    const size_t count = mp_read_array(out_reader, SIZE_MAX);
+
+    crypto_hash_sha256(hash, subject.data, subject.size);
+    if (!slice_equal(mp_read_bin(out_reader, HASH_SIZE), slice_of(hash, HASH_SIZE)))
+        mp_fail(out_reader, INVALID);
+    return count;
+}

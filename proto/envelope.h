@@ -37,4 +37,11 @@ enum status envelope_verify(const uint8_t tag[TAG_SIZE], struct slice bytes, siz
 /* Read a chapter's code from a body, and pad it with NULs. */
 void envelope_read_code(struct mp_reader *reader, char out[CODE_SIZE]);
 
+/* Begin a body of `count` elements, of which the first is the hash of another envelope. */
+void envelope_begin_about(struct mp_writer *writer, size_t count, struct slice subject);
+/* Begin reading such a body, and return its number of elements.  The reader fails if the
+ * envelope is malformed or about another subject. */
+size_t envelope_read_about(struct slice envelope, struct slice subject,
+                           struct mp_reader *out_reader);
+
 #endif

@@ -30,13 +30,15 @@
       TAKES(date), WRITES)                                                                     \
     X("days.withdraw", control_days_withdraw, TAKES(date), TAKES(date), WRITES)                \
     X("days.open", control_days_open, TAKES(date), TAKES(date), ACTS)                          \
-    X("days.close", control_days_close, TAKES(date) | TAKES(without), TAKES(date), WRITES)     \
+    X("days.close", control_days_close, TAKES(date) | TAKES(dry_run) | TAKES(without),         \
+      TAKES(date), WRITES)                                                                     \
     X("days.certificate", control_days_certificate, TAKES(date) | TAKES(detailed),             \
       TAKES(date), SHOWS)                                                                      \
     X("dues", control_dues, TAKES(chapter) | TAKES(date), TAKES(date), READS)                  \
     X("dues.estimate", control_dues_estimate, TAKES(chapter) | TAKES(date) | TAKES(without),   \
       TAKES(date), READS)                                                                      \
-    X("roll.list", control_roll_list, TAKES(cursor) | TAKES(date), TAKES(date), READS)         \
+    X("roll.list", control_roll_list, TAKES(all) | TAKES(cursor) | TAKES(date), TAKES(date),   \
+      READS)                                                                                   \
     X("roll.prove", control_roll_prove, TAKES(date) | TAKES(id), TAKES(date) | TAKES(id),      \
       READS)                                                                                   \
     X("members.list", control_members_list,                                                    \

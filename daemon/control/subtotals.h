@@ -11,7 +11,7 @@
 
 struct node;
 
-#define SUBTOTAL_FIGURES_MAX 6
+#define SUBTOTAL_FIGURES_MAX 7
 
 /* To start, set `keys` and leave the rest zero.  Valid until the roster is reloaded. */
 struct subtotals {

@@ -5,6 +5,7 @@
  * snapshot, or before or after HQ opened the count date. */
 #include "daemon/days/collect.h"
 #include "daemon/days/compare.h"
+#include "daemon/days/counted_lists.h"
 #include "daemon/days/counting.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/rolls.h"
@@ -28,7 +29,7 @@
 #include <string.h>
 
 /* The work allowed per turn, in rows, and the cost of checking one tally's signature. */
-#define WORK_MAX (8 * (uint64_t)ROWS_PER_SLICE)
+#define WORK_MAX (16 * (uint64_t)ROWS_PER_SLICE)
 #define WORK_OF_TALLY 256
 
 static bool key_is_good(const struct node *node, const char *origin,
@@ -188,8 +189,9 @@ static enum status collect_day(struct node *node, int32_t date, uint64_t *work)
             continue;
         if (held.day.closed)
             status = collect_tally(node, "hq", code, date, work);
-        else if (node->self->is_hq && *work < WORK_MAX)
-            status = count_at_hq(node, code, &held.day.result.terms, work);
+        else if (node->self->is_hq && *work < WORK_MAX &&
+                 (status = count_at_hq(node, code, &held.day.result.terms, work)) == OK)
+            status = counted_lists_make(node, &held.day, i, work);
     }
     return status;
 }
@@ -197,6 +199,7 @@ static enum status collect_day(struct node *node, int32_t date, uint64_t *work)
 static enum status collect_feed(struct node *node, uint32_t feed, uint64_t *work)
 {
     const char *origin = node->feeds->list[feed]->stored.origin;
+    struct ledger_day held;
     enum status status = OK;
 
     for (size_t i = node->calendar->count; i > 0 && status == OK; i--) {
@@ -208,6 +211,10 @@ static enum status collect_feed(struct node *node, uint32_t feed, uint64_t *work
             (status = collect_tally(node, origin, origin, day->date, work)) == OK &&
             strcmp(origin, "hq") == 0)
             status = collect_day(node, day->date, work);
+        if (status == OK && node->self->is_hq && day->opened && day->purpose != FOR_NOTHING &&
+            (status = ledger_get_day(node, day->date, &held)) == OK)
+            status =
+                counted_lists_make(node, &held.day, ledger_index_of(&held.day, origin), work);
     }
     node->pending_work->tallies[feed] = *work >= WORK_MAX;
     return status;

@@ -5,6 +5,7 @@
 #include "daemon/io/store.h"
 #include "daemon/records/census.h"
 #include "daemon/records/member_scan.h"
+#include "daemon/sync/list_reports.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -21,23 +22,25 @@
 static enum status add_counter(void *context, const uint8_t key[CENSUS_KEY_SIZE],
                                uint64_t count)
 {
+    struct tally_record *record = context;
     struct census_group group;
 
     census_group_of(key, &group);
-    figures_add(context,
-                &(struct member_facts){ .kind = group.kind,
+    const struct member_facts facts = { .kind = group.kind,
                                         .status = group.status,
-                                        .country = { group.country[0], group.country[1] } },
-                (int64_t)count);
+                                        .country = { group.country[0], group.country[1] } };
+
+    figures_add(&record->figures, &facts, (int64_t)count);
+    if (group.linked)
+        figures_add(&record->linked, &facts, (int64_t)count);
     return OK;
 }
 
-static enum status read_census(struct node *node, uint32_t generation, struct figures *out)
+static enum status read_census(struct node *node, uint32_t generation, struct tally_record *out)
 {
     static const uint8_t dimension = CENSUS_COUNTRY;
     enum status status;
 
-    memset(out, 0, sizeof *out);
     if (turn_read(node) == NULL)
         return node->turn->error;
     if (generation == 0)
@@ -61,7 +64,8 @@ enum status compare_count(struct node *node, uint32_t feed, int32_t date,
     out->tally.seq = mark->seq;
     memcpy(out->tally.head, mark->hash, HASH_SIZE);
     randombytes_buf(out->salt, SALT_SIZE);
-    return read_census(node, stored->tier[TIER_FEDERATION].generation, &out->figures);
+    out->stale_list = list_reports_stale_on(node, feed, date, &out->list_read_s);
+    return read_census(node, stored->tier[TIER_FEDERATION].generation, out);
 }
 
 /* Subtract the members that changed after `seq` from the figures.  Returns TOO_LARGE if there
@@ -110,7 +114,7 @@ enum status compare_tally(struct node *node, uint32_t feed, const struct tally_r
     const struct feed_mark *mark = feeds_mark(node, feed, TIER_FEDERATION);
     const uint32_t generation = held->stored.tier[TIER_FEDERATION].generation;
     const struct tally *tally = &record->tally;
-    struct figures unchanged;
+    struct tally_record unchanged = { .waiting = 0 };
     enum status status;
 
     *out = (struct comparison){ .verdict = VERDICT_NOT_HELD };
@@ -119,9 +123,9 @@ enum status compare_tally(struct node *node, uint32_t feed, const struct tally_r
         (mark->horizon > tally->seq && !BUG(COMPARED_BEYOND_HORIZON)))
         return OK;
     if ((status = read_census(node, generation, &unchanged)) != OK ||
-        (status = leave_unchanged(node, generation, tally->seq, &unchanged, out)) != OK)
+        (status = leave_unchanged(node, generation, tally->seq, &unchanged.figures, out)) != OK)
         return status == TOO_LARGE ? OK : status;
-    if (!fits(&unchanged, &record->figures, out->changed))
+    if (!fits(&unchanged.figures, &record->figures, out->changed))
         out->verdict = VERDICT_DIFFERENT;
     else
         out->verdict = out->changed == 0 ? VERDICT_SAME : VERDICT_CHANGED;

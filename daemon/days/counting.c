@@ -211,7 +211,13 @@ enum status counting_walk(struct node *node, const struct counting *counting,
         if (counting->feed == node->feeds->own &&
             (scan.status = store_get_values(&node->turn->txn, &scan.row, values)) != OK)
             break;
+        /* The tiers can be in different generations. */
+        if (node->self->is_hq && values[TIER_HQ].size == 0 &&
+            typed_records_get(node, counting->feed, RECORD_MEMBER, scan.row.id, &scan.row))
+            values[TIER_HQ] = scan.row.value[TIER_HQ];
         struct counted_member member = { .id = scan.row.id,
+                                         .seq = scan.row.seq,
+                                         .values = values,
                                          .kind = facts.kind,
                                          .link = facts.hq_link,
                                          .counts = counts(facts),

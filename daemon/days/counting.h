@@ -22,6 +22,8 @@ struct counting {
 /* An active row. */
 struct counted_member {
     const uint8_t *id;
+    uint64_t seq;
+    const struct slice *values; /* of all tiers */
     enum member_kind kind;
     enum hq_link link;
     bool counts; /* otherwise HQ's record of the person counts and votes instead */

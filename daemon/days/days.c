@@ -7,6 +7,7 @@
 #include "daemon/core/feed.h"
 #include "daemon/core/freshness.h"
 #include "daemon/days/collect.h"
+#include "daemon/days/counted_lists.h"
 #include "daemon/days/draft.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/result.h"
@@ -153,7 +154,8 @@ static bool sign(struct node *node)
         return false;
     day_start_note_room(node, status != TOO_LARGE);
     if (status == TOO_LARGE || turn_check(node, status) != OK ||
-        turn_check(node, rolls_forget_old(node, date)) != OK)
+        turn_check(node, rolls_forget_old(node, date)) != OK ||
+        turn_check(node, counted_lists_forget_old(node, date)) != OK)
         return false;
     log_event(LOG_NOTICE, "event=%s date=%s", node->self->is_hq ? "day_opened" : "tally_signed",
               date_format(date, text));

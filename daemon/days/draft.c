@@ -351,6 +351,7 @@ enum status draft_sign(struct node *node, int32_t date)
 {
     const char *code = node->self->code;
     uint8_t value[RECORD_SIZE_MAX];
+    uint8_t marks[RECORD_SIZE_MAX];
     char name[META_NAME_SIZE];
     struct tally_record record;
     struct mp_writer writer;
@@ -380,11 +381,16 @@ enum status draft_sign(struct node *node, int32_t date)
     }
     mp_writer_init(&writer, value, sizeof value);
     tally_record_write(&writer, &record, &node->self->identity.sign);
+    struct slice for_hq = rolls_mark_voters(node, &record, marks);
+
+    /* A full feed does without the marks.  Each record reserves 64 bytes in tier hq. */
+    if (publish_make_room(node, 2 + parts + for_hq.size / 64, 0) != OK)
+        for_hq = SLICE_NONE;
     if ((status = writer.status) != OK ||
         (status = publish_make_room(node, 1 + parts, parts_size + writer.size)) != OK ||
         (status = shares_publish(node, &record.shares)) != OK ||
-        (status = publish_put(node, RECORD_TALLY, code, date, mp_writer_bytes(&writer))) !=
-            OK ||
+        (status = publish_put_tiers(node, RECORD_TALLY, code, date, mp_writer_bytes(&writer),
+                                    for_hq)) != OK ||
         (status = batch_seal(node)) != OK)
         return status;
     return day_start_pass(node, date);

@@ -216,8 +216,8 @@ bool ledger_has_group(const struct ledger_day *held, const char *code)
     return false;
 }
 
-enum status ledger_get_group(struct node *node, int32_t date, const char *code,
-                             struct ledger_entry *out)
+enum status ledger_get_signed(struct node *node, int32_t date, const char *code,
+                              struct ledger_entry *out)
 {
     const enum status status = ledger_get(node, date, code, LEDGER_FIRST, out);
 
@@ -232,7 +232,8 @@ static bool counts(const struct day *day, size_t index, enum ledger_slot slot,
 
     if (!day->closed)
         return slot == LEDGER_HQ_DRAFT ||
-               (slot == LEDGER_FIRST && entry->comparison.verdict < VERDICT_DIFFERENT);
+               (slot == LEDGER_FIRST && !day->tallies[index].without &&
+                entry->comparison.verdict < VERDICT_DIFFERENT);
     if (envelope.size == 0)
         return false;
     crypto_hash_sha256(hash, envelope.data, envelope.size);
@@ -253,13 +254,20 @@ enum status ledger_get_counting(struct node *node, const struct day *day, size_t
     return NOT_FOUND;
 }
 
-/* Verifying a breakdown is slow, and needless if it claims no linked members. */
-void ledger_count_linked(const struct ledger_entry *entry, uint32_t out[KINDS])
+bool ledger_get_linked(const struct ledger_entry *entry, struct figures *out)
 {
-    struct breakdown breakdown;
+    struct breakdown breakdown = { .count = 0 };
+    uint32_t linked[KINDS];
+    bool stated = true;
 
-    if (breakdown_linked(&entry->record.claimed, out) == 0)
-        return;
-    (void)tally_breakdown(&entry->record, &breakdown);
-    (void)breakdown_linked(&breakdown, out);
+    /* Verifying a breakdown is slow, and needless if it claims no linked members. */
+    if (breakdown_linked(&entry->record.claimed, NULL) != 0)
+        (void)tally_breakdown(&entry->record, &breakdown);
+    (void)breakdown_linked(&breakdown, linked);
+    for (int kind = 0; kind < KINDS; kind++)
+        stated &= linked[kind] == entry->record.linked.by_status[kind][MEMBER_ACTIVE - 1];
+    *out = stated ? entry->record.linked : (struct figures){ 0 };
+    for (int kind = 0; kind < KINDS && !stated; kind++)
+        out->by_status[kind][MEMBER_ACTIVE - 1] = out->by_country[0][kind] = linked[kind];
+    return stated;
 }

@@ -62,12 +62,13 @@ enum status ledger_get_counting(struct node *node, const struct day *day, size_t
 size_t ledger_index_of(const struct day *day, const char *code);
 /* Check whether `code` was an interest group when HQ opened the date. */
 bool ledger_has_group(const struct ledger_day *held, const char *code);
-/* Get the tally that gives an interest group's figures (R23.24).  Returns NOT_FOUND if this
+/* Get the first tally of a chapter or an interest group (R23.24).  Returns NOT_FOUND if this
  * node has no valid one. */
-enum status ledger_get_group(struct node *node, int32_t date, const char *code,
-                             struct ledger_entry *out) MUST_CHECK;
-/* Count the active linked members of a tally by kind. */
-void ledger_count_linked(const struct ledger_entry *entry, uint32_t out[KINDS]);
+enum status ledger_get_signed(struct node *node, int32_t date, const char *code,
+                              struct ledger_entry *out) MUST_CHECK;
+/* Get the linked members of a tally.  Returns false if only their number is known, and then
+ * gives them no country. */
+bool ledger_get_linked(const struct ledger_entry *entry, struct figures *out);
 
 static inline bool ledger_is_hqs(enum ledger_slot slot)
 {

@@ -37,9 +37,17 @@ enum status publish_make_room(struct node *node, size_t records, size_t bytes)
 enum status publish_put(struct node *node, enum record_type type, const char *code,
                         int32_t date, struct slice value)
 {
+    return publish_put_tiers(node, type, code, date, value, SLICE_NONE);
+}
+
+enum status publish_put_tiers(struct node *node, enum record_type type, const char *code,
+                              int32_t date, struct slice value, struct slice for_hq)
+{
     static const uint8_t empty_map[] = { 0x80 };
-    struct change change = { .type = type,
-                             .value = { value, { empty_map, sizeof empty_map } } };
+    struct change change = {
+        .type = type,
+        .value = { value, for_hq.size != 0 ? for_hq : slice_of(empty_map, sizeof empty_map) }
+    };
     enum status status;
 
     day_id_of(node->self->federation, type, node->self->code, code, date, change.id);

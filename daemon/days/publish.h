@@ -17,5 +17,8 @@ enum status publish_make_room(struct node *node, size_t records, size_t bytes) M
  * writer. */
 enum status publish_put(struct node *node, enum record_type type, const char *code,
                         int32_t date, struct slice value) MUST_CHECK;
+/* Do the same with a value in tier hq, which may be SLICE_NONE. */
+enum status publish_put_tiers(struct node *node, enum record_type type, const char *code,
+                              int32_t date, struct slice value, struct slice for_hq) MUST_CHECK;
 
 #endif

@@ -64,14 +64,14 @@ enum status result_declare(struct node *node, struct day *day)
     return turn_check(node, status == OK ? put_day(node, day) : status);
 }
 
-static enum status get_tally(struct node *node, const struct day *day, size_t index, bool by_hq,
+static enum status get_tally(struct node *node, const struct day *day, size_t index,
                              struct ledger_entry *out)
 {
     return ledger_get(node, day->result.terms.date, day->tallies[index].code,
-                      by_hq ? LEDGER_HQ_DRAFT : LEDGER_FIRST, out);
+                      day->tallies[index].without ? LEDGER_HQ_DRAFT : LEDGER_FIRST, out);
 }
 
-static enum status make_room(struct node *node, const struct day *day, const bool *without)
+static enum status make_room(struct node *node, const struct day *day)
 {
     size_t bytes = size_of(day);
     size_t records = 1;
@@ -79,12 +79,12 @@ static enum status make_room(struct node *node, const struct day *day, const boo
 
     for (size_t i = 0; i < day->result.count; i++) {
         struct ledger_entry entry;
-        const enum status status = get_tally(node, day, i, without[i], &entry);
+        const enum status status = get_tally(node, day, i, &entry);
 
         if (status != OK)
             return status;
         members += kinds_sum(entry.record.tally.active);
-        if (without[i]) {
+        if (day->tallies[i].without) {
             records++;
             bytes += entry.value.size;
         }
@@ -92,7 +92,7 @@ static enum status make_room(struct node *node, const struct day *day, const boo
     return members > UINT32_MAX ? TOO_LARGE : publish_make_room(node, records, bytes);
 }
 
-static enum status take_tally(struct node *node, struct day *day, size_t index, bool by_hq,
+static enum status take_tally(struct node *node, struct day *day, size_t index,
                               crypto_hash_sha256_state *list)
 {
     uint8_t value[RECORD_SIZE_MAX];
@@ -100,9 +100,9 @@ static enum status take_tally(struct node *node, struct day *day, size_t index, 
     struct ledger_entry entry;
     struct breakdown breakdown;
     struct mp_writer writer;
-    enum status status = get_tally(node, day, index, by_hq, &entry);
+    enum status status = get_tally(node, day, index, &entry);
 
-    if (status == OK && by_hq) {
+    if (status == OK && day->tallies[index].without) {
         mp_writer_init(&writer, value, sizeof value);
         tally_record_write(&writer, &entry.record, &node->self->identity.sign);
         if ((status = tally_record_read(mp_writer_bytes(&writer), &entry.record)) == OK)
@@ -121,17 +121,17 @@ static enum status take_tally(struct node *node, struct day *day, size_t index, 
     return OK;
 }
 
-enum status result_close(struct node *node, struct day *day, const bool *without)
+enum status result_close(struct node *node, struct day *day)
 {
     struct day_result *result = &day->result;
     crypto_hash_sha256_state list;
-    enum status status = make_room(node, day, without);
+    enum status status = make_room(node, day);
 
     if (status == TOO_LARGE)
         return status;
     crypto_hash_sha256_init(&list);
     for (size_t i = 0; i < result->count && status == OK; i++)
-        status = take_tally(node, day, i, without[i], &list);
+        status = take_tally(node, day, i, &list);
     crypto_hash_sha256_final(&list, result->list);
     memcpy(result->federation, node->self->federation, HASH_SIZE);
     result->epoch = feeds_own_mark(node)->epoch;

@@ -16,9 +16,9 @@ struct node;
  * return TOO_LARGE, without doing anything, if HQ's feed is full.  Any other error fails the
  * turn. */
 enum status result_declare(struct node *node, struct day *day) MUST_CHECK;
-/* Sign the sum of the chapters' first tallies.  For each chapter whose index is set in
+/* Sign the sum of the chapters' first tallies.  For each chapter that is marked
  * `without`, HQ's own count is used instead (R23.15). */
-enum status result_close(struct node *node, struct day *day, const bool *without) MUST_CHECK;
+enum status result_close(struct node *node, struct day *day) MUST_CHECK;
 
 /* Write the certificate of a closed count date.  If this node lacks a tally, returns NOT_FOUND
  * and names the chapter in `*out_lacking`.  A detailed one needs a supplement. */

@@ -4,7 +4,10 @@
  *   "roll.2027-07-01.00000003" -> root of the fourth block (32) || its places (49 each) */
 #include "daemon/days/rolls.h"
 #include "daemon/days/counting.h"
+#include "daemon/days/ledger.h"
 #include "daemon/io/store.h"
+#include "daemon/own/tiers.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
@@ -25,6 +28,7 @@
 #define PLACE_EXPIRED 4u
 #define PLACE_CLASS_SHIFT 3
 #define ID_WITHOUT_VOTE 0xff
+#define MARKS_MAX 2000 /* fit into one record */
 
 _Static_assert(sizeof(struct roll_place) == 49 &&
                    offsetof(struct roll_block, places) == HASH_SIZE,
@@ -340,6 +344,53 @@ enum status rolls_leave_voters(struct node *node, const struct tally_record *rec
         status = put_block(node, name_of(terms->date, index, name), &block);
     }
     return status == NOT_FOUND ? OK : status;
+}
+
+void roll_mark(const uint8_t id[ID_SIZE], uint8_t out[ID_SIZE])
+{
+    crypto_generichash(out, ID_SIZE, id, ID_SIZE, NULL, 0);
+    memset(out + ROLL_MARK_SIZE, 0, ID_SIZE - ROLL_MARK_SIZE);
+}
+
+struct slice rolls_mark_voters(struct node *node, const struct tally_record *record,
+                               uint8_t out[RECORD_SIZE_MAX])
+{
+    const struct tally *tally = &record->tally;
+    const bool marks_all = kinds_sum(tally->active) <= MARKS_MAX;
+    uint8_t marks[RECORD_SIZE_MAX + 1 + ID_SIZE] = { 0 };
+    struct mp_writer writer;
+    struct roll_block block;
+    struct classes classes;
+    struct ledger_day held;
+    struct change row;
+    size_t size = 0;
+
+    /* On a paid-up date, the marks would reveal end dates that the chapter keeps private. */
+    if (!tally->has_roll || ledger_get_day(node, tally->date, &held) != OK ||
+        (held.day.result.terms.paid_up &&
+         tiers_of_field(node->tier_config, slice_of_text("expires"), false) == TIER_CHAPTER))
+        return SLICE_NONE;
+    classes_in(record, &classes);
+    for (size_t index = 0; rolls_get_block(node, tally->date, index, &block) == OK; index++)
+        for (size_t i = 0; i < block.count && size < RECORD_SIZE_MAX; i++) {
+            struct roll_place *place = &block.places[i];
+
+            settle_place(&held.day.result.terms, &classes, place);
+            if (place->kind == KIND_NONE ||
+                (!marks_all &&
+                 typed_records_get(node, node->feeds->own, RECORD_MEMBER, place->id, &row) &&
+                 row.seq <= tally->seq))
+                continue;
+            marks[size] = place->kind;
+            roll_mark(place->id, marks + size + 1);
+            size += 1 + ROLL_MARK_SIZE;
+        }
+    mp_writer_init(&writer, out, RECORD_SIZE_MAX);
+    mp_write_map(&writer, 2);
+    mp_write_key_uint(&writer, "until", marks_all ? SEQ_MAX : feeds_own_mark(node)->seq);
+    mp_write_text(&writer, "voters");
+    mp_write_bin(&writer, marks, size);
+    return writer.status == OK ? mp_writer_bytes(&writer) : SLICE_NONE;
 }
 
 /* --- proving ------------------------------------------------------------------------------ */

@@ -14,6 +14,7 @@ struct node;
 struct store_txn;
 
 #define ROLL_KEPT_DAYS 400
+#define ROLL_MARK_SIZE 7
 #define ROLL_BLOCK 256 /* places stored together; a power of two, so they form a subtree */
 
 /* One member on the roll, in the stored layout. */
@@ -39,6 +40,13 @@ enum status rolls_freeze(struct node *node, struct tally_record *record) MUST_CH
  * must already be writing. */
 enum status rolls_leave_voters(struct node *node, const struct tally_record *record,
                                const struct day_terms *terms) MUST_CHECK;
+/* Hash a voter's id.  The bytes after the first ROLL_MARK_SIZE are zeros. */
+void roll_mark(const uint8_t id[ID_SIZE], uint8_t out[ID_SIZE]);
+/* Encode the tally's value in tier hq, which marks the voters, or in a large chapter those who
+ * have changed since the count (R23.37).  Returns SLICE_NONE if there is nothing to say, or too
+ * much. */
+struct slice rolls_mark_voters(struct node *node, const struct tally_record *record,
+                               uint8_t out[RECORD_SIZE_MAX]);
 enum member_kind roll_place_kind(const struct roll_place *place);
 bool roll_place_lacks_vote(const struct roll_place *place);
 /* Read one block.  Returns NOT_FOUND after the last one. */

@@ -5,6 +5,7 @@
  * Compacting copies the store without its free pages, one slice after each turn.  It covers the
  * erasures that were complete when it began.  All later ones share the next compaction. */
 #include "daemon/erasure/purge.h"
+#include "daemon/days/counted_lists.h"
 #include "daemon/erasure/confirmations.h"
 #include "daemon/io/store/compact.h"
 #include "daemon/own/horizon.h"
@@ -275,6 +276,19 @@ static bool awaits_history(struct node *node)
             next_confirmation(node, &node->turn->txn, node->feeds->own, &own) != OK);
 }
 
+/* A dissolved chapter's former members are erased in other feeds. */
+static bool forget_counted(struct node *node)
+{
+    struct store_purged next;
+
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count && node->self->is_hq; feed++)
+        if ((node->feeds->list[feed]->replica.revoked ||
+             next_confirmation(node, &node->turn->txn, feed, &next) == OK) &&
+            turn_check(node, counted_lists_forget_erased(node, feed)) != OK)
+            return false;
+    return true;
+}
+
 void purge_prepare(struct node *node)
 {
     struct compaction *compaction = node->compaction;
@@ -285,7 +299,8 @@ void purge_prepare(struct node *node)
         turn_now(node) < pending_work->compact_at_ms)
         return;
     compaction->ready = !drop_stagings(node) && !node->pending_work->sweep_more &&
-                        !awaits_answer(node) && !holds_snapshot(node) && !awaits_history(node);
+                        !awaits_answer(node) && !holds_snapshot(node) &&
+                        !awaits_history(node) && forget_counted(node);
     if (!compaction->ready)
         pending_work->compact_at_ms = turn_now(node) + COMPACT_BUSY_MS;
 }

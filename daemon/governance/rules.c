@@ -133,7 +133,7 @@ static enum status add_group_day(struct node *node, int32_t date, const char *co
 {
     struct health_day seen = { .date = date, .members = HEALTH_NOT_COUNTED };
     struct ledger_entry entry;
-    const enum status status = ledger_get_group(node, date, code, &entry);
+    const enum status status = ledger_get_signed(node, date, code, &entry);
 
     seen.missed = status != OK;
     if (status == OK)

@@ -11,6 +11,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/date.h"
 
 #include <stdio.h>
 
@@ -109,4 +110,13 @@ struct list_report list_reports_of(struct node *node, uint32_t feed)
         list_source_is_overdue(node, report.read_s, report.every_s))
         report.state = LIST_OVERDUE;
     return report;
+}
+
+bool list_reports_stale_on(struct node *node, uint32_t feed, int32_t date, uint64_t *out_read_s)
+{
+    const struct list_report report = list_reports_of(node, feed);
+    const uint64_t slack_s = report.state == LIST_STOPPED ? 0 : report.every_s + DATE_SECONDS;
+
+    *out_read_s = report.read_s;
+    return report.state != LIST_NONE && report.read_s + slack_s < (uint64_t)date_midnight(date);
 }

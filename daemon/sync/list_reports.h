@@ -17,5 +17,9 @@ void list_reports_send(struct node *node);
 void list_reports_take(struct node *node, uint32_t peer, uint64_t flags);
 /* Return what this node knows about the source of a feed. */
 struct list_report list_reports_of(struct node *node, uint32_t feed);
+/* Check whether the feed's source was last read before a count date began, and has stopped or
+ * was more than a day late by then. */
+bool list_reports_stale_on(struct node *node, uint32_t feed, int32_t date,
+                           uint64_t *out_read_s);
 
 #endif

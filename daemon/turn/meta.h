@@ -56,6 +56,7 @@
 #define META_TALLY "tally."            /* prefix: days/ledger.c */
 #define META_SHARES "shares."          /* prefix: days/shares.c */
 #define META_DAY "day."                /* prefix: days/ledger.c */
+#define META_COUNTED "counted."        /* prefix: days/counted_lists.c */
 #define META_ROLL "roll."              /* prefix: days/rolls.c */
 #define META_ROLLS_SAVED "rolls_saved" /* date of the newest roll that a backup contains */
 

@@ -52,6 +52,15 @@ uint64_t breakdown_line_count(const struct breakdown_line *line, enum hq_link li
     return count;
 }
 
+uint64_t breakdown_line_expired(const struct breakdown_line *line)
+{
+    uint64_t count = 0;
+
+    for (int kind = 0; kind < KINDS; kind++)
+        count += breakdown_line_part(line, kind, HQ_LINK_NONE).expired;
+    return count;
+}
+
 void breakdown_line_add(struct breakdown_line *line, int kind_index, enum hq_link link,
                         struct breakdown_part members)
 {
@@ -84,10 +93,42 @@ uint64_t breakdown_expired(const struct breakdown *breakdown)
 {
     uint64_t count = 0;
 
-    for (size_t i = 0; i < breakdown->count; i++)
-        for (int kind = 0; kind < KINDS; kind++)
-            count += breakdown->lines[i].expired[kind];
+    for (enum hq_link link = HQ_LINK_NONE; link < BREAKDOWN_LINKS; link++)
+        count += breakdown_sum(breakdown, link, NULL).expired;
     return count;
+}
+
+void breakdown_keep_expired(struct breakdown *breakdown)
+{
+    for (size_t i = 0; i < breakdown->count; i++)
+        for (int kind = 0; kind < KINDS; kind++) {
+            struct breakdown_line *line = &breakdown->lines[i];
+
+            line->active[kind] = line->expired[kind];
+            line->home[kind].active = line->home[kind].expired;
+            line->extra[kind].active = line->extra[kind].expired;
+        }
+}
+
+struct breakdown_part breakdown_sum(const struct breakdown *breakdown, enum hq_link link,
+                                    uint32_t out_active[KINDS])
+{
+    struct breakdown_part sum = { 0, 0 };
+
+    for (int kind = 0; kind < KINDS; kind++) {
+        const uint32_t before = sum.active;
+
+        for (size_t i = 0; i < breakdown->count; i++) {
+            const struct breakdown_part part =
+                breakdown_line_part(&breakdown->lines[i], kind, link);
+
+            sum.active += part.active;
+            sum.expired += part.expired;
+        }
+        if (out_active != NULL)
+            out_active[kind] = sum.active - before;
+    }
+    return sum;
 }
 
 uint64_t breakdown_linked(const struct breakdown *breakdown, uint32_t out[KINDS])
@@ -183,13 +224,10 @@ size_t breakdown_sign(const struct breakdown *breakdown, struct slice tally,
                       const struct sign_key *key, uint8_t out[ENVELOPE_LARGE_MAX])
 {
     uint8_t body[ENVELOPE_LARGE_MAX];
-    uint8_t hash[HASH_SIZE];
     struct mp_writer writer;
 
-    crypto_hash_sha256(hash, tally.data, tally.size);
     mp_writer_init(&writer, body, sizeof body);
-    mp_write_array(&writer, 2);
-    mp_write_bin(&writer, hash, sizeof hash);
+    envelope_begin_about(&writer, 2, tally);
     write_rows(&writer, breakdown);
     ASSERT(writer.status == OK);
     return envelope_write(breakdown_tag, mp_writer_bytes(&writer), key, out,
@@ -237,21 +275,12 @@ enum status breakdown_read(struct slice envelope, struct slice tally,
                            const uint32_t active[KINDS], struct breakdown *out)
 {
     uint32_t left[KINDS] = { active[0], active[1], active[2] };
-    uint8_t named[HASH_SIZE] = { 0 };
-    uint8_t hash[HASH_SIZE];
-    struct envelope opened;
     struct mp_reader reader;
 
-    if (envelope_read(envelope, ENVELOPE_LARGE_MAX, &opened) == OK) {
-        *out = (struct breakdown){ .known = true };
-        crypto_hash_sha256(hash, tally.data, tally.size);
-        mp_reader_init(&reader, opened.body);
-        mp_read_array_exact(&reader, 2);
-        mp_read_bin_exact(&reader, named, sizeof named);
-        if (read_rows(&reader, left, out) && (left[0] | left[1] | left[2]) == 0 &&
-            mp_reader_finish(&reader) == OK && memcmp(named, hash, sizeof hash) == 0)
-            return OK;
-    }
+    *out = (struct breakdown){ .known = true };
+    if (envelope_read_about(envelope, tally, &reader) == 2 && read_rows(&reader, left, out) &&
+        (left[0] | left[1] | left[2]) == 0 && mp_reader_finish(&reader) == OK)
+        return OK;
     breakdown_by_kind(active, out);
     return INVALID;
 }

@@ -35,12 +35,19 @@ struct breakdown_part breakdown_line_part(const struct breakdown_line *line, int
                                           enum hq_link link);
 /* Count a line's members of all kinds who have that link. */
 uint64_t breakdown_line_count(const struct breakdown_line *line, enum hq_link link);
+/* Count a line's expired members who are not linked. */
+uint64_t breakdown_line_expired(const struct breakdown_line *line);
 /* Add members to a line.  Those whose link has ended count as not linked. */
 void breakdown_line_add(struct breakdown_line *line, int kind_index, enum hq_link link,
                         struct breakdown_part members);
 /* Add another breakdown's figures.  Returns false if there is no room. */
 bool breakdown_add(struct breakdown *sum, const struct breakdown *other) MUST_CHECK;
 uint64_t breakdown_expired(const struct breakdown *breakdown);
+/* Drop the members who have not expired. */
+void breakdown_keep_expired(struct breakdown *breakdown);
+/* Add up the members of all classes who have that link.  `out_active` may be NULL. */
+struct breakdown_part breakdown_sum(const struct breakdown *breakdown, enum hq_link link,
+                                    uint32_t out_active[KINDS]);
 /* Count the linked members by kind, unless `out` is NULL, and return their sum.  HQ's figures
  * include these people too. */
 uint64_t breakdown_linked(const struct breakdown *breakdown, uint32_t out[KINDS]);

@@ -105,13 +105,10 @@ static size_t size_sign(const struct day_result *result, struct slice signed_res
                         const struct sign_key *key, uint8_t out[ENVELOPE_SIZE_MAX])
 {
     uint8_t body[ENVELOPE_SIZE_MAX];
-    uint8_t hash[HASH_SIZE];
     struct mp_writer writer;
 
-    crypto_hash_sha256(hash, signed_result.data, signed_result.size);
     mp_writer_init(&writer, body, sizeof body);
-    mp_write_array(&writer, 2);
-    mp_write_bin(&writer, hash, HASH_SIZE);
+    envelope_begin_about(&writer, 2, signed_result);
     mp_write_uint(&writer, day_result_members(result));
     return envelope_write(size_tag, mp_writer_bytes(&writer), key, out, ENVELOPE_SIZE_MAX);
 }
@@ -119,21 +116,14 @@ static size_t size_sign(const struct day_result *result, struct slice signed_res
 enum status day_size_verify(struct slice envelope, struct slice result,
                             const uint8_t key[KEY_SIZE], struct day_result *out)
 {
-    uint8_t named[HASH_SIZE] = { 0 };
-    uint8_t hash[HASH_SIZE];
-    struct envelope opened;
     struct mp_reader reader;
 
-    if (envelope_read(envelope, ENVELOPE_SIZE_MAX, &opened) != OK ||
+    if (envelope_read_about(envelope, result, &reader) != 2 ||
         envelope_verify(size_tag, envelope, ENVELOPE_SIZE_MAX, key) != OK)
         return INVALID;
-    crypto_hash_sha256(hash, result.data, result.size);
-    mp_reader_init(&reader, opened.body);
-    mp_read_array_exact(&reader, 2);
-    mp_read_bin_exact(&reader, named, HASH_SIZE);
     const uint64_t members = mp_read_uint(&reader, kinds_sum(out->active));
 
-    if (mp_reader_finish(&reader) != OK || memcmp(named, hash, HASH_SIZE) != 0)
+    if (mp_reader_finish(&reader) != OK)
         return INVALID;
     out->linked = (uint32_t)(kinds_sum(out->active) - members);
     return OK;
@@ -156,13 +146,11 @@ static size_t supplement_sign(const struct day_result *result, struct slice sign
                               const struct sign_key *key, uint8_t out[ENVELOPE_LARGE_MAX])
 {
     uint8_t body[ENVELOPE_LARGE_MAX];
-    uint8_t hash[HASH_SIZE];
     struct mp_writer writer;
 
-    crypto_hash_sha256(hash, signed_result.data, signed_result.size);
     mp_writer_init(&writer, body, sizeof body);
-    mp_write_array(&writer, result->shares.exists ? 7 : 5u + (result->linked != 0));
-    mp_write_bin(&writer, hash, HASH_SIZE);
+    envelope_begin_about(&writer, result->shares.exists ? 7 : 5u + (result->linked != 0),
+                         signed_result);
     mp_write_bin(&writer, result->breakdowns, HASH_SIZE);
     terms_write_no_vote(&writer, &result->terms);
     terms_write_class_rates(&writer, &result->terms);
@@ -180,18 +168,10 @@ enum status day_supplement_read(struct slice envelope, struct slice result,
                                 struct day_result *out)
 {
     struct day_result whole = *out;
-    uint8_t named[HASH_SIZE] = { 0 };
-    uint8_t hash[HASH_SIZE];
-    struct envelope opened;
     struct mp_reader reader;
 
-    if (envelope_read(envelope, ENVELOPE_LARGE_MAX, &opened) != OK)
-        return INVALID;
-    crypto_hash_sha256(hash, result.data, result.size);
-    mp_reader_init(&reader, opened.body);
-    const size_t count = mp_read_array(&reader, 7);
+    const size_t count = envelope_read_about(envelope, result, &reader);
 
-    mp_read_bin_exact(&reader, named, HASH_SIZE);
     mp_read_bin_exact(&reader, whole.breakdowns, HASH_SIZE);
     terms_read_no_vote(&reader, &whole.terms);
     terms_read_class_rates(&reader, &whole.terms);
@@ -201,8 +181,7 @@ enum status day_supplement_read(struct slice envelope, struct slice result,
         mp_read_bin_exact(&reader, whole.shares.hash, HASH_SIZE);
     whole.has_supplement = true;
     /* Rates in the result are what older nodes apply, so the two must agree. */
-    if (mp_reader_finish(&reader) != OK || memcmp(named, hash, HASH_SIZE) != 0 ||
-        (count != 7 && count != 5u + (whole.linked != 0)) ||
+    if (mp_reader_finish(&reader) != OK || (count != 7 && count != 5u + (whole.linked != 0)) ||
         (out->terms.currency[0] != '\0' && !day_rates_equal(&out->terms, &whole.terms)))
         return INVALID;
     *out = whole;

@@ -65,6 +65,7 @@ struct day {
     struct {
         char code[CODE_SIZE];
         uint8_t mark[DAY_MARK_SIZE]; /* the first bytes of the hash of the chapter's tally */
+        bool without; /* not encoded: HQ is about to use its own count instead (R23.15) */
     } tallies[ORIGINS_MAX];
 };
 

@@ -106,14 +106,11 @@ enum status tally_verify(struct slice envelope, const uint8_t key[KEY_SIZE])
 
 /* --- the record --------------------------------------------------------------------------- */
 
-static void write_detail(struct mp_writer *writer, const struct tally_record *record)
+static void write_figures(struct mp_writer *writer, const struct figures *figures)
 {
-    const struct figures *figures = &record->figures;
     size_t countries = 0;
     char code[3];
 
-    mp_write_array(writer, 3);
-    mp_write_bin(writer, record->salt, SALT_SIZE);
     mp_write_array(writer, (size_t)KINDS * STATUSES);
     for (int kind = 0; kind < KINDS; kind++)
         for (int status = 0; status < STATUSES; status++)
@@ -131,9 +128,15 @@ static void write_detail(struct mp_writer *writer, const struct tally_record *re
     }
 }
 
-static void read_countries(struct mp_reader *reader, struct figures *out, uint64_t sums[KINDS])
+static void read_figures(struct mp_reader *reader, struct figures *out)
 {
+    uint64_t sums[KINDS] = { 0 };
     size_t lowest = 0;
+
+    mp_read_array_exact(reader, (size_t)KINDS * STATUSES);
+    for (int kind = 0; kind < KINDS; kind++)
+        for (int status = 0; status < STATUSES; status++)
+            out->by_status[kind][status] = (uint32_t)mp_read_uint(reader, UINT32_MAX);
 
     for (size_t left = mp_read_array(reader, COUNTRIES); left > 0; left--) {
         char code[3] = "";
@@ -150,27 +153,46 @@ static void read_countries(struct mp_reader *reader, struct figures *out, uint64
             sums[kind] += out->by_country[index][kind];
         }
     }
+    for (int kind = 0; kind < KINDS; kind++)
+        if (sums[kind] != out->by_status[kind][MEMBER_ACTIVE - 1])
+            mp_fail(reader, INVALID);
+}
+
+/* R23.36: ignore figures that contradict the others, as an older node does. */
+static void read_linked(struct slice value, struct tally_record *out)
+{
+    uint32_t linked[KINDS];
+    struct mp_reader reader;
+    bool fits = true;
+
+    mp_reader_init(&reader, value);
+    mp_read_array_exact(&reader, 2);
+    read_figures(&reader, &out->linked);
+    (void)breakdown_linked(&out->claimed, linked);
+    for (int kind = 0; kind < KINDS && reader.status == OK; kind++) {
+        fits &= linked[kind] == out->linked.by_status[kind][MEMBER_ACTIVE - 1];
+        for (int status = 0; status < STATUSES; status++)
+            fits &= out->linked.by_status[kind][status] <= out->figures.by_status[kind][status];
+        for (size_t i = 0; i < COUNTRIES; i++)
+            fits &= out->linked.by_country[i][kind] <= out->figures.by_country[i][kind];
+    }
+    if (!fits || reader.status != OK)
+        memset(&out->linked, 0, sizeof out->linked);
 }
 
 static enum status read_detail(struct slice detail, struct tally_record *out)
 {
-    uint64_t sums[KINDS] = { 0 };
     uint8_t hash[HASH_SIZE];
     struct mp_reader reader;
 
     mp_reader_init(&reader, detail);
     mp_read_array_exact(&reader, 3);
     mp_read_bin_exact(&reader, out->salt, SALT_SIZE);
-    mp_read_array_exact(&reader, (size_t)KINDS * STATUSES);
-    for (int kind = 0; kind < KINDS; kind++)
-        for (int status = 0; status < STATUSES; status++)
-            out->figures.by_status[kind][status] = (uint32_t)mp_read_uint(&reader, UINT32_MAX);
-    read_countries(&reader, &out->figures, sums);
+    read_figures(&reader, &out->figures);
     if (mp_reader_finish(&reader) != OK)
         return INVALID;
     for (int kind = 0; kind < KINDS; kind++)
-        if (sums[kind] != out->tally.active[kind] ||
-            sums[kind] != out->figures.by_status[kind][MEMBER_ACTIVE - 1])
+        if (out->tally.active[kind] != out->figures.by_status[kind][MEMBER_ACTIVE - 1])
             return INVALID;
     crypto_hash_sha256(hash, detail.data, detail.size);
     return memcmp(hash, out->tally.detail, HASH_SIZE) == 0 ? OK : INVALID;
@@ -184,7 +206,9 @@ void tally_record_write(struct mp_writer *writer, struct tally_record *record,
     struct mp_writer detail;
 
     mp_writer_init(&detail, bytes, sizeof bytes);
-    write_detail(&detail, record);
+    mp_write_array(&detail, 3);
+    mp_write_bin(&detail, record->salt, SALT_SIZE);
+    write_figures(&detail, &record->figures);
     ASSERT(detail.status == OK);
     crypto_hash_sha256(record->tally.detail, bytes, detail.size);
     for (int kind = 0; kind < KINDS; kind++)
@@ -212,6 +236,15 @@ void tally_record_write(struct mp_writer *writer, struct tally_record *record,
         mp_write_text(writer, "groups");
         mp_write_raw(writer, record->groups);
     }
+    if (!sodium_is_zero((const uint8_t *)record->linked.by_status,
+                        sizeof record->linked.by_status) &&
+        detail.size <= RECORD_SIZE_MAX / 4) {
+        mp_write_text(writer, "linked_countries");
+        mp_write_array(writer, 2);
+        write_figures(writer, &record->linked);
+    }
+    if (record->stale_list)
+        mp_write_key_uint(writer, "list_read", record->list_read_s);
     if (record->shares.exists) {
         mp_write_text(writer, "shares");
         mp_write_bin(writer, record->shares.hash, HASH_SIZE);
@@ -246,7 +279,11 @@ enum status tally_record_read(struct slice value, struct tally_record *out)
         return INVALID;
     out->breakdown = binary_of(value, "breakdown");
     (void)breakdown_read(out->breakdown, out->envelope, out->tally.active, &out->claimed);
-    return read_detail(binary_of(value, "detail"), out);
+    out->stale_list = mp_map_get_uint(value, "list_read", &out->list_read_s);
+    if (read_detail(binary_of(value, "detail"), out) != OK)
+        return INVALID;
+    read_linked(mp_map_get(value, "linked_countries"), out);
+    return OK;
 }
 
 struct slice tally_breakdown(const struct tally_record *record, struct breakdown *out)

@@ -50,6 +50,9 @@ enum status tally_verify(struct slice envelope, const uint8_t key[KEY_SIZE]) MUS
 struct tally_record {
     struct tally tally;
     struct figures figures;
+    struct figures linked; /* the linked members in `figures`; zeros if that is not stated */
+    bool stale_list;       /* the scheduled import had not read its list lately */
+    uint64_t list_read_s;  /* then the time of its last read, or 0 */
     uint8_t salt[SALT_SIZE];
     /* expired members still counted as active, in grace or awaiting confirmation */
     uint64_t waiting;

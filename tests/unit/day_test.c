@@ -139,6 +139,69 @@ static enum status write_and_read(struct day *out)
     return day_read(mp_writer_bytes(&writer), out);
 }
 
+static void a_certificate_signs_the_members(void **state)
+{
+    static uint8_t file[2 * sizeof bytes];
+    struct mp_writer writer;
+    struct day day;
+
+    (void)state;
+    made.day.result.linked = 1;
+    made.day.closed_s = 99;
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    sample_day_write_certificate(&made, &writer);
+    const size_t size = writer.size;
+
+    mp_writer_init(&writer, file, sizeof file);
+    mp_write_array(&writer, 3);
+    mp_write_uint(&writer, CERTIFICATE_MEMBERS_VERSION);
+    mp_write_bin(&writer, bytes, size);
+    const size_t first = writer.size;
+
+    assert_int_equal(write_and_read(&day), OK);
+    assert_int_equal(day.closed_s, 99);
+    mp_write_bin(&writer, day.size.data, day.size.size);
+    assert_null(certificate_check(mp_writer_bytes(&writer), &certificate));
+    assert_int_equal(day_result_members(&certificate.result), kinds_sum(day.result.active) - 1);
+    for (size_t at = first; at < writer.size; at++) {
+        file[at] ^= 1;
+        assert_non_null(certificate_check(mp_writer_bytes(&writer), &certificate));
+        file[at] ^= 1;
+    }
+    memset(day.result.active, 0, sizeof day.result.active);
+    assert_int_equal(day_size_verify(day.size, day.envelope, made.next.public_key, &day.result),
+                     INVALID);
+}
+
+static void ignores_linked_countries_that_do_not_fit(void **state)
+{
+    const struct member_facts french = { .kind = KIND_INDIVIDUAL,
+                                         .status = MEMBER_ACTIVE,
+                                         .country = { 'F', 'R' } };
+    struct tally_record record = { .tally = made.records[0].tally,
+                                   .claimed.known = true,
+                                   .stale_list = true };
+    struct breakdown_line *line = breakdown_line_of(&record.claimed, "");
+    struct tally_record read;
+    struct mp_writer writer;
+
+    (void)state;
+    figures_add(&record.figures, &french, 5);
+    breakdown_line_add(line, 0, HQ_LINK_NONE, (struct breakdown_part){ 3, 2 });
+    breakdown_line_add(line, 0, HQ_LINK_HOME, (struct breakdown_part){ 2, 1 });
+    for (uint32_t linked = 1; linked <= 6; linked++) {
+        figures_add(&record.linked, &french, 1);
+        mp_writer_init(&writer, bytes, sizeof bytes);
+        tally_record_write(&writer, &record, made.keys[0]);
+        assert_int_equal(tally_record_read(mp_writer_bytes(&writer), &read), OK);
+        assert_int_equal(read.linked.by_country[figures_country("FR")][0], linked == 2 ? 2 : 0);
+        assert_true(read.stale_list);
+    }
+    assert_int_equal(breakdown_line_expired(line), 2);
+    breakdown_keep_expired(&record.claimed);
+    assert_int_equal(line->active[0], 3);
+}
+
 static void reads_days(void **state)
 {
     struct day day;
@@ -226,6 +289,8 @@ int main(void)
         cmocka_unit_test_setup(refuses_what_hq_signed_wrongly, begin),
         cmocka_unit_test_setup(refuses_each_changed_bit_of_a_tally, begin),
         cmocka_unit_test_setup(a_tally_of_all_countries_is_one_record, begin),
+        cmocka_unit_test_setup(a_certificate_signs_the_members, begin),
+        cmocka_unit_test_setup(ignores_linked_countries_that_do_not_fit, begin),
         cmocka_unit_test_setup(reads_days, begin),
         cmocka_unit_test(a_line_proves_its_own_number_alone),
         cmocka_unit_test(refuses_each_changed_byte_of_a_line),

@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* counts.c - Handle "counts": count members, in total or broken down.
  *
- * Current figures come from stored counters (the census), so the cost depends on the number of
+ * Current totals come from stored counters (the census), so the cost depends on the number of
  * counters and not on the number of members.  Interest groups and revoked chapters are reported
- * apart from all totals.  Every figure counts memberships, and says how many are linked. */
+ * apart from all totals.  A linked person is one member, but has several memberships. */
 #include "daemon/control/commands.h"
+#include "daemon/control/days/day.h"
 #include "daemon/control/days/past.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/sources.h"
+#include "daemon/control/listing.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/core/census.h"
@@ -32,11 +34,15 @@
 #include <string.h>
 
 #define VALUE_SLOTS_MIN 256 /* a power of two; countries alone do not fill half of it */
+#define SURVEY_MAX                                                                             \
+    500000 /* above this, reading the members' end dates would stall the daemon */
 
 /* Numbers of members, by kind. */
 struct kinds {
     uint64_t kind[KIND_COUNT];
     uint64_t linked[KIND_COUNT]; /* those of them for whom HQ's record counts too */
+    uint64_t members[KINDS];     /* each person once; for a chapter or a region, by home */
+    uint64_t expired;            /* among a chapter's members */
 };
 
 struct row {
@@ -67,10 +73,17 @@ static uint64_t sum_of(const uint64_t by_kind[KIND_COUNT])
     return sum;
 }
 
+static uint64_t members_of(const struct kinds *kinds)
+{
+    return kinds->members[0] + kinds->members[1] + kinds->members[2];
+}
+
 static void kinds_add(struct kinds *kinds, int kind, uint64_t count, uint64_t linked)
 {
     kinds->kind[kind] += count;
     kinds->linked[kind] += linked;
+    if (kind != KIND_NONE)
+        kinds->members[kind - 1] += count - linked;
 }
 
 /* --- the census --------------------------------------------------------------------------- */
@@ -194,7 +207,7 @@ static enum status add_row(struct rows *rows, const char *key, const char *name,
 {
     struct row *row;
 
-    if (sum_of(kinds->kind) == 0)
+    if (sum_of(kinds->kind) == 0 && (int64_t)members_of(kinds) <= 0)
         return OK;
     struct row *grown = array_grow(rows->list, sizeof *grown, rows->count, &rows->capacity, 64);
 
@@ -245,9 +258,12 @@ static enum status rows_by_region(const struct node *node, const struct feed_cou
 
     counted_regions(node, first);
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
-        for (int kind = 0; kind < KIND_COUNT && by_feed[i].as == COUNTED_IN_TOTAL; kind++)
-            kinds_add(&by_region[first[i]], kind, by_feed[i].kinds.kind[kind],
-                      by_feed[i].kinds.linked[kind]);
+        for (int kind = KIND_INDIVIDUAL; kind < KIND_COUNT && by_feed[i].as == COUNTED_IN_TOTAL;
+             kind++) {
+            by_region[first[i]].kind[kind] += by_feed[i].kinds.kind[kind];
+            by_region[first[i]].linked[kind] += by_feed[i].kinds.linked[kind];
+            by_region[first[i]].members[kind - 1] += by_feed[i].kinds.members[kind - 1];
+        }
     for (uint32_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++)
         status = add_row(rows, counted_region(node, i), counted_region(node, i), &by_region[i]);
     return status;
@@ -323,8 +339,8 @@ static int compare_rows(const void *a, const void *b)
 static void rows_sort(struct rows *rows, bool with_linked)
 {
     for (size_t i = 0; i < rows->count; i++)
-        rows->list[i].rank = sum_of(rows->list[i].kinds.kind) -
-                             (with_linked ? 0 : sum_of(rows->list[i].kinds.linked));
+        rows->list[i].rank =
+            with_linked ? sum_of(rows->list[i].kinds.kind) : members_of(&rows->list[i].kinds);
     if (rows->count > 0)
         qsort(rows->list, rows->count, sizeof rows->list[0], compare_rows);
 }
@@ -347,6 +363,7 @@ struct counts {
     struct rows groups;
     struct rows revoked;
     uint64_t countries;
+    bool knows_expired; /* a chapter does not see the others' end dates */
     bool persons_known;
     uint64_t persons;
     uint64_t chapters_total;
@@ -355,6 +372,7 @@ struct counts {
     uint64_t groups_current;
     bool incomplete;  /* today's figures lack changes that are known to exist */
     uint64_t missing; /* chapters that the figures of a past date leave out */
+    bool undivided;   /* the members of the rows are not known, only their memberships */
     uint64_t as_of;
     const char *source;
     struct feed_count by_feed[ORIGINS_MAX];
@@ -401,6 +419,15 @@ static void count_chapters(const struct node *node, struct counts *counts)
     }
 }
 
+static void move_home(const struct homes *homes, struct counts *counts)
+{
+    for (size_t feed = 0; feed < ORIGINS_MAX; feed++) {
+        counts->by_feed[feed].kinds.expired += (uint64_t)homes->expired[feed];
+        for (int kind = 0; kind < KINDS; kind++)
+            counts->by_feed[feed].kinds.members[kind] += (uint64_t)homes->moved[feed][kind];
+    }
+}
+
 /* Scan the totals, and the counters of each feed that needs a figure of its own. */
 static enum status gather(struct request *request, struct counts *counts)
 {
@@ -410,6 +437,8 @@ static enum status gather(struct request *request, struct counts *counts)
 
     if ((status = scan_total(request, CENSUS_COUNTRY, &counts->whole)) != OK)
         return status;
+    counts->knows_expired =
+        node->self->is_hq && members_of(&counts->whole.by_status[MEMBER_ACTIVE]) <= SURVEY_MAX;
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
         const enum counted_as as = counted_as(node, i);
         const struct moved moved = moved_from(node, i);
@@ -421,6 +450,14 @@ static enum status gather(struct request *request, struct counts *counts)
         for (int kind = 0; kind < KIND_COUNT; kind++)
             feed.by_status[MEMBER_ACTIVE].kind[kind] -= moved.active_by_kind[kind];
         counts->by_feed[i] = (struct feed_count){ as, feed.by_status[MEMBER_ACTIVE] };
+        if (as == COUNTED_IN_TOTAL && counts->knows_expired)
+            counts->by_feed[i].kinds.expired = homes_survey(node, i)->unlinked_expired;
+    }
+    if (every_feed && sum_of(counts->whole.by_status[MEMBER_ACTIVE].linked) != 0) {
+        struct homes homes;
+
+        homes_today(node, &homes);
+        move_home(&homes, counts);
     }
     counts->as_of = clock_wall_s();
     counts->source = "now";
@@ -449,19 +486,6 @@ static enum status visit_past(void *context, uint32_t feed, enum counted_as as,
                        facts->kind, count, linked);
 }
 
-/* A tally tells only how many of its active members of each kind are linked. */
-static void add_past_linked(const struct past *past, struct counts *counts)
-{
-    for (size_t feed = 0; feed < ORIGINS_MAX; feed++)
-        for (int kind = KIND_INDIVIDUAL; kind < KIND_COUNT; kind++) {
-            const uint64_t linked = past->linked[feed][kind - 1];
-
-            counts->by_feed[feed].kinds.linked[kind] += linked;
-            if (counts->by_feed[feed].as == COUNTED_IN_TOTAL)
-                counts->whole.by_status[MEMBER_ACTIVE].linked[kind] += linked;
-        }
-}
-
 static enum status gather_past(struct request *request, struct counts *counts)
 {
     struct past past;
@@ -473,7 +497,14 @@ static enum status gather_past(struct request *request, struct counts *counts)
             "the figures of a past date cannot be grouped by month of joining");
     if ((status = past_walk(request, visit_past, counts, &past)) != OK)
         return status;
-    add_past_linked(&past, counts);
+    move_home(&past.homes, counts);
+    for (size_t i = 0; i < counts->whole.slots && past.undivided; i++)
+        memset(counts->whole.values[i].kinds.linked, 0,
+               sizeof counts->whole.values[i].kinds.linked);
+    for (size_t feed = 0; feed < ORIGINS_MAX; feed++)
+        counts->by_feed[feed].kinds.expired += past.expired[feed];
+    counts->knows_expired = !past.estimated;
+    counts->undivided = past.undivided && (counts->by == BY_COUNTRY || counts->by == BY_STATUS);
     counts->as_of = past.as_of;
     counts->source = past.estimated ? "joined" : "tallies";
     counts->chapters_current = past.chapters_signed;
@@ -524,7 +555,8 @@ static enum status gather_rows(struct request *request, struct counts *counts)
         status = rows_by_chapter(node, counts->by_feed, COUNTED_AS_GROUP, &counts->groups);
     if (status == OK)
         status = rows_by_chapter(node, counts->by_feed, COUNTED_AS_REVOKED, &counts->revoked);
-    rows_sort(&counts->rows, counts->by == BY_CHAPTER || counts->by == BY_REGION);
+    rows_sort(&counts->rows,
+              counts->undivided || counts->by == BY_CHAPTER || counts->by == BY_REGION);
     rows_sort(&counts->groups, true);
     rows_sort(&counts->revoked, true);
     return status;
@@ -540,25 +572,51 @@ static void write_linked(struct mp_writer *writer, const struct kinds *kinds)
     mp_write_key_uint(writer, "linked_organizations", kinds->linked[KIND_ORGANIZATION]);
 }
 
-static void write_row(struct mp_writer *writer, const struct row *row)
+static void write_row(struct mp_writer *writer, const struct row *row, bool members,
+                      bool expired)
 {
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "affiliates", row->kinds.kind[KIND_AFFILIATE]);
+    if (expired)
+        mp_write_key_uint(writer, "expired", row->kinds.expired);
     mp_write_key_uint(writer, "individuals", row->kinds.kind[KIND_INDIVIDUAL]);
     value_write_key_string(writer, "key", row->no_region ? NULL : row->key);
     write_linked(writer, &row->kinds);
+    if (members)
+        day_write_members(writer, row->kinds.members);
     mp_write_key_uint(writer, "memberships", sum_of(row->kinds.kind));
     value_write_key_string(writer, "name", row->name);
     mp_write_key_uint(writer, "organizations", row->kinds.kind[KIND_ORGANIZATION]);
     mp_map_end(writer, map);
 }
 
-static void write_rows(struct mp_writer *writer, const char *key, const struct rows *rows)
+static void write_rows(struct mp_writer *writer, const char *key, const struct counts *counts,
+                       const struct rows *rows)
 {
+    const bool in_total = rows == &counts->rows;
+
     mp_write_text(writer, key);
     mp_write_array(writer, rows->count);
     for (size_t i = 0; i < rows->count; i++)
-        write_row(writer, &rows->list[i]);
+        write_row(writer, &rows->list[i],
+                  in_total && (!counts->undivided || strcmp(rows->list[i].key, "active") == 0),
+                  in_total && counts->knows_expired && counts->by == BY_CHAPTER);
+}
+
+static void write_stale(struct mp_writer *writer, struct node *node)
+{
+    CLEANUP(listing_done) struct listing codes = { 0 };
+
+    listing_init(&codes);
+    for (size_t i = 0; i < node->roster->count; i++) {
+        const uint32_t feed = feeds_find(node, node->roster->list[i]->entry.code);
+
+        if (counted_as(node, feed) == COUNTED_IN_TOTAL &&
+            in_sync_state(node, node->feeds->list[feed]) != STATE_CURRENT)
+            mp_write_text(listing_add(&codes), node->roster->list[i]->entry.code);
+    }
+    listing_write(writer, "stale_chapters", &codes);
+    sources_write_stale(node, writer);
 }
 
 static void write_counts(struct mp_writer *writer, struct node *node,
@@ -566,7 +624,11 @@ static void write_counts(struct mp_writer *writer, struct node *node,
 {
     const struct feed_count *own = &counts->by_feed[node->feeds->own];
     const struct kinds *active = &counts->whole.by_status[MEMBER_ACTIVE];
+    uint64_t expired = 0;
 
+    for (size_t i = 0; i < ORIGINS_MAX; i++)
+        if (counts->by_feed[i].as == COUNTED_IN_TOTAL)
+            expired += counts->by_feed[i].kinds.expired;
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "affiliates", active->kind[KIND_AFFILIATE]);
     mp_write_text(writer, "as_of");
@@ -576,14 +638,15 @@ static void write_counts(struct mp_writer *writer, struct node *node,
     mp_write_key_uint(writer, "chapters_revoked", counted_revoked_chapters(node));
     mp_write_key_uint(writer, "chapters_total", counts->chapters_total);
     mp_write_key_uint(writer, "countries", counts->countries);
-    write_rows(writer, "group_rows", &counts->groups);
+    value_write_key_uint_if(writer, "expired", counts->knows_expired, expired);
+    write_rows(writer, "group_rows", counts, &counts->groups);
     mp_write_key_uint(writer, "groups", rows_sum(&counts->groups));
     mp_write_key_uint(writer, "groups_current", counts->groups_current);
     mp_write_key_uint(writer, "groups_total", counts->groups_total);
     mp_write_key_bool(writer, "incomplete", counts->incomplete);
     mp_write_key_uint(writer, "individuals", active->kind[KIND_INDIVIDUAL]);
     write_linked(writer, active);
-    mp_write_key_uint(writer, "members", sum_of(active->kind) - sum_of(active->linked));
+    day_write_members(writer, active->members);
     mp_write_key_uint(writer, "memberships", sum_of(active->kind));
     mp_write_key_uint(writer, "missing", counts->missing);
     mp_write_key_uint(writer, "organizations", active->kind[KIND_ORGANIZATION]);
@@ -591,11 +654,11 @@ static void write_counts(struct mp_writer *writer, struct node *node,
                             sum_of(own->kinds.kind));
     value_write_key_uint_if(writer, "persons", counts->persons_known, counts->persons);
     mp_write_key_uint(writer, "revoked", rows_sum(&counts->revoked));
-    write_rows(writer, "revoked_rows", &counts->revoked);
-    write_rows(writer, "rows", &counts->rows);
+    write_rows(writer, "revoked_rows", counts, &counts->revoked);
+    write_rows(writer, "rows", counts, &counts->rows);
     mp_write_key_text(writer, "source", counts->source);
     if (strcmp(counts->source, "now") == 0)
-        sources_write_stale(node, writer);
+        write_stale(writer, node);
     tiers_preset_write_chapters(node, NO_PEER, false, writer);
     mp_map_end(writer, map);
 }

@@ -13,7 +13,7 @@
 #include "daemon/control/subtotals.h"
 #include "daemon/control/values.h"
 #include "daemon/days/compare.h"
-#include "daemon/days/counting.h"
+#include "daemon/days/homes.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/payment.h"
 #include "daemon/days/roll_custody.h"
@@ -36,13 +36,27 @@
 #include <stdio.h>
 #include <string.h>
 
-#define TWICE_MAX 1000 /* people who are named as counted twice */
-
 uint64_t day_expired(const struct tally_record *record)
 {
     const uint64_t counted = kinds_sum(record->tally.active);
 
     return record->waiting < counted ? record->waiting : counted;
+}
+
+uint64_t day_expired_members(const struct tally_record *record)
+{
+    return record->claimed.known ? breakdown_sum(&record->claimed, HQ_LINK_NONE, NULL).expired
+                                 : day_expired(record);
+}
+
+void day_write_members(struct mp_writer *writer, const uint64_t members[KINDS])
+{
+    mp_write_key_uint(writer, "members", members[0] + members[1] + members[2]);
+    mp_write_text(writer, "members_by_kind");
+    mp_write_map(writer, KINDS);
+    mp_write_key_uint(writer, "affiliates", members[KIND_AFFILIATE - 1]);
+    mp_write_key_uint(writer, "individuals", members[KIND_INDIVIDUAL - 1]);
+    mp_write_key_uint(writer, "organizations", members[KIND_ORGANIZATION - 1]);
 }
 
 bool day_expired_is_unknown(const struct tally_record *record, enum ledger_slot slot)
@@ -146,6 +160,7 @@ struct line {
     bool has_own, has_second;
     struct comparison own; /* the check of the chapter's first tally */
     uint64_t came_s;
+    uint64_t members[KINDS]; /* by home */
 };
 
 static enum status read_line(struct node *node, const struct day *day, size_t index,
@@ -163,8 +178,15 @@ static enum status read_line(struct node *node, const struct day *day, size_t in
     out->came_s = out->entry.came_s;
     status = ledger_get_counting(node, day, index, &entry, &out->slot);
     out->held = status == OK;
-    if (out->held)
+    if (out->held) {
+        uint32_t unlinked[KINDS];
+
         out->entry = entry;
+        /* A list of dates cannot afford to verify each breakdown, and the feed is signed. */
+        (void)breakdown_sum(&entry.record.claimed, HQ_LINK_NONE, unlinked);
+        for (int kind = 0; kind < KINDS; kind++)
+            out->members[kind] = unlinked[kind];
+    }
     return status == NOT_FOUND ? OK : status;
 }
 
@@ -189,6 +211,8 @@ static const char *problem_of(struct node *node, const struct day *day, const st
         return NULL;
     if (line->has_own && faults[line->own.verdict] != NULL)
         return faults[line->own.verdict];
+    if (line->has_own && !day->closed)
+        return "left-out";
     if (line->has_own)
         return line->held ? "late" : "replaced";
     if (day->closed && !line->held)
@@ -275,6 +299,7 @@ static void write_line(struct request *request, const struct day_terms *terms,
     mp_write_key_uint(writer, "individuals", tally->active[KIND_INDIVIDUAL - 1]);
     mp_write_key_uint(writer, "lapses_waiting", day_expired(record));
     mp_write_key_uint(writer, "linked", breakdown_linked(&breakdown, NULL));
+    day_write_members(writer, line->members);
     mp_write_key_uint(writer, "memberships", kinds_sum(tally->active));
     mp_write_key_text(writer, "name", roster_name_of(request->node, line->code));
     mp_write_key_uint(writer, "organizations", tally->active[KIND_ORGANIZATION - 1]);
@@ -299,8 +324,9 @@ static void add_to_region(const struct node *node, const struct line *line,
     subtotals_add(regions, node, line->code,
                   (const int64_t[SUBTOTAL_FIGURES_MAX]){
                       active[KIND_AFFILIATE - 1], strcmp(line->code, "hq") != 0,
-                      active[KIND_INDIVIDUAL - 1], (int64_t)kinds_sum(active), !line->held,
-                      active[KIND_ORGANIZATION - 1] });
+                      active[KIND_INDIVIDUAL - 1],
+                      (int64_t)(line->members[0] + line->members[1] + line->members[2]),
+                      (int64_t)kinds_sum(active), !line->held, active[KIND_ORGANIZATION - 1] });
 }
 
 /* --- interest groups ---------------------------------------------------------------------- */
@@ -330,7 +356,7 @@ static enum status write_groups(struct node *node, const struct ledger_day *held
     for (size_t i = 0; i < held->group_count; i++) {
         struct ledger_entry entry = { .came_s = 0 };
         const enum status status =
-            ledger_get_group(node, held->day.result.terms.date, held->groups[i], &entry);
+            ledger_get_signed(node, held->day.result.terms.date, held->groups[i], &entry);
 
         if (status != OK && status != NOT_FOUND)
             return status;
@@ -347,8 +373,10 @@ static enum status write_groups(struct node *node, const struct ledger_day *held
 
 struct sum {
     uint64_t active[KINDS];
+    uint64_t members[KINDS];
     uint64_t linked;
-    size_t lines; /* chapters that have figures */
+    uint64_t expired; /* among the members */
+    size_t lines;     /* chapters that have figures */
     size_t missing;
     uint64_t waiting;          /* counted members whose membership had expired */
     bool unknown[ORIGINS_MAX]; /* `waiting` may lack members of this chapter */
@@ -370,9 +398,11 @@ static enum status add_up(struct node *node, const struct day *day, struct sum *
         out->unknown[i] =
             line.held ? day_expired_is_unknown(&line.entry.record, line.slot) : day->closed;
         out->lines += line.held || line.has_own;
-        for (int kind = 0; kind < KINDS && line.held; kind++)
+        for (int kind = 0; kind < KINDS && line.held; kind++) {
             out->active[kind] += line.entry.record.tally.active[kind];
-        /* A list of dates cannot afford to verify each breakdown, and the feed is signed. */
+            out->members[kind] += line.members[kind];
+        }
+        out->expired += line.held ? day_expired_members(&line.entry.record) : 0;
         out->linked += line.held ? breakdown_linked(&line.entry.record.claimed, NULL) : 0;
     }
     if (day->closed)
@@ -409,6 +439,13 @@ static void write_summary(struct mp_writer *writer, const struct ledger_day *hel
     mp_write_key_uint(writer, "lapses_waiting", sum->waiting);
     mp_write_key_bool(writer, "large_rates", day_rates_are_large(terms));
     mp_write_key_uint(writer, "linked", sum->linked);
+    /* The result does not divide its members by kind, so that needs all the tallies. */
+    if (held->day.closed && sum->members[0] + sum->members[1] + sum->members[2] !=
+                                day_result_members(&held->day.result))
+        mp_write_key_uint(writer, "members", day_result_members(&held->day.result));
+    else
+        day_write_members(writer, sum->members);
+    mp_write_key_uint(writer, "members_expired", sum->expired);
     mp_write_key_uint(writer, "memberships", sum->active[0] + sum->active[1] + sum->active[2]);
     mp_write_text(writer, "missing");
     mp_write_array(writer, sum->missing);
@@ -440,48 +477,24 @@ static void write_why(const struct node *node, const struct day *day, const stru
     }
 }
 
-static enum status list_twice(void *context, const struct counted_member *member)
-{
-    struct listing *people = context;
-
-    if (member->also_in != NULL && people->count < TWICE_MAX) {
-        struct mp_writer *writer = listing_add(people);
-
-        mp_write_map(writer, 2);
-        mp_write_key_text(writer, "chapter", member->also_in);
-        value_write_key_uuid(writer, "id", member->id);
-    }
-    return OK;
-}
-
-/* Write the key "twice_counted".  This reads every chapter's rows. */
-static void write_twice(struct node *node, int32_t date, struct mp_writer *writer)
-{
-    CLEANUP(listing_done) struct listing people = { 0 };
-    const struct counting counting = { .feed = node->feeds->own,
-                                       .date = date,
-                                       .homes_on = date };
-
-    listing_init(&people);
-    if (counting_walk(node, &counting, list_twice, &people) == OK)
-        listing_write(writer, "twice_counted", &people);
-}
-
 enum status day_show(struct request *request, struct mp_writer *writer)
 {
     struct node *node = request->node;
     struct ledger_day held;
-    struct subtotals regions = { .keys = { "affiliates", "chapters", "individuals",
+    struct subtotals regions = { .keys = { "affiliates", "chapters", "individuals", "members",
                                            "memberships", "not_counted", "organizations" } };
     const struct day_terms *terms = &held.day.result.terms;
     struct day_classes classes;
     struct payment payment;
+    CLEANUP(voters_done) struct voters voters = { 0 };
+    struct homes homes;
     struct line line;
     struct sum sum;
     enum status status;
 
     if ((status = ledger_get_day(node, (int32_t)ARGUMENT(request, date)->number, &held)) !=
             OK ||
+        (status = day_read_without(request, &held)) != OK ||
         (status = day_classes_add_up(node, &held.day, &classes)) != OK ||
         (status = payment_get(node, terms->date, &payment)) != OK ||
         (status = add_up(node, &held.day, &sum)) != OK)
@@ -495,9 +508,14 @@ enum status day_show(struct request *request, struct mp_writer *writer)
         writer);
     mp_write_text(writer, "chapters");
     mp_write_array(writer, sum.lines);
+    homes_on_date(node, &held.day, &homes);
     for (size_t i = 0; i < held.day.result.count; i++) {
+        const uint32_t feed = feeds_find(node, held.day.tallies[i].code);
+
         if ((status = read_line(node, &held.day, i, &line)) != OK)
             return request_store_error(request, status);
+        for (int kind = 0; kind < KINDS && feed != NO_PEER; kind++)
+            line.members[kind] += (uint64_t)homes.moved[feed][kind];
         if (line.held || line.has_own)
             write_line(request, terms, &line, sum.problems[i], writer);
         add_to_region(node, &line, &regions);
@@ -508,9 +526,11 @@ enum status day_show(struct request *request, struct mp_writer *writer)
         return request_store_error(request, status);
     write_summary(writer, &held, &sum, &payment);
     subtotals_write(writer, &regions);
-    if (node->self->is_hq && held.day.result.shares.exists &&
-        (!held.day.closed || request->asked != 0))
-        write_twice(node, terms->date, writer);
+    if ((status = day_write_review(request, &held.day, sum.problems, writer)) != OK)
+        return request_store_error(request, status);
+    if (ARGUMENT(request, deep)->flag && day_has_voter_list(node, &held) &&
+        voters_list(node, &held.day, &voters) == OK)
+        day_write_voter_list(writer, &held.day, &voters);
     day_classes_write_voters(writer, classes.knows_voters ? classes.voters : NULL);
     write_why(node, &held.day, &sum, writer);
     tiers_preset_write_chapters(node, NO_PEER, false, writer);

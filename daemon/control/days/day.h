@@ -8,6 +8,7 @@
 
 #include "daemon/control/request.h"
 #include "daemon/days/ledger.h"
+#include "daemon/days/voters.h"
 
 /* Open the turn's transaction.  Returns AGAIN while newly arrived tallies are being
  * processed. */
@@ -26,9 +27,8 @@ enum status day_lacks(struct request *request, enum status status, const char *c
 enum status day_show(struct request *request, struct mp_writer *writer) MUST_CHECK;
 /* Refuse the request unless this node is HQ and may write. */
 enum status day_may_act(struct request *request) MUST_CHECK;
-/* Set the index of each participant that the argument "without" names. */
-enum status day_read_without(struct request *request, const struct ledger_day *held,
-                             bool out[ORIGINS_MAX]) MUST_CHECK;
+/* Mark each participant that the argument "without" names. */
+enum status day_read_without(struct request *request, struct ledger_day *held) MUST_CHECK;
 /* Reply to a change that ended with `status`: show the count date, or explain a full feed. */
 enum status day_answer(struct request *request, enum status status,
                        struct mp_writer *writer) MUST_CHECK;
@@ -36,12 +36,25 @@ enum status day_answer(struct request *request, enum status status,
 /* Return how many counted memberships had expired.  A chapter could claim any number, so limit
  * it to the members counted. */
 uint64_t day_expired(const struct tally_record *record);
+/* Do the same without the linked members. */
+uint64_t day_expired_members(const struct tally_record *record);
+/* Write the keys "members" and "members_by_kind". */
+void day_write_members(struct mp_writer *writer, const uint64_t members[KINDS]);
 /* Check whether a result of 0 from day_expired() proves nothing.  HQ's own count has no number
  * if the chapter keeps the expiry dates private, or if HQ runs an older version. */
 bool day_expired_is_unknown(const struct tally_record *record, enum ledger_slot slot);
 /* Write the key "lapses_unknown", with the code of each participant whose index is set. */
 void day_write_lapses_unknown(struct mp_writer *writer, const struct day *day,
                               const bool unknown[ORIGINS_MAX]);
+/* Write the key "voter_list", which compares the federation's voters with the tallies. */
+void day_write_voter_list(struct mp_writer *writer, const struct day *day,
+                          const struct voters *voters);
+/* Check whether this node can list all the voters of a date. */
+bool day_has_voter_list(const struct node *node, const struct ledger_day *held);
+/* Write the keys "review" and "twice_counted" (review.c).  `problems` says for each participant
+ * why its own tally is not used. */
+enum status day_write_review(struct request *request, const struct day *day,
+                             const char *const *problems, struct mp_writer *writer) MUST_CHECK;
 /* Return today, or the newest count date that has begun if that is later. */
 int32_t day_today(struct node *node);
 

@@ -89,11 +89,10 @@ enum status control_days_open(struct request *request, struct mp_writer *writer)
 
 /* --- closing ------------------------------------------------------------------------------ */
 
-enum status day_read_without(struct request *request, const struct ledger_day *held,
-                             bool out[ORIGINS_MAX])
+enum status day_read_without(struct request *request, struct ledger_day *held)
 {
     const struct argument *without = ARGUMENT(request, without);
-    const struct day *day = &held->day;
+    struct day *day = &held->day;
     char quote[CONTROL_QUOTE_SIZE];
     struct mp_reader reader;
 
@@ -114,7 +113,7 @@ enum status day_read_without(struct request *request, const struct ledger_day *h
             return request_error(request, NOT_FOUND, "chapterctl chapters list",
                                  "\"%s\" is not one of the chapters counted on that date",
                                  request_quote(code, quote));
-        out[i] = true;
+        day->tallies[i].without = true;
     }
     return OK;
 }
@@ -140,8 +139,7 @@ static const char *alternative(const struct node *node, const bool missing[ORIGI
 
 /* R23.15: the operator must name every chapter that has no valid tally, and must not name one
  * whose tally matches HQ's rows in all that the terms depend on. */
-static enum status check_without(struct request *request, const struct day *day,
-                                 const bool without[ORIGINS_MAX])
+static enum status check_without(struct request *request, const struct day *day)
 {
     char remedy[CONTROL_TEXT_SIZE];
     char codes[CONTROL_TEXT_SIZE / 2] = "";
@@ -159,14 +157,9 @@ static enum status check_without(struct request *request, const struct day *day,
         struct breakdown hqs;
         enum ledger_slot slot;
 
-        if (ledger_get_counting(request->node, day, i, &entry, &slot) != OK ||
-            (strcmp(code, "hq") == 0 && !hq_keys_have(request->node, entry.record.tally.key)))
-            return request_refuse(
-                request, REFUSAL("no-figures", .chapter = code), REFUSED,
-                "declare another count date",
-                "HQ has no valid signed figures from %s and no count of its own to use instead",
-                code);
-        if (slot == LEDGER_FIRST && without[i] &&
+        missing[i] =
+            ledger_get_signed(request->node, day->result.terms.date, code, &entry) != OK;
+        if (!missing[i] && day->tallies[i].without &&
             !day_classes_differ(request->node, &day->result.terms, &entry.record, &hqs) &&
             (entry.comparison.verdict != VERDICT_NOT_HELD ||
              ledger_get(request->node, day->result.terms.date, code, LEDGER_HQ_DRAFT, &entry) !=
@@ -174,12 +167,18 @@ static enum status check_without(struct request *request, const struct day *day,
             return request_refuse(request, REFUSAL("has-signed", .chapter = code), REFUSED,
                                   remedy, "%s has signed its figures and cannot be left out",
                                   code);
-        missing[i] = slot != LEDGER_FIRST;
-        named &= !missing[i] || without[i];
+        if (ledger_get_counting(request->node, day, i, &entry, &slot) != OK ||
+            (strcmp(code, "hq") == 0 && !hq_keys_have(request->node, entry.record.tally.key)))
+            return request_refuse(
+                request, REFUSAL("no-figures", .chapter = code), REFUSED,
+                "declare another count date",
+                "HQ has no valid signed figures from %s and no count of its own to use instead",
+                code);
+        named &= !missing[i] || day->tallies[i].without;
         if (missing[i])
             fits &= text_add_item(codes, sizeof codes, ",", code);
     }
-    if (named)
+    if (named || ARGUMENT(request, dry_run)->flag)
         return OK;
     if (fits)
         (void)snprintf(remedy, sizeof remedy,
@@ -191,8 +190,7 @@ static enum status check_without(struct request *request, const struct day *day,
                           fits ? "" : "...");
 }
 
-static enum status check_dues(struct request *request, const struct day *day,
-                              const bool without[ORIGINS_MAX])
+static enum status check_dues(struct request *request, const struct day *day)
 {
     int64_t volume = 0;
     struct slice shares;
@@ -203,11 +201,10 @@ static enum status check_dues(struct request *request, const struct day *day,
     for (size_t i = 0; i < day->result.count && volume <= DAY_DUES_MAX; i++) {
         struct ledger_entry entry;
         struct breakdown breakdown;
+        enum ledger_slot slot;
         struct bill bill;
 
-        status = ledger_get(request->node, day->result.terms.date, day->tallies[i].code,
-                            without[i] ? LEDGER_HQ_DRAFT : LEDGER_FIRST, &entry);
-        if (status != OK)
+        if ((status = ledger_get_counting(request->node, day, i, &entry, &slot)) != OK)
             return request_store_error(request, status);
         (void)tally_breakdown(&entry.record, &breakdown);
         volume +=
@@ -228,7 +225,6 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
 {
     struct node *node = request->node;
     const struct feed_mark *mine = feeds_own_mark(node);
-    bool without[ORIGINS_MAX] = { false };
     struct ledger_day held;
     enum status status;
 
@@ -248,12 +244,13 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
                KEY_SIZE) != 0)
         return request_refuse(request, REFUSAL("busy"), REFUSED, "try again in a second",
                               "HQ's signing key is being replaced");
-    if ((status = day_read_without(request, &held, without)) != OK ||
-        (status = check_without(request, &held.day, without)) != OK ||
-        (status = check_dues(request, &held.day, without)) != OK)
+    if ((status = day_read_without(request, &held)) != OK ||
+        (status = check_without(request, &held.day)) != OK ||
+        (status = check_dues(request, &held.day)) != OK)
         return status;
     request->due_ms = request->arrived_ms + AUDIT_WAIT_MS;
     if (!audit_report_is_fresh(request) && turn_now(node) < request->due_ms)
         return AGAIN;
-    return day_answer(request, result_close(node, &held.day, without), writer);
+    return day_answer(
+        request, ARGUMENT(request, dry_run)->flag ? OK : result_close(node, &held.day), writer);
 }

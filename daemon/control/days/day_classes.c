@@ -121,6 +121,8 @@ void day_classes_write(struct mp_writer *writer, const char *key,
         mp_write_key_uint(writer, "expired", kinds_sum(line->expired));
         mp_write_key_uint(writer, "individuals", line->active[KIND_INDIVIDUAL - 1]);
         mp_write_key_uint(writer, "linked", breakdown_line_count(line, HQ_LINK_HOME) + extra);
+        mp_write_key_uint(writer, "members", breakdown_line_count(line, HQ_LINK_NONE));
+        mp_write_key_uint(writer, "members_expired", breakdown_line_expired(line));
         mp_write_key_uint(writer, "memberships", kinds_sum(line->active));
         mp_write_key_uint(writer, "organizations", line->active[KIND_ORGANIZATION - 1]);
         mp_map_end(writer, map);

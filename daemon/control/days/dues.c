@@ -163,11 +163,11 @@ static void assume_chapters(const struct node *node, struct day *day)
                            node->feeds->list[order[i]]->replica.feed.origin);
 }
 
-/* Use the chapter's tally, or HQ's count if `by_hq` is set.  Until the date is closed, today's
+/* Use the tally that applies.  Until the date is closed, today's
  * members stand in for a tally that this node does not have, provided that it can see what the
  * dues depend on. */
 static enum status get_figures(struct node *node, const struct ledger_day *held, size_t index,
-                               bool by_hq, struct statement *out)
+                               struct statement *out)
 {
     const struct day_terms *terms = &held->day.result.terms;
     const uint32_t feed = feeds_find(node, held->day.tallies[index].code);
@@ -176,9 +176,7 @@ static enum status get_figures(struct node *node, const struct ledger_day *held,
     enum status status = NOT_FOUND;
 
     *out = (struct statement){ .code = held->day.tallies[index].code, .counted_by = "today" };
-    if (by_hq && !held->day.closed)
-        status = ledger_get(node, terms->date, out->code, slot, &entry);
-    else if (held->opened || held->day.closed)
+    if (held->opened || held->day.closed)
         status = ledger_get_counting(node, &held->day, index, &entry, &slot);
     if (status == OK) {
         out->counted_by = ledger_is_hqs(slot) ? "hq" : "chapter";
@@ -232,15 +230,7 @@ static bool compute(const struct day_terms *terms, struct statement *statement)
 
     per_member.paid_up = false;
     per_member.chapter_rate = 0;
-    for (size_t i = 0; i < expired.count; i++) {
-        struct breakdown_line *line = &expired.lines[i];
-
-        for (int kind = 0; kind < KINDS; kind++) {
-            line->active[kind] = line->expired[kind];
-            line->home[kind].active = line->home[kind].expired;
-            line->extra[kind].active = line->extra[kind].expired;
-        }
-    }
+    breakdown_keep_expired(&expired);
     if (!bill_compute(&per_member, &expired, &statement->expiring))
         statement->expiring.amount = 0;
     return bill_compute(terms, &statement->breakdown, &statement->bill);
@@ -278,7 +268,6 @@ static enum status answer(struct request *request, enum day_stage stage,
     const struct day *day = &held.day;
     const struct day_terms *terms = &day->result.terms;
     bool unknown[ORIGINS_MAX] = { false };
-    bool without[ORIGINS_MAX] = { false };
     struct statement statement;
     struct day_classes classes;
     struct payment payment;
@@ -286,7 +275,7 @@ static enum status answer(struct request *request, enum day_stage stage,
     enum status status = day_of_request(request, stage, &held);
 
     if (status != OK || (status = check_day(request, day, &classes)) != OK ||
-        (status = day_read_without(request, &held, without)) != OK)
+        (status = day_read_without(request, &held)) != OK)
         return status;
     if ((status = payment_get(request->node, terms->date, &payment)) != OK)
         return request_store_error(request, status);
@@ -298,7 +287,7 @@ static enum status answer(struct request *request, enum day_stage stage,
     for (size_t i = 0; i < day->result.count; i++) {
         if (!is_billed(request, day->tallies[i].code))
             continue;
-        if ((status = get_figures(request->node, &held, i, without[i], &statement)) != OK)
+        if ((status = get_figures(request->node, &held, i, &statement)) != OK)
             return day_lacks(request, status, day->tallies[i].code);
         if (!add_share(shares, terms->paid_up, &statement))
             return day_lacks(request, NOT_FOUND, "hq");
@@ -317,6 +306,7 @@ static enum status answer(struct request *request, enum day_stage stage,
     if (rows.count == 0 && ARGUMENT(request, chapter)->given && stage == DAY_CLOSED)
         return refuse_unbilled(request, &held);
     const size_t map = mp_map_begin(writer);
+    value_write_key_time(writer, "closed_at", day->closed_s);
     mp_write_key_bool(writer, "closed_twice", held.closed_twice);
     mp_write_key_text(writer, "currency", terms->currency);
     value_write_key_date(writer, "date", terms->date);

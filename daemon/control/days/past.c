@@ -48,23 +48,40 @@ static enum status estimate(struct past_walk *walk)
     return status;
 }
 
-static enum status visit_kind(const struct past_walk *walk, uint32_t feed, enum counted_as as,
-                              const struct figures *figures, enum member_kind kind)
+static enum status visit_both(const struct past_walk *walk, uint32_t feed, enum counted_as as,
+                              struct member_facts facts, uint64_t all, uint64_t linked)
 {
-    struct member_facts facts = { .kind = kind };
+    const enum status status =
+        all == linked ? OK : walk->visit(walk->context, feed, as, &facts, all - linked);
+
+    facts.hq_link = HQ_LINK_EXTRA;
+    return status != OK || linked == 0 ? status
+                                       : walk->visit(walk->context, feed, as, &facts, linked);
+}
+
+static enum status visit_tally(const struct past_walk *walk, uint32_t feed, enum counted_as as,
+                               const struct ledger_entry *entry, struct past *out)
+{
+    const struct figures *all = &entry->record.figures;
+    struct figures linked;
     enum status status = OK;
     char code[3];
 
-    for (facts.status = MEMBER_ACTIVE + 1; facts.status < MEMBER_STATUS_COUNT && status == OK;
-         facts.status++)
-        status = walk->visit(walk->context, feed, as, &facts,
-                             figures->by_status[kind - 1][facts.status - 1]);
-    facts.status = MEMBER_ACTIVE;
-    for (size_t i = 0; i < COUNTRIES && status == OK; i++) {
-        memcpy(facts.country, figures_country_code(i, code), sizeof facts.country);
-        if (figures->by_country[i][kind - 1] != 0)
-            status =
-                walk->visit(walk->context, feed, as, &facts, figures->by_country[i][kind - 1]);
+    out->undivided |= !ledger_get_linked(entry, &linked) && as == COUNTED_IN_TOTAL;
+    out->expired[feed] = day_expired_members(&entry->record);
+    for (int kind = 0; kind < KINDS; kind++) {
+        struct member_facts facts = { .kind = (enum member_kind)(kind + 1) };
+
+        for (facts.status = MEMBER_ACTIVE + 1;
+             facts.status < MEMBER_STATUS_COUNT && status == OK; facts.status++)
+            status = visit_both(walk, feed, as, facts, all->by_status[kind][facts.status - 1],
+                                linked.by_status[kind][facts.status - 1]);
+        facts.status = MEMBER_ACTIVE;
+        for (size_t i = 0; i < COUNTRIES && status == OK; i++) {
+            memcpy(facts.country, figures_country_code(i, code), sizeof facts.country);
+            status = visit_both(walk, feed, as, facts, all->by_country[i][kind],
+                                linked.by_country[i][kind]);
+        }
     }
     return status;
 }
@@ -85,12 +102,11 @@ static enum status visit_day(struct node *node, const struct day *day,
             continue;
         }
         out->chapters_signed += is_chapter && !ledger_is_hqs(slot);
-        ledger_count_linked(&entry, out->linked[feed]);
-        for (enum member_kind kind = KIND_INDIVIDUAL; kind < KIND_COUNT && status == OK; kind++)
-            status = visit_kind(walk, feed, COUNTED_IN_TOTAL, &entry.record.figures, kind);
-        if (status != OK)
+        if (status != OK ||
+            (status = visit_tally(walk, feed, COUNTED_IN_TOTAL, &entry, out)) != OK)
             return status;
     }
+    homes_on_date(node, day, &out->homes);
     return OK;
 }
 
@@ -101,15 +117,13 @@ static enum status visit_groups(const struct ledger_day *held, int32_t date,
     for (size_t i = 0; i < held->group_count; i++) {
         const uint32_t feed = feeds_find(walk->node, held->groups[i]);
         struct ledger_entry entry;
-        enum status status = ledger_get_group(walk->node, date, held->groups[i], &entry);
+        enum status status = ledger_get_signed(walk->node, date, held->groups[i], &entry);
 
         if (status == NOT_FOUND || feed == NO_PEER)
             continue;
         out->groups_signed++;
-        ledger_count_linked(&entry, out->linked[feed]);
-        for (enum member_kind kind = KIND_INDIVIDUAL; kind < KIND_COUNT && status == OK; kind++)
-            status = visit_kind(walk, feed, COUNTED_AS_GROUP, &entry.record.figures, kind);
-        if (status != OK)
+        if (status != OK ||
+            (status = visit_tally(walk, feed, COUNTED_AS_GROUP, &entry, out)) != OK)
             return status;
     }
     return OK;

@@ -8,6 +8,7 @@
 #define CHAPTERD_CONTROL_DAYS_PAST_H
 
 #include "daemon/control/request.h"
+#include "daemon/days/homes.h"
 #include "daemon/trust/counted.h"
 #include "proto/members/tally.h"
 
@@ -17,8 +18,9 @@ struct past {
     uint64_t chapters, chapters_signed; /* on a count date, excluding HQ */
     uint64_t missing;                   /* chapters for which this node has no figures */
     uint64_t groups, groups_signed;     /* interest groups on a count date */
-    /* By feed, the linked ones among a tally's active members.  A visit shows no link then. */
-    uint32_t linked[ORIGINS_MAX][KINDS];
+    bool undivided; /* a tally of an older version has only the number of its linked members */
+    uint64_t expired[ORIGINS_MAX]; /* by feed, among the unlinked members */
+    struct homes homes;
 };
 
 typedef enum status past_visit(void *context, uint32_t feed, enum counted_as as,

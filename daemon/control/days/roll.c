@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* roll.c - Handle "roll.list" and "roll.prove" for this chapter's eligible voters on a count
- * date. */
+/* roll.c - Handle "roll.list" and "roll.prove" for the voters of this chapter or of the
+ * federation. */
 #include "proto/members/roll.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
+#include "daemon/control/days/day_classes.h"
+#include "daemon/control/listing.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/rolls.h"
 #include "daemon/io/store.h"
 #include "daemon/own/history.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/records/calendar.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -87,74 +91,148 @@ enum status control_roll_prove(struct request *request, struct mp_writer *writer
     return OK;
 }
 
-static void write_field(struct mp_writer *writer, const struct slice values[TIERS_ALL],
-                        const char *name)
-{
-    const struct slice raw = history_field(values, slice_of_text(name));
-
-    value_write_key(writer, name, raw);
-}
-
-/* Write a voter with their current name and e-mail address.  A voter who has since been removed
- * appears as a number only. */
-static enum status write_place(struct node *node, const struct roll_place *place, size_t number,
+/* Write a voter with their current name and e-mail address.  A chapter's voter who has since
+ * been removed appears as a number only. */
+static enum status write_voter(struct node *node, const struct voter *voter, bool all,
                                struct mp_writer *writer)
 {
-    struct slice values[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
-    struct store_row row;
-    enum status status = store_get_row(&node->turn->txn,
-                                       feeds_own(node)->stored.tier[TIER_FEDERATION].generation,
-                                       place->id, &row);
+    struct change row = { .tiers = 0 };
+    enum status status = typed_records_read(node, voter->feed, RECORD_MEMBER, voter->id, &row);
+    struct slice values[TIERS_ALL] = { row.value[TIER_FEDERATION], row.value[TIER_HQ] };
+    const bool present = status == OK;
 
+    if (present && voter->feed == node->feeds->own)
+        status = store_get_private(&node->turn->txn, voter->id, &values[TIER_CHAPTER]);
     const size_t map = mp_map_begin(writer);
-    if (status == OK && place->kind != KIND_NONE &&
-        !value_is_removal(row.value[TIER_FEDERATION])) {
-        FOR_TIERS (tier, row.tiers)
-            values[tier] = row.value[tier];
-        status = store_get_private(&node->turn->txn, place->id, &values[TIER_CHAPTER]);
-        write_field(writer, values, "email");
-        value_write_key_uuid(writer, "id", place->id);
-        mp_write_key_text(writer, "kind", member_kind_name(roll_place_kind(place)));
-        write_field(writer, values, "name");
+    if (all)
+        mp_write_key_text(writer, "chapter",
+                          node->feeds->list[voter->counted_in]->stored.origin);
+    if (present)
+        value_write_key_text(writer, "email", history_text(values, "email"));
+    if (present || all) {
+        value_write_key_uuid(writer, "id", voter->id);
+        mp_write_key_text(writer, "kind", member_kind_name(voter->kind));
     }
-    mp_write_key_uint(writer, "number", number);
+    if (present)
+        value_write_key_text(writer, "name", history_text(values, "name"));
+    mp_write_key_uint(writer, "number", voter->number);
     mp_map_end(writer, map);
     return status == NOT_FOUND ? OK : status;
 }
 
-enum status control_roll_list(struct request *request, struct mp_writer *writer)
+bool day_has_voter_list(const struct node *node, const struct ledger_day *held)
 {
-    const struct argument *cursor = ARGUMENT(request, cursor);
-    struct roll_block block = { .count = 0 };
-    struct roll_line line;
-    char text[24] = "0";
-    size_t listed = 0;
-    size_t index;
-    enum status status =
-        cursor->given ? day_await_ledger(request) : open_roll(request, NULL, &line);
+    return node->self->is_hq && held->opened &&
+           held->day.result.terms.purpose == FOR_ELECTION &&
+           held->day.result.terms.date > node->calendar->newest - ROLL_KEPT_DAYS;
+}
+
+void day_write_voter_list(struct mp_writer *writer, const struct day *day,
+                          const struct voters *voters)
+{
+    mp_write_text(writer, "voter_list");
+    const size_t map = mp_map_begin(writer);
+    mp_write_text(writer, "chapters");
+    mp_write_array(writer, day->result.count);
+    for (size_t i = 0; i < day->result.count; i++) {
+        const size_t row = mp_map_begin(writer);
+        mp_write_key_text(writer, "chapter", day->tallies[i].code);
+        mp_write_key_uint(writer, "erased", voters->chapters[i].erased);
+        mp_write_key_uint(writer, "found", voters->chapters[i].found);
+        mp_write_key_uint(writer, "repeated", voters->chapters[i].repeated);
+        mp_write_key_uint(writer, "signed", voters->chapters[i].signed_count);
+        mp_write_key_uint(writer, "uncertain", voters->chapters[i].uncertain);
+        mp_write_key_bool(writer, "withholds", voters->chapters[i].withholds);
+        mp_map_end(writer, row);
+    }
+    mp_write_key_bool(writer, "closed", day->closed);
+    mp_write_key_uint(writer, "listed", voters->listed);
+    day_classes_write_voters(writer, voters->total);
+    mp_map_end(writer, map);
+}
+
+/* The next two functions list the page at `*index`, and advance it.  It is 0 after the last. */
+
+static enum status list_all(struct request *request, struct ledger_day *held, size_t *index,
+                            struct listing *rows)
+{
+    struct node *node = request->node;
+    struct voters *voters = node->voters;
+    enum status status = day_of_request(request, DAY_OPENED, held);
 
     if (status != OK)
         return status;
-    if (cursor->given &&
-        (!slice_copy_text(cursor->text, text, 9) || text[strspn(text, "0123456789")] != '\0'))
+    if (!day_has_voter_list(node, held))
+        return request_refuse(
+            request, REFUSAL("no-roll"), NOT_FOUND,
+            node->self->is_hq ? "chapterctl days list" : "leave out --all, or ask HQ",
+            "only HQ lists all voters, and only for an election of the last %d days",
+            ROLL_KEPT_DAYS);
+    if (*index == 0 || voters->date != held->day.result.terms.date) {
+        voters_done(voters);
+        status = voters_list(node, &held->day, voters);
+    }
+    for (; status == OK && *index < voters->count && rows->items.size < CONTROL_PAGE_SIZE;
+         ++*index)
+        if (voters->list[*index].number != 0)
+            status = write_voter(node, &voters->list[*index], true, listing_add(rows));
+    if (*index >= voters->count)
+        *index = 0;
+    return status == OK ? OK : day_lacks(request, status, "a chapter");
+}
+
+static enum status list_own(struct request *request, size_t *index, struct listing *rows)
+{
+    struct node *node = request->node;
+    struct roll_block block = { .count = 0 };
+    struct roll_line line;
+    enum status status =
+        *index != 0 ? day_await_ledger(request) : open_roll(request, NULL, &line);
+
+    if (status != OK)
+        return status;
+    status = rolls_get_block(node, (int32_t)ARGUMENT(request, date)->number, *index, &block);
+    for (size_t i = 0; i < block.count && status == OK; i++) {
+        const struct roll_place *place = &block.places[i];
+        struct voter voter = { .feed = place->kind == KIND_NONE ? NO_PEER : node->feeds->own,
+                               .number = (uint32_t)(*index * ROLL_BLOCK + i + 1),
+                               .kind = roll_place_kind(place) };
+
+        memcpy(voter.id, place->id, ID_SIZE);
+        if (!roll_place_lacks_vote(place))
+            status = write_voter(node, &voter, false, listing_add(rows));
+    }
+    *index = block.count == ROLL_BLOCK ? *index + 1 : 0;
+    return status == OK || status == NOT_FOUND ? OK : request_store_error(request, status);
+}
+
+enum status control_roll_list(struct request *request, struct mp_writer *writer)
+{
+    CLEANUP(listing_done) struct listing rows = { 0 };
+    const bool all = ARGUMENT(request, all)->flag;
+    struct ledger_day held;
+    char text[24];
+    enum status status;
+
+    if (!slice_copy_text(ARGUMENT(request, cursor)->text, text, 9) ||
+        text[strspn(text, "0123456789")] != '\0')
         return request_error(request, USAGE, "start again without a cursor",
                              "the cursor is not valid for this command");
-    index = strtoul(text, NULL, 10);
-    status =
-        rolls_get_block(request->node, (int32_t)ARGUMENT(request, date)->number, index, &block);
+    size_t index = strtoul(text, NULL, 10);
+
+    listing_init(&rows);
+    if ((status = all ? list_all(request, &held, &index, &rows)
+                      : list_own(request, &index, &rows)) != OK)
+        return status;
     const size_t map = mp_map_begin(writer);
-    if (block.count == ROLL_BLOCK) {
-        (void)snprintf(text, sizeof text, "%zu", index + 1);
+    (void)snprintf(text, sizeof text, "%zu", index);
+    if (index != 0)
         mp_write_key_text(writer, "cursor", text);
+    listing_write(writer, "members", &rows);
+    if (all && index == 0) {
+        day_write_voter_list(writer, &held.day, request->node->voters);
+        voters_done(request->node->voters);
     }
-    mp_write_text(writer, "members");
-    for (size_t i = 0; i < block.count; i++)
-        listed += !roll_place_lacks_vote(&block.places[i]);
-    mp_write_array(writer, listed);
-    for (size_t i = 0; i < block.count && status == OK; i++)
-        if (!roll_place_lacks_vote(&block.places[i]))
-            status = write_place(request->node, &block.places[i], index * ROLL_BLOCK + i + 1,
-                                 writer);
     mp_map_end(writer, map);
-    return status == OK || status == NOT_FOUND ? OK : request_store_error(request, status);
+    return OK;
 }

@@ -8,6 +8,7 @@
 #include "daemon/control/days/day.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
+#include "daemon/days/homes.h"
 #include "daemon/days/joined.h"
 #include "daemon/days/ledger.h"
 #include "daemon/members/tiers_preset.h"
@@ -25,10 +26,10 @@
 #include <math.h>
 #include <stdlib.h>
 
-#define MONTHS_MAX 480   /* before the first tally */
-#define DAYS_MAX 600     /* only the latest count dates are shown */
-#define SPAN_DAYS 365    /* the period over which growth is measured */
-#define SPAN_DAYS_MIN 28 /* the shortest such period */
+#define MONTHS_MAX 480 /* before the first tally */
+#define DAYS_MAX 600   /* only the latest count dates are shown */
+#define SPAN_DAYS                                                                              \
+    365 /* growth is measured over a year, because most members lapse on one day */
 
 enum trend_by {
     TREND_ALL,
@@ -50,6 +51,7 @@ static const char *const by_names[TREND_BY_COUNT] = { "", "chapter", "country", 
 struct point {
     int32_t date;
     bool closed;
+    bool undivided; /* the members of the series are not known, only their memberships */
     /* chapters whose figures are missing or carried over from an earlier date */
     uint32_t missing;
     uint32_t groups_missing; /* likewise */
@@ -79,8 +81,8 @@ static uint32_t *line_of(const struct trend *trend, size_t line)
     return trend->values + line * trend->count;
 }
 
-/* Return the linked members within the line of all members or of a kind.  A tally does not tell
- * their countries, and for a chapter or region they are members like any other. */
+/* Return what a line has in excess of its members.  Its unsigned sums wrap around, because a
+ * chapter can be the home of more people than it has linked. */
 static uint32_t *linked_of(const struct trend *trend, size_t line)
 {
     return line_of(trend, trend->lines + line);
@@ -88,33 +90,31 @@ static uint32_t *linked_of(const struct trend *trend, size_t line)
 
 static uint32_t members_at(const struct trend *trend, size_t line, size_t point)
 {
-    return line_of(trend, line)[point] -
-           (line < KIND_COUNT ? linked_of(trend, line)[point] : 0);
+    return line_of(trend, line)[point] - linked_of(trend, line)[point];
+}
+
+static size_t line_of_feed(const struct trend *trend, uint32_t feed)
+{
+    return LINE_OTHERS + (trend->by == TREND_REGION ? trend->region[feed] : feed);
 }
 
 static void add(struct trend *trend, size_t point, uint32_t feed, enum counted_as as,
-                size_t country, enum member_kind kind, uint32_t count)
+                size_t country, enum member_kind kind, uint32_t count, uint32_t linked)
 {
+    const size_t lines[] = { LINE_ALL, kind,
+                             trend->by == TREND_COUNTRY ? LINE_OTHERS + country
+                                                        : line_of_feed(trend, feed) };
+
     if (as == COUNTED_AS_GROUP) {
         line_of(trend, LINE_GROUPS)[point] += count;
         if (trend->by == TREND_CHAPTER)
             line_of(trend, trend->first_group + feed)[point] += count;
         return;
     }
-    line_of(trend, LINE_ALL)[point] += count;
-    line_of(trend, kind)[point] += count;
-    if (trend->by == TREND_CHAPTER)
-        line_of(trend, LINE_OTHERS + feed)[point] += count;
-    else if (trend->by == TREND_REGION)
-        line_of(trend, LINE_OTHERS + trend->region[feed])[point] += count;
-    else if (trend->by == TREND_COUNTRY)
-        line_of(trend, LINE_OTHERS + country)[point] += count;
-}
-
-static void add_linked(struct trend *trend, size_t point, enum member_kind kind, uint32_t count)
-{
-    linked_of(trend, LINE_ALL)[point] += count;
-    linked_of(trend, kind)[point] += count;
+    for (size_t i = 0; i < COUNT_OF(lines) && lines[i] < trend->first_group; i++) {
+        line_of(trend, lines[i])[point] += count;
+        linked_of(trend, lines[i])[point] += linked;
+    }
 }
 
 static void lay_out_lines(struct trend *trend)
@@ -164,9 +164,8 @@ static enum status add_joined(void *context, uint32_t feed, const struct member_
         return OK;
     if (point >= trend->estimated)
         point = trend->estimated - 1;
-    add(trend, point, feed, as, figures_country(facts->country), facts->kind, (uint32_t)count);
-    if (as == COUNTED_IN_TOTAL && hq_link_is_linked(facts->hq_link))
-        add_linked(trend, point, facts->kind, (uint32_t)count);
+    add(trend, point, feed, as, figures_country(facts->country), facts->kind, (uint32_t)count,
+        hq_link_is_linked(facts->hq_link) ? (uint32_t)count : 0);
     if (as == COUNTED_IN_TOTAL && facts->joined_month != 0 && point < trend->first)
         trend->first = point;
     return OK;
@@ -178,7 +177,7 @@ static enum status estimate(struct node *node, struct trend *trend)
 
     trend->first = trend->estimated - trend->until_now;
     status = joined_walk(node, trend->by == TREND_COUNTRY, add_joined, trend);
-    for (size_t line = 0; line < trend->lines + KIND_COUNT; line++)
+    for (size_t line = 0; line < 2 * trend->lines; line++)
         for (size_t point = 1; point < trend->estimated; point++)
             line_of(trend, line)[point] += line_of(trend, line)[point - 1];
     return status;
@@ -194,16 +193,16 @@ static void add_figures(struct trend *trend, size_t point, uint32_t feed, enum c
                         const struct ledger_entry *entry)
 {
     const struct figures *figures = &entry->record.figures;
-    uint32_t linked[KINDS];
+    struct figures linked;
 
-    ledger_count_linked(entry, linked);
-    for (int kind = 0; kind < KINDS && as == COUNTED_IN_TOTAL; kind++)
-        add_linked(trend, point, (enum member_kind)(kind + 1), linked[kind]);
+    if (!ledger_get_linked(entry, &linked) && as == COUNTED_IN_TOTAL)
+        trend->points[point].undivided = trend->by == TREND_COUNTRY;
     for (size_t country = 0; country < COUNTRIES; country++)
         for (int kind = 0; kind < KINDS; kind++)
-            if (figures->by_country[country][kind] != 0)
+            if (figures->by_country[country][kind] != 0 ||
+                linked.by_country[country][kind] != 0)
                 add(trend, point, feed, as, country, (enum member_kind)(kind + 1),
-                    figures->by_country[country][kind]);
+                    figures->by_country[country][kind], linked.by_country[country][kind]);
 }
 
 static enum status add_groups(struct trend *trend, size_t point, const struct ledger_day *held,
@@ -219,7 +218,7 @@ static enum status add_groups(struct trend *trend, size_t point, const struct le
 
         if (feed == NO_PEER)
             continue;
-        if ((status = ledger_get_group(trend->node, date, code, &entry)) == OK)
+        if ((status = ledger_get_signed(trend->node, date, code, &entry)) == OK)
             newest[feed] = (struct newest){ date, LEDGER_FIRST };
         trend->points[point].groups_missing += status != OK;
         if (status == NOT_FOUND && newest[feed].date != 0)
@@ -255,25 +254,40 @@ static enum status add_day(struct node *node, struct trend *trend, size_t point,
         if (status == OK)
             add_figures(trend, point, feed, COUNTED_IN_TOTAL, &entry);
     }
+    if (held.day.closed) {
+        line_of(trend, LINE_ALL)[point] = (uint32_t)kinds_sum(held.day.result.active);
+        linked_of(trend, LINE_ALL)[point] = held.day.result.linked;
+    }
+    if (trend->by == TREND_CHAPTER || trend->by == TREND_REGION) {
+        struct homes homes;
+
+        homes_on_date(node, &held.day, &homes);
+        for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++)
+            for (int kind = 0; kind < KINDS; kind++)
+                linked_of(trend, line_of_feed(trend, feed))[point] -=
+                    (uint32_t)homes.moved[feed][kind];
+    }
     return status == OK || status == NOT_FOUND ? add_groups(trend, point, &held, newest)
                                                : status;
 }
 
 /* --- the answer --------------------------------------------------------------------------- */
 
-/* Choose the point from which growth is measured.  It is a year back, but not before the first
- * tally if the tallies span enough time. */
+/* Choose the point from which growth is measured.  It is a year back, but never an estimate,
+ * which cannot fall. */
 static size_t base_of(const struct trend *trend)
 {
     const int32_t end = trend->points[trend->count - 1].date;
-    const bool tallies = trend->estimated < trend->count &&
-                         end - trend->points[trend->estimated].date >= SPAN_DAYS_MIN;
     size_t base = trend->count - 1;
 
-    while (base > (tallies ? trend->estimated : trend->first) &&
-           end - trend->points[base].date < SPAN_DAYS)
+    while (base > trend->estimated && end - trend->points[base].date < SPAN_DAYS)
         base--;
     return base;
+}
+
+static bool is_complete(const struct point *point)
+{
+    return point->missing == 0 && !point->undivided;
 }
 
 static void write_doubling(struct mp_writer *writer, const struct trend *trend, size_t line)
@@ -284,7 +298,8 @@ static void write_doubling(struct mp_writer *writer, const struct trend *trend, 
     const double now = members_at(trend, line, trend->count - 1);
 
     mp_write_text(writer, "doubling_months");
-    if (days < SPAN_DAYS_MIN || then < 1 || now <= then)
+    if (days < SPAN_DAYS || !is_complete(&trend->points[base]) ||
+        !is_complete(&trend->points[trend->count - 1]) || then < 1 || now <= then)
         mp_write_nil(writer);
     else
         mp_write_uint(writer,
@@ -301,6 +316,7 @@ static void write_point(struct mp_writer *writer, const struct trend *trend, siz
     mp_write_key_uint(writer, "groups_missing", trend->points[point].groups_missing);
     mp_write_key_uint(writer, "individuals", line_of(trend, KIND_INDIVIDUAL)[point]);
     mp_write_key_uint(writer, "linked", linked_of(trend, LINE_ALL)[point]);
+    mp_write_key_uint(writer, "members", members_at(trend, LINE_ALL, point));
     mp_write_key_uint(writer, "memberships", line_of(trend, LINE_ALL)[point]);
     mp_write_key_uint(writer, "missing", trend->points[point].missing);
     mp_write_key_uint(writer, "organizations", line_of(trend, KIND_ORGANIZATION)[point]);
@@ -314,7 +330,7 @@ static bool is_shown(const struct trend *trend, size_t line)
         (line < LINE_OTHERS && trend->by != TREND_KIND))
         return false;
     for (size_t point = trend->first; point < trend->count; point++)
-        if (line_of(trend, line)[point] != 0)
+        if (line_of(trend, line)[point] != 0 || (int32_t)members_at(trend, line, point) > 0)
             return true;
     return false;
 }
@@ -354,6 +370,13 @@ static void write_series(struct mp_writer *writer, const struct node *node,
     value_write_key_string(writer, "key", key);
     if (line < KIND_COUNT)
         write_values(writer, "linked", trend, linked_of(trend, line));
+    mp_write_text(writer, "members");
+    mp_write_array(writer, trend->count - trend->first);
+    for (size_t point = trend->first; point < trend->count; point++)
+        if (point < trend->estimated || trend->points[point].undivided)
+            mp_write_nil(writer);
+        else
+            mp_write_uint(writer, members_at(trend, line, point));
     write_values(writer, "memberships", trend, line_of(trend, line));
     value_write_key_string(writer, "name", name != NULL ? name : key);
     mp_map_end(writer, map);
@@ -412,8 +435,7 @@ enum status control_trend(struct request *request, struct mp_writer *writer)
     lay_out_lines(&trend);
     lay_out(node->calendar, &trend);
     ASSERT(trend.lines > 0 && trend.count > 0);
-    if ((trend.values =
-             calloc((trend.lines + KIND_COUNT) * trend.count, sizeof *trend.values)) == NULL)
+    if ((trend.values = calloc(2 * trend.lines * trend.count, sizeof *trend.values)) == NULL)
         return NO_MEMORY;
     status = estimate(node, &trend);
     for (size_t point = trend.estimated; point < trend.count && status == OK; point++)

@@ -1,0 +1,367 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* counted_lists.c - Store the lists in the meta table:
+ *
+ *   "counted.2027-07-01.fr.a" -> the entries (50 each) for the chapter's tally
+ *   "counted.2027-07-01.fr.d" -> those for HQ's own count of the chapter */
+#include "daemon/days/counted_lists.h"
+#include "daemon/days/counting.h"
+#include "daemon/days/rolls.h"
+#include "daemon/gate/member_index.h"
+#include "daemon/gate/trail.h"
+#include "daemon/own/history.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/records/calendar.h"
+#include "daemon/records/erased.h"
+#include "daemon/records/member_scan.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/base/date.h"
+
+#include <stdio.h>
+
+_Static_assert(sizeof(struct counted_entry) == 50, "an entry is stored as it is");
+
+static const char *name_of(int32_t date, const char *code, bool by_hq, char out[META_NAME_SIZE])
+{
+    char text[DATE_TEXT_SIZE];
+
+    (void)snprintf(out, META_NAME_SIZE, META_COUNTED "%s.%.15s.%c", date_format(date, text),
+                   code, by_hq ? LEDGER_HQ_DRAFT : LEDGER_FIRST);
+    return out;
+}
+
+static bool read_list(struct node *node, const char *name, struct counted_list *out)
+{
+    struct slice value = SLICE_NONE;
+    const bool found = store_get_meta(&node->turn->txn, name, &value) == OK;
+
+    *out = (struct counted_list){ (const void *)value.data, value.size / sizeof *out->entries };
+    return found;
+}
+
+struct counted_list counted_lists_get(struct node *node, const struct tally *tally,
+                                      enum ledger_slot slot)
+{
+    char name[META_NAME_SIZE];
+    struct counted_list list;
+
+    if (!read_list(node, name_of(tally->date, tally->code, ledger_is_hqs(slot), name), &list))
+        (void)read_list(node, name_of(tally->date, tally->code, true, name), &list);
+    return list;
+}
+
+static enum status put_list(struct node *node, const char *name,
+                            const struct mp_writer *entries)
+{
+    if (entries->status != OK)
+        return entries->status;
+    if (turn_write(node) == NULL)
+        return node->turn->error;
+    return store_put_meta(&node->turn->txn, name,
+                          entries->size != 0 ? mp_writer_bytes(entries) : slice_of_text(""));
+}
+
+bool counted_lists_lacks_dates(struct counted_list list, const struct tally_record *record)
+{
+    for (size_t i = 0; i < list.count; i++)
+        if (!(list.entries[i].flags & (ENTRY_UNDATED | ENTRY_ERASED)))
+            return false;
+    return list.count != 0 && breakdown_sum(&record->claimed, HQ_LINK_NONE, NULL).expired != 0;
+}
+
+/* --- making ------------------------------------------------------------------------------- */
+
+struct making {
+    const struct day_terms *terms;
+    const struct tally_record *record;
+    bool has_opening;        /* HQ has a list of this chapter from the opening of the date */
+    bool opening_is_exact;   /* that list is of the state that the chapter counted */
+    uint64_t until;          /* the marks cover the changes up to this one; 0: there are none */
+    struct id_table marks;   /* roll_mark() -> the kind, in the first byte */
+    struct id_table changed; /* the ids that add_changed() has listed */
+    struct mp_writer entries;
+};
+
+static void making_done(struct making *making)
+{
+    id_table_done(&making->marks);
+    id_table_done(&making->changed);
+    mp_writer_done(&making->entries);
+}
+
+static enum status read_marks(struct slice value, struct making *making)
+{
+    struct mp_reader reader;
+    enum status status = OK;
+
+    (void)mp_map_get_uint(value, "until", &making->until);
+    mp_reader_init(&reader, mp_map_get(value, "voters"));
+    const struct slice marks = mp_read_bin(&reader, RECORD_SIZE_MAX);
+
+    for (size_t at = 0; at + ROLL_MARK_SIZE < marks.size && status == OK;
+         at += 1 + ROLL_MARK_SIZE) {
+        const uint8_t kind[ID_SIZE] = { marks.data[at] };
+        uint8_t key[ID_SIZE] = { 0 };
+
+        memcpy(key, marks.data + at + 1, ROLL_MARK_SIZE);
+        if (kind[0] != KIND_NONE && kind[0] < KIND_COUNT)
+            status = id_table_add(&making->marks, key, kind);
+    }
+    return status;
+}
+
+static struct counted_entry entry_of(const uint8_t id[ID_SIZE],
+                                     const struct slice values[TIERS_ALL])
+{
+    struct counted_entry entry = { .kind = KIND_NONE };
+
+    memcpy(entry.id, id, ID_SIZE);
+    (void)member_index_key(BY_HASH, values, entry.person);
+    (void)slice_copy_text(history_text(values, "member_class"), entry.member_class,
+                          CLASS_NAME_SIZE);
+    entry.flags = (history_text(values, "expires").size == 0 ? ENTRY_UNDATED : 0) |
+                  (history_text(values, "name").size == 0 ? ENTRY_NAMELESS : 0);
+    return entry;
+}
+
+/* Add a member who has changed since the count.  The chapter's marks overrule what HQ saw.  An
+ * entry without a kind is added only if it is marked.  `seq` is UINT64_MAX for an erased
+ * member. */
+static enum status add_changed(struct making *making, struct counted_entry entry, uint64_t seq)
+{
+    uint8_t key[ID_SIZE];
+
+    roll_mark(entry.id, key);
+    const struct id_entry *mark = id_table_next(&making->marks, key, NULL);
+
+    if (mark != NULL) {
+        entry.kind = mark->id[0];
+        entry.flags |= ENTRY_VOTES;
+    } else if (seq <= making->until) {
+        entry.flags &= (uint8_t)~ENTRY_VOTES;
+    } else if (!making->opening_is_exact && seq != UINT64_MAX) {
+        entry.flags |= ENTRY_UNCERTAIN;
+    }
+    if (entry.kind == KIND_NONE)
+        return OK;
+    mp_write_raw(&making->entries, slice_of(&entry, sizeof entry));
+    return id_table_add(&making->changed, entry.id, entry.id);
+}
+
+static enum status add_present(void *context, const struct counted_member *member)
+{
+    struct making *making = context;
+    int32_t joined = 0;
+
+    if (!member->counts)
+        return OK;
+    struct counted_entry entry = entry_of(member->id, member->values);
+
+    entry.kind = (uint8_t)member->kind;
+    if (!making->record->claimed.known ||
+        breakdown_may_vote(making->terms, entry.member_class, member->expired))
+        entry.flags |= ENTRY_VOTES;
+    if (member->expired)
+        entry.flags |= ENTRY_EXPIRED;
+    if (strcmp(making->record->tally.code, "hq") == 0 && member->home == NO_PEER)
+        entry.flags |= ENTRY_UNBILLED;
+    if (member->seq <= making->record->tally.seq) {
+        mp_write_raw(&making->entries, slice_of(&entry, sizeof entry));
+        return OK;
+    }
+    (void)date_parse(history_text(member->values, "joined"), &joined);
+    return making->has_opening || joined >= making->terms->date
+               ? OK
+               : add_changed(making, entry, member->seq);
+}
+
+/* Take the changed members as they were at the opening, and add the other marked ones. */
+static enum status add_former(struct node *node, uint32_t feed, struct counted_list opening,
+                              struct making *making)
+{
+    const uint32_t generation =
+        node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
+    CLEANUP(member_scan_close)
+    struct member_scan scan = member_scan_of(&node->turn->txn, generation, TIERS_BOTH);
+    uint64_t seq = making->record->tally.seq;
+    struct change record;
+    struct store_row row;
+
+    for (size_t i = 0; i < opening.count && scan.status == OK; i++) {
+        const struct counted_entry *entry = &opening.entries[i];
+        uint32_t later = feed;
+
+        if (store_get_row(scan.txn, generation, entry->id, &row) != OK)
+            row.seq[TIER_FEDERATION] = seq + 1; /* the tombstone has been purged */
+        if (row.seq[TIER_FEDERATION] <= seq)
+            continue;
+        /* The chapter cannot mark an erased voter. */
+        const bool is_erased =
+            counted_lists_follow(node, entry, &later, &record) == ENTRY_IS_ERASED;
+
+        scan.status =
+            add_changed(making, *entry, is_erased ? UINT64_MAX : row.seq[TIER_FEDERATION]);
+    }
+    member_scan_limit(&scan, &seq, UINT64_MAX, SIZE_MAX);
+    while (member_scan_next(&scan)) {
+        const struct slice values[TIERS_ALL] = { scan.row.value[TIER_FEDERATION],
+                                                 scan.row.value[TIER_HQ] };
+
+        if (id_table_next(&making->changed, scan.row.id, NULL) == NULL)
+            scan.status = add_changed(making, entry_of(scan.row.id, values), scan.row.seq);
+    }
+    return member_scan_result(&scan);
+}
+
+static enum status make(struct node *node, const struct day *day, uint32_t feed,
+                        const struct tally_record *record, bool by_hq, uint64_t *work)
+{
+    CLEANUP(making_done)
+    struct making making = { .terms = &day->result.terms, .record = record };
+    const struct tally *tally = &record->tally;
+    const struct counting counting = {
+        .feed = feed,
+        .date = tally->date,
+        .homes_on = record->shares.exists && feed == node->feeds->own ? tally->date : 0
+    };
+    struct counted_list opening;
+    struct ledger_entry hqs;
+    char name[META_NAME_SIZE];
+    struct change row;
+    enum status status;
+
+    day_id_of(node->self->federation, RECORD_TALLY, tally->code, tally->code, tally->date,
+              row.id);
+    if (!by_hq && typed_records_get(node, feed, RECORD_TALLY, row.id, &row)) {
+        if (row.tiers != TIERS_BOTH)
+            return OK; /* the names are still on their way */
+        if ((status = read_marks(row.value[TIER_HQ], &making)) != OK)
+            return status;
+    }
+    making.has_opening =
+        read_list(node, name_of(tally->date, tally->code, true, name), &opening);
+    making.opening_is_exact =
+        making.has_opening &&
+        ledger_get(node, tally->date, tally->code, LEDGER_HQ_DRAFT, &hqs) == OK &&
+        hqs.record.tally.seq == tally->seq;
+    mp_writer_init_heap(&making.entries, UINT32_MAX);
+    /* A damaged row must not fail the turn, because the event loop has to repair it. */
+    if ((status = counting_walk(node, &counting, add_present, &making)) != OK ||
+        (status = add_former(node, feed, opening, &making)) != OK)
+        return status == STORE_DAMAGED ? OK : status;
+    *work += making.entries.size / sizeof(struct counted_entry);
+    return put_list(node, name_of(tally->date, tally->code, by_hq, name), &making.entries);
+}
+
+enum status counted_lists_make(struct node *node, const struct day *day, size_t index,
+                               uint64_t *work)
+{
+    const int32_t date = day->result.terms.date;
+    char name[META_NAME_SIZE];
+    struct counted_list list;
+    struct ledger_entry entry;
+    enum ledger_slot slot;
+
+    if (day->result.terms.purpose == FOR_NOTHING ||
+        date <= node->calendar->newest - ROLL_KEPT_DAYS || node->signing->recovering ||
+        index == day->result.count ||
+        ledger_get_counting(node, day, index, &entry, &slot) != OK)
+        return OK;
+    const char *code = day->tallies[index].code;
+    const uint32_t feed = feeds_find(node, code);
+
+    if (!read_list(node, name_of(date, code, ledger_is_hqs(slot), name), &list))
+        return feed == NO_PEER
+                   ? OK
+                   : make(node, day, feed, &entry.record, ledger_is_hqs(slot), work);
+    if (!day->closed ||
+        !read_list(node, name_of(date, code, !ledger_is_hqs(slot), name), &list))
+        return OK;
+    return turn_write(node) == NULL ? node->turn->error
+                                    : store_delete_meta(&node->turn->txn, name);
+}
+
+/* --- later changes ------------------------------------------------------------------------ */
+
+enum entry_fate counted_lists_follow(struct node *node, const struct counted_entry *entry,
+                                     uint32_t *feed, struct change *out_record)
+{
+    struct trail_stop stop = trail_at(node->feeds->list[*feed]->stored.origin, entry->id);
+    struct trail_stop next;
+    struct slice erasure;
+
+    for (int stops = 0; stops < TRAIL_STOPS_MAX && *feed != NO_PEER; stops++) {
+        if (typed_records_get(node, *feed, RECORD_MEMBER, stop.member, out_record))
+            return ENTRY_IS_PRESENT;
+        if ((entry->flags & ENTRY_ERASED) ||
+            erased_record(node, *feed, stop.member, &erasure) == OK)
+            return ENTRY_IS_ERASED;
+        /* HQ's feed says what has become of a dissolved chapter's members (R25.11). */
+        if (trail_follow(node, RECORD_DEPARTURE, &stop, &next) == OK)
+            stop = next;
+        else if (*feed != node->feeds->own)
+            stop = trail_at("hq", stop.member);
+        else
+            break;
+        *feed = feeds_find(node, stop.chapter);
+    }
+    return ENTRY_IS_REMOVED;
+}
+
+static enum status blank_erased(struct node *node, uint32_t feed, const char *name)
+{
+    CLEANUP(mp_writer_done) struct mp_writer entries = { 0 };
+    struct counted_list list;
+    struct change record;
+    bool changed = false;
+
+    (void)read_list(node, name, &list);
+    mp_writer_init_heap(&entries, UINT32_MAX);
+    for (size_t i = 0; i < list.count; i++) {
+        struct counted_entry entry = list.entries[i];
+        uint32_t later = feed;
+
+        if (!(entry.flags & ENTRY_ERASED) &&
+            counted_lists_follow(node, &entry, &later, &record) == ENTRY_IS_ERASED) {
+            entry =
+                (struct counted_entry){ .kind = entry.kind,
+                                        .flags = ENTRY_ERASED | (entry.flags & ENTRY_VOTES) };
+            changed = true;
+        }
+        mp_write_raw(&entries, slice_of(&entry, sizeof entry));
+    }
+    return changed ? put_list(node, name, &entries) : OK;
+}
+
+enum status counted_lists_forget_erased(struct node *node, uint32_t feed)
+{
+    const char *code = node->feeds->list[feed]->stored.origin;
+    const struct calendar *calendar = calendar_of(node);
+    char name[META_NAME_SIZE];
+    enum status status = OK;
+
+    for (size_t i = 0; i < calendar->count; i++)
+        for (int by_hq = 0; by_hq < 2 && status == OK; by_hq++)
+            status =
+                blank_erased(node, feed, name_of(calendar->list[i].date, code, by_hq, name));
+    return status;
+}
+
+enum status counted_lists_forget_old(struct node *node, int32_t today)
+{
+    char name[META_NAME_SIZE];
+    char end[META_NAME_SIZE];
+    struct slice value;
+    enum status status = OK;
+
+    (void)name_of(today - ROLL_KEPT_DAYS + 1, "", false, end);
+    while (status == OK &&
+           (status = store_next_meta(&node->turn->txn, META_COUNTED, "", name, &value)) == OK &&
+           strcmp(name, end) < 0)
+        status = store_delete_meta(&node->turn->txn, name);
+    return status == NOT_FOUND ? OK : status;
+}

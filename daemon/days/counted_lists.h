@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* counted_lists.h - Remember at HQ whom each chapter counted on a declared date (R23.37).
+ *
+ * A list has no names or addresses.  collect.c makes it from HQ's copy of the chapter, and the
+ * federation's list of voters and the review before closing read it. */
+#ifndef CHAPTERD_DAYS_COUNTED_LISTS_H
+#define CHAPTERD_DAYS_COUNTED_LISTS_H
+
+#include "daemon/days/ledger.h"
+
+struct change;
+
+#define ENTRY_VOTES 1u
+#define ENTRY_EXPIRED 2u
+#define ENTRY_UNDATED 4u    /* HQ saw no end date */
+#define ENTRY_NAMELESS 8u   /* HQ saw no name */
+#define ENTRY_UNBILLED 16u  /* HQ's member without a home */
+#define ENTRY_ERASED 32u    /* only the kind and ENTRY_VOTES remain */
+#define ENTRY_UNCERTAIN 64u /* HQ saw the member only before or after the count */
+
+/* An active member who is not linked, in the stored layout. */
+struct counted_entry {
+    uint8_t id[ID_SIZE];
+    uint8_t person[ID_SIZE]; /* the hash of the name and the address, or zeros */
+    char member_class[CLASS_NAME_SIZE];
+    uint8_t kind, flags;
+};
+
+/* Valid until the next write. */
+struct counted_list {
+    const struct counted_entry *entries;
+    size_t count;
+};
+
+/* Make the list for the tally that applies to a participant, unless it exists or is not needed.
+ * Adds the rows that were read to `*work`. */
+enum status counted_lists_make(struct node *node, const struct day *day, size_t index,
+                               uint64_t *work) MUST_CHECK;
+/* Get the list for a tally.  It is empty if there is none. */
+struct counted_list counted_lists_get(struct node *node, const struct tally *tally,
+                                      enum ledger_slot slot);
+/* Check whether a chapter signed expired members, but shows HQ no end dates. */
+bool counted_lists_lacks_dates(struct counted_list list, const struct tally_record *record);
+
+enum entry_fate { ENTRY_IS_PRESENT, ENTRY_IS_REMOVED, ENTRY_IS_ERASED };
+
+/* Find the present record of a feed's member, through transfers and merges.  `*feed` becomes
+ * the feed that has it. */
+enum entry_fate counted_lists_follow(struct node *node, const struct counted_entry *entry,
+                                     uint32_t *feed, struct change *out_record);
+
+/* Blank the erased people in a feed's lists.  Call this before the store is compacted. */
+enum status counted_lists_forget_erased(struct node *node, uint32_t feed) MUST_CHECK;
+/* Delete the lists that are as old as expired rolls.  The turn must already be writing. */
+enum status counted_lists_forget_old(struct node *node, int32_t today) MUST_CHECK;
+
+#endif

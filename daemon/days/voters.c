@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* voters.c - Number the voters, and find those whom an earlier entry already stands for. */
+#include "daemon/days/voters.h"
+#include "daemon/days/counted_lists.h"
+#include "daemon/gate/member_index.h"
+#include "daemon/own/history.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/state.h"
+#include "proto/base/array.h"
+#include "proto/members/application.h"
+#include "proto/record.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+
+void voters_done(struct voters *voters)
+{
+    free(voters->list);
+    memset(voters, 0, sizeof *voters);
+}
+
+/* Organizations do not tell, because their names are shared more widely. */
+static bool withholds_names(struct node *node, uint32_t feed, struct counted_list list)
+{
+    bool withholds = false;
+    struct change record;
+
+    for (size_t i = 0; i < list.count && feed != node->feeds->own; i++) {
+        if (list.entries[i].kind == KIND_ORGANIZATION ||
+            !typed_records_get(node, feed, RECORD_MEMBER, list.entries[i].id, &record))
+            continue;
+        if (history_text((const struct slice[TIERS_ALL]){ record.value[0], record.value[1] },
+                         "name")
+                .size != 0)
+            return false;
+        withholds = true;
+    }
+    return withholds;
+}
+
+/* Entries are one person if they had the same name and address, or if their records have been
+ * merged or linked since.  `seen` maps both kinds of key to an index. */
+static enum status add_voter(struct node *node, uint32_t feed,
+                             const struct counted_entry *entry, struct id_table *seen,
+                             struct voters_chapter *chapter, struct voters *out)
+{
+    union {
+        size_t index;
+        uint8_t bytes[ID_SIZE];
+    } first = { .bytes = { 0 } };
+    struct voter *grown =
+        array_grow(out->list, sizeof *grown, out->count, &out->capacity, 1024);
+    struct change record = { .tiers = 0 };
+    uint8_t keys[2][ID_SIZE];
+    enum status status = OK;
+
+    if (grown == NULL)
+        return NO_MEMORY;
+    out->list = grown;
+    first.index = out->count++;
+    struct voter *voter = &out->list[first.index];
+
+    *voter = (struct voter){
+        .feed = feed, .counted_in = feed, .withheld = chapter->withholds, .kind = entry->kind
+    };
+    memcpy(record.id, entry->id, ID_SIZE);
+    const enum entry_fate fate = counted_lists_follow(node, entry, &voter->feed, &record);
+    const struct slice values[TIERS_ALL] = { record.value[0], record.value[1] };
+
+    chapter->found++;
+    chapter->erased += fate == ENTRY_IS_ERASED;
+    if (fate == ENTRY_IS_ERASED)
+        return OK;
+    if (fate == ENTRY_IS_REMOVED)
+        voter->feed = NO_PEER;
+    memcpy(voter->id, record.id, ID_SIZE);
+    if (!uuid_parse(mp_map_text(values[TIER_HQ], HQ_ID_FIELD), keys[0]))
+        memcpy(keys[0], record.id, ID_SIZE);
+    if (!(entry->flags & ENTRY_NAMELESS) || !member_index_key(BY_HASH, values, keys[1]))
+        memcpy(keys[1], entry->person, ID_SIZE);
+    const struct id_entry *same = id_table_next(seen, keys[0], NULL);
+
+    if (same != NULL || (same = id_table_next(seen, keys[1], NULL)) != NULL) {
+        memcpy(first.bytes, same->id, ID_SIZE);
+        struct voter *earlier = &out->list[first.index];
+
+        chapter->repeated++;
+        if (voter->kind < earlier->kind)
+            earlier->kind = voter->kind;
+        if (earlier->feed == NO_PEER || (earlier->withheld && voter->feed != NO_PEER))
+            memcpy(earlier, voter, offsetof(struct voter, is_first));
+    } else {
+        voter->is_first = true;
+    }
+    for (size_t i = 0; i < COUNT_OF(keys) && status == OK; i++)
+        if (!sodium_is_zero(keys[i], ID_SIZE))
+            status = id_table_add(seen, keys[i], first.bytes);
+    return status;
+}
+
+enum status voters_list(struct node *node, const struct day *day, struct voters *out)
+{
+    CLEANUP(id_table_done) struct id_table seen = { 0 };
+    const struct day_terms *terms = &day->result.terms;
+
+    for (size_t i = 0; i < day->result.count; i++) {
+        const uint32_t feed = feeds_find(node, day->tallies[i].code);
+        struct voters_chapter *chapter = &out->chapters[i];
+        uint32_t signed_voters[KINDS];
+        struct ledger_entry tally;
+        enum ledger_slot slot;
+        enum status status = ledger_get_counting(node, day, i, &tally, &slot);
+
+        if (status != OK || feed == NO_PEER)
+            return status != OK ? status : NOT_FOUND;
+        const struct counted_list list = counted_lists_get(node, &tally.record.tally, slot);
+        const bool lacks_dates =
+            terms->paid_up && counted_lists_lacks_dates(list, &tally.record);
+
+        breakdown_voters(terms, &tally.record.claimed, signed_voters);
+        chapter->signed_count = kinds_sum(signed_voters);
+        chapter->withholds =
+            chapter->signed_count != 0 && (lacks_dates || withholds_names(node, feed, list));
+        for (int kind = 0; kind < KINDS && lacks_dates; kind++)
+            out->total[kind] += signed_voters[kind];
+        for (size_t at = 0; at < list.count && !lacks_dates; at++) {
+            chapter->uncertain += (list.entries[at].flags & ENTRY_UNCERTAIN) != 0;
+            if ((list.entries[at].flags & ENTRY_VOTES) &&
+                (status = add_voter(node, feed, &list.entries[at], &seen, chapter, out)) != OK)
+                return status;
+        }
+    }
+    for (size_t i = 0; i < out->count; i++) {
+        struct voter *voter = &out->list[i];
+
+        if (voter->kind == KIND_NONE || voter->kind >= KIND_COUNT)
+            return STORE_DAMAGED;
+        out->total[voter->kind - 1] += voter->is_first;
+        if (voter->is_first && !voter->withheld)
+            voter->number = ++out->listed;
+    }
+    out->date = terms->date;
+    return OK;
+}

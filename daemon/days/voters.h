@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* voters.h - Join HQ's counted lists into the federation's list of voters, with each person
+ * once.
+ *
+ * "roll.list" keeps the result in memory while a client fetches its pages. */
+#ifndef CHAPTERD_DAYS_VOTERS_H
+#define CHAPTERD_DAYS_VOTERS_H
+
+#include "proto/members/day.h"
+
+struct node;
+
+struct voters {
+    int32_t date; /* 0: there is no list */
+    /* One for each voter whom a chapter counted, so that an index survives later changes. */
+    struct voter {
+        uint8_t id[ID_SIZE]; /* of the present record */
+        uint32_t feed;       /* of the present record, or NO_PEER */
+        uint32_t counted_in; /* a feed */
+        bool withheld;
+        bool is_first;   /* the other entries of the person are left out */
+        uint32_t number; /* from 1; 0: not listed */
+        enum member_kind kind;
+    } * list;
+    size_t count, capacity;
+    uint32_t listed;
+    uint32_t total[KINDS]; /* those listed, and those of the chapters that withhold */
+    struct voters_chapter {
+        uint64_t signed_count;
+        uint64_t found; /* including the next two */
+        uint64_t repeated, erased;
+        uint64_t uncertain;  /* members who may be listed or left out wrongly */
+        bool withholds;      /* the names, or end dates on which the vote depends */
+    } chapters[ORIGINS_MAX]; /* in the order of the date's participants */
+};
+
+/* `out` starts as zeros.  Call voters_done() even after a failure. */
+enum status voters_list(struct node *node, const struct day *day,
+                        struct voters *out) MUST_CHECK;
+void voters_done(struct voters *voters);
+
+#endif
