@@ -16,17 +16,16 @@ bool mailbox_key(struct slice address, uint64_t *out_key)
     char *ascii = NULL;
     char *domain;
     size_t size;
-    int result;
 
     if (!slice_copy_text(text_trim(address), text, ADDRESS_SIZE) ||
         (domain = strrchr(text, '@')) == NULL)
         return person_address_key(address, out_key);
     domain++;
-    /* A domain that is not a valid name is compared as it is written. */
-    result = idn2_to_ascii_8z(domain, &ascii, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL);
-    if (result == IDN2_MALLOC)
+    /* A domain that is plain ASCII, or not a valid name, is compared as it is written. */
+    if (domain[strspn(domain, "abcdefghijklmnopqrstuvwxyz0123456789.-")] != '\0' &&
+        idn2_to_ascii_8z(domain, &ascii, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL) == IDN2_MALLOC)
         return false;
-    if (result == IDN2_OK) {
+    if (ascii != NULL) {
         (void)snprintf(domain, sizeof text - (size_t)(domain - text), "%s", ascii);
         idn2_free(ascii);
     }

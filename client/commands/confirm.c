@@ -11,8 +11,8 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "client/commands/days/day_classes.h"
 #include "client/commands/days/day_notes.h"
+#include "client/commands/days/day_review.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -201,14 +201,16 @@ static bool has_same_rates(struct session *session, const char *date, const json
     return false;
 }
 
-bool confirm_close(struct session *session, const char *date)
+bool confirm_close(struct session *session, json_t *args)
 {
+    const char *date = json_text(args, "date");
+    json_auto_t *trial = json_pack("{sb}", "dry_run", true);
+    json_auto_t *result = NULL;
     const struct options *options = session_options(session);
     json_auto_t *day = session_look_up(session, "days.show", "date", date);
     const json_t *chapters = json_object_get(day, "chapters");
     char rates[DAY_RATES_TEXT_SIZE];
     char subject[SUBJECT_SIZE];
-    const size_t missing = json_array_size(json_object_get(day, "missing"));
     size_t early = 0;
 
     if (json_array_size(chapters) == 0 || json_flag(day, "closed"))
@@ -223,18 +225,15 @@ bool confirm_close(struct session *session, const char *date)
                        words_plural(json_array_size(chapters) - 1, "chapter", "chapters"));
     if (!can_ask(options))
         return true;
-    day_note_without_classes(options, day);
-    for (size_t i = 0; i < json_array_size(chapters); i++)
-        day_print_class_difference(day, json_array_get(chapters, i));
-    day_note_expired(options, day, chapters);
-    day_note_unknown(options, day);
-    day_note_alarms(options, day);
+    (void)json_object_update(trial, args);
+    if (session_request(session, "days.close", trial, &result) != EXIT_OK ||
+        day_print_review(options, result) != EXIT_OK)
+        return false;
     (void)snprintf(subject, sizeof subject,
-                   "%s has %lld %s, and %zu %s no valid signed count. It has %s. "
+                   "%s has %lld %s. It has %s. "
                    "Closing makes the figures and the rates final.",
-                   date, json_count(day, "memberships"),
-                   json_plural(day, "memberships", "membership", "memberships"), missing,
-                   words_plural(missing, "chapter has", "chapters have"),
+                   date, json_count(result, "members"),
+                   json_plural(result, "members", "member", "members"),
                    json_text(day, "currency")[0] == '\0' ? "no dues"
                                                          : day_rates_text(day, rates));
     return ask(options, subject, "Close this count date?") &&

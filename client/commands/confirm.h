@@ -21,6 +21,6 @@ bool confirm_erase(struct session *session, const char *id);
 /* Ask if "members.lapse" would erase members, and add their number to its arguments. */
 bool confirm_endings(struct session *session, json_t *args);
 bool confirm_withdraw(struct session *session, const char *date);
-bool confirm_close(struct session *session, const char *date);
+bool confirm_close(struct session *session, json_t *args);
 
 #endif

@@ -47,10 +47,11 @@ static json_t *classes_of(const struct breakdown *breakdown)
         const struct breakdown_line *line = &breakdown->lines[i];
         const json_int_t extra = (json_int_t)breakdown_line_count(line, HQ_LINK_EXTRA);
         json_t *row = json_pack(
-            "{ss?sIsIsIsI}", "class", line->name[0] != '\0' ? line->name : NULL, "expired",
+            "{ss?sIsIsIsIsI}", "class", line->name[0] != '\0' ? line->name : NULL, "expired",
             (json_int_t)kinds_sum(line->expired), "linked",
             (json_int_t)breakdown_line_count(line, HQ_LINK_HOME) + extra, "billed_elsewhere",
-            extra, "members", (json_int_t)breakdown_line_count(line, HQ_LINK_NONE));
+            extra, "members", (json_int_t)breakdown_line_count(line, HQ_LINK_NONE),
+            "members_expired", (json_int_t)breakdown_line_expired(line));
 
         (void)json_object_update_new(row, figures_of(line->active));
         (void)json_array_append_new(rows, row);

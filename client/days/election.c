@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* election.c - Decide who votes, read this chapter's voter roll and compute a quorum. */
+/* election.c - Decide who votes, read a list of voters and compute a quorum. */
 #include "client/days/election.h"
 
 #include "client/base/mailbox.h"
@@ -7,6 +7,7 @@
 #include "client/base/sorter.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
+#include "proto/base/mp_fields.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -73,43 +74,71 @@ static const json_t *find_chapter(const json_t *day, const char *code)
 
 /* --- the roll ----------------------------------------------------------------------------- */
 
-/* Decide whether a member gets a ballot, unless an earlier voter has the same mailbox. */
-static enum reason reason_of(const struct electorate *electorate, const json_t *member)
+/* Decode a row, and decide whether it gets a ballot unless an earlier one has the same
+ * mailbox. */
+static struct roll_row row_of(const struct electorate *electorate, struct slice raw)
 {
-    const enum member_kind kind = member_kind_of(slice_of_text(json_text(member, "kind")));
-    const char *email = json_text(member, "email");
+    static const char *const keys[] = { "chapter", "email", "id", "kind", "name" };
+    struct mp_fields field = mp_fields_of_validated(raw, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
+    struct roll_row row = { .raw = raw, .reason = REMOVED };
+    struct slice *const texts[] = { &row.chapter, &row.email, &row.id, &row.kind, &row.name };
+    struct mp_reader reader;
 
-    if (kind == KIND_NONE)
-        return REMOVED;
-    if (!electorate->votes[kind])
-        return OTHER_KIND;
+    while (mp_fields_next(&field)) {
+        mp_reader_init_validated(&reader, field.raw);
+        if (slice_is_text(field.name, "number"))
+            row.number = mp_read_uint(&reader, UINT32_MAX);
+        if (slice_is_text(field.name, "name"))
+            row.reason = BALLOT;
+        for (size_t i = 0; i < COUNT_OF(keys); i++)
+            if (slice_is_text(field.name, keys[i]))
+                *texts[i] = mp_read_str(&reader, RECORD_SIZE_MAX);
+    }
+    if (row.kind.size != 0 && !electorate->votes[member_kind_of(row.kind)])
+        row.reason = OTHER_KIND;
     /* Belenios reads anything after a comma as a login and a weight. */
-    if (email[0] == '\0' || strchr(email, ',') != NULL)
-        return NO_ADDRESS;
-    return BALLOT;
+    if (row.reason == BALLOT &&
+        (row.email.size == 0 || memchr(row.email.data, ',', row.email.size) != NULL))
+        row.reason = NO_ADDRESS;
+    return row;
 }
 
-/* Collect the numbers of the voters whose mailbox an earlier voter has. */
-static enum status find_sharing(const struct electorate *electorate, struct list *members,
-                                struct sorter *sharing)
+static enum status keep_page(struct roll *roll, struct slice page, struct sorter *by_mailbox)
+{
+    struct mp_reader reader;
+    enum status status = OK;
+
+    mp_reader_init_validated(&reader, page);
+    for (size_t left = mp_read_array(&reader, SIZE_MAX); left > 0 && status == OK; left--) {
+        const struct roll_row row = row_of(&roll->electorate, mp_read_raw(&reader, SIZE_MAX));
+        struct sort_record voter = { .value = row.number };
+
+        if ((status = spool_add_item(&roll->rows, row.raw)) == OK && row.reason == BALLOT)
+            status =
+                mailbox_key(row.email, &voter.high) ? sorter_add(by_mailbox, voter) : NO_MEMORY;
+    }
+    return status;
+}
+
+/* Fetch the rows, and collect the voters whose mailbox an earlier voter has. */
+static enum status fetch_rows(struct pages *pages, struct roll *roll)
 {
     CLEANUP(sorter_free) struct sorter *by_mailbox = NULL;
     enum status status = sorter_new(SORTER_MEMORY, &by_mailbox);
-    struct sort_record last = { 0 }; /* numbers start at 1 */
-    struct sort_record voter = { 0 };
-    const json_t *member;
+    struct sort_record first = { 0 }; /* numbers start at 1 */
+    struct sort_record voter;
 
-    while (status == OK && (member = list_next(members)) != NULL) {
-        voter.value = (uint64_t)json_count(member, "number");
-        if (reason_of(electorate, member) == BALLOT)
-            status = mailbox_key(slice_of_text(json_text(member, "email")), &voter.high)
-                         ? sorter_add(by_mailbox, voter)
-                         : NO_MEMORY;
-    }
-    for (; status == OK && (status = sorter_next(by_mailbox, &voter)) == OK; last = voter)
-        if (last.value != 0 && last.high == voter.high)
-            status = sorter_add(sharing, (struct sort_record){ .value = voter.value });
-    return status == NOT_FOUND ? OK : status;
+    while (status == OK && pages_next(pages))
+        status = keep_page(roll, pages->rows, by_mailbox);
+    if (status != OK || (status = sorter_new(SORTER_MEMORY, &roll->sharing)) != OK)
+        return status;
+    while (status == OK && (status = sorter_next(by_mailbox, &voter)) == OK)
+        if (first.value != 0 && first.high == voter.high)
+            status = sorter_add(roll->sharing, (struct sort_record){ .high = voter.value,
+                                                                     .value = first.value });
+        else
+            first = voter;
+    return status == NOT_FOUND ? spool_finish(&roll->rows) : status;
 }
 
 static void add_number(struct ballots *ballots, enum reason reason, json_int_t number)
@@ -124,41 +153,37 @@ static void add_number(struct ballots *ballots, enum reason reason, json_int_t n
         (void)snprintf(end, left, " and more; --json lists all");
 }
 
-/* Count the ballots, and append the members to be printed to `listed`.  For Belenios, set
- * "left_out" in each member who gets no ballot. */
-static enum status sort_members(const struct electorate *electorate, struct list *members,
-                                bool belenios, struct list *listed, struct ballots *ballots)
+bool roll_next(struct roll *roll, struct roll_row *out)
 {
-    static const char *const names[REASON_COUNT] = { [REMOVED] = "removed",
-                                                     [OTHER_KIND] = "kind",
-                                                     [NO_ADDRESS] = "no-address",
-                                                     [SHARED_MAILBOX] = "shared-mailbox" };
-    CLEANUP(sorter_free) struct sorter *sharing = NULL;
-    struct sort_record shares = { 0 };
-    json_t *member;
+    const size_t *count = roll->ballots.count;
+    struct slice raw;
     enum status status;
 
-    if ((status = sorter_new(SORTER_MEMORY, &sharing)) != OK ||
-        (status = find_sharing(electorate, members, sharing)) != OK)
-        return status;
-    status = sorter_next(sharing, &shares);
-    while ((status == OK || status == NOT_FOUND) && (member = list_next(members)) != NULL) {
-        const json_int_t number = json_count(member, "number");
-        enum reason reason = reason_of(electorate, member);
-
-        if (status == OK && shares.value == (uint64_t)number) {
-            reason = SHARED_MAILBOX;
-            status = sorter_next(sharing, &shares);
+    while ((status = spool_next_item(&roll->rows, &roll->offset, &raw)) == OK) {
+        *out = row_of(&roll->electorate, raw);
+        if (roll->next_sharing.high < out->number &&
+            (status = sorter_next(roll->sharing, &roll->next_sharing)) == NOT_FOUND)
+            roll->next_sharing.high = UINT64_MAX;
+        else if (status != OK)
+            break;
+        if (roll->next_sharing.high == out->number) {
+            out->reason = SHARED_MAILBOX;
+            out->same_mailbox_as = roll->next_sharing.value;
         }
-        add_number(ballots, reason, number);
-        if (reason == OTHER_KIND && electorate->chosen)
-            continue;
-        if (belenios && reason != BALLOT &&
-            json_object_set_new(member, "left_out", json_string(names[reason])) != 0)
-            return NO_MEMORY;
-        list_add(listed, member);
+        add_number(&roll->ballots, out->reason, (json_int_t)out->number);
+        if (out->reason != OTHER_KIND || !roll->electorate.chosen)
+            return true;
     }
-    return status == NOT_FOUND ? OK : status;
+    /* A chapter's roll does not show the kind of a removed member, so only the tally tells how
+     * many  voters. */
+    const size_t present = count[BALLOT] + count[NO_ADDRESS] + count[SHARED_MAILBOX];
+
+    roll->gone = roll->all                ? count[REMOVED]
+                 : present < roll->voters ? roll->voters - present
+                                          : 0;
+    roll->code =
+        report_temporary(session_options(roll->session), status == NOT_FOUND ? OK : status);
+    return false;
 }
 
 /* Get the count date, and this chapter's figures for it. */
@@ -179,35 +204,36 @@ static enum exit_code get_own_figures(struct session *session, const char *date,
     return EXIT_OK;
 }
 
-enum exit_code roll_read(struct session *session, const char *date,
-                         const struct electorate *electorate, bool belenios, struct roll *out)
+enum exit_code roll_read(struct session *session, const char *date, const json_t *args,
+                         struct roll *out)
 {
-    json_auto_t *args = json_pack("{ss}", "date", date);
-    CLEANUP(list_done) struct list all = { .session = session };
-    const size_t *count = out->ballots.count;
-    size_t present;
+    json_auto_t *wanted =
+        json_pack("{sssO*}", "date", date, "all", json_object_get(args, "all"));
+    CLEANUP(pages_done) struct pages pages = pages_of(session, "roll.list", wanted);
     enum exit_code code;
 
-    *out = (struct roll){ .members.session = session, .figures = json_array() };
-    if ((code = list_fetch(&all, "roll.list", args, "members", NULL)) != EXIT_OK ||
-        (code = get_own_figures(session, date, out)) != EXIT_OK)
+    *out = (struct roll){ .session = session,
+                          .all = json_flag(args, "all"),
+                          .figures = json_array() };
+    pages.rows_key = "members";
+    if (!electorate_read(session_options(session), args, &out->electorate))
+        return EXIT_USAGE;
+    if ((code = report_temporary(session_options(session), fetch_rows(&pages, out))) !=
+            EXIT_OK ||
+        (code = pages.code) != EXIT_OK ||
+        (!out->all && (code = get_own_figures(session, date, out)) != EXIT_OK))
         return code;
-    code =
-        report_temporary(session_options(session), sort_members(electorate, &all, belenios,
-                                                                &out->members, &out->ballots));
-    if (code != EXIT_OK || all.code != EXIT_OK || out->members.code != EXIT_OK)
-        return EXIT_FAILED;
-    /* The roll does not show the kind of a removed member, so only the tally tells how many
-     * were voters. */
-    out->voters = voters_in(electorate, json_array_get(out->figures, 0));
-    present = count[BALLOT] + count[NO_ADDRESS] + count[SHARED_MAILBOX];
-    out->gone = present < out->voters ? out->voters - present : 0;
+    out->summary = json_incref(json_object_get(pages.reply, "voter_list"));
+    out->voters =
+        voters_in(&out->electorate, out->all ? out->summary : json_array_get(out->figures, 0));
     return EXIT_OK;
 }
 
 void roll_done(struct roll *roll)
 {
-    list_done(&roll->members);
+    spool_done(&roll->rows);
+    sorter_free(&roll->sharing);
+    json_decref(roll->summary);
     json_decref(roll->figures);
     json_decref(roll->day);
 }
@@ -262,11 +288,18 @@ static json_t *rolls_in_doubt(const json_t *day)
     return codes;
 }
 
+static json_int_t share_of(json_int_t voters, struct share share)
+{
+    return (voters * share.numerator + share.denominator - 1) / share.denominator;
+}
+
 json_t *election_quorum(const struct electorate *electorate, const json_t *day,
                         struct share share)
 {
     const json_t *chapters = json_object_get(day, "chapters");
     const json_int_t voters = (json_int_t)voters_in(electorate, day);
+    const json_t *list = json_object_get(day, "voter_list");
+    const json_int_t people = (json_int_t)voters_in(electorate, list);
     json_t *without = json_array();
     uint64_t expired = 0;
 
@@ -280,17 +313,19 @@ json_t *election_quorum(const struct electorate *electorate, const json_t *day,
             expired += (uint32_t)json_count(chapter, "lapses_waiting");
     }
     return json_pack(
-        "{sssIsIsosIsIsO?sosO?}", "date", json_text(day, "date"), "individuals",
-        json_count(day, "individuals"), "quorum",
-        (voters * share.numerator + share.denominator - 1) / share.denominator, "without_roll",
+        "{sssIsIsosIsIsO?sosO?so*}", "date", json_text(day, "date"), "individuals",
+        json_count(day, "individuals"), "quorum", share_of(voters, share), "without_roll",
         without, "voters", voters, "lapses_waiting", (json_int_t)expired, "lapses_unknown",
         json_object_get(day, "lapses_unknown"), "roll_in_doubt", rolls_in_doubt(day),
-        "without_classes", json_object_get(day, "without_classes"));
+        "without_classes", json_object_get(day, "without_classes"), "listed",
+        list == NULL
+            ? NULL
+            : json_pack("{sIsI}", "voters", people, "quorum", share_of(people, share)));
 }
 
 enum exit_code election_get_day(struct session *session, const char *date, json_t **out_day)
 {
-    json_auto_t *args = json_pack("{ss}", "date", date);
+    json_auto_t *args = json_pack("{sssb}", "date", date, "deep", true);
     json_auto_t *day = NULL;
     enum exit_code code;
 

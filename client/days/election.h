@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* election.h - Decide who votes, read this chapter's voter roll and compute a quorum.
+/* election.h - Decide who votes, read a list of voters and compute a quorum.
  *
  * The `roll` commands and the web UI share this module.  The roll and the quorum take the same
  * kinds of members as voters, so that a quorum is a share of the people who get a ballot. */
 #ifndef CHAPTERCTL_ELECTION_H
 #define CHAPTERCTL_ELECTION_H
 
-#include "client/session/list.h"
+#include "client/base/sorter.h"
+#include "client/base/spool.h"
+#include "client/session/session.h"
 #include "proto/record.h"
 
 #define NUMBERS_SHOWN 20
@@ -32,19 +34,37 @@ struct ballots {
 };
 
 struct roll {
-    struct list members; /* as in "roll.list", but only the kinds that the user chose */
-    json_t *day;         /* from "days.show" */
-    json_t *figures;     /* a list with this chapter's figures, as in "days.show" */
-    struct ballots ballots;
-    uint64_t voters; /* as the quorum counts them */
-    uint64_t gone;   /* voters who have been removed, erased or transferred since the count */
+    struct session *session;
+    struct electorate electorate;
+    bool all; /* the federation's voters, and not only this chapter's */
+    enum exit_code code;
+    struct spool rows;
+    uint64_t offset;
+    struct sorter *sharing; /* high: a number; value: an earlier one with the same mailbox */
+    struct sort_record next_sharing;
+    json_t *summary;        /* with `all`, the key "voter_list"; the next two are then empty */
+    json_t *day;            /* from "days.show" */
+    json_t *figures;        /* a list with this chapter's figures, as in "days.show" */
+    struct ballots ballots; /* like `gone`, complete once all rows have been read */
+    uint64_t voters;        /* as the quorum counts them */
+    uint64_t gone; /* voters who have been removed, erased or transferred since the count */
 };
 
-/* Read this chapter's roll.  For Belenios, set "left_out" in each member who gets no ballot.
- * Call roll_done() even after a failure. */
-enum exit_code roll_read(struct session *session, const char *date,
-                         const struct electorate *electorate, bool belenios,
+struct roll_row {
+    struct slice raw; /* as in "roll.list" */
+    struct slice chapter, email, id, kind, name;
+    uint64_t number;
+    uint64_t same_mailbox_as; /* an earlier number, or 0 */
+    enum reason reason;
+};
+
+/* Fetch the voters that "kinds" and "all" in args select.  Call roll_done() even after a
+ * failure. */
+enum exit_code roll_read(struct session *session, const char *date, const json_t *args,
                          struct roll *out) MUST_CHECK;
+/* Get the next row of the kinds that the user chose.  Return false at the end or after a
+ * failure, so check `code`. */
+bool roll_next(struct roll *roll, struct roll_row *out);
 void roll_done(struct roll *roll);
 
 struct share {

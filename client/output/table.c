@@ -280,7 +280,7 @@ static void report_hidden(const struct table *table)
 
 /* --- printing ---------------------------------------------------------------------------- */
 
-static void print_csv_text(FILE *stream, const char *text)
+void table_print_csv_text(FILE *stream, const char *text)
 {
     const bool formula = text[0] != '\0' && strchr("=+-@\t\r", text[0]) != NULL;
     const bool quoted = formula || text[strcspn(text, ",;\"\t\r\n")] != '\0' ||
@@ -301,7 +301,7 @@ void table_print_csv_field(FILE *stream, const char *text)
 {
     char *escaped = isatty(fileno(stream)) == 1 ? print_escaped_copy(text) : NULL;
 
-    print_csv_text(stream, escaped == NULL ? text : escaped);
+    table_print_csv_text(stream, escaped == NULL ? text : escaped);
     free(escaped);
 }
 
@@ -332,7 +332,7 @@ static void print_csv_cell(const struct printer *printer, size_t position, const
     else if (printer->terminal)
         table_print_csv_field(stdout, text);
     else
-        print_csv_text(stdout, text);
+        table_print_csv_text(stdout, text);
 }
 
 static void print_aligned(struct printer *printer, size_t position, const char *text,

@@ -66,5 +66,7 @@ enum exit_code table_print_object(const struct options *options, const char *con
 /* Print one CSV field (RFC 4180).  Put an apostrophe before text that a spreadsheet would run
  * as a formula.  Escape control characters if the stream is a terminal. */
 void table_print_csv_field(FILE *stream, const char *text);
+/* Do the same for a stream that is known not to be a terminal. */
+void table_print_csv_text(FILE *stream, const char *text);
 
 #endif

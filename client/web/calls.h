@@ -25,10 +25,10 @@
     X("classes", "", false)                                                                    \
     X("classes.set", "fields", true)                                                           \
     X("counts", "by", false)                                                                   \
-    X("days.close", "date without", true)                                                      \
+    X("days.close", "date dry_run without", true)                                              \
     X("days.declare", "date purpose currency rates paid_up due payment", true)                 \
     X("days.list", "", false)                                                                  \
-    X("days.show", "date", false)                                                              \
+    X("days.show", "date deep", false)                                                         \
     X("days.withdraw", "date", true)                                                           \
     X("dues", "date chapter", false)                                                           \
     X("dues.estimate", "date chapter without", false)                                          \

@@ -10,6 +10,7 @@
 #include "client/days/election.h"
 #include "client/days/proof.h"
 #include "client/output/json.h"
+#include "client/session/json_mp.h"
 #include "proto/members/roll.h"
 
 static void answer(const struct reply *reply, enum exit_code code, json_t *result,
@@ -42,37 +43,32 @@ void endpoint_quorum(const struct visitor *visitor, struct reply *reply, json_t 
     answer(reply, code, result, out);
 }
 
-static enum exit_code read_roll(struct reply *reply, const json_t *args, struct roll *out)
-{
-    struct electorate electorate;
-
-    return electorate_read(&reply->options, args, &electorate)
-               ? roll_read(reply->session, json_text(args, "date"), &electorate, false, out)
-               : EXIT_USAGE;
-}
-
-/* {date, kinds?} -> {voters, gone, no_address, shared_mailbox} */
+/* {date, kinds?, all?} -> {voters, gone, no_address, shared_mailbox, voter_list?} */
 void endpoint_roll_summary(const struct visitor *visitor, struct reply *reply, json_t *args,
                            struct http_answer *out)
 {
     CLEANUP(roll_done) struct roll roll = { .figures = NULL };
-    const enum exit_code code = read_roll(reply, args, &roll);
+    const enum exit_code code = roll_read(reply->session, json_text(args, "date"), args, &roll);
+    struct roll_row row;
+
+    while (code == EXIT_OK && roll_next(&roll, &row))
+        continue;
     json_auto_t *result = json_pack(
-        "{sIsIsIsI}", "voters", (json_int_t)roll.voters, "gone", (json_int_t)roll.gone,
-        "no_address", (json_int_t)roll.ballots.count[NO_ADDRESS], "shared_mailbox",
-        (json_int_t)roll.ballots.count[SHARED_MAILBOX]);
+        "{sO*sIsIsIsI}", "voter_list", roll.summary, "voters", (json_int_t)roll.voters, "gone",
+        (json_int_t)roll.gone, "no_address", (json_int_t)roll.ballots.count[NO_ADDRESS],
+        "shared_mailbox", (json_int_t)roll.ballots.count[SHARED_MAILBOX]);
 
     (void)visitor;
-    answer(reply, code, result, out);
+    answer(reply, code != EXIT_OK ? code : roll.code, result, out);
 }
 
-/* {date, kinds?, titles: [5 texts], types: {kind: text}} -> the rows of `roll export` as a
+/* {date, kinds?, all?, titles: [texts], types: {kind: text}} -> the rows of `roll export` as a
  * workbook, with titles and kinds in the reader's words */
 void endpoint_roll_export(const struct visitor *visitor, struct reply *reply, json_t *args,
                           struct http_answer *out)
 {
     CLEANUP(roll_done) struct roll roll = { .figures = NULL };
-    const enum exit_code code = read_roll(reply, args, &roll);
+    const enum exit_code code = roll_read(reply->session, json_text(args, "date"), args, &roll);
     const json_t *types = json_object_get(args, "types");
     json_auto_t *sheet = json_pack("{s[O?]}", "rows", json_object_get(args, "titles"));
 
@@ -80,19 +76,24 @@ void endpoint_roll_export(const struct visitor *visitor, struct reply *reply, js
         reply_failed(reply, code, NULL, out);
         return;
     }
-    for (const json_t *member; (member = list_next(&roll.members)) != NULL;) {
+    for (struct roll_row voter; roll_next(&roll, &voter);) {
+        json_auto_t *member = json_mp_read(voter.raw);
+        json_auto_t *same = voter.same_mailbox_as != 0
+                                ? json_integer((json_int_t)voter.same_mailbox_as)
+                                : json_null();
         json_t *row = json_pack(
-            "[IO?O?O?O?]", json_count(member, "number"), json_object_get(member, "id"),
+            "[IO?O?O?O?O*O*]", json_count(member, "number"), json_object_get(member, "id"),
             json_object_get(types, json_text(member, "kind")), json_object_get(member, "name"),
-            json_object_get(member, "email"));
+            json_object_get(member, "email"), json_object_get(member, "chapter"),
+            roll.all ? same : NULL);
 
         if (json_array_append_new(json_object_get(sheet, "rows"), row) != 0) {
             reply_error(out, 500, "out of memory", "");
             return;
         }
     }
-    if (roll.members.code != EXIT_OK)
-        reply_failed(reply, roll.members.code, NULL, out);
+    if (roll.code != EXIT_OK)
+        reply_failed(reply, roll.code, NULL, out);
     else
         endpoint_spreadsheet(visitor, reply, sheet, out);
 }

@@ -29,10 +29,8 @@ enum exit_code day_print_classes(const struct options *options, const json_t *da
 {
     static const struct table_column columns[] = {
         { "CLASS", "class", NULL, 0, 0 },
-        { "INDIVIDUALS", "individuals", NULL, COLUMN_RIGHT, 0 },
-        { "ORGS", "organizations", NULL, COLUMN_RIGHT, 1 },
-        { "AFFILIATES", "affiliates", NULL, COLUMN_RIGHT, 2 },
-        { "OF THESE EXPIRED", "expired", NULL, COLUMN_RIGHT, 0 }
+        { "MEMBERS", "members", NULL, COLUMN_RIGHT, 0 },
+        { "OF THESE EXPIRED", "members_expired", NULL, COLUMN_RIGHT, 0 }
     };
     const json_t *rows = json_object_get(day, "classes");
     const size_t count = json_array_size(rows);
@@ -78,6 +76,6 @@ void day_print_class_difference(const json_t *day, const json_t *chapter)
             list_of(json_object_get(chapter, "classes"), lists[0]), list_of(at_hq, lists[1]),
             json_text(chapter, "chapter"),
             strcmp(json_text(day, "for"), "election") == 0
-                ? ", and leaves the chapter without a voter roll"
+                ? ", and leaves its voters without proofs"
                 : "");
 }

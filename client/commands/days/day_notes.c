@@ -7,7 +7,6 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "proto/base/text_add.h"
-#include "proto/base/words.h"
 #include "proto/record.h"
 
 #include <stdio.h>
@@ -110,34 +109,32 @@ void day_note_expired(const struct options *options, const json_t *day, const js
     }
 }
 
-json_int_t day_members(const json_t *day)
+json_t *day_members(const json_t *figures)
 {
-    return json_count(day, "memberships") - json_count(day, "linked");
+    json_t *copy = json_deep_copy(figures);
+
+    (void)json_object_update(copy, json_object_get(figures, "members_by_kind"));
+    return copy;
 }
 
-void day_note_linked(const struct options *options, const json_t *day)
+void day_print_members(const json_t *figures, const char *where)
 {
-    const json_t *twice = json_object_get(day, "twice_counted");
-    char note[NOTE_SIZE];
+    const bool once = json_object_get(figures, "members") != NULL; /* not an older daemon */
+    json_auto_t *kinds = day_members(figures);
+    char parts[NOTE_SIZE] = "";
 
-    (void)snprintf(note, sizeof note,
-                   "%lld of the %lld memberships %s to a record at HQ. Those people count and "
-                   "vote only at HQ, "
-                   "so the federation has %lld %s.",
-                   json_count(day, "linked"), json_count(day, "memberships"),
-                   json_plural(day, "linked", "is linked", "are linked"), day_members(day),
-                   words_plural((uint64_t)day_members(day), "member", "members"));
-    if (json_count(day, "linked") != 0)
-        print_note(options, note);
-    for (size_t i = 0; i < json_array_size(twice); i++) {
-        const json_t *person = json_array_get(twice, i);
-
-        (void)snprintf(note, sizeof note,
-                       "HQ's member %s may count twice: %s has the same person, who was not "
-                       "linked when the date began",
-                       json_text(person, "id"), json_text(person, "chapter"));
-        print_note(options, note);
-    }
+    if (json_object_get(figures, "members_by_kind") != NULL ||
+        json_count(figures, "linked") == 0)
+        text_add(parts, sizeof parts, ": %lld %s, %lld %s, %lld %s",
+                 json_count(kinds, "individuals"),
+                 json_plural(kinds, "individuals", "individual", "individuals"),
+                 json_count(kinds, "organizations"),
+                 json_plural(kinds, "organizations", "organization", "organizations"),
+                 json_count(kinds, "affiliates"),
+                 json_plural(kinds, "affiliates", "affiliate", "affiliates"));
+    print_line("%lld %s%s%s", json_count(figures, once ? "members" : "memberships"),
+               once ? json_plural(figures, "members", "member", "members") : "memberships",
+               where, parts);
 }
 
 void day_note_elsewhere(const struct options *options, const json_t *rows)

@@ -21,10 +21,10 @@ const char *day_rates_text(const json_t *terms, char out[DAY_RATES_TEXT_SIZE]);
 void day_note_former_rates(const struct options *options, const json_t *day);
 /* Print one note for each chapter whose figures include expired memberships. */
 void day_note_expired(const struct options *options, const json_t *day, const json_t *chapters);
-/* Return the members of a count date or a certificate.  A linked person counts once. */
-json_int_t day_members(const json_t *day);
-/* Say how many of its memberships are linked, if any. */
-void day_note_linked(const struct options *options, const json_t *day);
+/* Copy a total or a row, with its members of each kind in place of its memberships. */
+json_t *day_members(const json_t *figures);
+/* Print the members, in total and by kind.  `where` follows the total. */
+void day_print_members(const json_t *figures, const char *where);
 /* Print one note for each row of dues that leaves out linked members. */
 void day_note_elsewhere(const struct options *options, const json_t *rows);
 /* Name the chapters in "lapses_unknown", whose figures may include expired memberships. */

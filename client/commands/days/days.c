@@ -18,6 +18,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "client/commands/days/day_review.h"
 #include "proto/base/text_add.h"
 #include "proto/record.h"
 
@@ -49,6 +50,15 @@ static const struct table_column chapter_columns[] = {
       COLUMN_RIGHT | COLUMN_VERBOSE, 5 },
     { "CAME", "came", "when the chapter's signed count reached this node", COLUMN_VERBOSE, 1 },
     REGION_COLUMN
+};
+
+/* Scripts rely on the columns of the CSV form, so only people get these.  Members go by their
+ * home. */
+static const struct table_column home_columns[] = {
+    { "REGION", "region", NULL, COLUMN_SHRINKS, 0 },
+    { "CHAPTERS", "chapters", NULL, COLUMN_RIGHT, 1 },
+    { "MEMBERS", "members", NULL, COLUMN_RIGHT, 0 },
+    { "NOT COUNTED", "not_counted", NULL, COLUMN_RIGHT, 0 }
 };
 
 static const struct table_column region_columns[] = {
@@ -92,59 +102,6 @@ static void add_chapter(struct table *table, const json_t *chapter)
     }
 }
 
-/* Return whether the count was taken more than an hour after the date began. */
-static bool is_late(const char *at, const char *date)
-{
-    return strlen(at) > 13 && (strncmp(at, date, 10) != 0 || strncmp(at + 10, "T00", 3) != 0);
-}
-
-static void print_remarks(const json_t *chapter, const char *date)
-{
-    const char *code = json_text(chapter, "chapter");
-    const char *at = json_text(chapter, "at");
-
-    if (json_flag(chapter, "signed_two"))
-        print_line("%s signed two different counts, so the first one that reached HQ is used",
-                   code);
-    if (strcmp(json_text(chapter, "counted_by"), "chapter") != 0)
-        return;
-    if (at[0] == '\0')
-        print_line("%s: by this chapter's clock, the date had not begun. Either its clock or "
-                   "HQ's is wrong.",
-                   code);
-    else if (is_late(at, date) && strcmp(code, "hq") != 0)
-        print_line("%s counted late, so its figures include changes up to %s", code, at);
-}
-
-static void print_missing(const json_t *missing, const json_t *day)
-{
-    static const char *const reasons[][2] = {
-        { "silent", "its count has not arrived" },
-        { "older", "its chapterd is too old to support count dates and needs an update" },
-        { "forked", "it signed two conflicting histories of changes (forked)" },
-        { "shut-out", "HQ has suspended or revoked it" },
-        { "late", "it signed a count, but HQ closed the date without it" },
-        { "different", "its signed count does not match its member list" },
-        { "malformed", "its signed count is malformed" },
-        { "wrong-key", "its count is not signed with its key" },
-        { "too-large", "its count exceeds the number of members that it may have" },
-        { "replaced", "HQ accepted a different count from the one on this node" },
-        { "not-here", "the count that HQ accepted has not reached this node" }
-    };
-    const char *reason = json_text(missing, "problem");
-    const char *heard = json_text(missing, "heard");
-
-    for (size_t i = 0; i < COUNT_OF(reasons); i++)
-        if (strcmp(reason, reasons[i][0]) == 0)
-            reason = reasons[i][1];
-    if (strcmp(state_of(day), "closed") == 0)
-        print_line("closed without %s: %s", json_text(missing, "chapter"), reason);
-    else
-        print_line("%s has been missing since %s: %s%s%s", json_text(missing, "chapter"),
-                   json_text(day, "opened"), reason,
-                   heard[0] != '\0' ? "; last heard from at " : "", heard);
-}
-
 static void print_heading(const struct options *options, const json_t *day)
 {
     const char *purpose = json_text(day, "for");
@@ -161,15 +118,7 @@ static void print_heading(const struct options *options, const json_t *day)
     else if (json_flag(day, "paid_up") && json_text(day, "currency")[0] == '\0')
         print_line("if this date gets dues, they will be only for paid-up members");
     if (json_text(day, "opened")[0] != '\0')
-        print_line("%lld %s: %lld %s, %lld %s, %lld %s", json_count(day, "memberships"),
-                   json_plural(day, "memberships", "membership", "memberships"),
-                   json_count(day, "individuals"),
-                   json_plural(day, "individuals", "individual", "individuals"),
-                   json_count(day, "organizations"),
-                   json_plural(day, "organizations", "organization", "organizations"),
-                   json_count(day, "affiliates"),
-                   json_plural(day, "affiliates", "affiliate", "affiliates"));
-    day_note_linked(options, day);
+        day_print_members(day, "");
     day_note_closed_twice(options, day);
 }
 
@@ -197,6 +146,8 @@ static enum exit_code print_figures(const struct options *options, const json_t 
         table_new_for(options, chapter_columns, COUNT_OF(chapter_columns), chapters);
 
     if (detail != BY_REGION) {
+        if (options->form == OUTPUT_TEXT && json_count(day, "linked") != 0)
+            print_line("Memberships by chapter, %lld in all:", json_count(day, "memberships"));
         for (size_t i = 0; i < json_array_size(chapters); i++)
             add_chapter(table, json_array_get(chapters, i));
         const enum exit_code code = table_print(table);
@@ -207,6 +158,8 @@ static enum exit_code print_figures(const struct options *options, const json_t 
             return code;
         fputc('\n', stdout);
     }
+    if (options->form == OUTPUT_TEXT && json_count(day, "linked") != 0)
+        return regions_print(options, home_columns, COUNT_OF(home_columns), day);
     return regions_print(options, region_columns, COUNT_OF(region_columns), day);
 }
 
@@ -246,18 +199,13 @@ static enum exit_code print_day(const struct options *options, const json_t *day
                                 enum detail detail)
 {
     const json_t *chapters = json_object_get(day, "chapters");
-    const json_t *missing = json_object_get(day, "why_missing");
     const bool whole = detail != SUMMARY && json_array_size(chapters) != 0;
     enum exit_code code = EXIT_OK;
 
     if (options->form == OUTPUT_CSV) {
         withheld_note(options, day, WITHHELD_IN_TALLIES);
-        day_note_linked(options, day);
         day_note_former_rates(options, day);
-        day_note_without_classes(options, day);
-        day_note_expired(options, day, chapters);
-        day_note_unknown(options, day);
-        day_note_alarms(options, day);
+        (void)day_print_review(options, day);
         day_note_groups(options, day);
         return print_figures(options, day, detail);
     }
@@ -272,17 +220,8 @@ static enum exit_code print_day(const struct options *options, const json_t *day
     } else {
         day_note_groups(options, day);
     }
-    for (size_t i = 0; i < json_array_size(chapters); i++) {
-        print_remarks(json_array_get(chapters, i), json_text(day, "date"));
-        day_print_class_difference(day, json_array_get(chapters, i));
-    }
-    day_note_without_classes(options, day);
-    day_note_expired(options, day, chapters);
-    day_note_unknown(options, day);
-    day_note_alarms(options, day);
-    for (size_t i = 0; i < json_array_size(missing); i++)
-        if (whole || strcmp(state_of(day), "closed") == 0)
-            print_missing(json_array_get(missing, i), day);
+    if (code == EXIT_OK)
+        code = day_print_review(options, day);
     if (whole)
         print_next_step(options, day);
     return code;
@@ -293,7 +232,7 @@ static enum exit_code ask(struct session *session, const char *command, json_t *
 {
     const struct options *options = session_options(session);
     json_auto_t *day = NULL;
-    const enum exit_code code = session_request(session, command, args, &day);
+    enum exit_code code = session_request(session, command, args, &day);
 
     if (code != EXIT_OK)
         return code;
@@ -303,12 +242,20 @@ static enum exit_code ask(struct session *session, const char *command, json_t *
         report_warning(options,
                        "a chapter with an older chapterd cannot show rates this large. It "
                        "counts as usual, and shows its dues after an upgrade.");
-    if (options->form == OUTPUT_JSON && detail == SUMMARY)
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, day);
+    else
+        code = print_day(options, day, detail);
+    if (options->form == OUTPUT_JSON ? detail == SUMMARY : json_text(day, "opened")[0] == '\0')
         day_note_without_classes(options, day);
-    if (options->form != OUTPUT_JSON)
-        return print_day(options, day, detail);
-    print_json(stdout, day);
-    return EXIT_OK;
+    if (json_flag(args, "dry_run") && options->form == OUTPUT_TEXT) {
+        print_line("%sNothing was changed.",
+                   json_array_size(json_object_get(day, "review")) == 0
+                       ? "No chapter needs a look. "
+                       : "");
+        print_next_step(options, day);
+    }
+    return code;
 }
 
 enum exit_code days_declare(struct session *session, json_t *args)
@@ -326,16 +273,15 @@ COMMAND(days_list, "days", "list", "", "list the dates on which members are offi
 
 static enum exit_code run_days_list(struct session *session, struct arguments arguments)
 {
-    static const struct table_column columns[] = {
-        { "DATE", "date", NULL, 0, 0 },
-        { "FOR", "for", NULL, 0, 0 },
-        { "STATE", "state", NULL, 0, 0 },
-        { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT, 0 },
-        { "MISSING", "missing", NULL, COLUMN_RIGHT, 0 },
-        { "RATES CHANGED", "rates_changed", NULL, 0, 0 }
-    };
+    struct table_column columns[] = { { "DATE", "date", NULL, 0, 0 },
+                                      { "FOR", "for", NULL, 0, 0 },
+                                      { "STATE", "state", NULL, 0, 0 },
+                                      { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT, 0 },
+                                      { "MISSING", "missing", NULL, COLUMN_RIGHT, 0 },
+                                      { "RATES CHANGED", "rates_changed", NULL, 0, 0 } };
     const struct options *options = session_options(session);
     json_auto_t *days = NULL;
+    bool linked = false;
     enum exit_code code;
 
     if ((code = answer_gather(session, "days.list", arguments.args, "days", &days)) != EXIT_OK)
@@ -356,16 +302,20 @@ static enum exit_code run_days_list(struct session *session, struct arguments ar
         (void)json_object_set_new(
             day, "missing", missing != 0 ? json_integer((json_int_t)missing) : json_null());
         if (json_text(day, "opened")[0] == '\0')
-            (void)json_object_del(day, "memberships");
+            (void)json_object_update_new(day, json_pack("{snsn}", "members", "memberships"));
+        linked |= json_count(day, "linked") != 0;
     }
-    /* Scripts rely on the columns of the CSV form, so only people get the last column. */
-    return table_print_objects(options, columns,
-                               COUNT_OF(columns) - (options->form == OUTPUT_CSV), days);
+    /* Scripts rely on the columns of the CSV form, so there the members come last, if at
+     * all. */
+    columns[options->form == OUTPUT_CSV ? 5 : 3] =
+        (struct table_column){ "MEMBERS", "members", NULL, COLUMN_RIGHT, 0 };
+    return table_print_objects(
+        options, columns, COUNT_OF(columns) - (options->form == OUTPUT_CSV && !linked), days);
 }
 
 COMMAND(days_show, "days", "show", "DATE [--by region]",
         "show each chapter's figures for a count date", COMMAND_READS, WORDS(1, 1),
-        "Also lists the chapters whose figures are still missing.\n"
+        "Also lists the chapters whose figures are missing or need a look.\n"
         "\n"
         "  --by region  show only the subtotal of each region\n"
         "  -v           explain the columns and show more of them\n"
@@ -434,16 +384,18 @@ static enum exit_code run_days_withdraw(struct session *session, struct argument
     return EXIT_OK;
 }
 
-COMMAND(days_close, "days", "close", "DATE [--without CODES]",
+COMMAND(days_close, "days", "close", "DATE [--dry-run] [--without CODES]",
         "make the figures of a count date final (HQ)", WORDS(1, 1),
         "Signs the federation's totals for that date. This cannot be undone.\n"
         "\n"
+        "  --dry-run        only show the totals and the chapters that need a look\n"
         "  --without CODES  close the date without the figures of these chapters, such\n"
         "                   as fr,lu. HQ's own count of their members is used instead.\n"
         "\n"
         "Example:\n"
-        "  chapterctl days close 2027-07-01\n",
-        RULES({ "--without", "without", ARGUMENT_LIST }));
+        "  chapterctl days close 2027-07-01 --dry-run\n",
+        RULES({ "--dry-run", "dry_run", ARGUMENT_FLAG },
+              { "--without", "without", ARGUMENT_LIST }));
 
 static enum exit_code run_days_close(struct session *session, struct arguments arguments)
 {
@@ -461,7 +413,7 @@ static enum exit_code run_days_close(struct session *session, struct arguments a
             at += strcspn(at, ", ");
         }
     (void)json_object_set(arguments.args, "without", codes);
-    return confirm_close(session, arguments.words[0])
+    return json_flag(arguments.args, "dry_run") || confirm_close(session, arguments.args)
                ? ask(session, "days.close", arguments.args, SUMMARY)
                : EXIT_FAILED;
 }

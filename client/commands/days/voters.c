@@ -10,6 +10,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "client/session/json_mp.h"
 #include "client/session/session.h"
 #include "proto/base/text_key.h"
 #include "proto/base/words.h"
@@ -17,23 +18,110 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 /* --- export ------------------------------------------------------------------------------- */
 
-static enum exit_code print_addresses(struct list *members)
+static void print_addresses(struct roll *roll)
 {
     char address[RECORD_SIZE_MAX];
-    const json_t *member;
 
-    while ((member = list_next(members)) != NULL) {
-        if (json_object_get(member, "left_out") != NULL)
-            continue;
-        (void)slice_copy_text(text_trim(slice_of_text(json_text(member, "email"))), address,
-                              sizeof address);
-        print_escaped(stdout, address);
-        fputc('\n', stdout);
+    for (struct roll_row row; roll_next(roll, &row);)
+        if (row.reason == BALLOT) {
+            (void)slice_copy_text(text_trim(row.email), address, sizeof address);
+            print_escaped(stdout, address);
+            fputc('\n', stdout);
+        }
+}
+
+static void print_csv(struct roll *roll)
+{
+    const bool terminal = isatty(STDOUT_FILENO) == 1;
+    char text[RECORD_SIZE_MAX];
+
+    printf("number,id,kind,name,email%s\n", roll->all ? ",chapter,same_mailbox_as" : "");
+    for (struct roll_row row; roll_next(roll, &row);) {
+        const struct slice cells[] = { row.id, row.kind, row.name, row.email, row.chapter };
+
+        printf("%" PRIu64, row.number);
+        for (size_t i = 0; i < COUNT_OF(cells) - !roll->all; i++) {
+            (void)slice_copy_text(cells[i], text, sizeof text);
+            fputc(',', stdout);
+            (terminal ? table_print_csv_field : table_print_csv_text)(stdout, text);
+        }
+        if (roll->all && row.same_mailbox_as != 0)
+            printf(",%" PRIu64 "\n", row.same_mailbox_as);
+        else
+            fputs(roll->all ? ",\n" : "\n", stdout);
     }
-    return members->code;
+}
+
+static void print_array(const struct options *options, struct roll *roll, bool belenios)
+{
+    static const char *const reasons[REASON_COUNT] = { [REMOVED] = "removed",
+                                                       [OTHER_KIND] = "kind",
+                                                       [NO_ADDRESS] = "no-address",
+                                                       [SHARED_MAILBOX] = "shared-mailbox" };
+    const char *separator = "";
+
+    fputc('[', stdout);
+    for (struct roll_row row; roll->code == EXIT_OK && roll_next(roll, &row); separator = ",") {
+        json_auto_t *member = json_mp_read(row.raw);
+
+        if (belenios && row.reason != BALLOT)
+            (void)json_object_set_new(member, "left_out", json_string(reasons[row.reason]));
+        if (roll->all && row.same_mailbox_as != 0)
+            (void)json_object_set_new(member, "same_mailbox_as",
+                                      json_integer((json_int_t)row.same_mailbox_as));
+        fputs(separator, stdout);
+        roll->code =
+            report_temporary(options, print_json_part(stdout, member) ? OK : NO_MEMORY);
+    }
+    if (roll->code == EXIT_OK)
+        fputs("]\n", stdout);
+}
+
+/* Compare the federation's list with the signed numbers.  Return true if it is complete. */
+static bool report_list(const struct options *options, const json_t *summary)
+{
+    const json_t *chapters = json_object_get(summary, "chapters");
+    json_int_t signed_count = 0;
+    json_int_t repeated = 0;
+    json_int_t erased = 0;
+    bool complete = true;
+
+    for (size_t i = 0; i < json_array_size(chapters); i++) {
+        const json_t *row = json_array_get(chapters, i);
+
+        signed_count += json_count(row, "signed");
+        repeated += json_count(row, "repeated");
+        erased += json_count(row, "erased");
+        if (json_count(row, "found") == json_count(row, "signed") &&
+            json_count(row, "uncertain") == 0 && !json_flag(row, "withholds"))
+            continue;
+        complete = false;
+        if (json_flag(row, "withholds"))
+            report_warning(options,
+                           "%s withholds names or end dates, so the list lacks its %lld %s. "
+                           "Ask it for the file from chapterctl roll export.",
+                           json_text(row, "chapter"), json_count(row, "signed"),
+                           json_plural(row, "signed", "voter", "voters"));
+        else
+            report_warning(
+                options,
+                "the count of %s has %lld %s, and HQ found %lld. Members who changed before HQ "
+                "could note them: %lld. Check that part of the list with the chapter.",
+                json_text(row, "chapter"), json_count(row, "signed"),
+                json_plural(row, "signed", "voter", "voters"), json_count(row, "found"),
+                json_count(row, "uncertain"));
+    }
+    if (!json_flag(summary, "closed"))
+        report_warning(options, "the date is not closed, so the list may still change");
+    report_notice(
+        options,
+        "voters of all kinds: %lld signed, %lld repeated, %lld erased since, %lld listed",
+        signed_count, repeated, erased, json_count(summary, "listed"));
+    return complete;
 }
 
 static void warn_of(const struct options *options, const struct ballots *ballots,
@@ -47,15 +135,15 @@ static void warn_of(const struct options *options, const struct ballots *ballots
                        ballots->numbers[reason]);
 }
 
-/* Say how the list differs from the voters that the quorum counts for this chapter. */
-static void report_ballots(const struct options *options, const struct electorate *electorate,
-                           const struct roll *roll, bool belenios)
+/* Say how the list differs from the voters that the quorum counts . */
+static void report_ballots(const struct options *options, const struct roll *roll,
+                           bool belenios)
 {
     const struct ballots *ballots = &roll->ballots;
     const uint64_t voters = roll->voters;
     const size_t others = ballots->count[OTHER_KIND];
 
-    if (others != 0 && !electorate->chosen)
+    if (others != 0 && !roll->electorate.chosen)
         report_warning(
             options,
             "the list %s %zu %s. The quorum counts only individuals. If other kinds "
@@ -64,49 +152,53 @@ static void report_ballots(const struct options *options, const struct electorat
             belenios ? "leaves out" : "includes", others,
             words_plural(others, "organization or affiliate", "organizations or affiliates"));
     if (belenios && ballots->count[BALLOT] < voters)
-        report_warning(options,
-                       "the quorum counts %" PRIu64
-                       " %s in this chapter, but the list has %zu %s",
-                       voters, words_plural(voters, "voter", "voters"), ballots->count[BALLOT],
+        report_warning(options, "the quorum counts %" PRIu64 " %s%s, but the list has %zu %s",
+                       voters, words_plural(voters, "voter", "voters"),
+                       roll->all ? "" : " in this chapter", ballots->count[BALLOT],
                        words_plural(ballots->count[BALLOT], "address", "addresses"));
     if (roll->gone != 0)
-        report_warning(options,
-                       "%" PRIu64 " %s been removed, erased or transferred since the count",
-                       roll->gone, words_plural(roll->gone, "voter has", "voters have"));
-    if (belenios)
+        report_warning(options, "%" PRIu64 " %s been removed%s since the count", roll->gone,
+                       words_plural(roll->gone, "voter has", "voters have"),
+                       roll->all ? "" : ", erased or transferred");
+    if (roll->all && ballots->count[NO_ADDRESS] != 0)
+        report_warning(
+            options,
+            "without an e-mail address, HQ cannot tell whether a voter is in two chapters");
+    if (belenios || roll->all)
         warn_of(options, ballots, NO_ADDRESS, "voter has no usable e-mail address",
                 "voters have no usable e-mail address");
     warn_of(options, ballots, SHARED_MAILBOX, "voter has the same mailbox as an earlier voter",
             "voters have the same mailbox as an earlier voter");
 }
 
-static enum exit_code print_roll(const struct options *options,
-                                 const struct electorate *electorate, struct roll *roll,
+static enum exit_code print_roll(const struct options *options, struct roll *roll,
                                  bool belenios)
 {
-    static const struct table_column columns[] = { { "NUMBER", "number", NULL, 0, 0 },
-                                                   { "ID", "id", NULL, 0, 0 },
-                                                   { "KIND", "kind", NULL, 0, 0 },
-                                                   { "NAME", "name", NULL, 0, 0 },
-                                                   { "EMAIL", "email", NULL, 0, 0 } };
     const bool addresses = belenios && options->form != OUTPUT_JSON;
-    const enum exit_code code =
-        addresses ? print_addresses(&roll->members)
-                  : list_print(&roll->members, options, columns, COUNT_OF(columns));
 
-    if (code != EXIT_OK)
-        return code;
-    report_ballots(options, electorate, roll, belenios);
+    if (addresses)
+        print_addresses(roll);
+    else if (options->form == OUTPUT_JSON)
+        print_array(options, roll, belenios);
+    else
+        print_csv(roll);
+    if (roll->code != EXIT_OK)
+        return roll->code;
+    report_ballots(options, roll, belenios);
     day_note_expired(options, roll->day, roll->figures);
-    return addresses && roll->ballots.count[BALLOT] < roll->voters ? EXIT_DIFFERENCES : EXIT_OK;
+    return (roll->all && !report_list(options, roll->summary)) ||
+                   (addresses && roll->ballots.count[BALLOT] < roll->voters)
+               ? EXIT_DIFFERENCES
+               : EXIT_OK;
 }
 
-COMMAND(roll_export, "roll", "export", "DATE [--for plain|belenios] [--kind K...]",
-        "list this chapter's eligible voters for an election", WORDS(1, 1),
+COMMAND(roll_export, "roll", "export", "DATE [--all] [--for plain|belenios] [--kind K...]",
+        "list the eligible voters for an election", WORDS(1, 1),
         "Lists the members who were active and had a vote on the election's count date\n"
         "(the voter roll), with their current names and e-mail addresses. Warnings say\n"
         "how the list differs from the members that the quorum counts.\n"
         "\n"
+        "  --all         list the voters of all chapters, each person once (HQ)\n"
         "  --for FORMAT  choose the format: plain (CSV, the default) or belenios (one\n"
         "                e-mail address per line, for the Belenios voting system)\n"
         "  --kind K      list the members of this kind. Repeat the option for each\n"
@@ -115,20 +207,19 @@ COMMAND(roll_export, "roll", "export", "DATE [--for plain|belenios] [--kind K...
         "\n"
         "Example:\n"
         "  chapterctl roll export 2027-09-15 > voters.csv\n",
-        RULES({ "--for", "for", ARGUMENT_TEXT }, { "--kind", "kinds", ARGUMENT_LIST }));
+        RULES({ "--all", "all", ARGUMENT_FLAG }, { "--for", "for", ARGUMENT_TEXT },
+              { "--kind", "kinds", ARGUMENT_LIST }));
 
 static enum exit_code run_roll_export(struct session *session, struct arguments arguments)
 {
     struct options options = *session_options(session);
     json_auto_t *args = json_object();
     CLEANUP(roll_done) struct roll roll = { .figures = NULL };
-    struct electorate electorate;
     const char *form;
     bool belenios;
     enum exit_code code;
 
-    if (!arguments_date(&options, arguments.words[0], args) ||
-        !electorate_read(&options, arguments.args, &electorate))
+    if (!arguments_date(&options, arguments.words[0], args))
         return EXIT_USAGE;
     form = json_text(arguments.args, "for");
     if (form[0] != '\0' && strcmp(form, "plain") != 0 && strcmp(form, "belenios") != 0) {
@@ -137,12 +228,11 @@ static enum exit_code run_roll_export(struct session *session, struct arguments 
         return EXIT_USAGE;
     }
     belenios = strcmp(form, "belenios") == 0;
-    if ((code = roll_read(session, arguments.words[0], &electorate, belenios, &roll)) !=
-        EXIT_OK)
+    if ((code = roll_read(session, arguments.words[0], arguments.args, &roll)) != EXIT_OK)
         return code;
     if (options.form != OUTPUT_JSON)
         options.form = OUTPUT_CSV;
-    return print_roll(&options, &electorate, &roll, belenios);
+    return print_roll(&options, &roll, belenios);
 }
 
 /* --- quorum ------------------------------------------------------------------------------- */
@@ -152,6 +242,7 @@ static void print_quorum(const struct options *options, const struct electorate 
 {
     const json_t *without = json_object_get(result, "without_roll");
     const json_t *doubted = json_object_get(result, "roll_in_doubt");
+    const json_t *listed = json_object_get(result, "listed");
 
     print_line("the quorum is %lld of the %lld %s counted on %s", json_count(result, "quorum"),
                json_count(result, "voters"),
@@ -160,10 +251,17 @@ static void print_quorum(const struct options *options, const struct electorate 
                    ? json_plural(result, "voters", "voter", "voters")
                    : json_plural(result, "voters", "individual", "individuals"),
                json_text(result, "date"));
-    day_note_linked(options, day);
+    if (listed != NULL) {
+        print_line("with each person once, as in roll export --all, it is %lld of %lld",
+                   json_count(listed, "quorum"), json_count(listed, "voters"));
+        (void)report_list(options, json_object_get(day, "voter_list"));
+    }
     day_note_no_vote(options, day);
     day_note_without_classes(options, day);
-    day_note_expired(options, day, json_object_get(day, "chapters"));
+    if (json_count(day, "members_expired") != 0)
+        print_line("expired members, %s: %lld. See chapterctl days show.",
+                   json_flag(day, "paid_up") ? "left out" : "included",
+                   json_count(day, "members_expired"));
     day_note_unknown(options, day);
     day_note_groups(options, day);
     day_note_closed_twice(options, day);
@@ -180,12 +278,9 @@ static void print_quorum(const struct options *options, const struct electorate 
         print_line("%s may have lost its voter roll in a recovery after the count, but is "
                    "included in this figure. Only that node can tell, with chapterctl status.",
                    json_string_value(json_array_get(doubted, i)));
-    report_notice(options,
-                  "A person who joined two chapters directly is counted twice. This node "
-                  "cannot check that other chapters still have their rolls. At each chapter, "
-                  "chapterctl roll export %s --for belenios reports the voters who would get "
-                  "no ballot.",
-                  json_text(result, "date"));
+    if (listed == NULL)
+        report_notice(options, "A person who joined two chapters directly is counted twice. At "
+                               "HQ, this command also gives the quorum with each person once.");
 }
 
 COMMAND(roll_quorum, "roll", "quorum", "DATE SHARE [--kind K...]",

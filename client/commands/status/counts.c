@@ -3,42 +3,36 @@
 #include <stdio.h>
 
 #include "client/commands/command.h"
+#include "client/commands/days/day_notes.h"
 #include "client/commands/members/withheld.h"
 #include "client/commands/status/trend.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
 /* The name comes last, because right-to-left text could disturb the columns after it. */
-static const struct table_column count_columns[] = {
+static const struct table_column text_columns[] = {
     { "KEY", "key", NULL, 0, 0 },
-    { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT, 0 },
+    { "MEMBERS", "members", NULL, COLUMN_RIGHT | COLUMN_IF_USED, 0 },
     { "INDIVIDUALS", "individuals", NULL, COLUMN_RIGHT, 5 },
     { "ORGANIZATIONS", "organizations", NULL, COLUMN_RIGHT, 6 },
     { "AFFILIATES", "affiliates", NULL, COLUMN_RIGHT, 7 },
+    { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT | COLUMN_IF_USED, 0 },
+    { "EXPIRED", "expired", NULL, COLUMN_RIGHT | COLUMN_IF_USED, 0 },
+    { "STALE", "stale", NULL, COLUMN_IF_USED, 0 },
     { "NAME", "name", NULL, COLUMN_SHRINKS, 8 }
 };
 
-static const struct table_column region_column = { "REGION", "name", NULL, COLUMN_SHRINKS, 0 };
-static const struct table_column linked_column = { "LINKED", "linked", NULL, COLUMN_RIGHT, 0 };
-
-/* Copy the totals or a row, and take the linked members out of its figures. */
-static json_t *without_linked(const json_t *figures)
-{
-    static const char *const keys[][2] = { { "memberships", "linked" },
-                                           { "individuals", "linked_individuals" },
-                                           { "organizations", "linked_organizations" },
-                                           { "affiliates", "linked_affiliates" } };
-    json_t *copy = json_deep_copy(figures);
-
-    for (size_t i = 0; i < COUNT_OF(keys); i++)
-        (void)json_object_set_new(
-            copy, keys[i][0],
-            json_integer(json_count(figures, keys[i][0]) - json_count(figures, keys[i][1])));
-    return copy;
-}
+/* Scripts rely on this order.  The last two are printed only if some members are linked. */
+static const struct table_column csv_columns[] = {
+    { "", "key", NULL, 0, 0 },         { "", "memberships", NULL, 0, 0 },
+    { "", "individuals", NULL, 0, 0 }, { "", "organizations", NULL, 0, 0 },
+    { "", "affiliates", NULL, 0, 0 },  { "", "name", NULL, 0, 0 },
+    { "", "linked", NULL, 0, 0 },      { "", "members", NULL, 0, 0 }
+};
 
 #define SENTENCE_SIZE 160
 
@@ -84,28 +78,42 @@ static void print_apart(const json_t *counts)
                    json_plural(counts, "revoked", "membership", "memberships"));
 }
 
-static void print_totals(const json_t *all)
+static void print_estimate_gaps(const json_t *answer)
 {
-    json_auto_t *counts = without_linked(all);
-    const json_t *persons = json_object_get(counts, "persons");
-    const json_int_t linked = json_count(counts, "linked");
+    const char *by = json_text(answer, "by");
 
-    print_line("%lld %s in %lld %s: %lld %s, %lld %s, %lld %s",
-               json_count(counts, "memberships"),
-               linked != 0 ? json_plural(counts, "memberships", "member", "members")
-                           : json_plural(counts, "memberships", "membership", "memberships"),
-               json_count(counts, "countries"),
-               json_plural(counts, "countries", "country", "countries"),
-               json_count(counts, "individuals"),
-               json_plural(counts, "individuals", "individual", "individuals"),
-               json_count(counts, "organizations"),
-               json_plural(counts, "organizations", "organization", "organizations"),
-               json_count(counts, "affiliates"),
-               json_plural(counts, "affiliates", "affiliate", "affiliates"));
-    if (linked != 0)
-        print_line("counted once: people who joined at HQ also have %lld linked %s in chapters",
-                   linked, json_plural(counts, "linked", "membership", "memberships"));
-    if (json_is_integer(persons))
+    if (json_count(answer, "chapters_revoked") != 0)
+        print_line("Estimates leave out %lld revoked or dissolved %s, except for members whom "
+                   "another chapter took in. "
+                   "They may therefore be lower than they were before.",
+                   json_count(answer, "chapters_revoked"),
+                   json_plural(answer, "chapters_revoked", "chapter", "chapters"));
+    if (strcmp(by, "chapter") == 0 || strcmp(by, "region") == 0)
+        print_line("Estimates count transferred members in their present %s.", by);
+}
+
+static void print_stale(const json_t *codes, const char *why)
+{
+    char text[ORIGINS_MAX * (CODE_SIZE + 2)] = "";
+
+    for (size_t i = 0; json_is_string(json_array_get(codes, i)); i++)
+        (void)text_add_item(text, sizeof text, ", ",
+                            json_string_value(json_array_get(codes, i)));
+    if (text[0] != '\0')
+        print_line("stale, because %s: %s", why, text);
+}
+
+static void print_totals(const json_t *counts)
+{
+    char where[SENTENCE_SIZE];
+
+    (void)snprintf(where, sizeof where, " in %lld %s", json_count(counts, "countries"),
+                   json_plural(counts, "countries", "country", "countries"));
+    day_print_members(counts, where);
+    if (json_count(counts, "expired") != 0)
+        print_line("%lld of them %s expired, but still counted", json_count(counts, "expired"),
+                   json_plural(counts, "expired", "is", "are"));
+    if (json_is_integer(json_object_get(counts, "persons")))
         print_line("%lld distinct %s", json_count(counts, "persons"),
                    json_plural(counts, "persons", "person", "people"));
     print_apart(counts);
@@ -114,7 +122,7 @@ static void print_totals(const json_t *all)
             "This is an estimate, because no count was taken on %.10s. It counts today's "
             "members who joined before that date, so people who have left since are missing.",
             json_text(counts, "as_of"));
-        trend_print_estimate_gaps(counts);
+        print_estimate_gaps(counts);
         return;
     }
     if (json_count(counts, "missing") != 0)
@@ -130,66 +138,45 @@ static void print_totals(const json_t *all)
                    ? json_plural(counts, "chapters_current", "signed its figures",
                                  "signed their figures")
                    : json_plural(counts, "chapters_current", "is current", "are current"));
-    const json_t *stale = json_object_get(counts, "stale_lists");
-
-    for (size_t i = 0; json_is_string(json_array_get(stale, i)); i++)
-        print_line(
-            "The scheduled import of %s is not up to date. To see why: chapterctl status",
-            json_string_value(json_array_get(stale, i)));
+    print_stale(json_object_get(counts, "stale_chapters"), "changes may not have arrived");
+    print_stale(json_object_get(counts, "stale_lists"),
+                "the scheduled import is not up to date");
 }
 
-/* Print rows of memberships, with a column for the linked ones if there are any.  If `once`,
- * take those out instead.  Scripts rely on the order of CSV columns, so a new one is last. */
-static enum exit_code print_rows(const struct options *options, const json_t *rows,
-                                 bool regions, bool once)
+static bool has_code(const json_t *codes, const json_t *row)
 {
-    struct table_column columns[COUNT_OF(count_columns) + 1];
-    CLEANUP(table_free) struct table *table = NULL;
-    size_t count = COUNT_OF(count_columns);
-    bool linked = false;
+    for (size_t i = 0; i < json_array_size(codes); i++)
+        if (json_equal(json_array_get(codes, i), json_object_get(row, "key")))
+            return true;
+    return false;
+}
 
-    memcpy(columns, count_columns, sizeof count_columns);
-    for (size_t i = 0; i < json_array_size(rows); i++)
-        linked |= json_count(json_array_get(rows, i), "linked") != 0;
-    if (regions)
-        columns[count - 1] = region_column;
-    if (once) {
-        columns[1].title = "MEMBERS";
-    } else if (linked) {
-        columns[count] = columns[count - 1];
-        columns[options->form == OUTPUT_CSV ? count : count - 1] = linked_column;
-        count++;
-    }
-    table = table_new(options, columns + regions, count - regions);
+/* The members add up to the total.  A chapter's own size is its memberships. */
+static enum exit_code print_rows(const struct options *options, const json_t *counts,
+                                 const json_t *rows)
+{
+    const bool regions = strcmp(json_text(counts, "by"), "region") == 0;
+    const bool chapters = strcmp(json_text(counts, "by"), "chapter") == 0;
+    json_auto_t *shown = json_array();
+
     for (size_t i = 0; i < json_array_size(rows); i++) {
-        json_t *given = json_array_get(rows, i);
-        json_auto_t *row = once ? without_linked(given) : json_incref(given);
+        json_auto_t *row = day_members(json_array_get(rows, i));
 
-        if (json_count(row, "memberships") == 0)
-            continue;
-        table_row_of(table, row);
+        if (json_object_get(row, "members") != NULL &&
+            (!chapters || json_count(counts, "linked") == 0))
+            (void)json_object_del(row, "memberships");
+        if (json_count(row, "expired") == 0)
+            (void)json_object_del(row, "expired");
+        if (chapters && (has_code(json_object_get(counts, "stale_chapters"), row) ||
+                         has_code(json_object_get(counts, "stale_lists"), row)))
+            (void)json_object_set_new(row, "stale", json_true());
         if (regions && json_is_null(json_object_get(row, "key")))
-            table_cell(table, "name", NO_REGION);
+            (void)json_object_set_new(row, "name", json_string(NO_REGION));
+        if (json_count(row, "members") + json_count(row, "memberships") != 0)
+            (void)json_array_append(shown, row);
     }
-    return table_print(table);
-}
-
-/* A chapter's or region's row has all its members.  Other rows add up to the total. */
-static enum exit_code print_grouped(const struct options *options, const json_t *counts)
-{
-    const char *by = json_text(counts, "by");
-    const bool regions = strcmp(by, "region") == 0;
-    bool once = json_count(counts, "linked") != 0 && !regions && strcmp(by, "chapter") != 0;
-
-    if (once && strcmp(json_text(counts, "source"), "tallies") == 0 &&
-        strcmp(by, "kind") != 0) {
-        print_line("The rows count memberships, because a tally does not divide its linked "
-                   "members by %s.",
-                   by);
-        once = false;
-    }
-    fputc('\n', stdout);
-    return print_rows(options, json_object_get(counts, "rows"), regions, once);
+    return table_print_objects(options, text_columns + regions,
+                               COUNT_OF(text_columns) - regions, shown);
 }
 
 static enum exit_code print_rows_apart(const struct options *options, const char *title,
@@ -198,17 +185,17 @@ static enum exit_code print_rows_apart(const struct options *options, const char
     if (json_array_size(rows) == 0)
         return EXIT_OK;
     printf("\n%s (not in the total):\n", title);
-    return print_rows(options, rows, false, false);
+    return print_rows(options, NULL, rows);
 }
 
-/* Scripts rely on the order of the totals, so `groups` and `linked` come last, if at all. */
+/* Scripts rely on the order of the totals, so new ones come last, if at all. */
 static enum exit_code print_csv(const struct options *options, const json_t *counts)
 {
-    static const char *const order[] = {
-        "as_of",     "chapters_current", "chapters_total", "memberships", "persons",
-        "countries", "individuals",      "organizations",  "affiliates",  "revoked",
-        "source",    "groups",           "linked",         NULL
-    };
+    static const char *const order[] = { "as_of",       "chapters_current", "chapters_total",
+                                         "memberships", "persons",          "countries",
+                                         "individuals", "organizations",    "affiliates",
+                                         "revoked",     "source",           "groups",
+                                         "linked",      "members",          NULL };
     const json_t *rows = json_object_get(counts, "rows");
     json_auto_t *totals = json_object();
     char text[SENTENCE_SIZE];
@@ -218,14 +205,18 @@ static enum exit_code print_csv(const struct options *options, const json_t *cou
             report_notice(options, "%s", say_apart(counts, true, text));
         if (json_array_size(json_object_get(counts, "revoked_rows")) != 0)
             report_notice(options, "%s", say_apart(counts, false, text));
-        return print_rows(options, rows, false, false);
+        return table_print_objects(
+            options, csv_columns,
+            COUNT_OF(csv_columns) - (json_count(counts, "linked") == 0 ? 2 : 0), rows);
     }
     for (size_t i = 0; order[i] != NULL; i++)
         (void)json_object_set(totals, order[i], json_object_get(counts, order[i]));
     if (json_count(counts, "groups_total") == 0)
         (void)json_object_del(totals, "groups");
-    if (json_count(counts, "linked") == 0)
+    if (json_count(counts, "linked") == 0) {
         (void)json_object_del(totals, "linked");
+        (void)json_object_del(totals, "members");
+    }
     return table_print_object(options, order, totals);
 }
 
@@ -263,8 +254,10 @@ static enum exit_code print_counts(const struct options *options, const json_t *
     }
     print_totals(counts);
     note_withheld(options, counts);
-    if (json_array_size(rows) > 0)
-        code = print_grouped(options, counts);
+    if (json_array_size(rows) > 0) {
+        fputc('\n', stdout);
+        code = print_rows(options, counts, rows);
+    }
     if (code == EXIT_OK && strcmp(by, "chapter") == 0)
         code =
             print_rows_apart(options, "Interest groups", json_object_get(counts, "group_rows"));

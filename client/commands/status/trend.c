@@ -25,7 +25,7 @@
 struct line {
     const json_t *points;
     const json_t *series; /* NULL: use the totals in points */
-    size_t last;
+    size_t first, last;   /* of the points to show */
 };
 
 static double figure_at(const struct line *line, size_t point, const char *key)
@@ -38,13 +38,13 @@ static double figure_at(const struct line *line, size_t point, const char *key)
 
 static double value_at(const struct line *line, size_t point)
 {
-    return figure_at(line, point, "memberships") - figure_at(line, point, "linked");
+    return figure_at(line, point, "members");
 }
 
 /* Check whether any of the totals has that figure. */
 static bool has_any(const struct line *line, const char *key)
 {
-    for (size_t point = 0; point <= line->last; point++)
+    for (size_t point = line->first; point <= line->last; point++)
         if (figure_at(line, point, key) != 0)
             return true;
     return false;
@@ -68,7 +68,7 @@ static size_t point_of(const struct line *line, int32_t date)
 {
     size_t point = line->last;
 
-    while (point > 0 && date_at(line, point) > date)
+    while (point > line->first && date_at(line, point) > date)
         point--;
     return point;
 }
@@ -77,7 +77,7 @@ static double highest_of(const struct line *line)
 {
     double highest = 1;
 
-    for (size_t point = 0; point <= line->last; point++)
+    for (size_t point = line->first; point <= line->last; point++)
         highest = fmax(highest, value_at(line, point));
     return highest;
 }
@@ -88,7 +88,7 @@ static const char *draw(const struct line *line, int columns, int row, int rows,
                         char out[3 * CHART_COLUMNS + 1])
 {
     static const char *const blocks[] = { " ", "▁", "▂", "▃", "▄", "▅", "▆", "▇", "█" };
-    const int32_t first = date_at(line, 0);
+    const int32_t first = date_at(line, line->first);
     const int32_t span = date_at(line, line->last) - first;
     const double highest = highest_of(line);
     char *at = out;
@@ -116,7 +116,7 @@ static void print_chart(const struct line *line)
     for (int row = CHART_ROWS - 2; row >= 0; row--)
         printf("%s%s\n", row == 0 ? "        0 ┤" : "          │",
                draw(line, columns, row, CHART_ROWS, text));
-    printf("%21s%*s\n\n", date_format(date_at(line, 0), first), columns - 10,
+    printf("%21s%*s\n\n", date_format(date_at(line, line->first), first), columns - 10,
            date_format(date_at(line, line->last), last));
 }
 
@@ -138,6 +138,11 @@ static void add_figures(struct table *table, const struct line *line, size_t poi
 {
     char text[32];
 
+    /* An older chapter's tally does not give the countries of its linked members. */
+    if (json_is_null(json_array_get(json_object_get(line->series, "members"), point))) {
+        table_cell(table, "members", "unknown");
+        return;
+    }
     (void)snprintf(text, sizeof text, "%.0f", value_at(line, point));
     table_cell(table, "members", text);
     add_growth(table, "month", line, point, MONTH_DAYS);
@@ -147,17 +152,17 @@ static void add_figures(struct table *table, const struct line *line, size_t poi
 /* Print each January 1 and every point of the last year.  With -v, print all points. */
 static enum exit_code print_points(const struct options *options, const struct line *line)
 {
-    const struct table_column columns[] = { { "DATE", "date", NULL, 0, 0 },
-                                            { has_any(line, "linked") ? "MEMBERS"
-                                                                      : "MEMBERSHIPS",
-                                              "members", NULL, COLUMN_RIGHT, 0 },
-                                            { "IN A MONTH", "month", NULL, COLUMN_RIGHT, 0 },
-                                            { "IN A YEAR", "year", NULL, COLUMN_RIGHT, 0 },
-                                            { "BY", "by", NULL, 0, 0 } };
+    static const struct table_column columns[] = {
+        { "DATE", "date", NULL, 0, 0 },
+        { "MEMBERS", "members", NULL, COLUMN_RIGHT, 0 },
+        { "IN A MONTH", "month", NULL, COLUMN_RIGHT, 0 },
+        { "IN A YEAR", "year", NULL, COLUMN_RIGHT, 0 },
+        { "BY", "by", NULL, 0, 0 }
+    };
     CLEANUP(table_free) struct table *table = table_new(options, columns, COUNT_OF(columns));
     char by[64];
 
-    for (size_t i = 0; i <= line->last; i++) {
+    for (size_t i = line->first; i <= line->last; i++) {
         const json_t *point = json_array_get(line->points, i);
 
         if (!options->verbose && date_at(line, line->last) - date_at(line, i) > YEAR_DAYS &&
@@ -230,7 +235,7 @@ static void print_csv(const struct line *all, const json_t *series)
     if (groups)
         fputs(",interest_groups", stdout);
     if (linked)
-        fputs(",linked", stdout);
+        fputs(",linked,members", stdout);
     for (size_t point = 0; point <= all->last; point++) {
         struct line line = *all;
 
@@ -245,23 +250,9 @@ static void print_csv(const struct line *all, const json_t *series)
         if (groups)
             printf(",%.0f", figure_at(all, point, "groups"));
         if (linked)
-            printf(",%.0f", figure_at(all, point, "linked"));
+            printf(",%.0f,%.0f", figure_at(all, point, "linked"), value_at(all, point));
     }
     fputc('\n', stdout);
-}
-
-void trend_print_estimate_gaps(const json_t *answer)
-{
-    const char *by = json_text(answer, "by");
-
-    if (json_count(answer, "chapters_revoked") != 0)
-        print_line("Estimates leave out %lld revoked or dissolved %s, except for members whom "
-                   "another chapter took in. "
-                   "They may therefore be lower than they were before.",
-                   json_count(answer, "chapters_revoked"),
-                   json_plural(answer, "chapters_revoked", "chapter", "chapters"));
-    if (strcmp(by, "chapter") == 0 || strcmp(by, "region") == 0)
-        print_line("Estimates count transferred members in their present %s.", by);
 }
 
 static enum exit_code print_groups(const struct options *options, const json_t *trend,
@@ -288,14 +279,12 @@ static enum exit_code print_groups(const struct options *options, const json_t *
 
 static void print_pace(const json_t *trend, const struct line *line)
 {
-    const char *by = json_text(trend, "by");
-    size_t estimated = 0;
 
-    if (has_any(line, "linked"))
-        print_line("People who joined at HQ and belong to chapters count once%s.",
-                   by[0] == '\0' || strcmp(by, "kind") == 0
-                       ? ""
-                       : " in the chart. The table counts each of their memberships");
+    if (json_is_null(json_array_get(
+            json_object_get(json_array_get(json_object_get(trend, "series"), 0), "members"),
+            line->last)))
+        print_line(
+            "A chapter older than 1.3.0 signed only memberships by country. --csv has them.");
     if (json_count(trend, "doubling_months") != 0)
         print_line("at the growth rate since %s, the membership doubles in %lld %s",
                    json_text(trend, "doubling_since"), json_count(trend, "doubling_months"),
@@ -304,21 +293,12 @@ static void print_pace(const json_t *trend, const struct line *line)
         print_line("Not every chapter's tally for %s has arrived. Such a chapter is shown with "
                    "its previous tally, if it has one.",
                    text_at(line, line->last, "date"));
-    while (strcmp(text_at(line, estimated, "source"), "joined") == 0)
-        estimated++;
-    if (estimated == 0)
-        return;
-    print_line("The figures up to %s are estimates, because no counts were taken then. "
-               "They count today's members by the month in which they joined. People who "
-               "have left are missing, so growth looks faster than it was.",
-               text_at(line, estimated - 1, "date"));
-    trend_print_estimate_gaps(trend);
 }
 
 static void note_withheld(const struct options *options, const json_t *trend,
                           const struct line *line)
 {
-    if (strcmp(text_at(line, 0, "source"), "joined") == 0)
+    if (strcmp(text_at(line, line->first, "source"), "joined") == 0)
         withheld_note(options, trend, WITHHELD_IN_ESTIMATES);
     if (strcmp(json_text(trend, "by"), "country") == 0 &&
         strcmp(text_at(line, line->last, "source"), "tallies") == 0)
@@ -344,7 +324,14 @@ enum exit_code trend_show(struct session *session, json_t *args)
         note_withheld(options, trend, &line);
         return EXIT_OK;
     }
-    if (line.last > 0)
+    /* Estimates include only today's members, so they could never fall. */
+    while (strcmp(text_at(&line, line.first, "source"), "joined") == 0)
+        line.first++;
+    if (line.first > line.last) {
+        print_line("There is no trend yet. Members are counted on the first of each month.");
+        return EXIT_OK;
+    }
+    if (line.last > line.first)
         print_chart(&line);
     code = json_array_size(series) != 0 ? print_series(options, line, series, regions)
                                         : print_points(options, &line);

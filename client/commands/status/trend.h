@@ -10,8 +10,6 @@
 
 #define NO_REGION "(no region)" /* the name of the row whose key is null */
 
-/* Explain what an estimate from dates of joining omits, given the daemon's answer. */
-void trend_print_estimate_gaps(const json_t *answer);
 enum exit_code trend_show(struct session *session, json_t *args) MUST_CHECK;
 
 #endif

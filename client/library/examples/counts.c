@@ -15,11 +15,9 @@ static int fail(const struct chapterd_client *client)
     return 1;
 }
 
-/* A linked member is also a member at HQ, and counts there. */
 static int64_t members_of(const struct chapterd_value *figures)
 {
-    return chapterd_number(chapterd_get(figures, "memberships")) -
-           chapterd_number(chapterd_get(figures, "linked"));
+    return chapterd_number(chapterd_get(figures, "members"));
 }
 
 static int print_counts(struct chapterd_client *client)
