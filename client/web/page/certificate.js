@@ -5,9 +5,9 @@
  * Only the chapters' names and the warnings come from elsewhere, and the page says so. */
 import { moneyOf } from "./amounts.js";
 import { drawClasses, hasClasses } from "./day_classes.js";
-import { drawNotes, note, noteChapters, noteClosedTwice, noteLinked, notesOfExpired, notesOfSigning,
+import { drawNotes, note, noteChapters, noteClosedTwice, notesOfExpired, notesOfSigning,
          notesOfVoters } from "./day_notes.js";
-import { countColumns, describeRates, longDate, membersOf } from "./day_terms.js";
+import { countColumns, describeRates, longDate } from "./day_terms.js";
 import { button, el, fill, replace } from "./dom.js";
 import { _, date, n_, number } from "./language.js";
 import { backLink, heading, save } from "./pieces.js";
@@ -31,12 +31,14 @@ function drawChapters(certificate, nameOf, money) {
 
 async function drawCertificate(certificate, fileName, day, nameOf) {
     const { chapters, federation } = certificate;
-    const members = membersOf(certificate);
-    const countsTwice = day.linked > 0 && certificate.linked === undefined &&
+    const members = certificate.members ?? certificate.memberships;
+    const countsTwice = day.linked > 0 && certificate.members === null &&
         note(_("This figure counts a person who joined through headquarters once there and again at each chapter."
           + " The certificate that includes the classes and the dues counts each person once."));
     const warnings = drawNotes(countsTwice, noteClosedTwice(day), notesOfSigning(day, nameOf),
-                               notesOfExpired(day, day.chapters, nameOf),
+                               notesOfExpired(day, [], nameOf),
+        day.members_expired > 0 && note(n_("{count} of these members is overdue.", "{count} of these members are overdue.",
+                                           day.members_expired), { count: number(day.members_expired) }),
                                noteChapters(_("Interest groups are left out: {names}."),
                                             day.groups?.map((row) => row.chapter), nameOf));
 
@@ -44,6 +46,7 @@ async function drawCertificate(certificate, fileName, day, nameOf) {
         el("p", { class: "issuer" }, el("bdi", {}, certificate.name)),
         el("h2", {}, _("Membership certificate")),
         el("p", { class: "certified" }, fill(
+            countsTwice ? _("{name} had {count} memberships at the start of {date} (00:00 UTC).") :
             n_("{name} had {count} active member at the start of {date} (00:00 UTC).",
                "{name} had {count} active members at the start of {date} (00:00 UTC).", members),
             { name: certificate.name, count: number(members), date: longDate(certificate.date) })),
@@ -52,9 +55,10 @@ async function drawCertificate(certificate, fileName, day, nameOf) {
            noteChapters(_("Headquarters counted on behalf of: {names}."), certificate.counted_by_hq, nameOf)),
         !certificate.federation_compared && drawNotes(el("span", {}, _("It could not be confirmed that this"
           + " certificate belongs to your federation. Compare its fingerprint with one that you trust."))),
-        drawChapters(certificate, nameOf, certificate.currency && await moneyOf(certificate.currency)),
+        drawChapters(countsTwice ? certificate : { ...certificate, members }, nameOf,
+                     certificate.currency && await moneyOf(certificate.currency)),
         certificate.currency && el("p", {}, fill(_("Dues rates: {rates}"), { rates: await describeRates(certificate) })),
-        drawClasses(certificate), drawNotes(noteLinked(certificate), notesOfVoters(certificate)),
+        drawClasses(certificate), drawNotes(notesOfVoters(certificate)),
         el("p", { class: "hint" }, _("The certificate does not prove that each member is a real person, that"
           + " no one is counted twice, or when it was signed. The signed file identifies chapters by their"
           + " codes. Their current names were added here.")),

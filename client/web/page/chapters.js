@@ -51,16 +51,10 @@ function keepHeaderCurrent(feeds) {
     }
 }
 
-/* Take the linked members out of a reply to `counts`, one of its rows, or a point of the trend. */
-export const countOnce = (figures) => ({
-    ...figures, memberships: figures.memberships - (figures.linked ?? 0),
-    ...Object.fromEntries(["individuals", "organizations", "affiliates"].map(
-        (kind) => [kind, figures[kind] - (figures[`linked_${kind}`] ?? 0)])) });
-
-/* Make the column of members.  With linked ones, its total exceeds the federation's, and a second column says why. */
+/* Make the column of members, which goes by home and adds up to the federation's total.  With linked members, the
+ * lists are longer, so a second column has the memberships. */
 export const memberColumns = (nodes, draw) => !nodes.some((node) => node.linked > 0) ? [[_("Members"), draw, "figure"]]
-    : [[_("Memberships"), draw, "figure"],
-       [_("Also counted at headquarters"), ({ linked }) => linked > 0 && number(linked), "figure"]];
+    : [[_("Members"), (row) => !row.left_out && number(row.byHome), "figure"], [_("Memberships"), draw, "figure"]];
 
 /* Fetch the state of the federation.  nodes has headquarters and the chapters, first those that need
  * attention, then by size.  A node's active members are either `counted` or `apart` from the total. */
@@ -84,6 +78,8 @@ export async function askChapters() {
             name: feed.name || feed.chapter,
             counted: counted.has(feed.chapter) ? memberships : 0,
             linked: counted.get(feed.chapter)?.linked ?? 0,
+            byHome: counted.get(feed.chapter)?.members ?? 0,
+            byKind: counted.get(feed.chapter)?.members_by_kind,
             apart: apart.has(feed.chapter) ? memberships : 0,
             health: healths.get(feed.chapter),
             heard: feed.head_time === null ? _("unknown") : ago(feed.head_time, counts.as_of),
@@ -119,7 +115,7 @@ export function drawMembers(page, count, filter) {
 
 /* Make a row that stands for several chapters. */
 const subtotal = (name, rows) =>
-    ({ name, counted: sumOf(rows, "counted"), linked: sumOf(rows, "linked"), apart: sumOf(rows, "apart") });
+    ({ name, counted: sumOf(rows, "counted"), byHome: sumOf(rows, "byHome"), apart: sumOf(rows, "apart") });
 
 function drawName(row) {
     if (row.chapter === undefined) {

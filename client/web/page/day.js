@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day.js - Show one count date: its warnings, its election, its dues and each chapter's count. */
-import { drawProblems, problemsOf } from "./alarms.js";
-import { drawClasses, notesOfDifferences } from "./day_classes.js";
+import { drawClasses } from "./day_classes.js";
 import { closeDay, editDay, editPayment, withdrawDay } from "./day_dialogs.js";
-import { drawNotes, note, noteClosedTwice, noteLinked, notesOfExpired, notesOfRates, notesOfSigning, noteTwice,
-         notesOfVoters, noteWithoutClasses } from "./day_notes.js";
-import { countColumns, describeRates, isMonthly, markDay, membersOf, purposeOf, titleOfDays } from "./day_terms.js";
+import { drawNotes, note, noteClosedTwice, notesOfRates, notesOfVoters, noteWithoutClasses } from "./day_notes.js";
+import { drawReview } from "./day_review.js";
+import { countColumns, describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
 import { dialogButton } from "./dialog_button.js";
 import { el, fill, replace, update } from "./dom.js";
 import { askDues, askDuesOf, drawAllDues, drawDuesCard } from "./dues.js";
@@ -19,21 +18,6 @@ import { backLink, figures, heading, mark } from "./pieces.js";
 import { directMembers, drawRegions, hqLast, regionColumn } from "./regions.js";
 import { ask, chapterNames } from "./server.js";
 import { figureColumn, table } from "./table.js";
-
-/* Why a chapter's own count is not used. */
-const problems = {
-    "silent": _("Its count has not arrived."),
-    "older": _("Its version of chapterd is too old for count dates."),
-    "forked": _("It signed two conflicting histories of changes."),
-    "shut-out": _("Headquarters has suspended or closed it."),
-    "late": _("It signed a count, but headquarters closed the date without it."),
-    "different": _("Its signed count does not match its member list."),
-    "malformed": _("Its signed count is damaged."),
-    "wrong-key": _("Its count is not signed with its own key."),
-    "too-large": _("Its count is above the number of members that it may have."),
-    "replaced": _("Headquarters accepted a different count from the one received here."),
-    "not-here": _("The count that headquarters accepted has not arrived here."),
-};
 
 const nameCell = ({ chapter, name }) => chapter === undefined ? _("Total")
     : chapter === "hq" ? directMembers : el("bdi", {}, name || chapter);
@@ -55,8 +39,7 @@ function explainCount(day, row) {
     const why = day.why_missing.find(({ chapter }) => chapter === row.chapter);
 
     if (why !== undefined) {
-        return [problems[why.problem] ?? why.problem, " ",
-                !day.closed && why.heard && fill(_("Last contact: {when}"), { when: time(why.heard) })];
+        return !day.closed && why.heard && fill(_("Last contact: {when}"), { when: time(why.heard) });
     }
     return row.compared === null && (row.changed_since > 0
         ? fill(_("Matches the member list, apart from later changes ({count})."),
@@ -82,6 +65,9 @@ function drawCounts(day, nameOf) {
     return el("section", { class: "counts" }, el("h2", {}, _("Members by chapter")),
         table(`${_("Members by chapter")} ${day.date}`, [
             [_("Chapter"), nameCell], regionColumn(day.chapters), [_("Status"), drawState], ...countColumns(day),
+            day.linked > 0 && figureColumn(_("Members"), "members"),
+            day.for === "election" && [_("Voters of all types"), ({ voters }) => voters &&
+                number(voters.individuals + voters.organizations + voters.affiliates), "figure"],
         ], [...absent, ...counted].sort((a, b) => lacks(b) - lacks(a) || hqLast(a, b)), { total: day }),
         day.closed && absent.length > 0 &&
             el("p", { class: "hint" }, _("The total also includes the counts that are missing here.")));
@@ -91,7 +77,7 @@ function drawDayRegions({ date: when, regions }) {
     return drawRegions(_("Members by region"), regions, [
         figureColumn(_("Chapters"), "chapters"),
         regions?.some((row) => row.not_counted > 0) && figureColumn(_("Chapters not counted"), "not_counted"),
-        figureColumn(_("Members"), "memberships"),
+        figureColumn(_("Members"), "members"),
     ], `${_("Members by region")} ${when}`);
 }
 
@@ -143,14 +129,13 @@ async function drawSummary(day, page, nameOf, redraw) {
               day.currency && el("p", { class: "detail" }, await describeRates(day)),
               !day.opened && el("p", { class: "detail" },
                                 _("Every chapter will count its active members at 00:00 UTC on this date."))),
-           day.opened && figures([_("Members in the federation"), membersOf(day)])),
-        drawNotes(noteClosedTwice(day), noteLinked(day), noteTwice(day, nameOf), notesOfExpired(day, day.chapters, nameOf),
-                  day.for === "election" && notesOfVoters(day),
-                  noteWithoutClasses(day.without_classes, nameOf, Boolean(day.opened)), notesOfDifferences(day, nameOf),
-                  notesOfSigning(day, nameOf), await notesOfRates(day),
+           day.opened && figures([_("Members in the federation"), day.members],
+                                 [_("Of these, expired"), day.members_expired || null])),
+        drawNotes(noteClosedTwice(day), day.for === "election" && notesOfVoters(day),
+                  !day.opened && noteWithoutClasses(day.without_classes, nameOf, false), await notesOfRates(day),
                   page.isHq && day.large_rates && note(_("A chapter with an older version of chapterd cannot"
                     + " show rates this large. It is counted as usual, and sees its dues after an upgrade."))),
-        drawProblems(problemsOf(day.alarms ?? []))];
+        await drawReview(day, nameOf)];
 }
 
 export async function showDay(main, page, when) {
@@ -176,7 +161,7 @@ export async function showDay(main, page, when) {
         /* The election has fields, so it is drawn again only when its parts change. */
         if (state !== electionState) {
             electionState = state;
-            replace(election, state && [await drawElectionSteps(day, page),
+            replace(election, state && [await drawElectionSteps(day, page, nameOf),
                                         day.opened && await drawElection(day, page, nameOf)]);
         }
     };

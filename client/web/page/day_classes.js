@@ -12,9 +12,8 @@ export const hasClasses = ({ classes }) => Boolean(classes?.some((row) => row.cl
 export function drawClasses(day) {
     return hasClasses(day) && el("section", { class: "by-class" }, el("h2", {}, _("Members by class")),
         table(`${_("Members by class")} ${day.date}`, [
-            [_("Class"), titleOf], figureColumn(_("Members"), "memberships"),
-            day.linked > 0 && figureColumn(_("Also counted at headquarters"), "linked"),
-            day.classes.some((row) => row.expired > 0) && figureColumn(_("Of these, expired"), "expired"),
+            [_("Class"), titleOf], figureColumn(_("Members"), "members"),
+            day.classes.some((row) => row.members_expired > 0) && figureColumn(_("Of these, expired"), "members_expired"),
         ], day.classes, { compact: true }));
 }
 

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_dialogs.js - Declare, edit, withdraw and close a count date at headquarters. */
-import { drawProblems, problemsOf } from "./alarms.js";
-import { notesOfDifferences } from "./day_classes.js";
 import { drawPayment, drawTerms, readPayment } from "./day_form.js";
-import { drawNotes, note, noteChapters, notesOfExpired, notesOfSigning, noteTwice, noteWithoutClasses } from "./day_notes.js";
-import { describeRates, isMonthly, membersOf, purposeOf, purposes, types } from "./day_terms.js";
+import { note } from "./day_notes.js";
+import { drawReview } from "./day_review.js";
+import { describeRates, isMonthly, purposeOf, purposes, types } from "./day_terms.js";
 import { openDialog } from "./dialog.js";
 import { el, fill, fillText, replace } from "./dom.js";
 import { askDues } from "./dues.js";
@@ -97,27 +96,27 @@ export function withdrawDay(day) {
 }
 
 /* Draw the totals that closing gives if headquarters uses its own count for the chapters in `replaced`. */
-async function drawTotals(day, replaced) {
-    const dues = day.currency && await askDues(day, undefined, replaced.map((row) => row.chapter));
-    const members = [...day.chapters.filter((row) => row.counted_by && !replaced.includes(row)),
-                     ...replaced.flatMap((row) => row.classes_at_hq)].reduce((sum, row) => sum + membersOf(row), 0);
+async function drawTotals(when, replaced, nameOf) {
+    const without = replaced.map((row) => row.chapter);
+    const day = await ask("days.close", { date: when, without, dry_run: true });
+    const dues = day.currency && await askDues(day, undefined, without);
 
-    return [el("strong", {}, fill(_("Members: {count}"), { count: number(members) })), el("br", {}),
-            dues && [el("strong", {}, fill(_("Total dues: {amount}"), { amount: dues.money.format(dues.total) })),
-                     el("br", {})],
-            await describeRates(day)];
+    return [el("p", { role: "status" },
+        el("strong", {}, fill(_("Members: {count}"), { count: number(day.members) })), el("br", {}),
+        dues && [el("strong", {}, fill(_("Total dues: {amount}"), { amount: dues.money.format(dues.total) })), el("br", {})],
+        await describeRates(day)), await drawReview(day, nameOf)];
 }
 
 export async function closeDay(when, nameOf) {
     const day = await ask("days.show", { date: when });
     const stateOf = (one) =>
         JSON.stringify([termsOf(one), one.missing, one.classes, types.map(({ key }) => one[key])]);
-    const totals = el("p", { role: "status" }, await drawTotals(day, []));
+    const totals = el("div", {}, await drawTotals(when, [], nameOf));
     const differing = day.chapters.filter((row) => row.classes_at_hq);
     const replaced = () => differing.filter((row, at) => boxes[at].checked);
     let drawing = Promise.resolve();
     const onchange = () => {
-        drawing = drawing.then(async () => replace(totals, await drawTotals(day, replaced()).catch(trouble)));
+        drawing = drawing.then(async () => replace(totals, await drawTotals(when, replaced(), nameOf).catch(trouble)));
     };
     const boxes = differing.map(() => el("input", { type: "checkbox", onchange }));
     const run = async () => {
@@ -133,13 +132,11 @@ export async function closeDay(when, nameOf) {
         run,
         content: [
             el("p", {}, _("Closing makes these figures and rates final. It cannot be undone.")), totals,
-            drawNotes(noteChapters(_("{names}: no valid signed count. Headquarters will use its own count,"
-              + " from the last changes that it received."), day.missing, nameOf),
-                      notesOfExpired(day, day.chapters, nameOf), notesOfSigning(day, nameOf), noteTwice(day, nameOf),
-                      noteWithoutClasses(day.without_classes, nameOf), notesOfDifferences(day, nameOf)),
+            day.missing.length > 0 && el("p", {}, _("Where a valid count is missing, headquarters uses its own, from the" +
+                " last changes that it received."), " ", day.for === "election" &&
+                _("Those voters are on the list of all voters, but cannot get proofs.")),
             differing.map(({ chapter }, at) => el("label", { class: "choice" }, boxes[at], note(day.for === "election"
-                ? _("Use the count of headquarters for {name}. The chapter will then have no voter roll.")
-                : _("Use the count of headquarters for {name}."), { name: nameOf(chapter) }))),
-            drawProblems(problemsOf(day.alarms ?? []))],
+                ? _("Use the count of headquarters for {name}. Its voters then cannot get proofs.")
+                : _("Use the count of headquarters for {name}."), { name: nameOf(chapter) })))],
     });
 }

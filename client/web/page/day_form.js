@@ -41,12 +41,21 @@ function drawRates(names, currency, typed) {
         rates[at].querySelector("label").textContent =
             fillText(rateNamed(name).per, { amount: code?.length === 3 ? code.toUpperCase() : _("Amount"), name });
     });
+    /* A class without a rate of its own pays the rate of each member's type. */
+    const showEffective = () => {
+        const inputs = rates.map((rate) => rate.querySelector("input"));
+
+        names.forEach((name, at) => {
+            inputs[at].placeholder = kinds.includes(name) || name === "chapter" ? "0"
+                : fillText(_("{amount} (rate of the type)"), { amount: inputs[0].value.trim() || "0" });
+        });
+    };
 
     relabel(currency);
+    showEffective();
+    rates[0].addEventListener("input", showEffective);
     return [
-        el("p", { class: "hint" }, _("What a chapter owes for each active member. An empty rate is 0. A"
-          + " negative rate is paid to the chapter."), " ",
-           names.length > kinds.length + 1 && _("If a class has no rate, its members pay the rate of their type.")),
+        el("p", { class: "hint" }, _("What a chapter owes for each active member. A negative rate is paid to the chapter.")),
         el("div", { class: "side-by-side" },
            field("currency", _("Currency, such as EUR"),
                  { value: currency, maxlength: 3, oninput: (event) => relabel(event.target.value) }),

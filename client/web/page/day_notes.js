@@ -39,11 +39,6 @@ export const notesOfExpired = (day, rows, nameOf) => [
     noteChapters(_("{names}: it is not known whether the count includes expired memberships."),
                  day.lapses_unknown, nameOf)];
 
-export const noteLinked = ({ linked }) => linked > 0 && note(
-    n_("{count} chapter membership belongs to a person who joined through headquarters. That person counts and votes only there.",
-       "{count} chapter memberships belong to people who joined through headquarters. These people count and vote only there.",
-       linked), { count: number(linked) });
-
 /* row has one chapter's dues. */
 export const noteElsewhere = ({ billed_elsewhere: count }) => count > 0 && note(
     n_("{count} member is not billed here. A person who joined through headquarters is billed only to their home chapter.",
@@ -53,10 +48,6 @@ export const noteElsewhere = ({ billed_elsewhere: count }) => count > 0 && note(
 export const noteShare = ({ share, home_labels: labels }) => share !== labels && note(
     _("Members with this home chapter: {share} in the records of headquarters, {labels} in the chapter's own list."
       + " The dues follow headquarters."), { share: number(share), labels: number(labels) });
-
-export const noteTwice = ({ twice_counted: people = [] }, nameOf) => noteChapters(
-    _("{names}: some members may count twice, because they were not linked to their record at headquarters"
-      + " when the date began."), [...new Set(people.map((person) => person.chapter))], nameOf);
 
 export const noteWithoutClasses = (codes, nameOf, counted = true) => noteChapters(counted
     ? _("{names}: no figures by class were signed, so all active members count by type, whatever their class"

@@ -66,14 +66,10 @@ export async function describeRates({ currency, rates, paid_up: paidUp }) {
             ...paidUp ? [_("only for paid-up members")] : []].join(", ");
 }
 
-/* Count each person once.  A linked member is counted at headquarters too. */
-export const membersOf = ({ memberships, linked = 0 }) => memberships - linked;
-
 /* Make the columns for the numbers of members.  Types that nobody has are left out. */
 export function countColumns(total) {
     const used = types.filter(({ key }) => total[key] > 0);
 
     return [...used.length > 1 ? used.map(({ title, key }) => figureColumn(title, key)) : [],
-            figureColumn(_("Members"), "memberships"),
-            total.linked > 0 && figureColumn(_("Also counted at headquarters"), "linked")];
+            figureColumn(total.members === total.memberships ? _("Members") : _("Memberships"), "memberships")];
 }

@@ -3,7 +3,7 @@
 import { drawClassList } from "./class_list.js";
 import { declareDay, editDay } from "./day_dialogs.js";
 import { drawNotes, note, noteClosedTwice, notesOfExpired, notesOfRates, noteWithoutClasses } from "./day_notes.js";
-import { describeRates, isMonthly, markDay, membersOf, purposeOf, titleOfDays } from "./day_terms.js";
+import { describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
 import { dialogButton, rowButton } from "./dialog_button.js";
 import { el, fill, fillText, replace, update } from "./dom.js";
 import { askDuesOf, drawDuesCard } from "./dues.js";
@@ -54,7 +54,7 @@ async function drawDates(label, days, edit) {
             purposeOf(day), day.terms && el("div", { class: "small" }, day.terms),
             day.former_rates?.length > 0 && el("div", { class: "small" }, mark("warn", _("Rates changed")))]],
         [_("Status"), markDay],
-        [_("Members in the federation"), (day) => day.opened && number(membersOf(day)), "figure"],
+        [_("Members in the federation"), (day) => day.opened && number(day.members), "figure"],
         edit && actionColumn((day) => !day.closed && rowButton(_("Edit"), date(day.date), () => edit(day.date))),
     ], rows.reverse());
 }

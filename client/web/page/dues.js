@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* dues.js - Draw the dues of one chapter or of all chapters.  The daemon computes every amount. */
 import { moneyOf } from "./amounts.js";
+import { sumOf } from "./chapters.js";
 import { drawNotes, noteElsewhere, noteShare } from "./day_notes.js";
 import { rateNamed } from "./day_terms.js";
 import { el, fill, fillText } from "./dom.js";
@@ -62,7 +63,7 @@ export function drawItems({ money, currency, date: when, state }, row) {
 
 export function drawOwed({ money, state }, { amount }) {
     const [byChapter, byHq] = state === "final"
-        ? [_("Amount due"), _("Headquarters owes the chapter")]
+        ? [_("Amount billed"), _("Headquarters owes the chapter")]
         : [_("Estimated amount due"), _("Headquarters would owe the chapter")];
 
     return el("p", { class: "owed" }, el("span", {}, amount < 0 ? byHq : byChapter), " ",
@@ -105,11 +106,12 @@ export function drawAllDues(day, dues) {
             regionColumn(rows),
             day.opened && rows.some((row) => row.counted_by !== "chapter") &&
                 [_("Counted by"), (row) => counters[row.counted_by]],
+            rows.some((row) => row.not_billed > 0) && figureColumn(_("Expired, not billed"), "not_billed"),
             rows.some((row) => row.billed_elsewhere > 0) && figureColumn(_("Not billed here"), "billed_elsewhere"),
             ...dues.items.filter(isUsed).map((item) => [`${rateNamed(item.name).title} × ${money.format(item.rate)}`,
                 (row) => number(itemOf(row, item.name).count), "figure", (row) => itemOf(row, item.name).count]),
             amount,
-        ], rows, { total: { amount: dues.total, items: dues.items } }),
+        ], rows, { total: { amount: dues.total, items: dues.items, not_billed: sumOf(rows, "not_billed") } }),
         drawRegions(`${_("Dues by region")}${day.closed ? "" : ` (${states[dues.state]})`}`, dues.regions,
                     [figureColumn(_("Chapters"), "chapters"), amount], name(_("Dues by region"))));
 }

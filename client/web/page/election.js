@@ -2,6 +2,7 @@
 /* election.js - Show an election's voters and quorum, this chapter's voter roll, and voters' proofs.
  *
  * One choice of who votes applies to all parts, so that they agree. */
+import { sumOf } from "./chapters.js";
 import { drawNotes, note, noteChapters } from "./day_notes.js";
 import { types } from "./day_terms.js";
 import { button, el, fill, replace } from "./dom.js";
@@ -57,8 +58,9 @@ function quorumPart({ day, nameOf, voting }) {
                 markField(input, _("Enter a share above 0% and at most 100%."));
             }
         }
-        return [figures([_("Voters in the federation"), all.voters], [_("Quorum"), wanted.quorum]),
-                el("p", { class: "hint" }, _("The quorum is rounded up. A person who joined two chapters directly is counted twice.")),
+        return [figures([_("Voters in the federation"), (all.listed ?? all).voters], [_("Quorum"), (wanted.listed ?? wanted).quorum]),
+                el("p", { class: "hint" }, all.listed ? _("The quorum is rounded up. Each person counts once.")
+                    : _("The quorum is rounded up. A person who joined two chapters directly is counted twice.")),
                 drawNotes(noteChapters(_("{names}: included in these figures, but without a voter roll. These"
                   + " members cannot get proofs."), all.without_roll, nameOf),
                           noteChapters(_("{names}: the voter roll may have been lost in a recovery after the"
@@ -110,20 +112,37 @@ function lookUpPart({ day, page, voting }) {
         }), result] };
 }
 
-function rollPart({ day, page, voting }) {
+/* Say how the list of all voters differs from the numbers that the chapters signed. */
+function notesOfList({ chapters }, nameOf) {
+    const values = (row) => ({ name: nameOf(row.chapter), signed: number(row.signed), found: number(row.found) });
+    const [signed, repeated, erased] = ["signed", "repeated", "erased"].map((key) => sumOf(chapters, key));
+
+    return [
+        repeated + erased > 0 && note(_("Signed voters of all types: {signed}. Repeated entries left out: {repeated}." +
+            " Erased since: {erased}."), { signed: number(signed), repeated: number(repeated), erased: number(erased) }),
+        ...chapters.filter((row) => row.found !== row.signed || row.withholds || row.uncertain > 0).map((row) => note(row.withholds
+            ? _("{name} withholds names or end dates, so its voters ({signed}) are not in the file. Ask it for its roll.")
+            : _("{name}: signed voters: {signed}, found at headquarters: {found}. Members changed before headquarters could" +
+                " note them, so check this part of the list with the chapter."), values(row)))];
+}
+
+function rollPart({ day, page, nameOf, voting }) {
+    const all = page.isHq || undefined;
     const result = el("div", {});
     const count = (text, value) => value > 0 && note(text, { count: number(value) });
     const saveRoll = () => download("roll.export", {
-        date: day.date, kinds: voting(), types: kinds,
-        titles: [_("Number on the roll"), _("ID"), _("Type"), _("Name"), _("E-mail")],
-    }, `${_("Voter roll")} ${page.chapter} ${day.date}.xlsx`);
+        date: day.date, kinds: voting(), all, types: kinds,
+        titles: [_("Number on the roll"), _("ID"), _("Type"), _("Name"), _("E-mail"),
+                 ...all ? [_("Chapter"), _("Same e-mail as number")] : []],
+    }, `${_("Voter roll")}${all ? "" : ` ${page.chapter}`} ${day.date}.xlsx`);
     const refresh = refresher(result, async () => {
-        const roll = await ask("roll.summary", { date: day.date, kinds: voting() });
+        const roll = await ask("roll.summary", { date: day.date, kinds: voting(), all });
 
         return [
-            el("div", { class: "apart" }, figures([_("Voters on this roll"), roll.voters]),
-               action(_("Download the roll"), saveRoll)),
+            el("div", { class: "apart" }, figures([all ? _("Voters") : _("Voters on this roll"), roll.voters]),
+               action(all ? _("Download all voters") : _("Download the roll"), saveRoll, all && "main")),
             drawNotes(
+                all && notesOfList(roll.voter_list, nameOf),
                 count(n_("{count} voter was removed, erased or transferred since the count, and is listed only"
                   + " by number.", "{count} voters were removed, erased or transferred since the count, and are"
                   + " listed only by number.", roll.gone), roll.gone),
@@ -173,10 +192,10 @@ function explainRoll(day, page) {
     if (day.groups?.some((row) => row.chapter === page.chapter)) {
         return _("An interest group has no voter roll. Its members vote through their chapters.");
     }
-    if (!hasRoll(day, page)) {
+    if (!hasRoll(day, page) && !page.isHq) {
         return _("This chapter has no signed voter roll for this date.");
     }
-    return page.isHq ? _("This roll has only the direct members of headquarters. Each chapter keeps its own.")
+    return page.isHq ? _("The voters of all chapters, with each person once.")
         : [_("The members who had a vote when the count date began, with their current names and addresses."),
            hasLinked(day, page) && [" ", sayLinkedVote]];
 }
@@ -187,7 +206,7 @@ export async function drawElection(day, page, nameOf) {
     const voting = () => boxes.filter((box) => box.checked).map((box) => box.value);
     const election = { day, page, nameOf, voting };
     const quorum = day.closed && quorumPart(election);
-    const own = hasRoll(day, page) ? [rollPart(election), lookUpPart(election)] : [];
+    const own = [(page.isHq || hasRoll(day, page)) && rollPart(election), hasRoll(day, page) && lookUpPart(election)];
     const check = checkPart(election);
     const refresh = () => Promise.all([quorum, ...own, check].map((part) => part && part.refresh()));
     const onchange = ({ target }) => {
@@ -202,9 +221,11 @@ export async function drawElection(day, page, nameOf) {
         el("div", { class: "cards" },
            el("section", { class: "card quorum" }, el("h2", {}, _("Quorum")),
               quorum ? quorum.drawn : el("p", { class: "detail" },
-                                         _("The quorum can be computed once headquarters has closed this date.")),
-              el("div", { class: "screen-only proof" }, check.drawn)),
+                                         _("The quorum can be computed once headquarters has closed this date."))),
            el("section", { class: "card roll" }, el("h2", {}, _("Voter roll")),
-              el("p", { class: "hint" }, explainRoll(day, page)), own[0]?.drawn,
-              el("div", { class: "screen-only" }, own[1]?.drawn))));
+              el("p", { class: "hint" }, explainRoll(day, page)), own[0].drawn)),
+        el("details", { class: "screen-only proof" }, el("summary", {}, _("Voters' proofs")),
+           el("p", {}, _("A proof is one line of text that shows that a member is on a chapter's voter roll, without" +
+               " naming the member. Members get it from their own chapter's secretary.")),
+           own[1].drawn, check.drawn));
 }

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* election_steps.js - Say what to do next in an election, and write headquarters' letter to the secretaries. */
-import { el } from "./dom.js";
+import { el, fill } from "./dom.js";
 import { _, translatorInto } from "./language.js";
 import { drawLetter } from "./letter.js";
+import { ask } from "./server.js";
 
 const stageOf = ({ opened, closed }) => closed ? "closed" : opened ? "open" : "declared";
 
@@ -12,14 +13,11 @@ const stepsOfHq = {
         _("Come back on the count date. Each chapter then freezes its own voter roll, and nobody can be added."),
     ],
     open: [
-        _("Look under \"Members by chapter\" for counts that are missing. Send the letter to those chapters."),
-        _("Click \"Close this count date\". The number of voters is then final, and you can collect the rolls."),
+        _("Look under \"Chapters that need a look\" for counts that are missing. Send the letter to those chapters."),
+        _("Click \"Close this count date\". The list of voters is then final."),
     ],
     closed: [
-        _("Send the letter to the secretaries. Headquarters has no list of all voters, because each chapter keeps"
-          + " its own roll."),
-        _("Collect the chapters' rolls, and add the roll of headquarters if it has direct members. Check that they"
-          + " add up to the voters in the federation."),
+        _("Click \"Download all voters\"."),
         _("Enter the quorum of your bylaws, and hold the vote. chapterd does not send ballots or count votes."),
     ],
 };
@@ -30,7 +28,7 @@ const stepsOfChapter = {
         _("Keep this computer switched on and online on the count date."),
     ],
     open: [_("Make a backup under \"Settings\", because only your chapter has its voter roll.")],
-    closed: [_("When headquarters asks for your voters, click \"Download the roll\" and send the file privately.")],
+    closed: [_("If headquarters asks for your voters, click \"Download the roll\" and send the file privately.")],
 };
 
 /* Return the opening and the requests of each letter.  _ translates into the reader's language. */
@@ -52,8 +50,6 @@ const lettersIn = (_) => ({
         _("Open chapterd, click \"Dues\", and then click the election of {date}."),
         _("Under \"Who votes\", tick the types of member that have a vote under our bylaws."),
         _("Click \"Download the roll\". The file has names and addresses, so send it to us privately."),
-        _("If a member asks for proof of the right to vote, use \"Look up a member\" on the same page, and click"
-          + " \"Download the proof\". Give the proof only to that member."),
     ],
 });
 
@@ -65,21 +61,17 @@ async function writeLetter(code, day, federation) {
         .replace(/\{(\w+)\}/g, (whole, key) => ({ federation, date })[key]);
 }
 
-const explainProof = () => [
-    el("h3", {}, _("What is a voter's proof?")),
-    el("p", {}, _("A proof is one line of text that shows that a member is on a chapter's voter roll, without"
-      + " naming the member. Members get it from their own chapter's secretary, who looks them up on this page."
-      + " At a meeting, paste it into \"Check a voter's proof\". You need no proofs if you have all the rolls."))];
-
-export async function drawElectionSteps(day, page) {
+export async function drawElectionSteps(day, page, nameOf) {
+    const list = page.isHq && day.closed && (await ask("days.show", { date: day.date, deep: true })).voter_list;
+    const asked = (list?.chapters ?? []).filter((row) => row.withholds).map((row) => nameOf(row.chapter));
     const isGroup = day.groups?.some((row) => row.chapter === page.chapter);
     const steps = (page.isHq ? stepsOfHq : stepsOfChapter)[stageOf(day)];
 
     return !isGroup && el("section", { class: "card election-steps screen-only" },
         el("div", {}, el("h2", {}, _("What to do next")),
-           el(steps.length > 1 ? "ol" : "ul", {}, steps.map((step) => el("li", {}, step))),
-           day.opened && explainProof()),
-        page.isHq && el("div", { class: "letter" },
+           el(steps.length > 1 ? "ol" : "ul", {}, steps.map((step) => el("li", {}, step)))),
+        page.isHq && (!day.closed || asked.length > 0) && el("div", { class: "letter" },
             el("h2", {}, el("label", { for: "letter" }, _("Letter to the secretaries"))),
+            day.closed && el("p", {}, fill(_("Send it only to: {names}."), { names: asked.join(", ") })),
             await drawLetter((code) => writeLetter(code, day, page.name), 9)));
 }

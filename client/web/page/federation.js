@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* federation.js - Show the federation at a glance: its members, their countries, growth and chapters. */
-import { askChapters, countOnce, drawChapters, inStep } from "./chapters.js";
+import { askChapters, drawChapters, inStep } from "./chapters.js";
 import { button, el, fill, replace, update } from "./dom.js";
 import { endingNames, endingOf } from "./endings.js";
 import { drawGrowth } from "./growth.js";
@@ -18,6 +18,8 @@ import { ask } from "./server.js";
 import { noRows } from "./table.js";
 
 const CHAPTERS_SHOWN = 6;
+
+const withKinds = (counts) => ({ ...counts, ...counts.members_by_kind });
 
 /* Count the memberships beyond each person's first.  Only HQ can tell people apart. */
 const extraOf = ({ individuals, persons }) =>
@@ -38,13 +40,11 @@ function drawParts(counts) {
 function drawNotes({ counts, chapters }) {
     const note = (count, text, values) =>
         count > 0 && el("p", { class: "small" }, fill(text, { ...values, count: number(count) }));
-    const { groups, linked } = counts;
+    const { expired, groups } = counts;
     const extra = extraOf(counts);
 
     return el("div", { class: "notes" },
-        note(linked, n_("People who joined at headquarters count once. They also have {count} membership in a chapter.",
-                        "People who joined at headquarters count once. They also have {count} memberships in chapters.",
-                        linked)),
+        note(expired, n_("{count} of these members is overdue.", "{count} of these members are overdue.", expired)),
         note(extra, n_("{count} extra membership has the e-mail address of someone who is already counted, such as"
                        + " a member of two chapters.",
                        "{count} extra memberships have the e-mail addresses of people who are already counted, such as"
@@ -59,11 +59,11 @@ function drawNotes({ counts, chapters }) {
 
 function drawState(all, countries) {
     const { status, chapters } = all;
-    const counts = countOnce(all.counts);
+    const counts = withKinds(all.counts);
 
     return [
         el("div", { class: "apart" },
-           el("div", {}, headline(counts.memberships), inStep(counts), drawReceiving(status.node)),
+           el("div", {}, headline(counts.members), inStep(counts), drawReceiving(status.node)),
            el("div", { class: "key-figures" }, drawParts(counts),
               figures([_("Countries"), countries.rows.filter((row) => row.key).length],
                       [_("Chapters"), counts.chapters_total]))),
@@ -120,7 +120,7 @@ export async function showFederation(main, page) {
 
         if (hasChanged) {
             countries = await ask("counts", { by: "country" });
-            countries.rows = countries.rows.map(countOnce).filter((row) => row.memberships > 0);
+            countries.rows = countries.rows.map(withKinds).filter((row) => row.members > 0);
         }
         update(printedAt, fill(_("Active members as of {time}"), { time: time(counts.as_of) }));
         update(state, drawState(all, countries));

@@ -1,21 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* growth.js - Chart the number of members over time, up to today. */
-import { countOnce } from "./chapters.js";
 import { el, fill, fillText, svg, update } from "./dom.js";
-import { _, date, locale, n_, number } from "./language.js";
+import { _, date, locale, number } from "./language.js";
 import { downloadButton, figureColumn, table } from "./table.js";
 
 const SIZE = 1000; /* of the drawing in both directions; it is stretched to fit */
 const TICKS_MAX = 5;
-const DOUBLING_MONTHS_MAX = 120; /* a longer forecast from one year's growth means nothing */
-
-function sayDoubling(months) {
-    return months < 24
-        ? fill(n_("At this rate, membership doubles in {count} month.",
-                  "At this rate, membership doubles in {count} months.", months), { count: number(months) })
-        : fill(_("At this rate, membership doubles in about {count} years."),
-               { count: number(Math.round(months / 12)) });
-}
 
 /* Compare today with 1 January, or with the nearest point if there is none for that day. */
 function sayGain(points) {
@@ -23,7 +13,7 @@ function sayGain(points) {
     const newYear = `${today.date.slice(0, 4)}-01-01`;
     const base = points.findLast((point) => point.date <= newYear) ?? points[0];
     const gain = new Intl.NumberFormat(locale, { signDisplay: "always" })
-        .format(today.memberships - base.memberships);
+        .format(today.members - base.members);
 
     return fill(base.date === newYear ? _("{gain} this year") : _("{gain} since {day}"),
                 { gain, day: date(base.date) });
@@ -56,15 +46,15 @@ function timeTicks(first, last) {
 
 function drawLine(points) {
     const [first, last] = [points[0], points.at(-1)];
-    const values = valueTicks(Math.max(1, ...points.map((point) => point.memberships)));
+    const values = valueTicks(Math.max(1, ...points.map((point) => point.members)));
     const times = timeTicks(first.date, last.date);
     const begin = Date.parse(first.date);
     const xOf = (time) => Math.round(SIZE * (time - begin) / (Date.parse(last.date) - begin || 1));
     const yOf = (value) => Math.round(SIZE * (1 - value / values.at(-1)));
-    const line = points.map((point) => [xOf(Date.parse(point.date)), yOf(point.memberships)]).join(" ");
+    const line = points.map((point) => [xOf(Date.parse(point.date)), yOf(point.members)]).join(" ");
     const label = fillText(_("Number of members: {first} on {begin}, {last} on {end}"), {
-        first: number(first.memberships), begin: date(first.date),
-        last: number(last.memberships), end: date(last.date) });
+        first: number(first.members), begin: date(first.date),
+        last: number(last.members), end: date(last.date) });
     const drawTime = ([time, text]) => {
         const tick = el("span", {}, text);
 
@@ -82,42 +72,26 @@ function drawLine(points) {
               el("div", { class: "times" }, times.map(drawTime)));
 }
 
-function drawNotes({ points, doubling_months: months, chapters_revoked: revoked, withholding }) {
-    const estimated = points.some((point) => point.source === "joined");
-
-    return [
-        months !== null && months <= DOUBLING_MONTHS_MAX && sayDoubling(months),
-        estimated && _("Figures before the first count date are based on the dates on which today's"
-          + " members joined."),
-        estimated && revoked > 0 && _("Those figures leave out closed chapters, except for members"
-          + " whom another chapter took in."),
-        estimated && withholding !== undefined && fill(
-            _("These chapters do not share those dates, so their members are shown from the"
-              + " start: {chapters}."), { chapters: withholding.join(", ") }),
-        points.at(-1)?.missing > 0 && _("Some chapters have not signed the latest count yet. They are shown with their"
-          + " previous figures."),
-    ].filter(Boolean).map((text) => el("p", { class: "small" }, text));
-}
-
-/* trend and counts are the daemon's replies.  The line ends at today's figure from counts. */
+/* trend and counts are the daemon's replies.  The line ends at today's figure from counts.  It leaves out the
+ * estimates, which include only today's members and so could never fall. */
 export function drawGrowth(place, trend, counts) {
-    const today = { ...countOnce(counts), date: counts.as_of.slice(0, 10) };
-    const points = [...trend.points.filter((point) => point.source === "tallies" || point.date < today.date)
-        .map(countOnce), today];
+    const today = { ...counts, date: counts.as_of.slice(0, 10) };
+    const points = [...trend.points.filter((point) => point.source === "tallies"), today];
     const years = points.filter((point, at) => point === today ||
                                                point.date.slice(0, 4) !== points[at - 1]?.date.slice(0, 4));
-    const sources = { joined: _("Estimate"), tallies: _("Count date"), now: _("Today") };
+    const sources = { tallies: _("Count date"), now: _("Today") };
     const columns = [
         [_("Date"), (point) => date(point.date), null, (point) => point.date],
         [_("Based on"), (point) => sources[point.source], "detail"],
-        figureColumn(_("Members"), "memberships"),
+        figureColumn(_("Members"), "members"),
         points.some((point) => point.groups > 0) && figureColumn(_("In interest groups"), "groups")];
 
     update(place,
            el("div", { class: "apart" }, el("h2", {}, _("Growth")),
               points.length > 1 && el("span", { class: "gain" }, sayGain(points))),
            points.length < 2 ? el("p", { class: "detail" }, _("The chart appears from the second month on.")) : [
-               drawLine(points), drawNotes(trend),
+               drawLine(points), trend.points.at(-1).missing > 0 && el("p", { class: "small" },
+                _("Some chapters have not signed the latest count yet. They are shown with their previous figures.")),
                el("div", { class: "below-chart screen-only" },
                   el("details", {}, el("summary", {}, _("Year by year")),
                      table(_("Growth"), columns, years.reverse(), { download: false, compact: true })),

@@ -45,25 +45,25 @@ function zoom(map) {
 const nameOf = ({ key }) => key ? country(key) : _("No country given");
 
 function sayTotal(known, unknown) {
-    const members = known.reduce((sum, row) => sum + row.memberships, 0);
+    const members = known.reduce((sum, row) => sum + row.members, 0);
 
     return [fill(n_("{members} in {count} country", "{members} in {count} countries", known.length),
                  { members: number(members), count: number(known.length) }),
-            unknown && [" + ", fill(_("{members} with no country"), { members: number(unknown.memberships) })]];
+            unknown && [" + ", fill(_("{members} with no country"), { members: number(unknown.members) })]];
 }
 
 function drawDownload(rows) {
     return downloadButton(_("Members by country"), [
         [_("Country"), nameOf], [_("Code"), (row) => row.key],
         figureColumn(_("Individuals"), "individuals"), figureColumn(_("Organizations"), "organizations"),
-        figureColumn(_("Affiliates"), "affiliates"), figureColumn(_("Members"), "memberships")], rows);
+        figureColumn(_("Affiliates"), "affiliates"), figureColumn(_("Members"), "members")], rows);
 }
 
 function drawCountry(row, most) {
     const line = el("li", {}, el("span", {}, nameOf(row)), " ",
-                    el("span", { class: "figure" }, number(row.memberships)));
+                    el("span", { class: "figure" }, number(row.members)));
 
-    line.style.setProperty("--share", `${(100 * row.memberships / most).toFixed(1)}%`);
+    line.style.setProperty("--share", `${(100 * row.members / most).toFixed(1)}%`);
     return line;
 }
 
@@ -85,16 +85,16 @@ export function makeMap(place) {
         const known = rows.filter((row) => row.key);
         const unknown = rows.find((row) => !row.key);
         const listed = unknown ? [...known, unknown] : known;
-        const steps = stepsTo(known[0]?.memberships || 1);
+        const steps = stepsTo(known[0]?.members || 1);
         const shade = (count) => `shade-${Math.ceil(
             SHADES * steps.filter((step) => step <= count).length / steps.length)}`;
 
-        members = new Map(rows.map((row) => [row.key, row.memberships]));
+        members = new Map(rows.map((row) => [row.key, row.members]));
         for (const shape of shapes.children) {
             shape.setAttribute("class", shade(members.get(shape.dataset.country) ?? 0));
         }
         update(legend, steps.map((step) => el("span", { class: shade(step) }, `${number(step)}+`)));
-        update(list, listed.map((row) => drawCountry(row, rows[0].memberships)));
+        update(list, listed.map((row) => drawCountry(row, rows[0].members)));
         update(summary, rows.length > 0 && [el("span", {}, sayTotal(known, unknown)), drawDownload(listed)]);
         update(withheld, withholding !== undefined && el("p", { class: "small" }, fill(
             _("These chapters do not share their members' countries: {chapters}."),

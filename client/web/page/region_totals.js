@@ -9,10 +9,11 @@ import { figureColumn, table } from "./table.js";
 
 function totalsOf(nodes) {
     const counted = nodes.filter((node) => !node.left_out);
-    const sums = ["individuals", "organizations", "affiliates", "linked"].map((key) => [key, sumOf(counted, key)]);
+    const kinds = counted.map((node) => node.byKind).filter(Boolean);
+    const sums = ["individuals", "organizations", "affiliates"].map((key) => [key, sumOf(kinds, key)]);
 
     return { ...Object.fromEntries(sums), counted: sumOf(nodes, "counted"), apart: sumOf(nodes, "apart"),
-             chapters: counted.filter((node) => node.chapter !== "hq").length };
+             byHome: sumOf(nodes, "byHome"), chapters: counted.filter((node) => node.chapter !== "hq").length };
 }
 
 /* nodes is from askChapters().  more is a further column. */

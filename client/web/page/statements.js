@@ -27,7 +27,8 @@ function drawStatement(dues, row, nameOf, notes) {
         el("dl", { class: "facts" },
            fact(_("Chapter"), [el("bdi", {}, nameOf(row.chapter)), ` (${row.chapter})`]),
            fact(_("Reference"), row.reference),
-           fact(_("Statement date"), new Date().toLocaleDateString(locale, { dateStyle: "long" })),
+           fact(_("Statement date"), dues.state === "final" ? longDate(dues.closed_at ?? dues.date)
+               : new Date().toLocaleDateString(locale, { dateStyle: "long" })),
            fact(_("Count date"), fill(_("{date}, at 00:00 UTC"), { date: longDate(dues.date) })),
            fact(_("Member count"), sources[row.counted_by]),
            owes && fact(_("Due date"), longDate(dues.due))),
