@@ -62,6 +62,9 @@ def fill_federation(f: Federation) -> None:
             node.ctl("import", path, "--apply", timeout=300)
     f.hq.ctl("health", "rules", "set", "members_min=25")
     f.agree(600)
+    for date in "2026-01-01", "2026-02-01":  # the chart needs counts
+        f.pass_to(date + " 12:00")
+        f.signed(date)
     for node in f.running()[1:6]:  # the latest changes
         member, = node.ask("members.list", chapter=node.code, status="active", limit=1)["members"]
         node.ctl("members", "edit", member["id"], "expires=2030-12-31")

@@ -43,16 +43,20 @@ def enroll_students(screen, society):
     with screen.step("classes", "HQ declares a class for students, who pay less and have no vote"):
         run_shown(screen, society.hq, "classes", "set", "student=no-vote")
         agree(screen, society)
+        students, twice = [], society.hq.ctl("--json", "members", "dupes")
         for member in quebec.json("members", "list", "--chapter", "qc", "--status", "active",
-                                  "--limit", str(STUDENTS)):
+                                  "--limit", str(10 * STUDENTS)):
+            if len(students) == STUDENTS or member["id"] in twice:
+                continue
+            students.append(member["id"])
             quebec.ctl("members", "edit", member["id"], "member_class=student")
         screen.say("Québec puts %d of its members in that class." % STUDENTS)
 
 
 def declare(screen, society, date):
     france = society.nodes["fr"]
-    with screen.step("declare", "HQ declares a count date for billing dues"):
-        run_shown(screen, society.hq, "days", "declare", date, "--currency", "EUR",
+    with screen.step("declare", "HQ declares a count date for dues and an election"):
+        run_shown(screen, society.hq, "days", "declare", date, "--for", "election", "--currency", "EUR",
                   "--rate", "individual=%.2f" % (RATE / 100), "--rate", "student=%.2f" % (STUDENT_RATE / 100))
         zoe, = france.json("members", "list", "--search", "zoe.durand@fr.example")
         eve = datetime.date.fromisoformat(date) - datetime.timedelta(1)
@@ -92,11 +96,12 @@ def close(screen, society, date):
     with open(os.path.join(society.dir, "samples", "expected.json"), encoding="utf-8") as file:
         expected = json.load(file)
     with screen.step("certificate", "HQ closes the count date, and anyone can verify the result"):
+        run_shown(screen, hq, "days", "close", date, "--dry-run", first=12, last=3)
         day = hq.json("days", "close", date)
         check(all(day[key] == expected[key] for key in KEYS),
               "The count differs from the sample data: %s" % {key: day[key] for key in KEYS})
         screen.say("The final count is %s, which matches the sample data." % (
-            plural(day["memberships"], "membership")))
+            plural(day["members"], "member")))
         agree(screen, society)
         run_shown(screen, quebec, "counts", "certificate", date, "-o", "certificate")
         fingerprint = hq.json("status")["node"]["federation"][:16]
@@ -114,7 +119,14 @@ def close(screen, society, date):
               "Québec's dues differ from the sample data.")
         screen.say("Québec pays for %d students and %s. HQ computes the same amount." % (
             STUDENTS, plural(others, "other member")))
-        run_shown(screen, hq, "counts", "--trend", first=11, last=6)
+    with screen.step("voters", "HQ lists the voters of all chapters"):
+        voters = hq.json("roll", "export", date, "--all", "--kind", "individual")
+        check(len(voters) == expected["persons"] - STUDENTS,
+              "The list has %d voters, which differs from the sample data." % len(voters))
+        run_shown(screen, hq, "roll", "quorum", date, "10%")
+        screen.say("roll export --all lists %s. The students are left out, and %s in two chapters"
+                   " listed once." % (plural(len(voters), "voter"),
+                                      plural(expected["shared"], "person", "people")))
 
 
 def play(screen, society):

@@ -56,6 +56,7 @@ set(quick_transfers test_there_and_back test_there_and_back_through_former_nodes
 set(quick_trust test_revoked test_who_was_away_goes_back test_suspended test_approved
     test_invitation_revoked test_quotas test_size_alarm_outlasts_further_changes
     test_size_alarm_outlasts_changes_at_hq test_edited)
+set(quick_voters test_review_and_list)
 set(quick_web_year test_a_secretarys_year)
 
 function(add_e2e_test name labels file)

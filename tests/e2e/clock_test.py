@@ -213,7 +213,8 @@ def test_a_clock_that_resumes_where_it_stopped():
         f.hq.start()
         equal({code: at[:10] for code, at in column(f.signed(JULY), "at").items()},
               {"fr": "2031-07-05", "hq": "2031-07-05", "lu": JULY})
-        check("fr counted late" in f.hq.ctl("days", "close", JULY)[1], "closed without a word")
+        equal([line.split()[0] for line in f.hq.ctl("days", "close", JULY)[1].splitlines()
+               if "counted late" in line], ["fr"])
         wait_until(lambda: lapsed(lu) == 2, HEARD, "the daily work for 5 July", 0.1)
         f.check_logs()
 

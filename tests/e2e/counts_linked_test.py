@@ -1,8 +1,12 @@
 # SPDX-License-Identifier: MPL-2.0
 """A person who joins at HQ and belongs to chapters counts once on every node."""
 
+import contextlib
 import re
 
+import postgres
+import surfaces
+from api import api_of
 from applying import approve, becomes, linked, sign_up
 from audit_test import all_is_well
 from counts_test import dupes, equal, says
@@ -50,7 +54,7 @@ def check_today(node):
     counts = node.json("counts")
     equal([counts[key] for key in ("members", "memberships", "linked", "individuals", "groups")],
           [6, 10, 4, 8, 1])
-    says(node, ["counts"], "6 members in 2 countries: 5 individuals, 1 organization", "4 linked")
+    says(node, ["counts"], "6 members in 2 countries: 5 individuals, 1 organization")
     for by in ("chapter", "region", "country", "kind", "month"):
         rows = node.ask("counts", by=by)["rows"]
         equal([sum(row[key] for row in rows) for key in ("memberships", "linked")], [10, 4])
@@ -60,10 +64,11 @@ def check_today(node):
         equal({key: row[0] for key, row in table(node, "--by", by).items()},
               {"KEY": "MEMBERS", **expected})
     equal(table(node, "--by", "chapter")["de"], ["3", "2", "1", "0", "3", "de"])
-    equal(table(node, "--by", "region")["3"], ["2", "1", "0", "3", "East"])
+    equal(table(node, "--by", "chapter")["fr"][:5], ["0", "0", "0", "0", "1"])
+    says(node, ["counts", "--by", "region"], "3 2 1 0 East 3 3 0 0 (no region)")
     equal(node.ctl("--csv", "counts", "--by", "kind")[1].splitlines()[:2],
-          ["key,memberships,individuals,organizations,affiliates,name,linked",
-           "individual,8,8,0,0,individual,3"])
+          ["key,memberships,individuals,organizations,affiliates,name,linked,members",
+           "individual,8,8,0,0,individual,3,5"])
     equal(re.findall(r'feed_linked_members\{chapter="(\w+)"\} ([1-9]\d*)', node.ctl("metrics")[1]),
           [("de", "3"), ("fr", "1")])
     last = node.ask("trend")["points"][-1]
@@ -92,19 +97,24 @@ def check_date(node):
     says(node, ["counts", "--at", DATE], "6 members in", ": 5 individuals, 1 organization")
     equal(table(node, "--at", DATE, "--by", "kind")["individual"][0], "5")
     equal(table(node, "--at", DATE, "--by", "chapter")["de"][4], "3")
-    says(node, ["counts", "--at", DATE, "--by", "country"], "The rows count memberships")
+    says(node, ["counts", "--at", DATE, "--by", "country"], "DE 3 2 1", "FR 3 3 0")
+    says(node, ["days", "show", DATE], "East 1 2 0")  # Ann counts at lu too, so she has no home
+    says(node, ["counts", "--trend", "--by", "region"], "East 2 ")
     trend = node.ask("trend", by="kind")
     equal([(row["memberships"][-1], row["linked"][-1]) for row in trend["series"]],
           [(8, 3), (2, 1)])
     equal(trend["doubling_months"], None)  # the chapters grew, but nobody has joined
-    says(node, ["counts", "--trend"], DATE + " 6 +0.0 %", "count once")
+    says(node, ["counts", "--trend"], DATE + " 6 tallies")
     says(node, ["counts", "--trend", "--by", "kind"], "individual 5 ")
-    equal(node.ctl("--csv", "counts", "--trend")[1].splitlines()[-1], DATE + ",tallies,10,1,4")
+    equal(node.ctl("--csv", "counts", "--trend")[1].splitlines()[-1], DATE + ",tallies,10,1,4,6")
 
 
 def test_counted_once():
-    with Dated() as f:
+    with Dated() as f, contextlib.ExitStack() as stack:
         ann = fill(f)
+        api = stack.enter_context(api_of(f.hq))
+        database = postgres.available() and stack.enter_context(postgres.Server()).database(
+            "members", f.hq).start()
         nodes = [f.nodes[code] for code in ("hq", "de", "lu")]
         for node in nodes:
             check_today(node)
@@ -115,6 +125,11 @@ def test_counted_once():
         for node in nodes:
             f.signed(DATE, at=node)
             check_date(node)
+        f.hq.ctl("days", "close", DATE)
+        f.agree()
+        for node in nodes:
+            equal(surfaces.differing(surfaces.today(node, api, database), 6), {})
+            equal(surfaces.differing(surfaces.closed(node, DATE, api, database), 6), {})
         f.verify_all()
         all_is_well(f)
 

@@ -86,7 +86,7 @@ def check_groups(f):
          "Interest groups (not in the total): KEY", "of 2 chapters")
     f.agree()
     equal([node.ask("counts")["own_group"] for node in (hq, chess)], [None, 2])
-    says(chess, ["counts"], "9 memberships in 3 countries", "your interest group has 2 memberships")
+    says(chess, ["counts"], "9 members in 3 countries", "your interest group has 2 memberships")
 
 
 def check_regions(f):
@@ -136,8 +136,7 @@ def check_revoked(f):
                             hq.ctl("metrics")[1], re.M)),
           [("active", "fr", "3"), ("active", "hq", "4"), ("group", "chess", "2"),
            ("linked", "fr", "0"), ("linked", "hq", "0"), ("revoked", "be", "2")])
-    for args in (["--trend"], ["--at", ESTIMATED]):
-        says(hq, ["counts", *args], "Estimates leave out 1 revoked or dissolved chapter")
+    says(hq, ["counts", "--at", ESTIMATED], "Estimates leave out 1 revoked or dissolved chapter")
 
     check(fr.add(name="dee", email="dee@example.org", joined="2021-02-03")["ok"], "taken in")
     f.nodes["be"].stop()

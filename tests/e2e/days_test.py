@@ -144,7 +144,7 @@ def test_a_day_with_dues():
               [True, 45, ["fr", "lu"], ["qc"]])
         refused(nobody, ["certificate", path, "--federation", "0" * 16], "a federation with a different fingerprint")
         check(b"\x94\xa2TV" not in bytes_of(path), "it names a country")
-        check("45 members" in subprocess.check_output([sys.executable, CHECKER, path], text=True),
+        check("45 memberships" in subprocess.check_output([sys.executable, CHECKER, path], text=True),
               "the second program")
         f.verify_all()
         f.check_logs()
@@ -172,7 +172,10 @@ def test_three_months_without_hq():
         trend = f.hq.json("counts", "--trend", "--by", "chapter")
         equal([(p["date"], p["memberships"], p["source"]) for p in trend["points"][::15]],
               [("2030-04-01", 40, "joined"), (JULY, 42, "tallies")])
-        equal((trend["series"][0]["memberships"][-3:], trend["doubling_months"]), ([42, 81, 80], 2))
+        equal((trend["series"][0]["memberships"][-3:], trend["doubling_months"]), ([42, 81, 80], None))
+        f.pass_to("2032-07-01")
+        members = f.signed("2032-07-01")["members"]
+        equal((members, f.hq.ask("trend")["doubling_months"]), (85, 12))
         f.check_logs()
 
 

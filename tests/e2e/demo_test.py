@@ -34,7 +34,7 @@ CLAIMS = (
     "All digests match",
     "All 4 nodes are in sync again",
     "All 4 signed member counts (tallies) have arrived, and each matches HQ's records",
-    "Two independent programs confirm that the certificate is valid",
+    "Two independent programs confirm that the certificate is valid", "in two chapters listed once",
     "Québec pays for 5 students and",
     "The IETF appoints 3 trustees, and 1 of them leaves",
     "Luxembourg is at risk because it has no treasurer. It sees the same report as HQ",

@@ -52,7 +52,7 @@ def test_billed_once_and_one_vote():
         equal((day["memberships"], day["linked"], day["voters"]["individuals"]), (7, 3, 4))
         equal(column(day, "linked"), {"de": 1, "fr": 2, "hq": 0})
         refused(hq, ["days", "close", DAY, "--without", "fr"], "has signed")
-        has(hq.ctl("days", "close", DAY)[1], "the federation has 4 members")
+        has(hq.ctl("days", "close", DAY)[1], "4 members: 4 individuals")
         f.agree()
         equal([one["linked"] for one in de.json("days", "list") if one["date"] == DAY], [3])
 
@@ -72,7 +72,9 @@ def test_billed_once_and_one_vote():
         for node, path in (hq, paths[0]), (de, paths[1]):
             warnings = node.ctl("counts", "certificate", DAY, "-o", path, "--detailed")[2]
             check("--detailed" not in warnings, warnings)
-        has(de.ctl("counts", "certificate", DAY, "-o", paths[2])[2], "Add --detailed")
+        de.ctl("counts", "certificate", DAY, "-o", paths[2])
+        has(fr.ctl("certificate", paths[2])[1], "had 4 members")
+        check(b"EUR" not in bytes_of(paths[2]), "the default certificate discloses the rates")
         equal(bytes_of(paths[0]), bytes_of(paths[1]))
         has(fr.ctl("certificate", paths[0])[1], "had 4 members")
         audited = fr.json("certificate", paths[0])
@@ -159,7 +161,9 @@ def test_shares_follow_hq():
         hq.ctl("members", "edit", twice, "applies_to=fr de")  # too late for de's tally
         linked(de, twice, id=unlinked)
         becomes(hq, twice, answers="fr:active de:active")
-        has(hq.ctl("days", "close", DAY, "--without", "fr")[1], twice + " may count twice: de")
+        day = hq.json("days", "close", DAY, "--without", "fr")
+        equal(day["twice_counted"], [{"chapter": "de", "id": twice}])
+        equal({row["chapter"]: row["twice"] for row in day["review"]}, {"de": 1, "fr": 0, "hq": 1})
         fr.start()
         f.hurry_until(lambda: fr.json("days", "show", DAY)["closed"], MENDED, "fr has the result")
         f.agree()

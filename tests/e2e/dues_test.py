@@ -180,6 +180,8 @@ def test_changing_rates():
         f.signed(JULY)
         has(hq.ctl("days", "declare", JULY, *rates("JPY", "9" * 15))[1], "there were no dues")
         refused(hq, ["days", "close", JULY], "too large")
+        refused(hq, ["days", "close", JULY, "--dry-run"], "too large")
+        hq.ctl("days", "declare", JULY, *rates("JPY", "1"))
         code, text = confirm(hq, ["days", "close", JULY], "y",
                              lambda: hq.ctl("days", "declare", JULY, *rates("JPY", "9" * 14)))
         equal(code, 1)
@@ -203,14 +205,17 @@ def test_expired_members_are_reported():
         f.signed(JULY, missing=["lu"])
         notes = ["fr: the count includes 20 memberships that had expired",
                  "lu: the count includes 2 memberships that had expired"]
-        has(hq.ctl("days", "close", JULY, "--without", "lu")[1], *notes)
+        table = ["lu 3 30.00 count missing, expired: 2", "fr 20 200.00 expired: 20"]
+        has(hq.ctl("days", "close", JULY, "--without", "lu")[1], *table)
         f.agree()
         for node in (hq, fr):
-            for words in (["days", "show", JULY], ["dues", JULY], ["roll", "quorum", JULY, "50"]):
-                has(node.ctl(*words)[1], *notes)
-                _, out, err = node.ctl("--csv", *words)
-                has(err, *notes)
-                check("expired" not in out, out)
+            has(node.ctl("days", "show", JULY)[1], *table)
+            has(node.ctl("--csv", "days", "show", JULY)[2], "fr: expired: 20")
+            has(node.ctl("roll", "quorum", JULY, "50")[1], "expired members, included: 22")
+            has(node.ctl("dues", JULY)[1], *notes)
+            _, out, err = node.ctl("--csv", "dues", JULY)
+            has(err, *notes)
+            check("expired" not in out, out)
             has(node.ctl("dues", JULY, "lu")[1], notes[1], "that HQ had received")
             equal([row["lapses_waiting"] for row in node.json("dues", JULY)["rows"]], [20, 2])
             equal(node.json("days", "show", JULY)["lapses_waiting"], 22)
@@ -231,10 +236,10 @@ def test_an_unknown_number_of_expired_members_is_not_zero():
         f.signed(JULY, missing=["lu"])
         note = "lu: it is not known whether the count includes expired memberships"
         has(confirm(hq, ["days", "close", JULY, "--without", "lu"], "y")[1].partition("[y/N]")[0],
-            note)
+            "lu 2 20.00 count missing")
         f.agree()
-        for words in (["days", "show", JULY], ["dues", JULY], ["dues", JULY, "lu"],
-                      ["roll", "quorum", JULY, "50"]):
+        equal(fr.json("days", "show", JULY)["lapses_unknown"], ["lu"])
+        for words in (["dues", JULY], ["dues", JULY, "lu"], ["roll", "quorum", JULY, "50"]):
             has(fr.ctl(*words)[1], note)
             has(fr.ctl("--csv", *words)[2], note)
             equal(fr.json(*words)["lapses_unknown"], ["lu"])

@@ -166,7 +166,7 @@ def test_guide_for_headquarters():
             f.count_date("2031-08-01")
             f.count_date("2031-09-01")
 
-            page.run("roll export")
+            page.run("> roll.csv")
             with open(f.path("roll.csv"), encoding="utf-8") as file:
                 # A roll is in random order. The page shows the proof of voter number 1.
                 page.values[VOTER_ID] = next(csv.DictReader(file))["id"]

@@ -64,7 +64,9 @@ def check_former_chapter(f, de, fr):
     has(" ".join(f.hq.ctl("status", check=False)[1].split()), "to see dues: fr")
     day = fr.json("days", "show", DAY)
     equal((day["memberships"] - day["linked"], day["voters"]["individuals"]), (3, 2))
-    fr.ctl("certificate", certificate(f, de, DAY))
+    refused(fr, ["certificate", certificate(f, de, DAY)], "is not valid")
+    has(de.ctl("certificate", certificate(f, fr, DAY))[1],
+        "had %d memberships" % day["memberships"])
     refused(fr, ["certificate", certificate(f, de, DAY, "--detailed")], "format version")
     equal({row["amount"] for row in
            de.json("certificate", certificate(f, fr, DAY, "--detailed"))["rows"]}, {None})

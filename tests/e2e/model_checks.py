@@ -7,6 +7,7 @@ import datetime
 import math
 from fractions import Fraction
 
+import surfaces
 from control import rows
 from dated import ROUND_S
 from federation import HEARD, Failed
@@ -112,8 +113,10 @@ def compare_total(w):
     for code in w.online():
         counts = w.f.nodes[code].ask("counts")
         equal("members at %s, in all and by kind" % code,
-              [counts["members"], *(counts[kind + "s"] - counts.get("linked_%ss" % kind, 0)
-                                    for kind in KINDS)], [len(members), *by_kind(members)])
+              [counts["members"], *(counts["members_by_kind"][kind + "s"] for kind in KINDS)],
+              [len(members), *by_kind(members)])
+    equal("figures other than %d" % len(members),
+          surfaces.differing(surfaces.today(w.f.hq, w.api(HQ)), len(members)), {})
 
 
 def compare_membership_checks(w, person):
@@ -151,8 +154,25 @@ def compare_tallies(w, count, day):
 def compare_closed_total(w, count):
     for code in w.online():
         day = w.f.nodes[code].ask("days.show", date=str(count.date))
-        equal("total for %s at %s" % (count.date, code), day["memberships"] - day["linked"],
-              len(count.members))
+        equal("total for %s at %s" % (count.date, code), day["members"], len(count.members))
+    found = surfaces.closed(w.f.nodes[code], str(count.date), w.api(code))
+    equal("figures for %s other than %d" % (count.date, len(count.members)),
+          surfaces.differing(found, len(count.members)), {})
+
+
+def compare_all_voters(w, count, terms):
+    """People whose record is gone have no name, or have been erased."""
+    voters = [m for m in count.members if terms.votes(m)]
+    reply = w.f.hq.ask("roll.list", date=str(count.date), all=True)
+    names = [row["name"] for row in reply["members"] if "name" in row]
+    kept = {m.person.name for m in voters
+            if count.ids[m.office][m.person.name] in w.ids[m.office].values()}
+    wrong = sorted((kept - {*names}) | ({*names} - {m.person.name for m in voters})
+                   | {name for name in names if names.count(name) > 1})
+    equal("people wrongly on or off the list of all voters for %s" % count.date, wrong, [], wrong)
+    for row in reply["voter_list"]["chapters"]:
+        equal("voters of %(chapter)s found at HQ" % row, row["found"],
+              sum(m.office == row["chapter"] for m in voters))
 
 
 def compare_dues(w, count, terms):
@@ -190,6 +210,7 @@ def compare_election(w, count, terms):
         wrong = sorted(names.get(key, key) for key in found ^ (wanted & {*w.ids[code].values()}))
         equal("people wrongly on or off the roll of %s for %s" % (code, date), wrong, [], wrong)
         equal("size of the roll of %s for %s" % (code, date), len(roll), len(wanted))
+    compare_all_voters(w, count, terms)
     share = w.random.choice(["1/3", "2/3", "1/2"])
     voters = sum(m.kind == "individual" and terms.votes(m) for m in count.members)
     found = w.f.nodes[w.random.choice(w.online())].json("roll", "quorum", date, share)

@@ -37,7 +37,7 @@ def compare(node, date):
     """Check the default and the detailed certificate of a closed date.  Return their versions."""
     day = node.ask("days.show", date=date)
     dues = dues_of(node.ask("dues", date=date)["rows"], day["currency"]) if day["currency"] else {}
-    members = day["memberships"] - day["linked"]
+    members = day["members"]
     default, detailed = (base64.b64decode(
         node.ask("days.certificate", date=date, detailed=flag)["certificate"])
         for flag in (False, True))

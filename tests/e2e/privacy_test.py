@@ -56,7 +56,7 @@ def join_in_two_steps(f, code):
 
 def check_readers(f, fr, lu):
     for node in (f.hq, fr, lu):
-        for args in ((), ("--by", "country"), ("--by", "month"), ("--trend",)):
+        for args in ((), ("--by", "country"), ("--by", "month"), ("--at", "2024-01-01")):
             text = node.ctl("counts", *args)[1]
             check("fr and lu withhold" in text, "%s %s: %s" % (node.code, args, text))
         counts = node.ask("counts")

@@ -93,9 +93,8 @@ def edit_and_close(f, browser):
     browser.sees(".declared tr", "chapter missing")
     browser.fits("days")
     browser.press("Jul 1, 2031")
-    browser.sees(".day-notes", "includes 20 memberships that had expired")
-    browser.sees(".day-notes", "Chapter lu: it is not known whether")
-    browser.sees(".counts tr", "Its count has not arrived")
+    browser.sees(".day-review tr", "Chapter fr\t\t20\t20")
+    browser.sees(".day-review tr", "Chapter lu\tIts count has not arrived")
     browser.press("Edit", ".heading button")
     equal(browser.sees("#field-individual").get_property("value"), "12.350")
     browser.type("#field-currency", "eur")
@@ -110,7 +109,8 @@ def edit_and_close(f, browser):
     equal(paper_text(browser).count("Provisional"), 2)
     browser.open("day/" + JULY)
     browser.press("Close this count date")
-    browser.sees("dialog", "Chapter lu: no valid signed count")
+    browser.sees("dialog .day-review tr", "has not arrived.\t\t1\t€12.50\tSecretary")
+    browser.fits("day-close")
     browser.sees("dialog", "Members: 23\nTotal dues: €262.30")
     f.hq.ctl("days", "declare", JULY, "--currency", "EUR", "--rate", "individual=5")
     browser.press("Close permanently")
@@ -131,6 +131,8 @@ def check_statements(f, browser):
     equal(f.hq.json("dues", JULY)["total"], 10480)
     browser.press("All statements")
     browser.sees(".statement tr", "Individuals\t20\t×\xa0€5.00\t€100.00")
+    browser.sees(".statement .facts", "Statement date\nJuly 1, 2031")
+    browser.sees(".statement .owed", "Amount billed")
     browser.fits("statements")
     equal(count_pages(browser), 2)
     equal(count_pages(browser, scale=0.5), 2)  # although both would fit on one
@@ -208,6 +210,7 @@ def declare_with_classes(browser):
     for name, text in (("currency", "EUR"), ("individual", "10"), ("rate-student", "4"),
                        ("rate-chapter", "100"), ("payment", "<b>Bank</b>\nXX00 1234")):
         browser.type("#field-" + name, text)
+    check("10" in browser.sees("#field-rate-student").get_attribute("placeholder"), "an empty rate")
     browser.fits("day-declare-classes")
     finish_dialog(browser, "Declare")
     browser.sees(".day-summary", "class \u2068student\u2069, only for paid-up members")
@@ -229,14 +232,14 @@ def check_linked_members(f, fr, browser):
     browser.sees("dialog", "Members: 11\nTotal dues: €110.00")
     finish_dialog(browser, "Close permanently")
     browser.sees(".day-summary", "11")
-    browser.sees(".day-notes", "2 chapter memberships belong to people who joined")
+    browser.sees(".counts tfoot", "13\t11\t11")
     browser.fits("day-linked")
     browser.press("All statements")
     browser.sees(".statement .day-notes", "1 member is not billed here")
     browser.fits("statement-linked")
     f.agree()
     browser.open("day/%s/certificate" % when)
-    browser.sees(".certificate .day-notes", "once there and again at each chapter")
+    browser.sees(".certified", "had 11 active members")
     browser.press("Include the classes and the dues")
     browser.sees(".certified", "had 11 active members")
     browser.fits("certificate-linked")
@@ -244,6 +247,7 @@ def check_linked_members(f, fr, browser):
     with browser_of(fr) as at_fr:
         at_fr.open("day/" + when)
         at_fr.sees(".dues .day-notes", "1 member is not billed here")
+        at_fr.press("Voters' proofs")
         look_up(at_fr, "Ann Lee", "are on its roll instead")
         at_fr.fits("day-linked-chapter")
 
@@ -260,7 +264,7 @@ def check_share_notes(f, de, ann, browser):
     f.pass_to(when)
     f.signed(when, missing=["de"])
     browser.open("day/" + when)
-    browser.sees(".day-notes", "some members may count twice")
+    browser.sees(".day-review th", "May count twice")
     f.hq.ctl("days", "close", when, "--without", "de")
     browser.press("All statements")
     browser.sees(".statement .day-notes", "0 in the records of headquarters, 1 in the chapter's")
@@ -318,7 +322,7 @@ def test_classes_and_payment():
 def look_up(browser, name, verdict):
     browser.type("#field-voter", name)
     browser.press(name, ".matches button")
-    browser.sees(".roll .verdict", verdict)
+    browser.sees(".proof .verdict", verdict)
 
 
 def check_next_step(browser, day, step, request):
@@ -334,8 +338,19 @@ def check_next_steps(f):
     with browser_of(f.hq) as browser:
         check_next_step(browser, "2031-12-01", "Come back on the count date", "December 1, 2031")
         check_next_step(browser, JULY, "Close this count date", "Switch on the computer")
-        check_next_step(browser, VOTE, "Collect the chapters' rolls", "Download the roll")
-        browser.sees(".election-steps", "Members get it from their own chapter's secretary")
+        browser.open("day/" + VOTE)
+        browser.sees(".election-steps li", "Download all voters")
+        _, workbook = browser.download(lambda: browser.press("Download all voters"))
+        equal([[row[1], row[5]] for row in rows_of(workbook)[1:]],
+              [[x["id"], x["chapter"]]
+               for x in f.hq.json("roll", "export", VOTE, "--all", "--kind", "individual")])
+        check(not browser.all("#letter"), "a chapter that shares its names is asked for a file")
+        f.nodes["fr"].ctl("tiers", "set", "name=chapter")
+        f.hq_has_all()
+        browser.driver.refresh()
+        check_next_step(browser, VOTE, "Download all voters", "Download the roll")
+        browser.sees(".letter", "Send it only to: Chapter fr.")
+        browser.sees(".roll .day-notes", "Chapter fr withholds")
         browser.fits("election-closed")
         browser.choose("#field-letter-language", "fr")
         browser.sees("#letter[lang=fr]")
@@ -362,7 +377,7 @@ def test_election():
         check_next_steps(f)
         with browser_of(fr) as browser:
             browser.open("day/" + VOTE)
-            browser.sees(".election-steps", "When headquarters asks for your voters")
+            browser.sees(".election-steps", "If headquarters asks for your voters")
             browser.type("#field-share", "3/2")
             browser.sees("#field-share-error")
             browser.type("#field-share", "12,5 %")
@@ -379,10 +394,11 @@ def test_election():
                    for x in exported])
             printed = fr.ctl("roll", "export", VOTE, "--kind", "individual")[1]
             equal(len(list(csv.reader(io.StringIO(printed)))), 303)
+            browser.press("Voters' proofs")
             look_up(browser, "Too Late", "not an active member")
             look_up(browser, "Acme", "Acme may not vote")
             browser.press("Organizations", ".election label")
-            browser.sees(".roll .verdict", "Acme may vote")
+            browser.sees(".proof .verdict", "Acme may vote")
             browser.sees(".quorum .figures", "305\nQuorum\n204")
             look_up(browser, "Ann Abel", "Ann Abel may vote")
             _, proof = browser.download(lambda: browser.press("Download the proof"))

@@ -12,14 +12,6 @@ from web_download_test import download_table
 
 NAME = "<script>alert(1)</script>"
 CONFIRM = "dialog button.main:enabled"
-GROWTH = """const [months, done] = arguments;
-import("/growth.js").then(({ drawGrowth }) => {
-    const place = document.createElement("div");
-    const points = [{ date: "2031-01-01", source: "tallies", memberships: 5 }];
-
-    drawGrowth(place, { points, doubling_months: months }, { as_of: "2031-06-20", memberships: 6 });
-    done(place.textContent);
-});"""
 
 MAP_VIEW = """const map = document.querySelector(".world svg");
 const { x, y, width, height } = map.viewBox.baseVal;
@@ -110,11 +102,13 @@ def test_overview():
         f.agree()
         f.hq_has_all()
         f.hq.ask("chapters.revoke", chapter="be")
+        f.pass_to("2031-07-01 12:00")
+        f.signed("2031-07-01")
         with browser_of(f.hq) as browser:
             browser.sees(".sum", "Distinct people\n5")
             check_sums(browser)
             browser.sees("tr", NAME)
-            browser.sees(".gain", "+0 this year")
+            browser.sees(".gain", "+0 since Jul 1")
             browser.sees("a[href='#/members?chapter=fr&status=active']", "4")
             check(not browser.all("a[href*='members?region']"), "a link to a list with a group")
             browser.fits("federation")
@@ -126,17 +120,20 @@ def test_overview():
 
             added = put(fr, person("Arta", country="XK", joined="2031-06-20"))[0]["id"]
             fr.ctl("members", "edit", changed, "expires=2099-12-31")
-            f.pass_to("2031-06-20 12:30")  # the history tells its entries apart by their times
+            f.pass_to("2031-07-01 12:30")  # the history tells its entries apart by their times
             f.hq.ctl("members", "edit", direct, "country=ES")
-            browser.sees(".gain", "+1 this year")
+            browser.sees(".gain", "+1 since Jul 1")
             browser.sees("[data-country=XK]:not(.shade-0)")
             for member, text in ((added, "Active"), (direct, "Changed: Country"),
                                  (changed, "Active, paid until Dec 31, 2099")):
                 browser.sees(".news li:has(a[href*='%s'])" % member, text)
             fr.ask("members.erase", id=added)
             wait_until(lambda: not browser.all("main", "Arta"), 60, "an erased member disappears")
-            texts = [browser.driver.execute_async_script(GROWTH, months) for months in (18, 1739)]
-            check("doubles in 18 months" in texts[0] and "doubles" not in texts[1], texts)
+            check([row[1] for row in download_table(browser, "Growth")[1:]]
+                  == ["Count date", "Today"], "the chart has estimates")
+            fr.ctl("members", "year", "grace_days=30")
+            fr.ctl("members", "edit", changed, "expires=2031-06-30")
+            browser.sees(".notes", "1 of these members is overdue.")
         with browser_of(f.hq, "--read-only") as browser:
             browser.open("chapter/be")
             browser.sees("main", "All terms ended")
@@ -153,17 +150,18 @@ def test_linked_members():
     """A person who joined at HQ counts once, in each figure of the overview."""
     with Dated() as f:
         fill(f)
+        f.pass_to("2031-07-01")
+        f.signed("2031-07-01", at=f.nodes["lu"])
         for node, parts in ((f.hq, [4, 1, 1]), (f.nodes["lu"], [5, 1])):
             with browser_of(node) as browser:
                 browser.open("federation")
                 browser.sees("h1", "6 members")
                 check(numbers(browser, ".sum dd") == parts, numbers(browser, ".sum dd"))
-                browser.sees(".notes", "count once. They also have 4 memberships in chapters.")
                 browser.sees(".countries", "6 in 2 countries")
                 check(download_table(browser, "Growth")[-1][1:3] == ["Today", 6], "the chart")
-                browser.sees(".gain", "+0 this year")
+                browser.sees(".gain", "+0 since Jul 1")
                 for title in ("Chapters", "Members by region"):
-                    browser.sees("[aria-label='%s'] tfoot" % title, "10\t4")
+                    browser.sees("[aria-label='%s'] tfoot" % title, "6\t10")
                 browser.fits("federation-linked")
 
 

@@ -221,7 +221,7 @@ def january(f: Dated, fr: Node, lu: Node) -> None:
         browser.sees(".dues tfoot", euros(fr_dues + lu_dues))
         close(browser, VOTE)
         browser.type("#field-share", "1/2")
-        voters = (4 + 9 + 2) + 6
+        voters = 4 + 9 + 2  # Luxembourg's 6 voters are members in France too
         quorum = (voters + 1) // 2  # rounded up
         browser.sees(".quorum .figures", "federation\n%d\nQuorum\n%d" % (voters, quorum))
         check(not browser.all(".day-notes", "not billed"), "France was billed the day before")

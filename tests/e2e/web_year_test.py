@@ -174,7 +174,7 @@ def hold_the_election(browser):
     close(browser, VOTE)
     browser.type("#field-share", "2/3")
     browser.sees(".quorum .figures", "15\nQuorum\n10")
-    browser.sees(".roll", "Each chapter keeps its own.")
+    browser.sees(".roll", "Download all voters")
 
 
 def record_income(browser):

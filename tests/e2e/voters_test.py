@@ -1,0 +1,227 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Test HQ's review before closing a count date, and its list of all voters."""
+
+import csv
+import json
+import os
+import pathlib
+import uuid
+
+from applying import approve, becomes, sign_up
+from counts_test import says
+from dated import Dated
+from days_test import equal, fill, refused
+from federation import MENDED, check, main
+from hq_restore_test import recover, restore
+
+DAY = "2032-01-01"
+PAID, UNPAID = {"expires": "2032-12-31"}, {"expires": "2031-12-31"}
+
+
+def add(node, name, **fields):
+    return node.add(name=name,
+                    **{"email": name.lower() + "@example.org", **PAID, **fields})["id"]
+
+
+def settle(f):
+    f.agree()
+    f.hq_has_all()
+
+
+def declare(f):
+    f.hq.ctl("classes", "set", "student=no-vote")
+    f.hq.ctl("members", "year", "ends=12-31", "grace_days=30")
+    f.hq.ctl("days", "declare", DAY, "--for", "election", "--paid-up", "--currency", "EUR",
+             "--rate", "individual=10", "--rate", "student=4")
+    f.agree()
+
+
+def voters(hq, code=0):
+    found, out, err = hq.ctl("roll", "export", DAY, "--all", check=False)
+    check(found == code, err)
+    return list(csv.DictReader(out.splitlines())), err
+
+
+def names(hq, code=0):
+    return " ".join(sorted(row["name"] or "?" for row in voters(hq, code)[0]))
+
+
+def review(day):
+    keys = "reasons", "expired", "undated", "twice", "members", "amount"
+    return {row["chapter"]: tuple(row[key] for key in keys) for row in day["review"]}
+
+
+def stores(node, member):
+    path = pathlib.Path(node.dir, "db", "data.mdb")
+    return uuid.UUID(member).bytes in path.read_bytes()
+
+
+def test_review_and_list():
+    with Dated(begins="2031-12-10 12:00") as f:
+        hq, de, fr, lu = f.hq, f.join("de"), f.join("fr"), f.join("lu")
+        declare(f)
+        fr.ctl("offices", "add", "seat=chair", "holder=Paul")
+        fr.ctl("offices", "add", "seat=Secrétaire", "holder=Odile")
+        ida = sign_up(hq, "Ida", "de fr", **PAID)
+        becomes(de, approve(de, sign_up(hq, "Uma", "de", **UNPAID)), hq_link="home")
+        approve(de, ida)
+        approve(fr, ida)
+        add(de, "Ann")
+        add(de, "Sam", member_class="student")
+        ann = add(fr, "Ann", email="ANN@example.org")
+        add(fr, "Bob", email="ann@example.org")
+        add(fr, "Stu", member_class="student", **UNPAID)
+        late, mover, gone, erased = (add(fr, "Late", **UNPAID), add(fr, "Mo"), add(fr, "Go"),
+                                     add(fr, "Era"))
+        fr.ctl("members", "edit", add(fr, "Life"), "expires=")
+        add(lu, "Lea")
+        settle(f)
+        lu.stop()
+        f.pass_to(DAY)
+        f.signed(DAY, missing=["lu"])
+        says(hq, ["counts"], "3 of them are expired")
+
+        # Nothing that happens after midnight changes the review or the voters.
+        fr.ctl("members", "edit", ann, "email=new@example.org")
+        fr.ctl("members", "edit", late, "expires=2032-12-31")
+        add(fr, "New")
+        settle(f)
+        equal({row["key"]: row["expired"] for row in hq.ask("counts", by="chapter")["rows"]},
+              {"de": 1, "fr": 1, "hq": 0, "lu": 0})
+        f.hurry_until(lambda: "lu" in hq.ask("counts")["stale_chapters"], 300, "lu is stale")
+        says(hq, ["counts", "--by", "chapter"], "lu 1 1 0 0 1 yes")
+        wanted = {"lu": (["silent", "no-classes"], 0, 0, 0, 1, 1000), "de": ([], 1, 0, 1, 2, 2000),
+                  "fr": ([], 2, 1, 1, 4, 3400), "hq": (["no-classes"], 0, 0, 0, 2, 2000)}
+        trial = hq.json("days", "close", DAY, "--dry-run")
+        equal((review(trial), trial["closed"]), (wanted, False))
+        equal(list(review(trial)), ["lu", "fr", "de", "hq"])
+        check("Odile" not in json.dumps(hq.json("days", "show", DAY)), "days show names nobody")
+        for option in "--dry-run", "--without=lu":
+            says(hq, ["days", "close", DAY, option], "13 members",
+                 "fr 4 34.00 expired: 2, no end date: 1, maybe twice: 1 Odile")
+
+        equal(names(hq), "Ann Bob Era Go Ida Lea Life Mo")
+        rows, err = voters(hq)
+        equal({row["name"]: row["same_mailbox_as"] for row in rows if row["same_mailbox_as"]},
+              {"Bob": "1"})
+        check("9 signed, 1 repeated, 0 erased since, 8 listed" in err, err)
+        quorum = hq.json("roll", "quorum", DAY, "1/2")
+        equal((quorum["quorum"], quorum["listed"]), (5, {"voters": 8, "quorum": 4}))
+        code, out, _ = hq.ctl("roll", "export", DAY, "--all", "--for", "belenios", check=False)
+        equal((code, len(out.split())), (4, 7))
+        refused(fr, ["roll", "export", DAY, "--all"], "only HQ")
+
+        fr.ctl("members", "transfer", mover, "--to", "de")
+        f.hurry_until(lambda: de.json("members", "transfers"), MENDED, "the offer")
+        de.ctl("members", "transfers", "accept", "all")
+        f.hurry_until(lambda: not fr.json("members", "list", "--chapter", "fr", "--search", "mo@"),
+                      MENDED, "the transfer")
+        hq.ctl("chapters", "dissolve", "lu", "--into", "hq", check=False)
+        fr.ctl("members", "remove", gone)
+        check(stores(hq, erased), "HQ has the id before the erasure")
+        fr.ctl("members", "erase", erased, check=False)
+        f.hurry_until(lambda: not stores(hq, erased), MENDED, "HQ forgets the erased voter")
+        hq.kill()
+        hq.start()
+        equal(names(hq), "? Ann Bob Ida Lea Life Mo")
+        moved, = (row["id"] for row in voters(hq)[0] if row["name"] == "Mo")
+        de.ctl("members", "erase", moved, check=False)
+        f.hurry_until(lambda: not stores(hq, mover), 2 * MENDED, "HQ forgets the former id too")
+        equal(names(hq), "? Ann Bob Ida Lea Life")
+        de.ctl("tiers", "set", "name=chapter")
+        f.hq_has_all()
+        equal(names(hq, 4), "? Ann Bob Ida Lea Life")
+        equal(hq.json("roll", "quorum", DAY, "1/2")["listed"]["voters"], 6)
+
+
+def test_a_restored_hq_knows_what_is_uncertain():
+    """The two edits cancel out, so the signed number cannot reveal them.  lu is too large to mark
+    all its voters."""
+    with Dated(begins="2031-12-10 12:00") as f:
+        hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        declare(f)
+        student = fill(lu, 2001, member_class="student", **PAID)[0]
+        voter = add(lu, "Lea")
+        late, leaver = add(fr, "Late", **UNPAID), add(fr, "Left")
+        settle(f)
+        backup = os.path.join(f.dir, "hq.backup")
+        hq.ctl("backup", backup)
+        hq.stop()
+        f.pass_to(DAY + " 09:00")
+        lu.ctl("members", "edit", voter, "status=left")
+        hq.start()
+        f.signed(DAY)
+        hq.ctl("days", "close", DAY)
+        lu.ctl("members", "edit", student, "name=Sam")
+        fr.ctl("members", "edit", late, "expires=2032-12-31")
+        fr.ctl("members", "edit", leaver, "status=left")
+        settle(f)
+        restore(f, backup)
+        recover(f)
+        f.hurry_until(lambda: hq.ask("days.show", date=DAY)["closed"], MENDED, "the result is back")
+        settle(f)
+        equal(names(hq, 4), "Lea Left")
+        summary = hq.ask("roll.list", date=DAY, all=True)["voter_list"]
+        equal([row["uncertain"] for row in summary["chapters"]], [0, 0, 1])
+
+
+def test_hq_is_off_and_chapters_withhold():
+    with Dated(begins="2031-12-10 12:00") as f:
+        hq, de, fr, lu = f.hq, f.join("de"), f.join("fr"), f.join("lu")
+        declare(f)
+        de.ctl("tiers", "set", "name=chapter")
+        lu.ctl("tiers", "set", "expires=chapter")
+        for node in de, lu:
+            add(node, node.code + "1")
+            add(node, node.code + "2", **UNPAID)
+        early, late, leaver = add(fr, "Early", **UNPAID), add(fr, "Late", **UNPAID), add(fr, "Left")
+        settle(f)
+        hq.stop()
+        fr.ctl("members", "edit", early, "expires=2032-12-31")
+        unseen, lost = add(fr, "Unseen"), add(fr, "Lost")
+        f.pass_to("2032-01-03")
+        fr.ctl("members", "edit", late, "expires=2032-12-31")
+        for member in early, leaver, unseen:
+            fr.ctl("members", "edit", member, "status=left")
+        add(fr, "New", joined="2020-01-01")
+        fr.ctl("members", "erase", lost, check=False)
+        hq.start()
+        f.signed(DAY)
+        hq.ctl("days", "close", DAY)
+        equal(names(hq, 4), "Early Left Unseen")
+        err = voters(hq, 4)[1]
+        for part in "de withholds", "lu withholds", "fr has 4 voters, and HQ found 3":
+            check(part in err, err)
+        equal(hq.json("roll", "quorum", DAY, "1/2")["listed"]["voters"], 5)
+        de.ctl("tiers", "set", "name=hq")
+        f.hurry_until(lambda: "de1" in names(hq, 4), MENDED, "de shares its names")
+
+
+def test_a_stopped_list_is_remembered():
+    with Dated(begins="2031-12-05 12:00") as f:
+        hq, fr = f.hq, f.join("fr")
+        fr.ctl("members", "year", "ends=12-31")
+        hq.ctl("days", "declare", DAY, "--currency", "EUR", "--rate", "individual=10")
+        path = os.path.join(f.dir, "list.csv")
+
+        def save(year):
+            with open(path, "w") as file:
+                file.write("name,email,expires\n")
+                file.writelines(f"{name},{name}@example.org,{year}-12-31\n"
+                                for name in ("Ann", "Bo"))
+
+        save(2031)
+        fr.ctl("source", "set", path, "--mode", "mirror")
+        fr.ctl("source", "run")
+        settle(f)
+        f.pass_to(DAY + " 09:00")
+        f.signed(DAY)
+        save(2032)
+        fr.ctl("source", "run")
+        settle(f)
+        says(hq, ["days", "close", DAY], "0 members", "fr 2 20.00 list last read 2031-12-05")
+
+
+if __name__ == "__main__":
+    main(test_review_and_list, test_hq_is_off_and_chapters_withhold,
+         test_a_stopped_list_is_remembered, test_a_restored_hq_knows_what_is_uncertain)
