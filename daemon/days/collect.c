@@ -29,7 +29,7 @@
 #include <string.h>
 
 /* The work allowed per turn, in rows, and the cost of checking one tally's signature. */
-#define WORK_MAX (16 * (uint64_t)ROWS_PER_SLICE)
+#define WORK_MAX (8 * (uint64_t)ROWS_PER_SLICE)
 #define WORK_OF_TALLY 256
 
 static bool key_is_good(const struct node *node, const char *origin,

@@ -34,8 +34,8 @@
 #include <string.h>
 
 #define VALUE_SLOTS_MIN 256 /* a power of two; countries alone do not fill half of it */
-#define SURVEY_MAX                                                                             \
-    500000 /* above this, reading the members' end dates would stall the daemon */
+/* With more members than this, reading their end dates would stall the daemon. */
+#define SURVEY_MAX 500000
 
 /* Numbers of members, by kind. */
 struct kinds {

@@ -23,7 +23,7 @@ enum status day_of_request(struct request *request, enum day_stage stage,
                            struct ledger_day *out) MUST_CHECK;
 /* Explain why the figures of a chapter could not be read.  Return the request's error. */
 enum status day_lacks(struct request *request, enum status status, const char *code) MUST_CHECK;
-/* Write the reply of "days.show". */
+/* Write the reply of "days.show" (show.c). */
 enum status day_show(struct request *request, struct mp_writer *writer) MUST_CHECK;
 /* Refuse the request unless this node is HQ and may write. */
 enum status day_may_act(struct request *request) MUST_CHECK;

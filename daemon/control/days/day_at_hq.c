@@ -89,35 +89,6 @@ enum status control_days_open(struct request *request, struct mp_writer *writer)
 
 /* --- closing ------------------------------------------------------------------------------ */
 
-enum status day_read_without(struct request *request, struct ledger_day *held)
-{
-    const struct argument *without = ARGUMENT(request, without);
-    struct day *day = &held->day;
-    char quote[CONTROL_QUOTE_SIZE];
-    struct mp_reader reader;
-
-    if (!without->given)
-        return OK;
-    mp_reader_init(&reader, without->text);
-    for (size_t left = mp_read_array(&reader, SIZE_MAX); left > 0; left--) {
-        const struct slice code = mp_read_str(&reader, SIZE_MAX);
-        size_t i = 0;
-
-        while (i < day->result.count && !slice_is_text(code, day->tallies[i].code))
-            i++;
-        if (ledger_has_group(held, request_quote(code, quote)))
-            return request_error(
-                request, REFUSED, "leave it out of --without",
-                "%s is an interest group on that date, so closing does not wait for it", quote);
-        if (i == day->result.count)
-            return request_error(request, NOT_FOUND, "chapterctl chapters list",
-                                 "\"%s\" is not one of the chapters counted on that date",
-                                 request_quote(code, quote));
-        day->tallies[i].without = true;
-    }
-    return OK;
-}
-
 /* Say what the operator can do instead of closing without the chapters that have no tally. */
 static const char *alternative(const struct node *node, const bool missing[ORIGINS_MAX],
                                const struct day *day)
