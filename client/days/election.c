@@ -174,8 +174,7 @@ bool roll_next(struct roll *roll, struct roll_row *out)
         if (out->reason != OTHER_KIND || !roll->electorate.chosen)
             return true;
     }
-    /* A chapter's roll does not show the kind of a removed member, so only the tally tells how
-     * many  voters. */
+    /* A chapter's roll lacks the kind of a removed member, so compare with the tally. */
     const size_t present = count[BALLOT] + count[NO_ADDRESS] + count[SHARED_MAILBOX];
 
     roll->gone = roll->all                ? count[REMOVED]

@@ -171,7 +171,7 @@ def test_altered():
                 check(not verdict(build(version, replacing(name, lambda _: altered))), name)
     digits = checker.Certificate(good).federation.hex()
     check(script(good, digits[:8].upper() + ":", digits[8:16]).stdout.startswith("valid: "), digits)
-    for wrong in "0" * 16, digits[:15]:
+    for wrong in "0" * 16, digits[:15] + "g":
         refusal = script(good, wrong)
         equal((refusal.returncode, refusal.stdout, refusal.stderr[:10]), (1, "", "not valid:"))
 

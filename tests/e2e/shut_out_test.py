@@ -94,7 +94,9 @@ def erases_and_unsubscribes(f, fr):
     for name in ("Uma", "Ida", "Ivo"):
         check(member(f.hq, ids[name]).get("mail") == "no", name + " is unsubscribed at HQ")
     f.signed("2031-07-01")
-    check("fr counted late" in f.hq.ctl("days", "show", "2031-07-01")[1], "the tally says so")
+    check(any(line.startswith("fr ") and "counted late" in line
+              for line in f.hq.ctl("days", "show", "2031-07-01")[1].splitlines()),
+          "the tally says so")
 
 
 def unaware_and_killed():

@@ -109,7 +109,7 @@ def test_a_first_sync_does_not_look_complete():
         line.set()  # the rest would only be waiting
         wait_for_feed(f, fr)
         _, out, warning = ml.ctl("counts")
-        check(out.startswith("12000 memberships") and not warning, out + warning)
+        check(out.startswith("12000 members ") and not warning, out + warning)
         check(ml.ask("status")["node"]["progress"] is None, "nothing is under way")
 
 

@@ -33,6 +33,11 @@ ADDED_TO_COUNTS = {"incomplete": False, "missing": 0, "revoked": 0, "source": "n
                    "groups_total": 0, "own_group": None, "revoked_rows": [], "linked": 0}
 
 
+def with_members(figures):
+    kinds = {key: figures[key] for key in ("individuals", "organizations", "affiliates")}
+    return {**figures, "linked": 0, "members": figures["memberships"], "members_by_kind": kinds}
+
+
 def own_network():
     """The addresses in these stores are signed, so the nodes dial ports of 127.0.0.1 that another
     program may have today: they get a loopback of their own."""
@@ -93,9 +98,9 @@ def all_is_there(node, expected):
          "digests at " + node.code)
     counts = node.json("counts", "--by", expected["counts"]["by"])
     old = without_moment(expected["counts"])
+    del counts["expired"], counts["stale_chapters"]  # these depend on the moment too
     same(without_moment(counts),
-         {**ADDED_TO_COUNTS, **old, "members": old["memberships"],
-          "rows": [{**row, "linked": 0} for row in old["rows"]]},
+         {**ADDED_TO_COUNTS, **with_members(old), "rows": list(map(with_members, old["rows"]))},
          "counts at " + node.code)
 
 

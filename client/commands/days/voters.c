@@ -135,7 +135,7 @@ static void warn_of(const struct options *options, const struct ballots *ballots
                        ballots->numbers[reason]);
 }
 
-/* Say how the list differs from the voters that the quorum counts . */
+/* Say how the list differs from the voters that the quorum counts. */
 static void report_ballots(const struct options *options, const struct roll *roll,
                            bool belenios)
 {

@@ -199,15 +199,17 @@ static enum exit_code print_csv(const struct options *options, const json_t *cou
     const json_t *rows = json_object_get(counts, "rows");
     json_auto_t *totals = json_object();
     char text[SENTENCE_SIZE];
+    bool linked = json_count(counts, "linked") != 0;
 
+    for (size_t i = 0; i < json_array_size(rows); i++)
+        linked |= json_count(json_array_get(rows, i), "linked") != 0;
     if (json_array_size(rows) > 0) {
         if (json_count(counts, "groups") != 0)
             report_notice(options, "%s", say_apart(counts, true, text));
         if (json_array_size(json_object_get(counts, "revoked_rows")) != 0)
             report_notice(options, "%s", say_apart(counts, false, text));
-        return table_print_objects(
-            options, csv_columns,
-            COUNT_OF(csv_columns) - (json_count(counts, "linked") == 0 ? 2 : 0), rows);
+        return table_print_objects(options, csv_columns,
+                                   COUNT_OF(csv_columns) - (linked ? 0 : 2), rows);
     }
     for (size_t i = 0; order[i] != NULL; i++)
         (void)json_object_set(totals, order[i], json_object_get(counts, order[i]));

@@ -279,10 +279,9 @@ static enum exit_code print_groups(const struct options *options, const json_t *
 
 static void print_pace(const json_t *trend, const struct line *line)
 {
+    const json_t *series = json_array_get(json_object_get(trend, "series"), 0);
 
-    if (json_is_null(json_array_get(
-            json_object_get(json_array_get(json_object_get(trend, "series"), 0), "members"),
-            line->last)))
+    if (json_is_null(json_array_get(json_object_get(series, "members"), line->last)))
         print_line(
             "A chapter older than 1.3.0 signed only memberships by country. --csv has them.");
     if (json_count(trend, "doubling_months") != 0)
