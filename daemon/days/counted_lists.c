@@ -13,6 +13,7 @@
 #include "daemon/records/calendar.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/member_scan.h"
+#include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
@@ -287,6 +288,17 @@ enum status counted_lists_make(struct node *node, const struct day *day, size_t 
 
 /* --- later changes ------------------------------------------------------------------------ */
 
+/* Check whether a dissolution has deleted the member, and no chapter has taken them in. */
+static bool is_purged(struct node *node, const struct trail_stop *stop)
+{
+    const struct roster_node *place = roster_find(node, stop->chapter);
+    const struct trail_stop at_hq = trail_at("hq", stop->member);
+    struct trail_stop other;
+
+    return place != NULL && place->entry.dissolved != 0 &&
+           trail_follow(node, RECORD_ARRIVAL, &at_hq, &other) == NOT_FOUND;
+}
+
 enum entry_fate counted_lists_follow(struct node *node, const struct counted_entry *entry,
                                      uint32_t *feed, struct change *out_record)
 {
@@ -303,6 +315,8 @@ enum entry_fate counted_lists_follow(struct node *node, const struct counted_ent
         /* HQ's feed says what has become of a dissolved chapter's members (R25.11). */
         if (trail_follow(node, RECORD_DEPARTURE, &stop, &next) == OK)
             stop = next;
+        else if (is_purged(node, &stop))
+            return ENTRY_IS_ERASED;
         else if (*feed != node->feeds->own)
             stop = trail_at("hq", stop.member);
         else
