@@ -2,9 +2,12 @@
 /* sql.c - Wrap libpq's calls, and add remedies to its errors. */
 #include "client/pg/sql.h"
 
+#include <time.h>
+
 /* A server that waits for a lock does not read.  tcp_user_timeout ends the connection if it has
  * more data than that server's socket takes, so a pipeline stays below 32 KiB. */
 #define PIPELINE_MAX 256
+#define CLOCK_JUMP_MS 2000
 
 static const char how_to_connect[] =
     "check that the server is running and that the database and the role exist. Set PGHOST, "
@@ -115,6 +118,12 @@ static bool find_name(struct pg *pg)
     return true;
 }
 
+/* This varies by up to a second, unless the clock is set or the machine is suspended. */
+static int64_t clock_offset_ms(void)
+{
+    return (int64_t)time(NULL) * 1000 - pg_now_ms();
+}
+
 /* Connect to the first server in PGHOST that matches `target`.  Keep-alives notice a dead
  * server on an idle connection, and tcp_user_timeout does so while data is unacknowledged. */
 static bool connect_to(struct pg *pg, const char *target)
@@ -126,11 +135,18 @@ static bool connect_to(struct pg *pg, const char *target)
                                         "tcp_user_timeout",
                                         "target_session_attrs",
                                         NULL };
+    int64_t offset_ms;
 
-    sql_disconnect(pg);
-    pg->connection =
-        PQconnectdbParams(keys, WITH("UTF8", "chapterd-pg", "10", "5", "30000", target), 0);
-    return PQstatus(pg->connection) == CONNECTION_OK;
+    /* libpq measures PGCONNECT_TIMEOUT by the wall clock, so a jump ends the attempt early. */
+    do {
+        offset_ms = clock_offset_ms();
+        sql_disconnect(pg);
+        pg->connection =
+            PQconnectdbParams(keys, WITH("UTF8", "chapterd-pg", "10", "5", "30000", target), 0);
+        if (PQstatus(pg->connection) == CONNECTION_OK)
+            return true;
+    } while (clock_offset_ms() - offset_ms > CLOCK_JUMP_MS);
+    return false;
 }
 
 bool sql_connect(struct pg *pg)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """Fake clocks for the tests, the benchmarks and the demo.
 
-clocks.c is preloaded into a daemon.  It shifts only clock_gettime(), so the times of files stay
+clocks.c is preloaded into a daemon.  It shifts clock_gettime(), but the times of files stay
 real.  A daemon that saw a shifted birth time would take its directory for a copy."""
 
 import os

@@ -5,10 +5,12 @@ import contextlib
 import os
 import signal
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 import network
 import postgres
-from federation import MENDED, Federation, check, main, wait_until
+from clocks import clock_environment, set_clock
+from federation import BIN, MENDED, Federation, check, main, wait_until
 from pg_test import same, says
 from skips import finish, skip
 
@@ -93,6 +95,30 @@ def test_limits_and_locks():
         same(db.column("SELECT name FROM member ORDER BY 1"), ["Ann", "Bob", "Cat"])
 
 
+def test_the_clock_jumps_while_connecting():
+    with Federation() as f, postgres.Server() as server, ThreadPoolExecutor() as pool:
+        def sockets():
+            with open("/proc/net/unix", "rb") as file:
+                return file.read().count(os.fsencode(server.dir))
+
+        db = server.database("view", f.hq)
+        clock = os.path.join(f.dir, "clock")
+        set_clock(clock)
+        wait_until(lambda: sockets() == 1, MENDED, "only the listening socket is left")
+        server.process.send_signal(signal.SIGSTOP)
+        try:
+            # The delay makes libpq wait once more after the jump.
+            status = pool.submit(db.json, "status", PGOPTIONS="-c post_auth_delay=1",
+                                 PGCONNECT_TIMEOUT="600", CLOCKS_ALL="1",
+                                 **clock_environment(BIN, clock))
+            wait_until(lambda: sockets() == 2, MENDED, "chapterd-pg connects")
+            says(db.pg("status", code=1, PGCONNECT_TIMEOUT="2"), "timeout expired")
+            set_clock(clock, wall=3600)
+        finally:
+            server.process.send_signal(signal.SIGCONT)
+        same(status.result()["database"], db.known_as)
+
+
 def make_standby(server):
     open(os.path.join(server.data, "standby.signal"), "w").close()
     server.start()
@@ -173,4 +199,4 @@ if __name__ == "__main__":
     if not postgres.available():
         finish()
     main(test_limits_and_locks, test_failover, test_a_lock_does_not_fill_the_connection,
-         test_a_server_vanishes)
+         test_a_server_vanishes, test_the_clock_jumps_while_connecting)
