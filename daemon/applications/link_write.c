@@ -2,6 +2,7 @@
 /* link_write.c - Encode a few fields, and pass them to the gate as the daemon's own change. */
 #include "daemon/applications/link_write.h"
 #include "daemon/gate/gate.h"
+#include "daemon/members/lapse.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/history.h"
@@ -21,7 +22,7 @@ bool link_may_write(struct node *node)
 
     /* HQ counts absent chapters when it opens a date, so no link may change until then. */
     return signing_ready(node, &error, &remedy) == OK && !day_start_holds(node) &&
-           !day_start_is_due(node);
+           !day_start_is_due(node) && !lapse_is_running(node);
 }
 
 enum status link_fields(const struct link_field *fields, struct slice others,

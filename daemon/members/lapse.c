@@ -126,17 +126,24 @@ static void note_figures(struct node *node, const struct lapse_rule *rule, uint6
 
 /* --- lapsing ------------------------------------------------------------------------------ */
 
+static bool has_started_job(const struct node *node)
+{
+    for (const struct job *job = node->jobs->first; job != NULL; job = job->next)
+        if (job->kind == &job_lapse && ((const struct lapse_job *)job)->phase != LAPSE_QUEUED)
+            return true;
+    return false;
+}
+
+bool lapse_is_running(const struct node *node)
+{
+    return node->turn->full_since_ms == 0 && has_started_job(node);
+}
+
 /* Jobs run one after the other, because each changes the members that the other would count.
  * For the same reason, only a count date's own job starts while the members are counted. */
 static bool may_start(const struct node *node, const struct lapse_job *job)
 {
-    if (node->day_start->counting && job->cause != CAUSE_COUNT)
-        return false;
-    for (const struct job *other = node->jobs->first; other != NULL; other = other->next)
-        if (other->kind == &job_lapse &&
-            ((const struct lapse_job *)other)->phase != LAPSE_QUEUED)
-            return false;
-    return true;
+    return (!node->day_start->counting || job->cause == CAUSE_COUNT) && !has_started_job(node);
 }
 
 static bool count_slice(struct node *node, struct lapse_job *job)
@@ -451,7 +458,7 @@ bool lapse_holds(struct node *node)
 
     /* On a full disk, the edit may be the removal that makes room. */
     if (node->turn->full_since_ms != 0 || is_applied(node, date))
-        return false;
+        return lapse_is_running(node);
     return jobs_have(node, &job_lapse) || add_job(node, &job, date) == OK;
 }
 

@@ -70,6 +70,10 @@ enum status lapse_take_back(struct node *node, const struct provisional *lapse,
 /* Rebuild the note of a provisional lapse for a row that has come back in a recovery, if it was
  * lapsed after the member's expiry, on a date that is not known to have begun. */
 enum status lapse_recover(struct node *node, const struct change *row) MUST_CHECK;
+/* Check whether a job is reading the members.  No member may be rewritten meanwhile, because
+ * the row would move to the end of the feed, where the job misses it.  On a full disk, this is
+ * false, so that a removal can make room. */
+bool lapse_is_running(const struct node *node);
 /* Check whether an edit must wait for today's lapses, and start them if so.  A node that was
  * running at midnight has made them first, and the edit could change their outcome. */
 bool lapse_holds(struct node *node);

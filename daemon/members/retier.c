@@ -3,6 +3,7 @@
  * settings. */
 #include "daemon/members/retier.h"
 #include "daemon/gate/gate.h"
+#include "daemon/members/lapse.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/horizon.h"
@@ -108,7 +109,7 @@ static bool reput_slice(struct node *node, struct job *job)
         job->resume_ms = turn_now(node) + JOB_PAUSE_MS;
         return false;
     }
-    if (day_start_holds(node)) {
+    if (day_start_holds(node) || lapse_is_running(node)) {
         job->resume_ms = turn_now(node) + DAY_START_RETRY_MS;
         return false;
     }

@@ -1,9 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* jobs_test.c - background work of a real node: proofs of its copy, members that expire, and
  * rows that were discarded. */
+#include "daemon/applications/link_write.h"
 #include "daemon/control/server.h"
+#include "daemon/control/values.h"
 #include "daemon/core/census.h"
 #include "daemon/members/lapse.h"
+#include "daemon/own/tiers.h"
+#include "daemon/records/day_start.h"
+#include "daemon/records/member_scan.h"
 #include "daemon/records/verify.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
@@ -310,7 +315,6 @@ static void keep_expires_in(struct hq *hq, const char *tier)
     mp_write_key_text(&writer, "expires", tier);
     reply = answer_to(hq, ask_raw(hq, "tiers.set", mp_writer_bytes(&writer)));
     assert_int_equal(reply.code, OK);
-    turns(hq, 10);
 }
 
 /* A date that a chapter keeps to itself is due all the same. */
@@ -324,11 +328,94 @@ static void test_expiry_is_found_in_every_tier(void **state)
 
         fake_clear();
         keep_expires_in(hq, tiers[i]);
+        turns(hq, 10);
         put_many(hq, 1, "2023-12-31");
         result = ask_ok(hq, "members.lapse", NULL, NULL, NULL, NULL);
         assert_int_equal(uint_of(result, "due"), 1);
         assert_int_equal(uint_of(result, "lapsed"), 1);
     }
+}
+
+/* --- writes during a lapse ---------------------------------------------------------------- */
+
+enum { OVERDUE = 1500 }; /* more than one slice lapses */
+
+static void put_overdue(struct hq *hq, uint8_t out_last[ID_SIZE])
+{
+    put_many(hq, OVERDUE, "2023-12-31");
+    monotonic_ms += 5000;
+    turns(hq, 6);
+    assert_non_null(turn_read(hq->node));
+    CLEANUP(member_scan_close) struct member_scan scan = member_scan_own(hq->node, TIERS_BOTH);
+
+    while (member_scan_next(&scan))
+        memcpy(out_last, scan.row.id, ID_SIZE);
+}
+
+static void begin_lapses(struct hq *hq)
+{
+    assert_ok(
+        lapse_begin(hq->node, (struct lapse_order){ .confirmed_by = "test" }, NULL, NULL));
+    turns(hq, 1);
+}
+
+static void assert_all_lapse(struct hq *hq)
+{
+    turns(hq, 20);
+    assert_int_equal(lapsed(hq), OVERDUE);
+    monotonic_ms += DAY_START_RETRY_MS;
+}
+
+static void test_a_link_waits_for_lapses(void **state)
+{
+    struct hq *hq = *state;
+    uint8_t id[ID_SIZE];
+
+    put_overdue(hq, id);
+    begin_lapses(hq);
+    const enum status status = LINK_UPDATE(hq->node, id, { "name", "Renamed" });
+
+    assert_all_lapse(hq);
+    assert_int_equal(status, REFUSED);
+    assert_ok(LINK_UPDATE(hq->node, id, { "name", "Renamed" }));
+}
+
+static void test_new_tiers_wait_for_lapses(void **state)
+{
+    struct hq *hq = *state;
+    uint8_t id[ID_SIZE];
+
+    put_overdue(hq, id);
+    keep_expires_in(hq, "chapter");
+    begin_lapses(hq);
+    assert_all_lapse(hq);
+    turns(hq, 20);
+    assert_int_equal(hq->node->tier_config->reached_plus_one, 0);
+}
+
+static void test_an_edit_waits_for_lapses(void **state)
+{
+    struct hq *hq = *state;
+    struct mp_writer writer;
+    uint8_t bytes[128];
+    uint8_t id[ID_SIZE];
+
+    put_overdue(hq, id);
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, 1);
+    mp_write_text(&writer, "ops");
+    mp_write_array(&writer, 1);
+    mp_write_map(&writer, 3);
+    mp_write_text(&writer, "fields");
+    mp_write_map(&writer, 1);
+    mp_write_key_text(&writer, "name", "Renamed");
+    value_write_key_uuid(&writer, "id", id);
+    mp_write_key_text(&writer, "op", "put");
+    begin_lapses(hq);
+    const uint64_t edit = ask_raw(hq, "members.apply", mp_writer_bytes(&writer));
+
+    assert_all_lapse(hq);
+    assert_ok(answer_to(hq, edit).code);
 }
 
 int main(void)
@@ -340,6 +427,8 @@ int main(void)
         TEST(test_many_need_a_word),           TEST(test_a_dropped_slice_is_done_again),
         TEST(test_a_clock_that_was_never_set), TEST(test_discarded_rows_go),
         TEST(test_idle_means_asleep),          TEST(test_expiry_is_found_in_every_tier),
+        TEST(test_a_link_waits_for_lapses),    TEST(test_new_tiers_wait_for_lapses),
+        TEST(test_an_edit_waits_for_lapses),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
