@@ -9,6 +9,7 @@
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/erasure/cut_off.h"
+#include "daemon/erasure/earlier.h"
 #include "daemon/erasure/remains.h"
 #include "daemon/own/fields.h"
 #include "daemon/trust/signing.h"
@@ -124,7 +125,8 @@ static enum status erase_now(struct request *request, struct mp_writer *writer,
         return status;
     request_name_writer(request, who, sizeof who);
     request->ops = 1;
-    if ((status = erase_member(request->node, id, who, &result)) != OK)
+    if ((status = earlier_erase(request->node, id, who)) != OK ||
+        (status = erase_member(request->node, id, who, &result)) != OK)
         return status;
     if (result.status != OK)
         return request_refuse(request, fields_refusal(&result), result.status,
