@@ -2,11 +2,15 @@
 /* voters.c - Number the voters, and find those whom an earlier entry already stands for. */
 #include "daemon/days/voters.h"
 #include "daemon/days/counted_lists.h"
+#include "daemon/gate/link_facts.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/records/member_scan.h"
+#include "daemon/trust/counted.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
 #include "proto/base/array.h"
 #include "proto/members/application.h"
 #include "proto/record.h"
@@ -37,6 +41,21 @@ static bool withholds_names(struct node *node, uint32_t feed, struct counted_lis
         withholds = true;
     }
     return withholds;
+}
+
+/* A chapter no longer receives the changes of a person whose link has ended. */
+static void follow_ended_link(struct node *node, const struct change *record,
+                              const uint8_t hq_id[ID_SIZE], struct voter *voter)
+{
+    const struct linked_person person = link_facts_person(node, hq_id);
+    struct member_facts facts;
+
+    member_facts_of(record->value[TIER_FEDERATION], &facts);
+    if (person.status != MEMBER_NONE && facts.hq_link == HQ_LINK_ENDED &&
+        !application_is_kept(facts.hq_link, facts.status)) {
+        voter->feed = node->feeds->own;
+        memcpy(voter->id, person.id, ID_SIZE);
+    }
 }
 
 /* Entries are one person if they had the same name and address, or if their records have been
@@ -77,6 +96,8 @@ static enum status add_voter(struct node *node, uint32_t feed,
     memcpy(voter->id, record.id, ID_SIZE);
     if (!uuid_parse(mp_map_text(values[TIER_HQ], HQ_ID_FIELD), keys[0]))
         memcpy(keys[0], record.id, ID_SIZE);
+    else
+        follow_ended_link(node, &record, keys[0], voter);
     if (!(entry->flags & ENTRY_NAMELESS) || !member_index_key(BY_HASH, values, keys[1]))
         memcpy(keys[1], entry->person, ID_SIZE);
     const struct id_entry *same = id_table_next(seen, keys[0], NULL);
@@ -99,10 +120,40 @@ static enum status add_voter(struct node *node, uint32_t feed,
     return status;
 }
 
+/* Give removed voters the feed's records that have their name and address. */
+static enum status find_removed(struct node *node, uint32_t feed, const struct id_table *seen,
+                                struct voters *voters)
+{
+    CLEANUP(member_scan_close)
+    struct member_scan scan = member_scan_of(
+        &node->turn->txn, node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation,
+        TIERS_BOTH);
+    const struct id_entry *same;
+    uint8_t key[ID_SIZE];
+    size_t index;
+
+    while (member_scan_next(&scan)) {
+        const struct slice values[TIERS_ALL] = { scan.row.value[0], scan.row.value[1] };
+
+        if (id_table_next(seen, scan.row.id, NULL) != NULL ||
+            !member_index_key(BY_HASH, values, key) ||
+            (same = id_table_next(seen, key, NULL)) == NULL)
+            continue;
+        memcpy(&index, same->id, sizeof index);
+        if (voters->list[index].feed == NO_PEER) {
+            voters->list[index].feed = feed;
+            memcpy(voters->list[index].id, scan.row.id, ID_SIZE);
+        }
+    }
+    return member_scan_result(&scan);
+}
+
 enum status voters_list(struct node *node, const struct day *day, struct voters *out)
 {
     CLEANUP(id_table_done) struct id_table seen = { 0 };
     const struct day_terms *terms = &day->result.terms;
+    bool has_removed = false;
+    enum status status;
 
     for (size_t i = 0; i < day->result.count; i++) {
         const uint32_t feed = feeds_find(node, day->tallies[i].code);
@@ -110,9 +161,9 @@ enum status voters_list(struct node *node, const struct day *day, struct voters 
         uint32_t signed_voters[KINDS];
         struct ledger_entry tally;
         enum ledger_slot slot;
-        enum status status = ledger_get_counting(node, day, i, &tally, &slot);
 
-        if (status != OK || feed == NO_PEER)
+        if ((status = ledger_get_counting(node, day, i, &tally, &slot)) != OK ||
+            feed == NO_PEER)
             return status != OK ? status : NOT_FOUND;
         const struct counted_list list = counted_lists_get(node, &tally.record.tally, slot);
         const bool lacks_dates =
@@ -139,7 +190,12 @@ enum status voters_list(struct node *node, const struct day *day, struct voters 
         out->total[voter->kind - 1] += voter->is_first;
         if (voter->is_first && !voter->withheld)
             voter->number = ++out->listed;
+        has_removed |= voter->number != 0 && voter->feed == NO_PEER;
     }
+    for (uint32_t feed = 0; has_removed && feed < node->feeds->replica.feed_count; feed++)
+        if (counted_as(node, feed) == COUNTED_IN_TOTAL &&
+            (status = find_removed(node, feed, &seen, out)) != OK)
+            return status;
     out->date = terms->date;
     return OK;
 }

@@ -39,6 +39,9 @@ def measure(people: int, count: int, runs: int) -> None:
         f.agree(600)
         f.pass_to(DATE)
         f.signed(DATE)
+        # A removed voter makes HQ search all chapters for another record.
+        chapters[0].ctl("members", "remove", chapters[0].json("roll", "export", DATE)[0]["id"])
+        f.hq_has_all(600)
         for chapter in chapters:
             chapter.stop()
         export = ["roll", "export", DATE, "--all"]
