@@ -197,6 +197,69 @@ def test_hq_is_off_and_chapters_withhold():
         f.hurry_until(lambda: "de1" in names(hq, 4), MENDED, "de shares its names")
 
 
+def test_voters_get_other_records():
+    with Dated(begins="2031-12-10 12:00") as f:
+        hq, de, fr = f.hq, f.join("de"), f.join("fr")
+        declare(f)
+        ids = {name: add(fr, name) for name in ("Again", "Elsewhere", "Linked")}
+        spouse = add(fr, "Spouse", email="again@example.org")
+        settle(f)
+        f.pass_to(DAY)
+        f.signed(DAY)
+        hq.ctl("days", "close", DAY)
+        for member in ids["Again"], ids["Elsewhere"], spouse:
+            fr.ctl("members", "remove", member)
+        again = add(fr, "Again")
+        add(de, "Elsewhere")
+        person = sign_up(hq, "Linked", "fr", **PAID)
+        becomes(fr, ids["Linked"], hq_id=person)
+        hq.ctl("members", "edit", person, "applies_to=de")
+        becomes(fr, ids["Linked"], hq_link="ended")
+        hq.ctl("members", "edit", person, "email=new@example.org")
+        settle(f)
+        equal({row["name"]: row["email"] for row in voters(hq)[0]},
+              {"Again": "again@example.org", "Elsewhere": "elsewhere@example.org",
+               "Linked": "new@example.org", "": ""})
+
+        fr.ctl("members", "erase", again, check=False)
+        f.hurry_until(lambda: not any(stores(node, ids["Again"]) for node in (hq, fr)), MENDED,
+                      "the earlier record is erased too")
+        equal(names(hq), "? Elsewhere Linked")
+        says(fr, ["members", "list", "--removed"], "Spouse")
+
+
+def test_only_what_differs_is_in_doubt():
+    with Dated(begins="2031-12-20 12:00") as f:
+        hq, de, fr = f.hq, f.join("de"), f.join("fr")
+        declare(f)
+        path = pathlib.Path(f.dir, "list.csv")
+        path.write_text("name,expires,member_class\nSam,2032-12-31,student\n")
+        de.ctl("source", "set", str(path), "--every", "30d")
+        de.ctl("source", "run")
+        de.ctl("members", "year", "fee=chapter")
+        owing = approve(de, sign_up(hq, "Uma", "de", member_class="student", **PAID))
+        de.ctl("members", "edit", owing, "expires=2031-12-31")
+        becomes(de, owing, hq_link="home")
+        fill(fr, 3, member_class="student", **PAID)
+        late = add(fr, "Late", **UNPAID)
+        settle(f)
+        hq.stop()
+        fr.ctl("members", "edit", late, "expires=2032-12-31")
+        fr.stop()
+        hq.start()
+        f.pass_to(DAY)
+        f.signed(DAY, missing=["fr"])
+        fr.start()
+        f.signed(DAY)
+        path.unlink()
+        de.ctl("source", "run", check=False)
+        f.hurry_until(lambda: hq.ask("counts").get("stale_lists"), MENDED, "HQ hears of it")
+        day = hq.json("days", "close", DAY)
+        equal(review(day), {"fr": (["classes-differ"], 0, 0, 0, 1, 1000),
+                            "de": ([], 1, 0, 0, 1, 400)})
+        check("members" not in day["chapters"][0]["classes"][0], "these would not go by home")
+
+
 def test_a_stopped_list_is_remembered():
     with Dated(begins="2031-12-05 12:00") as f:
         hq, fr = f.hq, f.join("fr")
@@ -224,4 +287,5 @@ def test_a_stopped_list_is_remembered():
 
 if __name__ == "__main__":
     main(test_review_and_list, test_hq_is_off_and_chapters_withhold,
-         test_a_stopped_list_is_remembered, test_a_restored_hq_knows_what_is_uncertain)
+         test_a_stopped_list_is_remembered, test_a_restored_hq_knows_what_is_uncertain,
+         test_voters_get_other_records, test_only_what_differs_is_in_doubt)

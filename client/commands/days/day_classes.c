@@ -55,7 +55,8 @@ static const char *list_of(const json_t *rows, char out[LIST_SIZE])
         char linked[80] = "";
 
         if (json_count(row, "linked") != 0)
-            (void)snprintf(linked, sizeof linked, ", %lld linked, %lld billed elsewhere",
+            (void)snprintf(linked, sizeof linked,
+                           ", %lld linked, %lld billed elsewhere or not at all",
                            json_count(row, "linked"), json_count(row, "billed_elsewhere"));
         text_add(out, LIST_SIZE, "%s%s %lld (%lld expired%s)", i == 0 ? "" : ", ", name_of(row),
                  json_count(row, "memberships"), json_count(row, "expired"), linked);

@@ -26,7 +26,7 @@ static const char *why_of(const json_t *row, char out[WHY_SIZE])
                                               { "not-here", "count not on this node" },
                                               { "stale-list", "list not read" },
                                               { "no-classes", "no classes" },
-                                              { "classes-differ", "classes differ at HQ" },
+                                              { "classes-differ", "differs from HQ's count" },
                                               { "signed-two", "signed two counts" },
                                               { "counted-early", "clock before the date" },
                                               { "counted-late", "counted late" } };

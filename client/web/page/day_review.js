@@ -23,7 +23,7 @@ const reasons = {
     "left-out": _("The count of headquarters is used instead."),
     "stale-list": _("Its scheduled import was not up to date."),
     "no-classes": _("Its count has no classes."),
-    "classes-differ": _("Headquarters counted its classes differently."),
+    "classes-differ": _("Headquarters counted differently, from the changes that it had received."),
     "signed-two": _("It signed two different counts. The first is used."),
     "counted-early": _("By its clock, the date had not begun."),
     "counted-late": _("It counted late, so later changes are included."),

@@ -53,35 +53,49 @@ enum status day_classes_add_up(struct node *node, const struct day *day,
     return OK;
 }
 
-/* Compare the members of each class, kind and link.  Lapses that HQ had not received when it
- * counted do not change the number of paid-up members.  If HQ saw nobody expired, it may not
- * see the end dates, so its figures are only upper limits. */
-static bool contradicts(const struct day_terms *terms, struct breakdown own,
-                        struct breakdown hqs)
+uint64_t day_classes_difference(struct breakdown own, struct breakdown hqs, bool paid_up,
+                                struct breakdown *out)
 {
-    const bool sees_dates = breakdown_expired(&hqs) != 0;
-    bool in_paid_up = false;
-    bool in_active = false;
+    /* If HQ saw nobody expired, it may not see the end dates. */
+    const bool is_upper_limit = paid_up && breakdown_expired(&hqs) == 0;
+    struct breakdown fewer = { .count = 0 };
 
+    *out = fewer;
     for (size_t i = 0; i < hqs.count; i++)
         (void)breakdown_line_of(&own, hqs.lines[i].name);
-    for (size_t i = 0; i < own.count; i++) {
-        const struct breakdown_line *line = &own.lines[i];
+    for (const struct breakdown_line *line = own.lines; line < own.lines + own.count; line++) {
         const struct breakdown_line *at_hq = breakdown_line_of(&hqs, line->name);
 
         for (int kind = 0; kind < KINDS; kind++) {
             for (enum hq_link link = HQ_LINK_NONE; link < BREAKDOWN_LINKS; link++) {
                 const struct breakdown_part stated = breakdown_line_part(line, kind, link);
                 const struct breakdown_part seen = breakdown_line_part(at_hq, kind, link);
-                const uint32_t signed_count = stated.active - stated.expired;
-                const uint32_t counted = seen.active - seen.expired;
+                const uint32_t signed_count = stated.active - paid_up * stated.expired;
+                const uint32_t counted = seen.active - paid_up * seen.expired;
 
-                in_paid_up |= sees_dates ? signed_count != counted : signed_count > counted;
-                in_active |= stated.active != seen.active;
+                if (signed_count > counted)
+                    breakdown_line_of(out, line->name)->active[kind] += signed_count - counted;
+                else if (!is_upper_limit)
+                    breakdown_line_of(&fewer, line->name)->active[kind] +=
+                        counted - signed_count;
             }
         }
     }
-    return in_paid_up && (terms->paid_up || in_active);
+    if (breakdown_sum(&fewer, HQ_LINK_NONE, NULL).active >=
+        breakdown_sum(out, HQ_LINK_NONE, NULL).active)
+        *out = fewer;
+    return breakdown_sum(out, HQ_LINK_NONE, NULL).active;
+}
+
+/* Lapses that HQ had not received when it counted do not change the number of paid-up
+ * members. */
+static bool contradicts(const struct day_terms *terms, struct breakdown own,
+                        struct breakdown hqs)
+{
+    struct breakdown difference;
+
+    return day_classes_difference(own, hqs, true, &difference) != 0 &&
+           day_classes_difference(own, hqs, terms->paid_up, &difference) != 0;
 }
 
 bool day_classes_differ(struct node *node, const struct day_terms *terms,
@@ -102,7 +116,7 @@ bool day_classes_differ(struct node *node, const struct day_terms *terms,
 }
 
 void day_classes_write(struct mp_writer *writer, const char *key,
-                       const struct breakdown *breakdown)
+                       const struct breakdown *breakdown, bool is_total)
 {
     mp_write_text(writer, key);
     if (breakdown == NULL || !breakdown->known) {
@@ -121,8 +135,10 @@ void day_classes_write(struct mp_writer *writer, const char *key,
         mp_write_key_uint(writer, "expired", kinds_sum(line->expired));
         mp_write_key_uint(writer, "individuals", line->active[KIND_INDIVIDUAL - 1]);
         mp_write_key_uint(writer, "linked", breakdown_line_count(line, HQ_LINK_HOME) + extra);
-        mp_write_key_uint(writer, "members", breakdown_line_count(line, HQ_LINK_NONE));
-        mp_write_key_uint(writer, "members_expired", breakdown_line_expired(line));
+        if (is_total) {
+            mp_write_key_uint(writer, "members", breakdown_line_count(line, HQ_LINK_NONE));
+            mp_write_key_uint(writer, "members_expired", breakdown_line_expired(line));
+        }
         mp_write_key_uint(writer, "memberships", kinds_sum(line->active));
         mp_write_key_uint(writer, "organizations", line->active[KIND_ORGANIZATION - 1]);
         mp_map_end(writer, map);

@@ -23,10 +23,15 @@ enum status day_classes_add_up(struct node *node, const struct day *day,
  * the one in `record` or has the one that it lacks.  If so, `out_hqs` is set to HQ's. */
 bool day_classes_differ(struct node *node, const struct day_terms *terms,
                         const struct tally_record *record, struct breakdown *out_hqs);
+/* Compare the active or the paid-up members of each class, kind and link.  Set `out` to those
+ * whom one count has beyond the other, taking the larger side, and return their number. */
+uint64_t day_classes_difference(struct breakdown own, struct breakdown hqs, bool paid_up,
+                                struct breakdown *out);
 
-/* Write a key and a list with one item for each class, or nil if breakdown is NULL. */
+/* Write a key and a list with one item for each class, or nil if breakdown is NULL.  Only the
+ * federation's total has members as well as memberships. */
 void day_classes_write(struct mp_writer *writer, const char *key,
-                       const struct breakdown *breakdown);
+                       const struct breakdown *breakdown, bool is_total);
 /* Write the key "voters", with nil if voters is NULL. */
 void day_classes_write_voters(struct mp_writer *writer, const uint32_t *voters);
 /* Write the key "without_classes", with the chapters to which the terms cannot be applied. */

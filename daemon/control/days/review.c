@@ -9,6 +9,7 @@
 #include "daemon/control/values.h"
 #include "daemon/days/counted_lists.h"
 #include "daemon/days/counting.h"
+#include "daemon/days/homes.h"
 #include "daemon/days/shares.h"
 #include "daemon/governance/offices.h"
 #include "daemon/own/id_table.h"
@@ -29,8 +30,9 @@
 
 struct row {
     const char *code;
-    const char *reasons[6]; /* each puts all the chapter's members in doubt */
+    const char *reasons[6];
     size_t reason_count;
+    bool doubts_all; /* a reason puts all the chapter's members in doubt */
     uint64_t list_read_s;
     uint64_t expired, undated, twice;
     bool has_figures, has_amount;
@@ -45,7 +47,7 @@ struct review {
     struct id_table unlinked; /* the ids in `twice` */
     struct listing twice;     /* HQ's members whom a chapter counts too */
     bool is_current; /* the date is open or being closed, so today's facts bear on it */
-    uint64_t expired_in_shares;
+    struct homes homes;
     struct row rows[ORIGINS_MAX];
 };
 
@@ -152,7 +154,7 @@ static void add_people(const struct review *review, const struct tally_record *r
 
         row->twice += twice;
         row->undated += undated;
-        if ((!twice && !undated) || (entry->flags & ENTRY_EXPIRED) || row->reason_count != 0)
+        if ((!twice && !undated) || (entry->flags & ENTRY_EXPIRED) || row->doubts_all)
             continue;
         struct breakdown_line *line =
             breakdown_line_of(doubted, rate != NULL ? rate->name : "");
@@ -164,40 +166,55 @@ static void add_people(const struct review *review, const struct tally_record *r
     }
 }
 
-/* Add the reasons that concern the whole chapter.  Returns true if its list was not read
- * lately. */
-static bool add_reasons(const struct review *review, const struct tally_record *record,
-                        enum ledger_slot slot, struct row *row)
+/* The tally of an older chapter does not say when its list was read.  HQ then goes by what it
+ * knew at the opening, unless it has since heard of a later read. */
+static bool has_stale_list(const struct review *review, const struct tally_record *record,
+                           uint64_t *out_read_s)
+{
+    const struct tally *tally = &record->tally;
+    struct node *node = review->node;
+    const uint32_t feed = feeds_find(node, tally->code);
+    struct ledger_entry opening;
+
+    *out_read_s = record->list_read_s;
+    return record->stale_list ||
+           (feed != NO_PEER && review->is_current &&
+            ledger_get(node, tally->date, tally->code, LEDGER_HQ_DRAFT, &opening) == OK &&
+            opening.record.stale_list &&
+            list_reports_stale_on(node, feed, tally->date, out_read_s));
+}
+
+/* `doubted` starts empty, and gets the members in doubt whom the tally does not show. */
+static void add_reasons(const struct review *review, const struct tally_record *record,
+                        enum ledger_slot slot, struct row *row, struct breakdown *doubted)
 {
     const struct day_terms *terms = &review->day->result.terms;
     struct node *node = review->node;
-    const uint32_t feed = feeds_find(node, row->code);
     const bool is_chapters = !ledger_is_hqs(slot) && bill_applies_to(row->code);
     struct ledger_entry second;
     struct breakdown hqs;
+    const bool differs = is_chapters && day_classes_differ(node, terms, record, &hqs);
+    const bool is_stale = has_stale_list(review, record, &row->list_read_s);
 
-    /* The tally of an older chapter does not say when its list was read. */
-    row->list_read_s = record->list_read_s;
-    const bool is_stale = record->stale_list ||
-                          (feed != NO_PEER && review->is_current &&
-                           list_reports_stale_on(node, feed, terms->date, &row->list_read_s));
-
-    if (!is_stale)
+    if (is_stale)
+        add_lapsed(node, record, row->list_read_s, breakdown_line_of(doubted, ""));
+    else
         row->list_read_s = 0;
     add_reason(row, is_stale, "stale-list");
     add_reason(row,
                (bill_applies_to(row->code) || record->shares.exists) &&
                    lacks_classes(terms, &record->claimed),
                "no-classes");
-    add_reason(row, is_chapters && day_classes_differ(node, terms, record, &hqs),
-               "classes-differ");
     add_reason(row, ledger_get(node, terms->date, row->code, LEDGER_SECOND, &second) == OK,
                "signed-two");
     add_reason(row, is_chapters && record->tally.at == 0, "counted-early");
     add_reason(row,
                is_chapters && record->tally.at >= (uint64_t)date_midnight(terms->date) + LATE_S,
                "counted-late");
-    return is_stale;
+    row->doubts_all = row->reason_count != 0;
+    add_reason(row, differs, "classes-differ");
+    if (differs && !row->doubts_all)
+        (void)day_classes_difference(record->claimed, hqs, terms->paid_up, doubted);
 }
 
 static void review_chapter(struct review *review, size_t index, const char *problem)
@@ -215,24 +232,19 @@ static void review_chapter(struct review *review, size_t index, const char *prob
     if (ledger_get_counting(review->node, review->day, index, &entry, &slot) != OK ||
         shares_get(review->node, &review->day->result.shares, &shares) != OK)
         return;
-    if (add_reasons(review, &entry.record, slot, row))
-        add_lapsed(review->node, &entry.record, row->list_read_s,
-                   breakdown_line_of(&doubted, ""));
+    add_reasons(review, &entry.record, slot, row, &doubted);
     struct breakdown billed = entry.record.claimed;
     const bool is_billed = bill_applies_to(row->code);
 
     row->has_figures = share_apply(shares, row->code, terms.paid_up, &billed);
-    const uint64_t in_share = breakdown_sum(&billed, HQ_LINK_HOME, NULL).expired;
-
-    /* As in the dues, an expired member is in the row of their home.  HQ's row comes last. */
-    review->expired_in_shares += in_share;
-    row->expired = day_expired_members(&entry.record) + in_share;
-    if (!is_billed)
-        row->expired -=
-            row->expired < review->expired_in_shares ? row->expired : review->expired_in_shares;
-    if (row->reason_count == 0)
+    /* A share also has the members who owe only the chapter's own fee. */
+    row->expired =
+        day_expired_members(&entry.record) +
+        (is_billed ? breakdown_sum(&billed, HQ_LINK_HOME, NULL).expired
+                   : (uint64_t)review->homes.expired[feeds_find(review->node, "hq")]);
+    if (!row->doubts_all)
         breakdown_keep_expired(&billed);
-    if (row->reason_count == 0 && (!is_billed || !billed.known))
+    if (!row->doubts_all && (!is_billed || !billed.known))
         row->members = row->expired;
     else
         row->has_figures &= breakdown_add(&doubted, &billed);
@@ -315,7 +327,6 @@ enum status day_write_review(struct request *request, const struct day *day,
     const struct counting counting = { .feed = node->feeds->own,
                                        .date = date,
                                        .homes_on = date };
-    const size_t hq = ledger_index_of(day, "hq");
     const bool closing = request->asked != 0;
     const enum status status = index_people(&review);
 
@@ -326,11 +337,9 @@ enum status day_write_review(struct request *request, const struct day *day,
                              review.is_current &&
                              counting_walk(node, &counting, list_twice, &review) == OK;
 
-    for (size_t i = 0; i < day->result.count; i++) {
-        const size_t index = (hq + 1 + i) % day->result.count;
-
-        review_chapter(&review, index, problems[index]);
-    }
+    homes_on_date(node, day, &review.homes);
+    for (size_t i = 0; i < day->result.count; i++)
+        review_chapter(&review, i, problems[i]);
     qsort(review.rows, day->result.count, sizeof review.rows[0], compare_rows);
     for (const struct row *row = review.rows; row < review.rows + day->result.count; row++)
         if (row->reason_count + row->expired + row->undated + row->twice != 0)

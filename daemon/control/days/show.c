@@ -172,8 +172,8 @@ static void write_line(struct request *request, const struct day_terms *terms,
                             verdict == VERDICT_CHANGED || verdict == VERDICT_SAME,
                             line->entry.comparison.changed);
     mp_write_key_text(writer, "chapter", line->code);
-    day_classes_write(writer, "classes", &breakdown);
-    day_classes_write(writer, "classes_at_hq", differs ? &hqs : NULL);
+    day_classes_write(writer, "classes", &breakdown, false);
+    day_classes_write(writer, "classes_at_hq", differs ? &hqs : NULL, false);
     mp_write_text(writer, "compared");
     if (different || verdict == VERDICT_SAME)
         mp_write_bool(writer, !different);
@@ -405,7 +405,7 @@ enum status day_show(struct request *request, struct mp_writer *writer)
             write_line(request, terms, &line, sum.problems[i], writer);
         add_to_region(node, &line, &regions);
     }
-    day_classes_write(writer, "classes", classes.complete ? &classes.sum : NULL);
+    day_classes_write(writer, "classes", classes.complete ? &classes.sum : NULL, true);
     write_terms(writer, &held, &payment);
     if ((status = write_groups(node, &held, writer)) != OK)
         return request_store_error(request, status);
