@@ -24,7 +24,7 @@ void voters_done(struct voters *voters)
     memset(voters, 0, sizeof *voters);
 }
 
-/* Organizations do not tell, because their names are shared more widely. */
+/* Organizations are ignored, because their names are shared more widely. */
 static bool withholds_names(struct node *node, uint32_t feed, struct counted_list list)
 {
     bool withholds = false;
@@ -43,7 +43,7 @@ static bool withholds_names(struct node *node, uint32_t feed, struct counted_lis
     return withholds;
 }
 
-/* A chapter no longer receives the changes of a person whose link has ended. */
+/* After a link ends, only HQ's record has the person's current name and address. */
 static void follow_ended_link(struct node *node, const struct change *record,
                               const uint8_t hq_id[ID_SIZE], struct voter *voter)
 {

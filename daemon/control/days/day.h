@@ -7,6 +7,7 @@
 #define CHAPTERD_CONTROL_DAYS_DAY_H
 
 #include "daemon/control/request.h"
+#include "daemon/days/homes.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/voters.h"
 
@@ -54,7 +55,8 @@ bool day_has_voter_list(const struct node *node, const struct ledger_day *held);
 /* Write the keys "review" and "twice_counted" (review.c).  `problems` says for each participant
  * why its own tally is not used. */
 enum status day_write_review(struct request *request, const struct day *day,
-                             const char *const *problems, struct mp_writer *writer) MUST_CHECK;
+                             const char *const *problems, const struct homes *homes,
+                             struct mp_writer *writer) MUST_CHECK;
 /* Return today, or the newest count date that has begun if that is later. */
 int32_t day_today(struct node *node);
 

@@ -60,7 +60,7 @@ uint64_t day_classes_difference(struct breakdown own, struct breakdown hqs, bool
     const bool is_upper_limit = paid_up && breakdown_expired(&hqs) == 0;
     struct breakdown fewer = { .count = 0 };
 
-    *out = fewer;
+    *out = (struct breakdown){ .count = 0 };
     for (size_t i = 0; i < hqs.count; i++)
         (void)breakdown_line_of(&own, hqs.lines[i].name);
     for (const struct breakdown_line *line = own.lines; line < own.lines + own.count; line++) {

@@ -47,7 +47,7 @@ struct review {
     struct id_table unlinked; /* the ids in `twice` */
     struct listing twice;     /* HQ's members whom a chapter counts too */
     bool is_current; /* the date is open or being closed, so today's facts bear on it */
-    struct homes homes;
+    const struct homes *homes;
     struct row rows[ORIGINS_MAX];
 };
 
@@ -241,7 +241,7 @@ static void review_chapter(struct review *review, size_t index, const char *prob
     row->expired =
         day_expired_members(&entry.record) +
         (is_billed ? breakdown_sum(&billed, HQ_LINK_HOME, NULL).expired
-                   : (uint64_t)review->homes.expired[feeds_find(review->node, "hq")]);
+                   : (uint64_t)review->homes->expired[feeds_find(review->node, "hq")]);
     if (!row->doubts_all)
         breakdown_keep_expired(&billed);
     if (!row->doubts_all && (!is_billed || !billed.known))
@@ -318,10 +318,11 @@ static void write_row(struct node *node, const struct row *row, bool closing,
 }
 
 enum status day_write_review(struct request *request, const struct day *day,
-                             const char *const *problems, struct mp_writer *writer)
+                             const char *const *problems, const struct homes *homes,
+                             struct mp_writer *writer)
 {
     struct node *node = request->node;
-    CLEANUP(review_done) struct review review = { .node = node, .day = day };
+    CLEANUP(review_done) struct review review = { .node = node, .day = day, .homes = homes };
     CLEANUP(listing_done) struct listing rows = { 0 };
     const int32_t date = day->result.terms.date;
     const struct counting counting = { .feed = node->feeds->own,
@@ -337,7 +338,6 @@ enum status day_write_review(struct request *request, const struct day *day,
                              review.is_current &&
                              counting_walk(node, &counting, list_twice, &review) == OK;
 
-    homes_on_date(node, day, &review.homes);
     for (size_t i = 0; i < day->result.count; i++)
         review_chapter(&review, i, problems[i]);
     qsort(review.rows, day->result.count, sizeof review.rows[0], compare_rows);

@@ -411,7 +411,7 @@ enum status day_show(struct request *request, struct mp_writer *writer)
         return request_store_error(request, status);
     write_summary(writer, &held, &sum, &payment);
     subtotals_write(writer, &regions);
-    if ((status = day_write_review(request, &held.day, sum.problems, writer)) != OK)
+    if ((status = day_write_review(request, &held.day, sum.problems, &homes, writer)) != OK)
         return request_store_error(request, status);
     if (ARGUMENT(request, deep)->flag && day_has_voter_list(node, &held) &&
         voters_list(node, &held.day, &voters) == OK)
