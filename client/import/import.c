@@ -260,6 +260,7 @@ static enum exit_code attempt(struct session *session, const struct import_setti
     join_done(&import->join);
     existing_done(&import->members);
     repeats_free(&import->repeats);
+    json_decref(import->gone_rows);
     requests_done(&import->requests);
     requests_done(&import->reviews);
     refusals_done(&import->stale);

@@ -20,6 +20,11 @@ enum exit_code state_check_questions(struct import *import)
     return questions->stopped ? EXIT_FAILED : EXIT_OK;
 }
 
+json_t *state_gone_row(const struct import *import, uint64_t line)
+{
+    return json_object_getn(import->gone_rows, (const char *)&line, sizeof line);
+}
+
 enum exit_code state_no_memory(const struct import *import)
 {
     report_error(import->options, "free some memory, or split the file and import the parts",

@@ -97,6 +97,8 @@ struct import {
     char code[CODE_SIZE];           /* of this node's chapter */
     struct import_columns columns;
     struct import_members members;
+    bool has_all_members;
+    json_t *gone_rows; /* see match/gone_rows.h */
     struct import_join join;
     struct repeats *repeats;              /* NULL if no two rows share a key */
     struct slice values[CSV_COLUMNS_MAX]; /* values of the member that the row matches */
@@ -130,6 +132,9 @@ struct import {
 
 /* Return EXIT_FAILED if a question stops the import.  The caller of import_run() shows it. */
 enum exit_code state_check_questions(struct import *import) MUST_CHECK;
+/* Return NULL for an ordinary row, the kept member's keys for the row of a merged record, and
+ * an empty object for anyone else who has gone. */
+json_t *state_gone_row(const struct import *import, uint64_t line);
 enum exit_code state_no_memory(const struct import *import);
 /* Report the failure of a spool or sorter.  INTERRUPTED is not reported. */
 enum exit_code state_spool_failed(const struct import *import, enum status status);

@@ -134,7 +134,7 @@ static enum status derive(struct node *node, const uint8_t hq_id[ID_SIZE])
     if (slice_is_text(mp_map_text(record.value[TIER_HQ], ANSWERS_FIELD), answers) &&
         slice_is_text(mp_map_text(record.value[TIER_HQ], HOME_FIELD), home))
         return OK;
-    /* The person has not changed, and the rules for lapses and retention go by this time. */
+    /* The person has not changed, and the rule for lapses goes by this time. */
     (void)mp_map_get_uint(record.value[TIER_FEDERATION], "updated", &op.updated_s);
     return link_write(
         node, hq_id, op,

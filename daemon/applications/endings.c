@@ -33,11 +33,13 @@
 
 /* --- one member --------------------------------------------------------------------------- */
 
-static enum status erase(struct node *node, const uint8_t id[ID_SIZE])
+static enum status erase(struct node *node, const uint8_t id[ID_SIZE], bool by_rule)
 {
     struct write_result result;
 
-    return link_may_write(node) ? erase_member(node, id, HISTORY_BY_HQ, &result) : REFUSED;
+    return link_may_write(node)
+               ? erase_member(node, id, by_rule ? ERASED_BY_RULE : HISTORY_BY_HQ, &result)
+               : REFUSED;
 }
 
 static bool is_derived(const struct node *node, const struct id_entry *entry)
@@ -74,14 +76,15 @@ static enum status judge_absent(struct node *node, struct id_entry *entry,
     if (erased == ERASED_NOT && is_derived(node, entry) &&
         merges_kept(node, entry->key, kept) == NOT_FOUND &&
         (!typed_records_get_member(node, entry->key, values) || history_is_nameless(values)))
-        status = erase(node, entry->key);
+        status = erase(node, entry->key, person->by_rule);
     if (status == OK) /* erase_member() may have to search the history, so do it only once */
         memset(entry->id, 0, ID_SIZE);
     return status;
 }
 
 /* R29.10: the chapter's own layer stays if it has a name. */
-static enum status follow_erasure(struct node *node, const struct linked_member *member)
+static enum status follow_erasure(struct node *node, const struct linked_member *member,
+                                  bool by_rule)
 {
     struct endings *endings = node->endings;
     struct slice values[TIERS_ALL];
@@ -90,20 +93,21 @@ static enum status follow_erasure(struct node *node, const struct linked_member 
     if (!typed_records_get_member(node, member->id, values))
         return OK;
     const bool stands_alone = application_is_kept(member->link, member->status);
-    const bool is_limited = !stands_alone && (member->status == MEMBER_ACTIVE ||
-                                              member->status == MEMBER_SUSPENDED);
+    const bool is_limited =
+        !by_rule && !stands_alone &&
+        (member->status == MEMBER_ACTIVE || member->status == MEMBER_SUSPENDED);
 
     if (is_limited && endings->allowed == 0) {
         endings->counting.due++;
         return OK;
     }
     if (history_is_nameless(values) || !link_is_listed(node->self->code, member->id, values))
-        status = erase(node, member->id);
+        status = erase(node, member->id, by_rule);
     else
-        status =
-            LINK_UPDATE(node, member->id, { HQ_ERASED_FIELD, "yes" }, { HQ_ID_FIELD, "" },
-                        { HQ_LINK_FIELD, "ended" }, { HQ_NUMBER_FIELD, "" },
-                        { HQ_VERSION_FIELD, "" }, { "status", stands_alone ? NULL : "left" });
+        status = LINK_UPDATE(node, member->id, { HQ_ERASED_FIELD, by_rule ? "" : "yes" },
+                             { HQ_ID_FIELD, "" }, { HQ_LINK_FIELD, "ended" },
+                             { HQ_NUMBER_FIELD, "" }, { HQ_VERSION_FIELD, "" },
+                             { "status", stands_alone ? NULL : "left" });
     endings->allowed -= status == OK && is_limited;
     return status;
 }
@@ -152,7 +156,7 @@ static enum status judge(struct node *node, struct id_entry *entry)
     if (!hq_links_get(node, node->feeds->own, entry->key, entry->id, &member))
         return judge_absent(node, entry, &person);
     if (person.erased)
-        return follow_erasure(node, &member);
+        return follow_erasure(node, &member, person.by_rule);
     const bool waits = member.state.held && refresh_waiting(node, member.id, changes);
 
     if (waits && !endings->releases) {

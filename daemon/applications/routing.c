@@ -69,7 +69,7 @@ static enum status accept_same(void *context, const struct gone_note *note)
     return note->match == FINGERPRINT_SAME ? OK : NOT_FOUND;
 }
 
-/* The retention rule keeps only such a note, but the chapters follow it with a full erasure. */
+/* The retention rule keeps only such a note, but older chapters then erase in full. */
 static bool was_here_before(struct node *node, const struct slice values[TIERS_ALL])
 {
     return node->erased->any && gone_any(node) &&

@@ -9,6 +9,7 @@
 #include "daemon/erasure/recovered.h"
 #include "daemon/gate/erased_trail.h"
 #include "daemon/gate/gate.h"
+#include "daemon/gate/membership.h"
 #include "daemon/gate/merges.h"
 #include "daemon/gate/trail.h"
 #include "daemon/members/reviews.h"
@@ -19,6 +20,7 @@
 #include "daemon/records/erased.h"
 #include "daemon/records/gone.h"
 #include "daemon/records/reminders.h"
+#include "daemon/records/removals.h"
 #include "daemon/transfers/departures.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/transfers/transfers.h"
@@ -180,7 +182,7 @@ static enum status note_values(struct node *node, const uint8_t id[ID_SIZE],
         status = erase_note_link(node, id, &at_hq);
     if (status != OK || name[0] == '\0')
         return status;
-    status = note_name_for_kept(node, id, name, who);
+    status = strcmp(who, ERASED_BY_RULE) == 0 ? OK : note_name_for_kept(node, id, name, who);
     return status == OK ? files_forget_name(node, name) : status;
 }
 
@@ -349,6 +351,7 @@ struct erasure_state erase_read_state(struct slice value)
     struct erasure_state state = { .office = mp_map_get(value, "office").size != 0,
                                    .nameless = mp_map_get(value, "nameless").size != 0,
                                    .earlier = mp_map_get(value, "earlier").size != 0,
+                                   .by_rule = erased_says_rule(value),
                                    .is_last = mp_map_get(value, "proof").size != 0 };
 
     (void)mp_map_get_uint(value, "purge", &state.purge);
@@ -377,6 +380,8 @@ enum status erase_put_state(struct node *node, const uint8_t record[ID_SIZE],
     }
     if (state->purge != 0)
         mp_write_key_uint(&writer, "purge", state->purge);
+    if (state->by_rule)
+        mp_write_key_bool(&writer, "rule", true);
     mp_map_end(&writer, map);
     ASSERT(writer.status == OK);
     return typed_records_put(node, RECORD_ERASURE, record, mp_writer_bytes(&writer),
@@ -395,6 +400,7 @@ static enum status write_erasure_record(struct node *node, const uint8_t id[ID_S
     enum status status = batch_open(node);
     const struct erasure_state state = {
         .purge = status == OK && is_awaited ? node->batch->seq + 1 : 0,
+        .by_rule = strcmp(who, ERASED_BY_RULE) == 0,
         /* HQ must not turn another node's claim into a proof. */
         .is_last = strcmp(who, ERASED_BY_REMINDER) != 0 &&
                    trail_follow(node, RECORD_DEPARTURE, &here, &later) == NOT_FOUND,
@@ -445,7 +451,8 @@ enum status erase_prepare_office(struct node *node, const uint8_t id[ID_SIZE])
     return turn_check(node, status);
 }
 
-static enum status remove_it(struct node *node, const uint8_t id[ID_SIZE], uint64_t *out_seq)
+static enum status remove_it(struct node *node, const uint8_t id[ID_SIZE], bool by_rule,
+                             uint64_t *out_seq)
 {
     const struct write_scratch *scratch = &node->batch->scratch;
     const struct write_op op = write_op_remove(FROM_ERASURE, id);
@@ -460,7 +467,9 @@ static enum status remove_it(struct node *node, const uint8_t id[ID_SIZE], uint6
         *out_seq = feeds_own(node)->stored.tier[TIER_FEDERATION].horizon;
         return erased_withdraw_confirmation(node, node->self->code);
     }
+    removals_pause(node, by_rule);
     status = gate_apply(node, &op, "", &result);
+    removals_pause(node, false);
     *out_seq = result.seq;
     return status;
 }
@@ -485,6 +494,20 @@ static enum status note_revoked_feeds(struct node *node, const uint8_t id[ID_SIZ
     return status;
 }
 
+/* Someone who left early must not return with the rest of that term (gate/returns.c). */
+static enum status note_term(struct node *node, const uint8_t id[ID_SIZE])
+{
+    const int32_t end = history_date(node->batch->scratch.old, "expires", 0);
+    uint8_t record[ID_SIZE];
+    char key[META_NAME_SIZE];
+
+    erased_record_id(RECORD_ERASURE, id, record);
+    return end < membership_dates(node).ended_before
+               ? OK
+               : store_put_meta_uint(&node->turn->txn, erased_fact(record, FACT_TERM, key),
+                                     (uint64_t)end);
+}
+
 static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const char *who,
                          uint64_t *out_seq)
 {
@@ -493,18 +516,20 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
     struct horizon *horizon = node->horizon;
     struct transfer_view view;
     struct trail_stop later;
+    const bool by_rule = strcmp(who, ERASED_BY_RULE) == 0;
     const bool is_awaited = !scratch->exists || scratch->removed ||
                             strcmp(who, HISTORY_BY_HQ) == 0 ||
+                            (by_rule && history_text(scratch->old, HQ_ID_FIELD).size != 0) ||
                             transfer_view_of_member(node, id, &view) ||
                             trail_follow(node, RECORD_DEPARTURE, &here, &later) == OK;
     enum status status;
 
     if ((status = begin_erasure(node)) != OK ||
-        (status = note_version(node, id, scratch->old,
-                               strcmp(who, ERASED_BY_RULE) == 0 ? who : "")) != OK ||
+        (status = note_version(node, id, scratch->old, by_rule ? who : "")) != OK ||
+        (by_rule && (status = note_term(node, id)) != OK) ||
         (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
         (status = store_delete_offered(&node->turn->txn, id)) != OK ||
-        (status = remove_it(node, id, out_seq)) != OK ||
+        (status = remove_it(node, id, by_rule, out_seq)) != OK ||
         (status = note_revoked_feeds(node, id)) != OK ||
         (status = erased_trail_remind(node, id)) != OK ||
         (status = transfers_forget(node, id)) != OK || (status = trail_forget(node, id)) != OK)
@@ -589,6 +614,10 @@ static enum status erase_record(struct node *node, const uint8_t id[ID_SIZE], co
         (status = erased_find(node, ERASED_ID, slice_of(id, ID_SIZE), &erased)) != OK)
         return turn_check(node, status);
     scratch = &node->batch->scratch;
+    if (erased == ERASED_HERE &&
+        (strcmp(who, ERASED_BY_RULE) == 0 || strcmp(who, ERASED_BY_RECOVERY) == 0))
+        who = erased_is_by_rule(node, id) ? ERASED_BY_RULE
+                                          : ERASED_BY_RECOVERY; /* the cause stays */
     if (erased != ERASED_NOT) {
         if ((status = erased_record(node, node->feeds->own, id, &record)) == NOT_FOUND)
             return turn_check(node, complete(node, id, who, &out_result->seq));

@@ -47,6 +47,7 @@ struct erasure_state {
     bool office;    /* the chapter has an office under the person's name */
     bool nameless;  /* the chapter has offices, and no name to compare with their holders */
     bool earlier;   /* the member came from a chapter that no arrival names */
+    bool by_rule;   /* a retention rule erased the member, who did not ask for it */
     bool is_last;   /* the chapter had not passed the member on, so the record has a proof */
 };
 

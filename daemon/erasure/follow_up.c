@@ -110,7 +110,11 @@ static enum status look_at_departure(struct node *node, const struct change *rec
         return status == NOT_FOUND ? OK : status;
     }
     log_event(LOG_NOTICE, "event=erased_after_transfer to=%s", later.chapter);
-    return erase_member(node, id, HISTORY_BY_TRANSFER, &result);
+    return erase_member(node, id,
+                        erased_by_rule_at(node, later.chapter, later.member)
+                            ? ERASED_BY_RULE
+                            : HISTORY_BY_TRANSFER,
+                        &result);
 }
 
 /* R24.13: the epoch may have begun before the erasure record came back. */

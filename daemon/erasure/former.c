@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* former.c - Read the dates of the former members from this node's rows and its history. */
+/* former.c - Read the dates of the former members from this node's rows. */
 #include "daemon/erasure/former.h"
 #include "daemon/own/history.h"
 #include "daemon/records/member_scan.h"
@@ -21,15 +21,6 @@ static int32_t later_of(int32_t a, int32_t b)
     return a > b ? a : b;
 }
 
-static bool is_former(struct slice federation_value)
-{
-    struct member_facts facts;
-
-    member_facts_of(federation_value, &facts);
-    return facts.kind != KIND_NONE &&
-           (facts.status == MEMBER_LAPSED || facts.status == MEMBER_LEFT);
-}
-
 /* --- the rows ----------------------------------------------------------------------------- */
 
 /* The chapter may keep the dates in any tier. */
@@ -38,14 +29,14 @@ static enum status read_dates(struct node *node, const struct change *row,
 {
     struct slice values[TIERS_ALL];
     const enum status status = store_get_values(&node->turn->txn, row, values);
-    int32_t date;
 
     if (status != OK)
         return status;
-    former->has_expiry = date_parse(history_text(values, "expires"), &date);
-    former->stated = former->has_expiry ? date : INT32_MIN;
-    if (date_parse(history_text(values, "joined"), &date))
-        former->stated = later_of(former->stated, date);
+    const int32_t joined = history_date(values, "joined", INT32_MIN);
+
+    former->stated = later_of(history_date(values, "expires", INT32_MIN), joined);
+    former->ended = ended_of(node, row->id, values, row->seq, former->changed);
+    former->ended.day = later_of(former->ended.day, joined);
     return OK;
 }
 
@@ -65,8 +56,7 @@ static void note_change(struct former_survey *survey, struct slice value)
         survey->list[survey->dated++].changed = survey->newest;
 }
 
-static enum status add(struct node *node, struct former_survey *survey,
-                       const struct change *row)
+static enum status add(struct former_survey *survey, const struct change *row)
 {
     struct former *former;
     struct former *list = array_grow(survey->list, sizeof *list, survey->count,
@@ -76,9 +66,11 @@ static enum status add(struct node *node, struct former_survey *survey,
         return NO_MEMORY;
     survey->list = list;
     former = &survey->list[survey->count++];
-    *former = (struct former){ .seq = row->seq, .changed = survey->today };
+    *former = (struct former){ .seq = row->seq,
+                               .changed = survey->today,
+                               .ended.day = survey->today };
     memcpy(former->id, row->id, ID_SIZE);
-    return read_dates(node, row, former);
+    return OK;
 }
 
 static enum status read_rows(struct node *node, struct former_survey *survey)
@@ -89,18 +81,23 @@ static enum status read_rows(struct node *node, struct former_survey *survey)
     while (member_scan_next(&scan)) {
         if (!(scan.row.tiers & TIERS_FEDERATION))
             continue;
-        if (is_former(scan.row.value[TIER_FEDERATION]))
-            scan.status = add(node, survey, &scan.row);
+        if (ended_is_former(scan.row.value[TIER_FEDERATION]))
+            scan.status = add(survey, &scan.row);
         note_change(survey, scan.row.value[TIER_FEDERATION]);
     }
     return member_scan_result(&scan);
 }
 
-/* --- the history and the transfers -------------------------------------------------------- */
-
-static int compare_ids(const void *a, const void *b)
+/* A member who has changed meanwhile is left for the next survey. */
+static enum status read_member(struct node *node, struct former *former)
 {
-    return memcmp(((const struct former *)a)->id, ((const struct former *)b)->id, ID_SIZE);
+    struct change row;
+    const enum status status =
+        typed_records_read(node, node->feeds->own, RECORD_MEMBER, former->id, &row);
+
+    if (status != OK || row.seq != former->seq)
+        return status == OK ? NOT_FOUND : status;
+    return read_dates(node, &row, former);
 }
 
 static int compare_seqs(const void *a, const void *b)
@@ -111,54 +108,19 @@ static int compare_seqs(const void *a, const void *b)
     return (left->seq > right->seq) - (left->seq < right->seq);
 }
 
-static struct former *find(const struct former_survey *survey, const uint8_t id[ID_SIZE])
-{
-    struct former key;
-
-    memcpy(key.id, id, ID_SIZE);
-    return bsearch(&key, survey->list, survey->count, sizeof key, compare_ids);
-}
-
-/* A member was entered as a former member if their first entry adds them, and no later entry
- * shows another status. */
-static void note_entry(struct former_survey *survey, const struct store_history_entry *stored)
-{
-    struct history_entry entry;
-    struct former *former;
-
-    if (!history_read_head(stored->value, &entry) || (former = find(survey, entry.id)) == NULL)
-        return;
-    if (!former->in_history && slice_is_text(entry.op, "add") &&
-        stored->time_s / DATE_SECONDS <= DATE_MAX)
-        former->entered = (int32_t)(stored->time_s / DATE_SECONDS);
-    else if (!history_read(stored->value, &entry) ||
-             (history_holds_member(&entry) && !is_former(entry.before[TIER_FEDERATION])))
-        former->entered = 0;
-    former->in_history = true;
-}
-
-static enum status read_history(struct node *node, struct former_survey *survey)
-{
-    for (size_t i = 0; i < ROWS_PER_SLICE; i++) {
-        struct store_history_entry stored;
-        const enum status status =
-            store_next_history(&node->turn->txn, survey->reached, &stored);
-
-        if (status != OK)
-            return status == NOT_FOUND ? OK : status;
-        survey->reached = stored.number;
-        note_entry(survey, &stored);
-    }
-    return AGAIN;
-}
-
 static void read_transfers(struct node *node, struct former_survey *survey)
 {
     struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
     struct transfer_view view;
 
     while (transfer_view_next(&records, &view)) {
-        struct former *former = find(survey, view.old.member);
+        struct change row;
+
+        if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, view.old.member, &row))
+            continue;
+        const struct former key = { .seq = row.seq };
+        struct former *former =
+            bsearch(&key, survey->list, survey->count, sizeof key, compare_seqs);
 
         if (former != NULL)
             former->in_transfer = true;
@@ -180,18 +142,14 @@ enum status former_survey_step(struct node *node, struct former_survey *survey)
 
     if (turn_read(node) == NULL)
         return node->turn->error;
-    if (!survey->in_history) {
-        if ((status = read_rows(node, survey)) != OK || survey->count == 0)
-            return status;
-        qsort(survey->list, survey->count, sizeof *survey->list, compare_ids);
-        survey->in_history = true;
-        survey->reached = 0;
-        return AGAIN;
-    }
-    if ((status = read_history(node, survey)) != OK)
+    if (survey->read == 0 && ((status = read_rows(node, survey)) != OK || survey->count == 0))
         return status;
+    for (size_t left = ROWS_PER_SLICE; survey->read < survey->count; left--) {
+        status = left == 0 ? AGAIN : read_member(node, &survey->list[survey->read++]);
+        if (status != OK && status != NOT_FOUND)
+            return status;
+    }
     read_transfers(node, survey);
-    qsort(survey->list, survey->count, sizeof *survey->list, compare_seqs);
     return OK;
 }
 
@@ -204,14 +162,9 @@ void former_survey_done(struct former_survey *survey)
 enum status former_refresh(struct node *node, struct former *former)
 {
     struct transfer_view view;
-    struct change row;
-    const enum status status =
-        typed_records_read(node, node->feeds->own, RECORD_MEMBER, former->id, &row);
 
-    if (status != OK || row.seq != former->seq)
-        return status == OK ? NOT_FOUND : status;
     former->in_transfer = transfer_view_of_member(node, former->id, &view);
-    return read_dates(node, &row, former);
+    return read_member(node, former);
 }
 
 /* --- the verdict -------------------------------------------------------------------------- */
@@ -227,23 +180,19 @@ static int32_t years_after(int32_t ended, unsigned years)
     return date < DATE_MAX ? date : DATE_MAX;
 }
 
-struct former_verdict former_judge(const struct node *node, const struct former *former,
-                                   unsigned years, uint64_t confirmed_seq, int32_t today)
+struct former_verdict former_judge(const struct former *former, const struct former_rule *rule,
+                                   int32_t today)
 {
-    const int32_t ended = later_of(former->stated, former->changed);
-    struct former_verdict verdict = { FORMER_LATER, ended, years_after(ended, years) };
-    bool confirmed = true;
+    const unsigned years = (unsigned)rule->years;
+    const struct ended ended = former->ended;
+    struct former_verdict verdict = { FORMER_LATER, ended.day, years_after(ended.day, years) };
+    /* The years count from this date as long as the operator has not confirmed the end. */
+    const int32_t certain = rule->agreed == 0 ? later_of(former->stated, former->changed)
+                            : ended_is_backdated(ended) && ended.seq > rule->confirmed_seq
+                                ? ended.entered
+                                : ended.day;
+    const bool confirmed = years_after(certain, years) <= today;
 
-    if (verdict.due > today && former->entered != 0 && former->has_expiry) {
-        const int32_t due = years_after(former->stated, years);
-
-        /* Promise no date on which the history will no longer show how the member came. */
-        if (due <= today || (former->seq <= confirmed_seq &&
-                             due < former->entered + (int32_t)history_days(node))) {
-            verdict = (struct former_verdict){ FORMER_LATER, former->stated, due };
-            confirmed = former->seq <= confirmed_seq;
-        }
-    }
     if (verdict.due <= today)
         verdict.state = former->in_transfer ? FORMER_IN_TRANSFER
                         : confirmed         ? FORMER_DUE

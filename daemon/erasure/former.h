@@ -1,19 +1,24 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* former.h - Find this chapter's former members, and the date from which each may be erased.
  *
- * A former member has the status lapsed or left.  No field says when a membership really ended,
- * so the years count from the latest of the expiry date, the join date and the record's last
- * change.  The status cannot have changed after that.  A member who was entered as a former
- * member counts from the expiry date instead, once the operator has seen and confirmed that.
- * former_rule.c and the preview run a survey, in slices, and then ask about each member. */
+ * The years count from the end of the membership (gate/ended.h).  former_rule.c and the preview
+ * run a survey, in slices, and then ask about each member. */
 #ifndef CHAPTERD_ERASURE_FORMER_H
 #define CHAPTERD_ERASURE_FORMER_H
 
-#include "proto/record.h"
+#include "daemon/gate/ended.h"
 
 #define FORMER_YEARS_MAX 100
 
-struct node;
+struct former_rule {
+    uint64_t years; /* 0: the rule is off */
+    uint64_t epoch;
+    uint64_t confirmed_seq; /* the operator saw a preview of the records up to here */
+    uint64_t applied;       /* the date on which the job last finished; 0: it has not */
+    uint64_t erased;        /* members erased since the rule was set */
+    uint64_t unconfirmed;   /* members that the last job left for the operator to confirm */
+    uint64_t agreed; /* 0: an older version set the rule, and counted from the last change */
+};
 
 /* Dates are in days since 1970. */
 struct former {
@@ -21,28 +26,26 @@ struct former {
     uint64_t seq;
     int32_t stated;  /* the later of the expiry date and the join date; INT32_MIN: neither */
     int32_t changed; /* the record's last change is not later than this */
-    int32_t entered; /* when it was entered, if it has been a former member since; else 0 */
-    bool has_expiry;
-    bool in_history;
+    struct ended ended;
     bool in_transfer;
 };
 
 struct former_survey {
     int32_t today;
     uint64_t last;       /* the feed's sequence number when the survey began */
-    struct former *list; /* in order of sequence number, once the survey has ended */
+    struct former *list; /* in order of sequence number */
     size_t count;
     size_t capacity;
     size_t dated;     /* the members before this index have their date of change */
     int32_t newest;   /* the latest credible date of a change so far */
-    bool in_history;  /* the rows have been read */
-    uint64_t reached; /* the last row or history entry that was read */
+    uint64_t reached; /* the last row that was read */
+    size_t read;      /* the members before this index have all their facts */
 };
 
 enum former_state {
     FORMER_LATER,
     FORMER_DUE,
-    FORMER_UNCONFIRMED, /* due by the expiry date, which the operator has not confirmed */
+    FORMER_UNCONFIRMED, /* due by a date that the operator has not confirmed */
     FORMER_IN_TRANSFER, /* due, but kept until the transfer has ended */
     FORMER_STATE_COUNT
 };
@@ -60,8 +63,7 @@ enum status former_survey_step(struct node *node, struct former_survey *survey) 
 void former_survey_done(struct former_survey *survey);
 /* Read a surveyed member again.  Returns NOT_FOUND if the record has changed since. */
 enum status former_refresh(struct node *node, struct former *former) MUST_CHECK;
-/* Judge a member.  The operator has confirmed the records up to `confirmed_seq`. */
-struct former_verdict former_judge(const struct node *node, const struct former *former,
-                                   unsigned years, uint64_t confirmed_seq, int32_t today);
+struct former_verdict former_judge(const struct former *former, const struct former_rule *rule,
+                                   int32_t today);
 
 #endif

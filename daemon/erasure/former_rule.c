@@ -54,7 +54,9 @@ enum status former_rule_get(struct node *node, struct former_rule *out_rule)
     out_rule->applied = mp_read_uint(&reader, INT32_MAX);
     out_rule->erased = mp_read_uint(&reader, UINT64_MAX);
     out_rule->unconfirmed = mp_read_uint(&reader, UINT64_MAX);
-    return mp_reader_finish(&reader) == OK ? OK : STORE_DAMAGED;
+    return mp_reader_finish(&reader) == OK
+               ? store_get_meta_uint(txn, META_FORMER_AGREED, &out_rule->agreed)
+               : STORE_DAMAGED;
 }
 
 static enum status put_rule(struct node *node, const struct former_rule *rule)
@@ -85,10 +87,8 @@ bool former_rule_is_paused(const struct node *node, const struct former_rule *ru
 static enum status erase_if_due(struct node *node, struct former_job *job,
                                 struct former_rule *rule, struct former *former)
 {
-    const unsigned years = (unsigned)rule->years;
     const int32_t today = job->survey.today;
-    const enum former_state state =
-        former_judge(node, former, years, rule->confirmed_seq, today).state;
+    const enum former_state state = former_judge(former, rule, today).state;
     struct write_result result;
     enum status status;
 
@@ -96,7 +96,7 @@ static enum status erase_if_due(struct node *node, struct former_job *job,
     if (state != FORMER_DUE)
         return OK;
     if ((status = former_refresh(node, former)) != OK ||
-        former_judge(node, former, years, rule->confirmed_seq, today).state != FORMER_DUE)
+        former_judge(former, rule, today).state != FORMER_DUE)
         return status == NOT_FOUND ? OK : status;
     if ((status = erase_member(node, former->id, ERASED_BY_RULE, &result)) != OK)
         return status;
@@ -193,8 +193,10 @@ enum status former_rule_set(struct node *node, unsigned years, uint64_t confirme
     const struct former_rule rule = { .years = years,
                                       .epoch = feeds_own_mark(node)->epoch,
                                       .confirmed_seq = confirmed_seq };
-    const enum status status = put_rule(node, &rule);
+    enum status status = put_rule(node, &rule);
 
+    if (status == OK)
+        status = turn_check(node, store_put_meta_uint(&node->turn->txn, META_FORMER_AGREED, 1));
     if (status != OK || years == 0)
         return status;
     for (struct job *job = node->jobs->first; job != NULL; job = job->next)

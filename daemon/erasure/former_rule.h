@@ -8,21 +8,7 @@
 #ifndef CHAPTERD_ERASURE_FORMER_RULE_H
 #define CHAPTERD_ERASURE_FORMER_RULE_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
-#include "chapterd/status.h"
-
-struct node;
-
-struct former_rule {
-    uint64_t years; /* 0: the rule is off */
-    uint64_t epoch;
-    uint64_t confirmed_seq; /* the operator saw a preview of the records up to here */
-    uint64_t applied;       /* the date on which the job last finished; 0: it has not */
-    uint64_t erased;        /* members erased since the rule was set */
-    uint64_t unconfirmed;   /* members that the last job left for the operator to confirm */
-};
+#include "daemon/erasure/former.h"
 
 enum status former_rule_get(struct node *node, struct former_rule *out_rule) MUST_CHECK;
 /* Check whether a recovery has stopped the rule until the operator sets it again. */

@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* applying.c - Validate "applies_to", and number the versions of a record that has it. */
 #include "daemon/gate/applying.h"
+#include "daemon/gate/ended.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
 #include "daemon/gate/policy.h"
 #include "daemon/own/batch.h"
 #include "daemon/records/classes.h"
+#include "daemon/records/erased.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
+#include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "proto/base/array.h"
 #include "proto/base/text_add.h"
@@ -98,6 +101,25 @@ static void add_time(char text[APPLIED_SIZE], struct field_edit applied, const c
                  (unsigned long long)(now_s > last_s ? now_s : last_s));
 }
 
+/* Check whether a former member returns, whom the chapter's retention rule has erased. */
+static bool rejoins(struct node *node, const struct write_op *op, const char *code)
+{
+    struct write_scratch *scratch = &node->batch->scratch;
+    struct slice erasure = SLICE_NONE;
+    uint8_t id[ID_SIZE];
+
+    if (!ended_is_former(scratch->old[TIER_FEDERATION]) ||
+        !slice_is_text(fields_edit(scratch, "status").text, "active") ||
+        !slice_is_text(application_answer(fields_edit(scratch, ANSWERS_FIELD).old, code),
+                       ANSWER_REMOVED))
+        return false;
+    memcpy(id, op->id, ID_SIZE);
+    do
+        application_member_id(id, code, id);
+    while (erased_record(node, feeds_find(node, code), id, &erasure) == OK);
+    return erased_says_rule(erasure);
+}
+
 /* Note when each chapter was named.  Bringing a record or a chapter back is no application. */
 static void date_applications(struct node *node, const struct write_op *op,
                               struct mp_writer *room)
@@ -118,8 +140,10 @@ static void date_applications(struct node *node, const struct write_op *op,
     (void)link_facts_named(node, scratch->old[TIER_HQ], &before);
     for (size_t i = 0; i < after.count; i++)
         add_time(text, applied, after.codes[i],
-                 applies_to_has(&before, link_facts_receiver(node, after.codes[i])) ? 0
-                                                                                    : now_s);
+                 applies_to_has(&before, link_facts_receiver(node, after.codes[i])) &&
+                         !rejoins(node, op, after.codes[i])
+                     ? 0
+                     : now_s);
     for (size_t i = 0; i < before.count; i++)
         add_time(text, applied, before.codes[i], 0);
     for (size_t i = 0; i < COUNT_OF(others); i++)
@@ -130,7 +154,7 @@ static void date_applications(struct node *node, const struct write_op *op,
 }
 
 /* The other answers follow from the chapters' feeds, but only the record remembers a removal.
- * That holds until a merge brings a later application. */
+ * That holds until a merge or a return brings a later application. */
 static void keep_removals(struct node *node, struct mp_writer *room)
 {
     struct write_scratch *scratch = &node->batch->scratch;
@@ -234,9 +258,18 @@ bool applying_check(struct node *node, const struct write_op *op, struct write_r
     }
     if (!takes_part || op->source == FROM_MERGE)
         keep_removals(node, &room);
-    if (!takes_part || !slice_equal(fields_edit(scratch, APPLIES_TO_FIELD).text, named.old) ||
+    bool returns = false;
+
+    if (takes_part && !policy_may_link(op) &&
+        link_facts_named(node, scratch->old[TIER_HQ], &list))
+        for (size_t i = 0; i < list.count; i++)
+            returns |= rejoins(node, op, list.codes[i]);
+    if (!takes_part || returns ||
+        !slice_equal(fields_edit(scratch, APPLIES_TO_FIELD).text, named.old) ||
         fields_edit(scratch, APPLIED_FIELD).given)
         date_applications(node, op, &room);
+    if (returns)
+        keep_removals(node, &room);
     place(scratch);
     const struct field_edit number = fields_edit(scratch, "external_id");
 

@@ -2,6 +2,7 @@
 /* gate.c - Run the rules in order, and store the change that passes them. */
 #include "daemon/gate/gate.h"
 #include "daemon/gate/applying.h"
+#include "daemon/gate/ended.h"
 #include "daemon/gate/expected.h"
 #include "daemon/gate/import_lock.h"
 #include "daemon/gate/layered.h"
@@ -38,7 +39,8 @@ static enum status store(struct node *node, const struct write_op *op, const cha
 {
     enum status status = write_admitted(node, op, who, published, result);
 
-    if (status != OK || (status = member_index_note(node, op, result->id)) != OK)
+    if (status != OK || (status = member_index_note(node, op, result->id)) != OK ||
+        (status = ended_note(node, op, result)) != OK)
         return status;
     node->linked->changed |= !node->self->is_hq;
     /* An answer that HQ gave before the removal would add the person again. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* layered.c - Take a linked member's row apart, and put it together again. */
 #include "daemon/gate/layered.h"
+#include "daemon/gate/ended.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
 #include "daemon/gate/member_class.h"
@@ -15,6 +16,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/date.h"
 #include "proto/members/applicants.h"
 #include "proto/members/person.h"
 
@@ -197,7 +199,9 @@ static void date_answer(struct row *row)
     struct write_scratch *scratch = &row->node->batch->scratch;
     struct layer_field *answered = layers_edit(&row->layers, ANSWERED_FIELD);
     const bool is_new = member_status_of(fields_edit(scratch, "status").old) != MEMBER_LEFT;
-    uint64_t time_s = is_new ? today_stamp_s(row->node) : row->updated_s;
+    uint64_t time_s =
+        is_new ? today_stamp_s(row->node)
+               : ended_of(row->node, row->result->id, scratch->old, 0, DATE_MAX).status_s;
 
     if (is_new && time_s <= row->state.applied_s)
         time_s = row->state.applied_s + 1;
@@ -432,7 +436,7 @@ static bool close_row(struct node *node, struct write_op *op, struct write_resul
     }
     if (!keeps_link)
         keep_custom_link_private(scratch);
-    if (!is_edited) /* the rules for lapses and retention go by this time */
+    if (!is_edited) /* the rule for lapses goes by this time */
         op->updated_s = row.updated_s;
     return true;
 }

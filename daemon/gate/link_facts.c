@@ -28,6 +28,7 @@ struct linked_person link_facts_person(struct node *node, const uint8_t hq_id[ID
     if (generation == 0 || turn_read(node) == NULL)
         return person;
     person.erased = erased_record(node, hq, hq_id, &erasure) == OK;
+    person.by_rule = person.erased && erased_says_rule(erasure);
     if (merges_resolve_at(node, "hq", person.id) == OK &&
         store_get_row(&node->turn->txn, generation, person.id, &row) == OK &&
         row.type == RECORD_MEMBER && (row.tiers & TIERS_FEDERATION)) {

@@ -15,6 +15,7 @@ struct node;
 struct linked_person {
     uint8_t id[ID_SIZE]; /* of the record, or of the one into which HQ has merged it */
     bool erased;
+    bool by_rule;              /* HQ's retention rule has erased the person */
     enum member_status status; /* NONE: there is no record */
     bool removed;              /* the record's tombstone is there */
     struct slice published;    /* the record's value in tier federation */

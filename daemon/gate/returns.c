@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* returns.c - Look up a change's id and details among those of people who have gone. */
 #include "daemon/gate/returns.h"
+#include "daemon/gate/ended.h"
+#include "daemon/gate/membership.h"
 #include "daemon/gate/merges.h"
 #include "daemon/gate/movers.h"
 #include "daemon/gate/policy.h"
 #include "daemon/gate/trail.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/gone.h"
@@ -335,12 +338,64 @@ static bool outlasted_erasures(struct node *node, const struct write_op *op)
     return outlasted;
 }
 
+/* Check whether a retention rule erased the person, and get FACT_TERM.  An older version does
+ * not say so in the record, but keeps the name only after a request. */
+static bool is_erased_by_rule(struct node *node, const struct gone_note *note,
+                              uint64_t *out_term)
+{
+    struct store_txn *txn = &node->turn->txn;
+    char key[META_NAME_SIZE];
+    char found[META_NAME_SIZE];
+    uint8_t id[ID_SIZE];
+    struct change record;
+    struct slice value;
+
+    memcpy(id, note->departure, ID_SIZE);
+    typed_records_mark_id(RECORD_ERASURE, id);
+    return typed_records_get(node, node->feeds->own, RECORD_ERASURE, id, &record) &&
+           store_get_meta_uint(txn, erased_fact(id, FACT_TERM, key), out_term) == OK &&
+           (erased_says_rule(record.value[TIER_FEDERATION]) ||
+            (feeds_own_mark(node)->epoch == 1 && !note->released &&
+             !has_record(node, RECORD_DEPARTURE, note) &&
+             store_next_meta(txn, erased_fact(id, FACT_NAME, key), "", found, &value) ==
+                 NOT_FOUND));
+}
+
+/* The rule erases nobody who has joined within a year.  A list may still call a mover
+ * active. */
+static bool has_new_term(const struct search *search, const struct gone_note *note,
+                         int32_t former_end)
+{
+    const struct slice values[TIERS_ALL] = { search->op->fields };
+    const struct membership_dates dates = membership_dates(search->node);
+    const int32_t expires = history_date(values, "expires", MEMBERSHIP_NO_DATE);
+
+    if (ended_is_former(search->op->fields))
+        return false;
+    if (history_date(values, "joined", 0) > dates.today - 365)
+        return true;
+    return expires != MEMBERSHIP_NO_DATE
+               ? expires >= dates.ended_before && expires != former_end
+               : history_text(values, "status").size != 0 &&
+                     !has_record(search->node, RECORD_DEPARTURE, note);
+}
+
 static enum status judge_note(void *context, const struct gone_note *note)
 {
     const struct search *search = context;
     const bool erased = has_record(search->node, RECORD_ERASURE, note);
+    uint64_t term = 0;
+    const bool by_rule = is_erased_by_rule(search->node, note, &term);
     uint8_t id[ID_SIZE];
 
+    if (by_rule && (is_deliberate(search) || has_new_term(search, note, (int32_t)term)))
+        return NOT_FOUND;
+    /* A namesake with an address or a number of their own may be a newcomer. */
+    search->result->gone =
+        (by_rule || !erased) && (note->match == FINGERPRINT_SAME ||
+                                 mp_map_text(search->op->fields, "email").size +
+                                         mp_map_text(search->op->fields, "external_id").size ==
+                                     0);
     /* If a mover is erased after their history expires, only the note identifies them. */
     if (is_deliberate(search))
         return erased && note->match == FINGERPRINT_SAME &&
@@ -377,6 +432,7 @@ static enum status check_notes(struct search *search)
     if (!cache->any_notes)
         return OK;
     status = gone_find(search->node, values, judge_note, search);
+    search->result->gone &= status == OK;
     return status == NOT_FOUND ? OK : status;
 }
 

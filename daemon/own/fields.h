@@ -19,6 +19,7 @@ struct write_result {
     char field[FIELD_NAME_MAX + 1]; /* the field that the error is about, or "" */
     struct refusal refusal;         /* the error's cause and limit, if it has a cause code */
     bool marked;                    /* the history already has the mark of write_op.import */
+    bool gone; /* the refusal is routine, and a list may keep the row (gate/returns.h) */
     /* Set if `field` does not have the expected value.  `found` is its text, which stays valid
      * until the next write. */
     bool conflict;

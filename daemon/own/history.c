@@ -323,6 +323,13 @@ bool history_has_hash(const struct slice values[TIERS_ALL], struct slice hash)
     return slice_equal(hash, slice_of(sum, sizeof sum));
 }
 
+int32_t history_date(const struct slice values[TIERS_ALL], const char *name, int32_t otherwise)
+{
+    int32_t date;
+
+    return date_parse(history_text(values, name), &date) ? date : otherwise;
+}
+
 bool history_is_nameless(const struct slice values[TIERS_ALL])
 {
     const struct slice name = history_text(values, "name");

@@ -78,6 +78,19 @@ enum status erased_record(struct node *node, uint32_t feed, const uint8_t member
     return OK;
 }
 
+bool erased_says_rule(struct slice value)
+{
+    return mp_map_get(value, "rule").size != 0;
+}
+
+bool erased_by_rule_at(struct node *node, const char *code, const uint8_t member[ID_SIZE])
+{
+    struct slice value;
+
+    return erased_record(node, feeds_find(node, code), member, &value) == OK &&
+           erased_says_rule(value);
+}
+
 bool erased_next_id(struct node *node, uint32_t generation, enum record_type type,
                     uint8_t id[ID_SIZE])
 {
@@ -491,8 +504,9 @@ bool erased_is_by_rule(struct node *node, const uint8_t id[ID_SIZE])
 {
     struct note note;
 
-    return get_note(node, &node->turn->txn, ERASED_ID, slice_of(id, ID_SIZE), &note) == OK &&
-           slice_is_text(note.who, ERASED_BY_RULE);
+    return erased_by_rule_at(node, node->self->code, id) ||
+           (get_note(node, &node->turn->txn, ERASED_ID, slice_of(id, ID_SIZE), &note) == OK &&
+            slice_is_text(note.who, ERASED_BY_RULE));
 }
 
 enum status erased_not_presumed(struct node *node, const uint8_t id[ID_SIZE])
@@ -569,7 +583,8 @@ static enum status presume(struct node *node, const uint8_t id[ID_SIZE],
     enum status status;
 
     if ((status = erased_make_key(node)) != OK ||
-        (status = erased_note_traits(node, id, values, ERASED_BY_RECOVERY)) != OK ||
+        (!erased_is_by_rule(node, id) &&
+         (status = erased_note_traits(node, id, values, ERASED_BY_RECOVERY)) != OK) ||
         (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
         (status = erased_note_id(node, id, ERASED_BY_RECOVERY, purge_seq(node, id))) != OK ||
         (status = count_presumed(node)) != OK)

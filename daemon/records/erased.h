@@ -77,7 +77,7 @@ enum status erased_withdraw_confirmation(struct node *node, const char *origin) 
 /* Check whether an id or an address is known to have been erased before that time. */
 bool erased_was_before(struct node *node, enum erased_kind kind, struct slice value,
                        uint64_t time_s);
-/* Check whether the id was recorded with ERASED_BY_RULE. */
+/* Check whether a retention rule, and no request, has erased the id. */
 bool erased_is_by_rule(struct node *node, const uint8_t id[ID_SIZE]);
 /* Check whether an erased person had this name in another word order, with other accents, or
  * with "ue" for "ü".  A presumed erasure is also reported as ERASED_HERE. */
@@ -100,6 +100,9 @@ void erased_record_id(enum record_type type, const uint8_t member[ID_SIZE],
 /* Get the value of a member's erasure record in a feed. Return NOT_FOUND if there is none. */
 enum status erased_record(struct node *node, uint32_t feed, const uint8_t member[ID_SIZE],
                           struct slice *out_value) MUST_CHECK;
+/* Check whether such a value, or a member's in a feed, names a retention rule as the cause. */
+bool erased_says_rule(struct slice value);
+bool erased_by_rule_at(struct node *node, const char *code, const uint8_t member[ID_SIZE]);
 /* Advance `id`, which starts as zeros, to the generation's next id of that type. Return false
  * after the last. */
 bool erased_next_id(struct node *node, uint32_t generation, enum record_type type,
@@ -113,6 +116,7 @@ enum status erased_recall(struct node *node, const struct change *row) MUST_CHEC
 #define FACT_EPOCH "epoch"     /* the epoch in which this node last acted on the record */
 #define FACT_ARRIVED "arrived" /* 1: the history showed a transfer from another chapter */
 #define FACT_LEFT "left"       /* 1: the history ended with a transfer to another chapter */
+#define FACT_TERM "term"       /* the expiry date, if the retention rule came before it */
 #define FACT_FEED "feed."      /* + code; 1: HQ erased the member from that revoked feed */
 #define FACT_LINK "link."      /* + code; no number, but a masked id (erasure/erase.c) */
 #define FACT_ROLL "roll."      /* + date; 1: the member was on that roll */

@@ -11,6 +11,7 @@
 #include "daemon/records/removals.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/census.h"
+#include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
@@ -98,11 +99,13 @@ void removals_pause(struct node *node, bool paused)
 }
 
 /* Each transferred member leaves one such record: first a released transfer, then a
- * departure. */
+ * departure.  So does each member whom a retention rule erases. */
 static bool explains_removal(enum record_type type, struct slice value)
 {
     struct slice state;
 
+    if (type == RECORD_ERASURE)
+        return erased_says_rule(value);
     if (type == RECORD_DEPARTURE)
         return mp_map_get(value, "chapter").size != 0;
     return type == RECORD_TRANSFER && mp_map_get_text(value, "state", &state) &&
@@ -145,6 +148,7 @@ uint64_t removals_accounted_for(struct node *node, uint32_t index)
         return 0;
     return census_members(node, feed, MEMBER_NONE) +
            count_explained(&node->turn->txn, generation, RECORD_TRANSFER) +
+           count_explained(&node->turn->txn, generation, RECORD_ERASURE) +
            count_explained(&node->turn->txn, generation, RECORD_DEPARTURE);
 }
 

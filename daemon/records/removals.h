@@ -41,7 +41,7 @@ void removals_confirmed(struct node *node);
 /* Count members of the feed that this turn removed. A negative number counts restored
  * members. */
 void removals_note(struct node *node, uint32_t index, int64_t removed);
-/* Stop or resume counting.  A member who is transferred is not a removal. */
+/* Stop or resume counting.  Transfers and the retention rule make no removals. */
 void removals_pause(struct node *node, bool paused);
 /* Return what a received change of tier federation adds to the count.  A transfer's changes
  * cancel each other out, so add up a whole list before calling removals_note(). */

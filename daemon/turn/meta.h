@@ -28,7 +28,9 @@
 #define META_PURGED_TRANSFERS "purged_transfers" /* their hash at the last compaction */
 #define META_HORIZON_AGE "reached."              /* + origin: records/horizon_age.c */
 
-#define META_FORMER_RULE "former_rule" /* erasure/former_rule.c */
+#define META_FORMER_RULE "former_rule"     /* erasure/former_rule.c */
+#define META_FORMER_AGREED "former_agreed" /* 1: the rule was set by 1.4.0 or later */
+#define META_FORMER "former."              /* + hash of the member's id: gate/ended.c */
 #define META_PRUNED_EDIT "pruned_edit" /* time of the newest edit whose history was deleted */
 #define META_RECEIVED "received."      /* + origin, sequence number: records/removal_times.c */
 

@@ -6,6 +6,7 @@ import time
 
 from applying import approve, becomes, linked, members, record, sign_up
 from erase_test import files_hold
+from dated import Dated
 from federation import CLEARED, MENDED, Federation, check, main, wait_until
 
 LINK_FIELDS = {"hq_link", "hq_id", "hq_version", "applies_to", "answers", "home"}
@@ -202,19 +203,44 @@ def test_erasure_report():
 
 
 def test_retention():
-    """Someone whom a retention rule has erased can apply again."""
-    with Federation() as f:
+    """Someone whom a retention rule has erased can apply again, and no node is alarmed."""
+    with Dated() as f:
         hq, de = f.hq, f.join("de")
         gone = {"status": "lapsed", "expires": "2001-01-01"}
         sign_up(hq, "Anna", "de", **gone)
         de.add(name="Bert", email="bert@example.org", **gone)
-        # The chapter follows HQ's rule with such a full erasure.
+        # An older chapter follows HQ's rule with such a full erasure.
         de.ask("members.erase", id=own(de, "Anna"))
         for node in (hq, de):
             node.ctl("retention", "set", "1")
             wait_until(lambda: members(node) == [], MENDED, "the rule erases the member")
         for name in ("Anna", "Bert"):
             linked(de, sign_up(hq, name, "de"), status="pending")
+
+        for node in (hq, de):
+            node.ctl("retention", "off")
+        own(de, "Cleo")
+        ids = [sign_up(hq, name, "de", expires="2031-06-30") for name in ("Cleo", *"DEFGHIJK")]
+        for key in ids:
+            de.ctl("members", "edit", linked(de, key)["id"], "status=active")
+        f.pass_to("2032-08-02")
+        f.hurry_until(lambda: not hq.ask("members.lapse").get("clock_doubt"), MENDED, "the date")
+        hq.ctl("members", "lapse", "--confirm")
+        cleo, *_ = [linked(de, key, status="lapsed")["id"] for key in ids]
+        de.ctl("members", "edit", cleo, "status=suspended")
+        check(de.json("retention", "set", "1")["erased"] == 8, "the outage delays the erasures")
+        f.hurry_until(lambda: "de:removed" in hq.ctl("members", "show", ids[1])[1], MENDED, "HQ")
+        f.pass_to("2032-08-02 00:01")
+        hq.ctl("members", "renew", ids[1])
+        linked(de, ids[1], status="pending")
+        hq.ctl("retention", "set", "1")
+        f.hurry_until(lambda: "hq_id" not in de.json("members", "show", cleo), MENDED, "the link")
+        check("hq_erased" not in de.json("members", "show", cleo), "the chapter must decide")
+        f.agree()
+        for node in (hq, de):
+            alarms = node.ask("status")["alarms"]
+            check(not [x for x in alarms if "remov" in x["code"] or "eras" in x["code"]], alarms)
+            node.ctl("members", "remove", members(node)[0]["id"])
 
 
 def undo_import(node):

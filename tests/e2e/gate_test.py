@@ -241,7 +241,8 @@ def test_moved_and_merged_people_stay_out():
             for row in (person(ANN, 0, email="ann@example.lu"), person("Ann Weber", 0),
                         person(ANN, email="former@example.org"), person(ANN, id=ann), person(BOB),
                         person(DEE, 3)):
-                equal((row, imported(fr, [row])["rejected"]), (row, 1))
+                result = imported(fr, [row])
+                equal((row, result["same"], result["rejected"]), (row, 1, 0))
             for member in (ann, bob, dee):
                 equal(fr.ctl("members", "restore", member, check=False)[0], 1)
             check(not any(x["restorable"] for x in fr.json("members", "list", "--removed")), "")
@@ -265,20 +266,40 @@ def test_a_merged_row_keeps_its_member_from_lapsing():
         hq.ctl("members", "merge", keep, other)
         equal(imported(hq, [person(BOB, 1)], "--absent", "lapse", "--force")["lapsed"], 1)
         equal(by_name(hq, "status"), [(ANN, "active"), (CID, "lapsed")])
+        for ends in ((SOON, SOON), (PAST, SOON), (PAST, LATE), (LATE, PAST)):
+            rows = [person(ANN, 0, city="Lyon", expires=ends[0]),
+                    person(BOB, 1, city="Metz", expires=ends[1])]
+            for ordered in (rows, rows[::-1]):
+                equal(imported(hq, ordered, "--mode", "mirror")["rejected"], 0)
+                member = hq.json("members", "show", keep)
+                equal([member[x] for x in ("name", "city", "status", "expires")],
+                      [ANN, "Lyon", "active", max(ends)])
+        hq.ctl("source", "set", save(hq, rows))
+        hq.ctl("source", "run")
+        # In a large chapter, a short list loads only the members who resemble its rows.
+        hq.ask("members.apply", ops=[{"op": "put", "fields": {"name": "Filler"}}] * 2000)
+        equal(imported(hq, [person(BOB, 1, expires="2100-06-30")])["changed"], 1)
         hq.ctl("members", "remove", keep)
         equal(imported(hq, [person(BOB, 1)])["added"], 1)
 
 
 def test_the_retention_rule_is_not_undone_by_a_list():
     with Dated() as f:
-        rows = [person(ANN, 1, expires=PAST), person(BOB, 2, expires=LATE)]
+        rows = [person(ANN, 1, expires=PAST), person(BOB, 2, expires=LATE),
+                person(DEE, 4, expires=PAST), person(EVE, 5, expires=PAST)]
         imported(f.hq, rows)
-        equal(f.hq.json("retention", "set", "1")["erased"], 1)
-        equal(imported(f.hq, rows)["rejected"], 1)
+        eve, = (x["id"] for x in own_members(f.hq) if x["name"] == EVE)
+        f.hq.ask("members.erase", id=eve)  # her own request
+        equal(f.hq.json("retention", "set", "1")["erased"], 2)
+        equal(imported(f.hq, rows)["same"], 3)
+        equal(imported(f.hq, [person(DEE, 4, expires=LATE, status="left")])["same"], 1)
+        equal(imported(f.hq, [person(DEE, 4, expires=LATE)])["added"], 1)
+        equal(imported(f.hq, [person(EVE, 5, expires=LATE)])["rejected"], 1)
         with api_of(f.hq) as api:
             equal(api.expect(409, "PUT", BY + "M1", person(ANN))["cause"], "matches-erased")
             api.expect(201, "PUT", BY + "M1", person(CID))
             api.expect(201, "PUT", BY + "M3", person(ANN), again=True)
+            api.expect(201, "PUT", BY + "M6", person(ANN, expires=LATE))
 
 
 if __name__ == "__main__":

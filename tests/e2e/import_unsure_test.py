@@ -31,14 +31,16 @@ def test_a_transferred_member_is_not_added_again():
         answer(lu, "accept", offer(fr, lu, member))
         sees(lu)
         sees(fr)
-        for text, reason in ((None, "transferred to chapter lu"),
-                             ("name,email\nN. Petit,Nora@example.org\n", "was transferred"),
-                             ("name,city\nNora Petit,Lyon\n", "was transferred")):
+        for text in (None, "name,email\nN. Petit,Nora@example.org\n",
+                     "name,city\nNora Petit,Lyon\n"):
             path = export if text is None else write(f, "list.csv", text)
             for options in ((), ("--apply",)):
-                result = imported(fr, path, REJECTS, *options)
-                with open(result["rejects_file"], encoding="utf-8") as file:
-                    check(result["rejected"] == 1 and reason in file.read(), result)
+                result = imported(fr, path, OK, *options)
+                check([x["code"] for x in result["notices"]].count("gone") == 1, result)
+        # This may be a namesake, so somebody must look at the row.
+        result = imported(fr, write(f, "list.csv", "external_id,name\nM7,Nora Petit\n"), REJECTS)
+        with open(result["rejects_file"], encoding="utf-8") as file:
+            check("transferred to chapter lu" in file.read(), result)
         check([m["name"] for m in own(fr)] == ["Luc Roy"], "only a removed member is added again")
         imported(fr, write(f, "others.csv", "name,email\nPaul Petit,nora@example.org\n"
                            "Nora Petit,petit@example.com\n"), OK)

@@ -31,6 +31,7 @@ class Membership:
     mail_at_hq: str | None = None  # an unsubscription outlasts the membership of HQ
     answered: int = 0  # when the status was last set
     came_from: tuple[str, ...] = ()  # the chapters that have transferred this membership
+    ended: datetime.date | None = dataclasses.field(default=None, compare=False)  # if it is over
 
 
 @dataclasses.dataclass(eq=False)
@@ -97,6 +98,8 @@ class Society:
         self.today = today
         self.offices = {HQ: Office(None, None)}
         self.people = []
+        self.redated = set()  # the people with a new end date or record since the last comparison
+        self.standings = {}  # (person, office) -> the status and end date that were last shown
         self.moments = itertools.count(1)  # put applications and answers in order
         self.seen = collections.Counter()  # which situations have occurred
 
@@ -234,11 +237,42 @@ class Society:
         for code in self.offices:
             self.lapse(code)
 
+    # Retention.
+
+    def note_endings(self):
+        """A membership ends with its term, or earlier on the day of leaving or being lapsed."""
+        before, self.standings = self.standings, {}
+        for person in self.people:
+            for code, own in person.at.items():
+                was, until = before.get((person, code), (None, None))
+                if self.offices[code].online:
+                    shown = self.shown(person, code)
+                    expires = shown.get("expires", until)
+                    if shown["status"] not in ("lapsed", "left"):
+                        own.ended = None
+                    elif not own.ended:
+                        last = was != "suspended" and expires or self.today
+                        if was == "active" and person not in self.redated:
+                            last = max(last, until or self.today)  # another office's term held
+                        own.ended = latest(min(self.today, last), own.joined)
+                    was, until = shown["status"], expires
+                self.standings[person, code] = was, until
+
+    def apply_retention(self, code):
+        """Erase those whose membership ended more than a year ago, and return them."""
+        due = [p for p in self.people if code in p.at and p.at[code].ended
+               and p.at[code].ended < self.today.replace(year=self.today.year - 1)]
+        for person in due:
+            self.erase(person, code, self.remove(person, code))
+        return due
+
     # What people and offices do.
 
     def write(self, person, code, **facts):
         changed = dataclasses.replace(person.at.get(code, Membership()), **facts)
         if changed != person.at.get(code):
+            if changed.expires != person.at.get(code, Membership()).expires:
+                self.redated.add(person)
             person.at[code] = dataclasses.replace(changed, updated=self.today)
 
     def enter(self, person, code, **facts):
@@ -301,6 +335,7 @@ class Society:
             expires=latest(own.expires, other.expires), mail=own.mail or other.mail,
             linked=own.linked or other.linked, came_from=own.came_from + other.came_from,
             updated=self.today)
+        self.redated.add(person)
         united = person.at[code]
         if (answer.status == "lapsed" and own.status != other.status
                 and united.expires != answer.expires and not self.overdue(code, united)):
@@ -353,6 +388,7 @@ class Society:
                 if self.offices[code].online:
                     self.hear(person, code)
         self.lapse_linked()
+        self.note_endings()
 
     def hear(self, person, code):
         own, hq = person.at.get(code), person.at.get(HQ)

@@ -226,7 +226,7 @@ def test_who_stays_and_who_stays_out():
         fr.ctl("members", "edit", named(fr, rows[3]["name"])["id"], "status=suspended")
         fr.ctl("source", "set", server.link, "--mode", "mirror")
         server.serve(text_of(rows[1:]).encode())
-        result = runs(fr, status=4, added=0, changed=0, removed=1, rejected=2)
+        result = runs(fr, status=4, added=0, changed=0, removed=1, rejected=1)
         check(sorted(m["name"] for m in result["missing_members"]) == ["Max Mover", "Olga Offen"]
               and "source-missing" in alarms(fr), result)
         check(named(fr, rows[3]["name"])["status"] == "suspended", "the list has no status")

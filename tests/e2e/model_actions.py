@@ -447,6 +447,25 @@ class Actions:
                 self.nodes[code].ctl("members", "lapse", "--confirm")
                 self.model.lapse(code, confirmed=True)
 
+    def set_retention(self, code):
+        """Erase the former members.  Those whom no other office has then pay again."""
+        self.w.tell(None, code + " erases its former members after a year")
+        self.nodes[code].ctl("retention", "set", "1")
+        erased = self.model.apply_retention(code)
+        self.w.seen["erased by retention"] += len(erased)
+        yield
+        for other in self.w.online():
+            equal("alarms about removals at " + other,
+                  [a for a in self.nodes[other].ask("status")["alarms"] if "remov" in a["code"]], [])
+        back = [p for p in erased if not p.at and (p, code) not in self.former]
+        term = {"status": "active", "expires": self.model.today + 500 * DAY}
+        for person in back:
+            self.start_afresh(person, ())
+            self.model.enter(person, code, **term)
+            self.w.seen["back after retention"] += 1
+        if back:
+            self.import_list(code, dict.fromkeys(back, term), "update")
+
     def configure(self, code, **settings):
         arguments = ["%s=%s" % (name, "none" if value is None else value)
                      for name, value in settings.items()]

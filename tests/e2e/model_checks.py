@@ -108,6 +108,23 @@ def compare_people(w, reader=None):
     wait_for_copies(w)
 
 
+def compare_endings(w):
+    """A new end date or a merge may move the end, but not before the term or the former end."""
+    for code in w.online():
+        former = w.f.nodes[code].ask("retention.show", years=1, all=True)["members"]
+        found = {row["name"]: row["ended"] for row in former}
+        for person in w.model.people:
+            if own := person.at.get(code):
+                if own.ended and person in w.model.redated and person.name in found:
+                    terms = (other.expires for other in person.at.values() if other.expires)
+                    own.ended = max(min([own.ended, *terms]),
+                                    datetime.date.fromisoformat(found[person.name]))
+                equal("end of the membership of %s at %s" % (person.name, code),
+                      found.get(person.name), text(own.ended), [person.name])
+    if w.all_online():
+        w.model.redated.clear()
+
+
 def compare_total(w):
     members = w.model.count(w.classes)
     for code in w.online():

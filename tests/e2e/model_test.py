@@ -8,7 +8,8 @@
     model_world.py        the state that these share, and each person's story
 
 HQ and three chapters see two New Years.  A chapter may be switched off for weeks, and one
-is dissolved.  CHAPTERD_MODEL_SEEDS=FIRST-LAST runs other seeds."""
+is dissolved.  At last, each office sets a retention rule.
+CHAPTERD_MODEL_SEEDS=FIRST-LAST runs other seeds."""
 
 import collections
 import datetime
@@ -30,7 +31,7 @@ SITUATIONS = ("lapse", "confirmed lapse", "renewal of a lapsed member", "expired
               "late tally", "roll", "changed rate", "withdrawn date", "dropped class counted",
               "class in use kept", "class transferred", "class without a vote",
               "voting right fixed", "expired members not billed", "expired members without a vote",
-              "one bill for two chapters")
+              "one bill for two chapters", "erased by retention", "back after retention")
 
 
 class History:
@@ -106,6 +107,7 @@ class History:
         if w.chance(0.1):
             self.play([lambda: self.switch(HQ, on=False), *self.actions.without_hq(6),
                        lambda: self.switch(HQ, on=True)])
+        checks.compare_endings(w)
         if w.all_online():
             checks.eventually(w, checks.compare_total)
             for person in self.random.sample(self.actions.cast, 2):
@@ -129,6 +131,8 @@ class History:
                    lambda: self.actions.recruit(HQ, 15)])
         for days in GAPS[0], *self.random.sample(GAPS[1:], len(GAPS) - 1):
             self.step(days)
+        for code in self.random.sample(self.w.online(), len(self.w.online())):
+            self.play([lambda: self.actions.set_retention(code)])
         checks.compare_people(self.w, reader=HQ)
         for count in self.calendar.closed:
             checks.compare_closed_total(self.w, count)

@@ -8,7 +8,8 @@ import subprocess
 import uuid
 
 from dated import Dated
-from federation import MENDED, Node, check, main, wait_until
+from federation import BIN, MENDED, Node, check, main, wait_until
+from former import former_programs
 
 PERSON = {"name": "Zoé Durand", "country": "BE", "joined": "2001-02-03", "expires": "2040-05-06"}
 CLUB = {"name": "Canary Club", "kind": "organization"}
@@ -153,7 +154,7 @@ def test_retention():
             "old": ("due", "2022-01-01"), "moves": ("in_transfer", "2022-01-01"),
             "soon": ("later", "2031-06-23"), "renews": ("later", "2031-06-23"),
             "undated": ("later", "2032-06-21"), "stale": ("later", "2032-06-21"),
-            "paid": ("later", "2034-03-01")}, preview(fr, "--years", "1"))
+            "paid": ("later", "2032-06-21")}, preview(fr, "--years", "1"))
         for years in ("0", "101", "1.5", "two"):
             check(fr.ctl("retention", "set", years, check=False)[0] == 2, "it takes " + years)
         text = decline(fr, "retention", "set", "1")
@@ -177,6 +178,15 @@ def test_retention():
         check(names(fr) == set(ids) - {"soon"}, names(fr))
         check(preview(fr)["old"][0] == "unconfirmed", "a new entry waits for the operator")
 
+        before = preview(fr)
+        for name in ("undated", "paid", "stale"):
+            fr.ctl("members", "edit", ids[name], "mail=no")
+        fr.ask("tiers.set", fields={"email": "chapter"})
+        check(preview(fr) == before, "an edit starts the years again: %s" % preview(fr))
+        fr.ctl("members", "edit", ids["renews"], "expires=2023-06-22")
+        check(preview(fr)["renews"][0] == "unconfirmed", "a mistyped year erases a member")
+        fr.ctl("members", "edit", ids["renews"], "expires=2032-06-22")
+
         backup = os.path.join(f.dir, "backup")
         fr.ctl("backup", backup)
         check(fr.json("retention", "off")["years"] is None, "the rule stays on")
@@ -190,8 +200,32 @@ def test_retention():
         wait_until(lambda: fr.ctl("retention", "show", check=False)[0] == 0, MENDED, "the date")
         check({"undated", "stale"} <= names(fr), "a paused rule erases")
         fr.ctl("retention", "set", "1")
-        check(names(fr) == {"renews", "moves", "paid", "pending"}, names(fr))
+        check(names(fr) == {"renews", "moves", "pending"}, names(fr))
+        row = {"name": "paid", "email": "paid@example.fr", "expires": "2033-02-28"}
+        check(fr.ask("import.check", ops=[{"op": "screen", "fields": row}])["done"] == 0,
+              "the rest of the old term brings back someone who left")
+
+
+def test_retention_after_an_upgrade():
+    if not (former := former_programs()):
+        return
+    with Dated().using(former) as f:
+        hq = f.hq
+        row = {"name": "Olga Berg", "email": "olga@example.org"}
+        hq.add(**row, status="lapsed", expires="2020-12-31")
+        hq.add(name="early", status="left", expires="2035-12-31")
+        hq.ctl("retention", "set", "1")
+        hq.stop()
+        hq.bin = BIN
+        hq.start()
+        check(preview(hq) == {"early": ("later", "2032-06-21")}, preview(hq))
+        f.pass_to("2032-07-01")
+        f.pass_a_day()
+        f.hurry_until(lambda: "before an upgrade" in notices(hq), MENDED, "the daily job asks")
+        check(hq.json("retention", "set", "1")["erased"] == 1, "the answer erases the member")
+        ops = [{"op": "screen", "fields": {**row, "expires": "2033-12-31"}}]
+        check(hq.ask("import.check", ops=ops)["done"] == 1, "an older erasure bars a new term")
 
 
 if __name__ == "__main__":
-    main(test_preset, test_retention)
+    main(test_preset, test_retention, test_retention_after_an_upgrade)

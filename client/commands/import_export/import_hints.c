@@ -25,6 +25,7 @@ static const struct {
       N_("To change one, give its new line with --answer. To start afresh, use --map "
          "/dev/null"),
       NULL },
+    { "gone", N_("To do so, run:"), "members add --again" },
     { "matches-erased", N_("To do so, run:"), "members add --again" },
     { "moved-away", N_("To do so, run:"), "members add --again" },
     { "needs-force", N_("To give it, add --force to --apply"), NULL },

@@ -86,8 +86,8 @@ static void print_totals(const json_t *totals)
                json_plural(totals, "due", "member is", "members are"),
                json_text(totals, "date"));
     if (json_count(totals, "unconfirmed") != 0)
-        print_line("%lld more %s entered with an old expiry date. To confirm "
-                   "that date and erase by it: chapterctl retention set %lld",
+        print_line("%lld more %s entered with an old date, or before an upgrade. To confirm "
+                   "the list and erase them: chapterctl retention set %lld",
                    json_count(totals, "unconfirmed"),
                    json_plural(totals, "unconfirmed", "was", "were"),
                    json_count(totals, "years"));
@@ -190,11 +190,10 @@ static enum exit_code set_rule(struct session *session, json_t *args, json_int_t
 
 COMMAND(retention_set, "retention", "set", "YEARS",
         "erase former members after a number of years", WORDS(1, 1),
-        "Erases lapsed members and members who have left, YEARS years after their expiry\n"
-        "date or their last change, whichever is later. A member who was entered as a\n"
-        "former member counts from the expiry date. The command shows who is due and\n"
-        "asks first. The daemon then applies the rule every day. An erasure cannot be\n"
-        "undone.\n"
+        "Erases lapsed members and members who have left, YEARS years after the\n"
+        "membership ended. That is the expiry date, or the day on which the member left\n"
+        "before it. The command shows who is due and asks first. The daemon then applies\n"
+        "the rule every day. An erasure cannot be undone.\n"
         "\n"
         "Example:\n"
         "  chapterctl retention set 3\n");

@@ -107,6 +107,7 @@ static enum exit_code take_wanted(struct import *import, const struct own_chapte
     if (exit_code != EXIT_OK)
         return exit_code;
     if (others.counted) {
+        import->has_all_members = like.size == 0;
         import->counts.absent = others.active;
         return EXIT_OK;
     }
@@ -126,6 +127,7 @@ enum exit_code load_members(struct import *import, bool all)
     if ((exit_code = own_chapter(import->session, NULL, &own)) != EXIT_OK)
         return exit_code;
     own.chapter_view = import->has_chapter_view;
+    import->has_all_members = true;
     exit_code = all ? take_all(import, &own) : take_wanted(import, &own);
     if (exit_code != EXIT_OK)
         return exit_code;
@@ -134,4 +136,15 @@ enum exit_code load_members(struct import *import, bool all)
     import->erased_unknown = own.erased_unknown;
     import->suspended = own.suspended;
     return row_dates_ask(import);
+}
+
+enum exit_code load_remaining(struct import *import)
+{
+    if (import->has_all_members)
+        return EXIT_OK;
+    import->counts.absent = 0;
+    existing_done(&import->members);
+    join_done(&import->join);
+    return join_init(&import->join, SORTER_MEMORY) == OK ? load_members(import, true)
+                                                         : state_no_memory(import);
 }

@@ -10,5 +10,7 @@
 enum exit_code load_members(struct import *import, bool all) MUST_CHECK;
 /* Fetch this node's code, the classes, and at HQ the chapters. */
 enum exit_code load_federation(struct import *import) MUST_CHECK;
+/* Load all members, if only some were loaded. */
+enum exit_code load_remaining(struct import *import) MUST_CHECK;
 
 #endif

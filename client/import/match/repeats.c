@@ -20,6 +20,7 @@
 static const char *const details[] = { FIELDS_INHERITED };
 #define DETAIL_COUNT COUNT_OF(details)
 #define ANSWERED (1u << DETAIL_COUNT) /* the row says whether the person wants mail */
+#define UNMERGED (4u << DETAIL_COUNT) /* the row is not that of a merged record */
 
 /* Dates such as 03/04/2024 are read both ways until all rows have been seen. */
 enum date_reading { DAY_FIRST, MONTH_FIRST, READINGS };
@@ -31,7 +32,7 @@ struct entry {
     uint64_t facts;  /* a hash of the status, the dates and the consent */
     struct recency recency[READINGS];
     int32_t joined; /* INT32_MAX if there is no date */
-    unsigned has;   /* one bit for each valid detail, and ANSWERED */
+    unsigned has;   /* one bit for each valid detail, ANSWERED and UNMERGED */
     bool no_mail;
     bool shares_number; /* with the group's first row, which is someone else */
     bool ended;         /* the status is left or suspended */
@@ -195,6 +196,8 @@ static void summarize(const struct repeats *repeats, const struct csv_row *row,
     entry->ended = status == MEMBER_LEFT || status == MEMBER_SUSPENDED;
     if (entry->no_mail || answers_about_mail(repeats->import))
         entry->has |= ANSWERED;
+    if (json_object_size(state_gone_row(repeats->import, row->line)) == 0)
+        entry->has |= UNMERGED;
 }
 
 enum status repeats_collect(struct repeats *repeats, const struct csv_row *row)
@@ -239,6 +242,7 @@ struct group {
     int32_t joined;           /* the earliest */
     enum identity identity;   /* the least certain */
     bool outdates_first;      /* a row for the first row's person has other facts */
+    bool has_merged;          /* some row lacks UNMERGED */
     bool has_pair;            /* some row is more than a namesake of the first */
 };
 
@@ -329,7 +333,7 @@ static enum status add_to_group(struct repeats *repeats, struct group *group, ui
     if ((status = get_entry(&repeats->rows, offset, &entry)) != OK ||
         (status = row_store_get(&repeats->rows, entry.offset,
                                 first ? &repeats->one : &repeats->other)) != OK ||
-        (!first &&
+        (!first && (entry.has & group->first.has & UNMERGED) &&
          (status = identify(repeats, recency_successive(group->first.recency, entry.recency),
                             &identity)) != OK))
         return status;
@@ -343,6 +347,7 @@ static enum status add_to_group(struct repeats *repeats, struct group *group, ui
         group->differing = entry.line;
     if (entry.joined < group->joined)
         group->joined = entry.joined;
+    group->has_merged |= !(entry.has & UNMERGED);
     group->has_pair |= !first && identity != NAMESAKES;
     group->outdates_first |= identity == ONE_PERSON && entry.facts != group->first.facts;
     if (identity > group->identity)
@@ -430,13 +435,35 @@ static enum status merge_consent(struct repeats *repeats, const struct group *gr
     return OK;
 }
 
+/* Load the winner.  The row of a merged record only adds its term to the kept member's row. */
+static enum status load_winner(struct repeats *repeats, const struct group *group,
+                               const struct search *winner)
+{
+    const struct import_columns *columns = &repeats->import->columns;
+    const size_t term[] = { columns->status, columns->expires,
+                            columns_place(columns, CLASS_FIELD) };
+    struct search own = { .reading = winner->reading, .keys = winner->keys, .has = UNMERGED };
+    enum status status = winner->latest.has & UNMERGED ? OK : find_latest(repeats, group, &own);
+
+    if (status != OK || own.latest.line == 0)
+        return status == OK
+                   ? row_store_get(&repeats->rows, winner->latest.offset, &repeats->one)
+                   : status;
+    if ((status = row_store_get(&repeats->rows, own.latest.offset, &repeats->one)) == OK)
+        status = row_store_get(&repeats->rows, winner->latest.offset, &repeats->other);
+    repeats->one.row.line = winner->latest.line;
+    for (size_t i = 0; i < COUNT_OF(term) && status == OK; i++)
+        row_store_set(&repeats->one, term[i], columns_cell(&repeats->other.row, term[i]));
+    return status;
+}
+
 /* Build the row that stands for the person in repeats->one. */
 static enum status merge(struct repeats *repeats, const struct group *group,
                          const struct search *winner)
 {
     const size_t joined = repeats->import->columns.joined;
     struct stored_row *merged = &repeats->one;
-    enum status status = row_store_get(&repeats->rows, winner->latest.offset, merged);
+    enum status status = load_winner(repeats, group, winner);
     char date[DATE_TEXT_SIZE];
 
     for (size_t i = 0; i < DETAIL_COUNT && status == OK; i++) {
@@ -470,6 +497,8 @@ static enum repeat_kind judge(const struct repeats *repeats, const struct group 
     /* Of several people with one number, the first row would be imported. */
     if (group->identity == SEVERAL)
         return group->outdates_first ? REPEAT_UNCLEAR : REPEAT_NONE;
+    if (group->has_merged && sure)
+        return REPEAT_LATEST;
     if (!group->has_pair ||
         (group->differing == 0 && (!sure || winner->tie || winner->conflict)))
         return REPEAT_NONE;

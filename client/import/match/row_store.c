@@ -64,7 +64,8 @@ void row_store_set(struct stored_row *stored, size_t column, struct slice text)
 {
     if (column >= stored->row.count || text.size > sizeof stored->texts - stored->size)
         return;
-    memcpy(stored->texts + stored->size, text.data, text.size);
+    if (text.size != 0)
+        memcpy(stored->texts + stored->size, text.data, text.size);
     stored->row.cells[column] = slice_of(stored->texts + stored->size, text.size);
     stored->size += text.size;
 }

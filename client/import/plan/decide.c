@@ -14,6 +14,7 @@
 #include "client/csv/write.h"
 #include "client/import/apply/rejects.h"
 #include "client/import/match/compare.h"
+#include "client/import/match/gone_rows.h"
 #include "client/import/match/match.h"
 #include "client/import/match/repeats.h"
 #include "client/import/plan/absent.h"
@@ -75,11 +76,19 @@ static enum exit_code join_rows(struct import *import)
 
 enum exit_code decide_matches(struct import *import)
 {
+    bool used = false;
     enum exit_code exit_code;
     enum status status;
 
     import->join.history = repeats_expected(import);
-    if ((exit_code = join_rows(import)) != EXIT_OK || sorter_count(import->join.repeats) == 0)
+    if ((exit_code = join_rows(import)) != EXIT_OK ||
+        (exit_code = gone_rows_find(import, &used)) != EXIT_OK)
+        return exit_code;
+    if (used && (status = join_restart(&import->join, &import->members, SORTER_MEMORY)) != OK)
+        return state_spool_failed(import, status);
+    import->join.history = repeats_expected(import);
+    if ((used && (exit_code = join_rows(import)) != EXIT_OK) ||
+        sorter_count(import->join.repeats) == 0)
         return exit_code;
     /* Join again, with one row for each person who has several. */
     if ((status = repeats_new(import, &import->join.repeats, &import->repeats)) != OK ||
@@ -292,6 +301,15 @@ static bool is_stray(const struct import *import, const struct match_verdict *ve
     return values_stray(import->row_values) == STRAY_OTHER && verdict->number == 0;
 }
 
+/* Check whether the row is only a tool's record of someone who has gone. */
+static bool is_gone(const struct import *import, uint64_t line,
+                    const struct match_verdict *verdict)
+{
+    const json_t *kept = state_gone_row(import, line);
+
+    return kept != NULL && json_object_size(kept) == 0 && verdict->number == 0;
+}
+
 /* Check whether a rejected row that matches nobody may still be a member's.  A mirror leaves no
  * match in doubt, unless the row's keys cannot be read. */
 static bool may_be_anybody(const struct import *import, const struct csv_row *row,
@@ -351,7 +369,7 @@ static enum status decide(struct import *import, const struct repeat *repeat, bo
         if (status == OK && !literal)
             status = consent_match_nameless(import, row, verdict, member);
     }
-    if (status == OK && is_stray(import, verdict))
+    if (status == OK && (is_stray(import, verdict) || is_gone(import, row->line, verdict)))
         return OK;
     if (status == OK && verdict->rival != 0)
         status = existing_set_mentioned(&import->members, verdict->rival);
@@ -549,6 +567,15 @@ static enum exit_code check_row(struct import *import, const struct csv_row *row
         return state_spool_failed(import, status);
     if (is_stray(import, &verdict)) {
         stray_tell(import->file_row, &import->notices);
+        return EXIT_OK;
+    }
+    if (is_gone(import, row->line, &verdict)) {
+        import->counts.rows++;
+        import->counts.same++;
+        notices_add(
+            &import->notices, row->line, NULL, "gone",
+            "this person was transferred, or erased by the retention rule, so the row is "
+            "skipped. If they have rejoined or this is someone else, add the person by hand");
         return EXIT_OK;
     }
     if (!checks->lapses_accepted)

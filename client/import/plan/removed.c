@@ -49,7 +49,7 @@ static bool is_wanted(const struct import *import, const json_t *member)
 {
     if (import->mode == PLAN_MIRROR)
         return json_flag(member, "restorable");
-    return !json_flag(member, "transferred") &&
+    return !json_flag(member, "transferred") && json_text(member, "merged_into")[0] == '\0' &&
            recency_seconds(slice_of_text(json_text(member, "removed")), DATES_UNDECIDED) >
                import->input.state.st_mtime;
 }

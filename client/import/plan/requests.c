@@ -145,8 +145,8 @@ static inline void write_kept(struct mp_writer *writer, json_t *kept, void **nex
     }
 }
 
-/* If `only` is not NULL, write just the name and the columns that it marks.  `kept` may be
- * NULL. */
+/* If `only` is not NULL, write just the name, the term and the columns that it marks.
+ * `kept` may be NULL. */
 static void write_fields(struct mp_writer *writer, const struct import_columns *columns,
                          const struct plan *plan, const bool *only, json_t *kept)
 {
@@ -167,7 +167,8 @@ static void write_fields(struct mp_writer *writer, const struct import_columns *
         texts[columns->expires] = plan->expires;
     for (size_t i = 0; i < columns->count; i++) {
         sent[i] = (sent[i] || texts[i].size != 0) &&
-                  (only == NULL || only[i] || i == columns->name) &&
+                  (only == NULL || only[i] || i == columns->name || i == columns->status ||
+                   i == columns->joined || i == columns->expires) &&
                   (kept == NULL || json_object_get(kept, columns->column[i].name) == NULL);
         count += sent[i];
     }

@@ -13,6 +13,7 @@
 #include "client/import/read/ending.h"
 #include "client/import/read/input.h"
 #include "client/import/settings.h"
+#include "client/output/json.h"
 #include "client/output/report.h"
 #include "proto/members/mirrored.h"
 
@@ -61,12 +62,32 @@ enum exit_code rows_find_header(struct import *import)
 
 /* --- passes ------------------------------------------------------------------------------- */
 
+/* Give the row of a merged record the keys of the kept member, in a copy. */
+static const struct csv_row *redirect(const struct import *import, const struct csv_row *row,
+                                      struct csv_row *room)
+{
+    static const char *const names[] = { "id", "external_id", "email", "name" };
+    const struct import_columns *columns = &import->columns;
+    const size_t places[] = { columns->id, columns->external_id, columns->email,
+                              columns->name };
+    const json_t *kept = state_gone_row(import, row->line);
+
+    if (json_object_size(kept) == 0)
+        return row;
+    *room = *row;
+    for (size_t i = 0; i < COUNT_OF(places); i++)
+        if (places[i] < row->count)
+            room->cells[places[i]] = slice_of_text(json_text(kept, names[i]));
+    return room;
+}
+
 static enum exit_code visit_rows(struct import *import, rows_visit *visit, void *context)
 {
     struct progress *const progress = &import->progress;
     enum exit_code exit_code = EXIT_OK;
     CLEANUP(csv_ahead_close) struct csv_ahead *ahead = NULL;
     struct csv_ahead_row next;
+    struct csv_row redirected;
     enum status status = csv_reader_rewind(import->reader);
 
     if (status == OK)
@@ -79,7 +100,7 @@ static enum exit_code visit_rows(struct import *import, rows_visit *visit, void 
             row = garbled_repair(&import->garbled, row,
                                  import->decided ? &import->notices : NULL);
         if (import->decided)
-            row = values_row(import->row_values, row);
+            row = redirect(import, values_row(import->row_values, row), &redirected);
         if (import->decided && (values_stray(import->row_values) == STRAY_HEADER ||
                                 values_stray(import->row_values) == STRAY_BELOW))
             continue;

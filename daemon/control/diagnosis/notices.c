@@ -205,11 +205,12 @@ static void about_retention(struct node *node, struct listing *notices)
                   "the rule that erases former members is paused, because this node was "
                   "recovered. Check that no renewal is missing, then set the rule again.");
     else if (rule.unconfirmed != 0)
-        alarm_add(notices, ALARM("retention-unconfirmed"), remedy,
-                  "%llu former %s entered with an old expiry date. The retention rule "
-                  "erases by that date only after you have seen the list and confirmed it.",
-                  (unsigned long long)rule.unconfirmed,
-                  words_plural(rule.unconfirmed, "member was", "members were"));
+        alarm_add(
+            notices, ALARM("retention-unconfirmed"), remedy,
+            "%llu former %s entered with an old date, or before an upgrade. The retention rule "
+            "erases them only after you have seen the list and confirmed it.",
+            (unsigned long long)rule.unconfirmed,
+            words_plural(rule.unconfirmed, "member was", "members were"));
 }
 
 static void about_log(struct listing *notices)

@@ -45,7 +45,7 @@ static void clear(struct op_outcome *out)
 {
     out->has_id = false;
     out->error[0] = '\0';
-    out->result.conflict = false;
+    out->result.conflict = out->result.gone = false;
 }
 
 void operation_reject(const char *error, struct op_outcome *out)

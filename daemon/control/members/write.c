@@ -266,6 +266,8 @@ static enum status apply_brief(struct request *request, struct mp_reader *ops, s
         const size_t map = mp_map_begin(&failed);
         mp_write_key_uint(&failed, "at", i);
         write_failure(&failed, &outcome, false);
+        if (outcome.result.gone)
+            mp_write_key_bool(&failed, "gone", true);
         refusal_write_values(&failed, &outcome.refusal);
         mp_map_end(&failed, map);
     }

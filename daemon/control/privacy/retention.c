@@ -144,8 +144,7 @@ static enum status need_date(struct request *request, int32_t *out_today)
 
 struct preview {
     const struct former_survey *survey;
-    unsigned years;
-    uint64_t confirmed_seq;
+    struct former_rule rule;
     uint64_t after;  /* the page begins after this sequence number */
     uint64_t cursor; /* the next page begins after this one; 0: there is none */
     uint64_t by_state[FORMER_STATE_COUNT];
@@ -222,8 +221,7 @@ static enum status gather(struct request *request, struct preview *preview)
             continue;
         if (preview->after != 0 && preview->cursor != 0)
             break;
-        verdict = former_judge(request->node, former, preview->years, preview->confirmed_seq,
-                               survey->today);
+        verdict = former_judge(former, &preview->rule, survey->today);
         count_member(preview, verdict);
         if (preview->cursor != 0 ||
             (verdict.state == FORMER_LATER && !ARGUMENT(request, all)->flag))
@@ -248,7 +246,7 @@ static void write_totals(struct mp_writer *writer, const struct preview *preview
     value_write_key_date_if(writer, "next_date", preview->next_count != 0, preview->next);
     write_seq(writer, "position", preview->survey->last);
     mp_write_key_uint(writer, "unconfirmed", preview->by_state[FORMER_UNCONFIRMED]);
-    mp_write_key_uint(writer, "years", preview->years);
+    mp_write_key_uint(writer, "years", preview->rule.years);
     mp_map_end(writer, map);
 }
 
@@ -280,9 +278,10 @@ static enum status answer_preview(struct request *request, struct mp_writer *wri
                                   const struct former_rule *rule)
 {
     const struct argument *years = ARGUMENT(request, years);
-    struct preview preview = { .years = (unsigned)(years->given ? years->number : rule->years),
-                               .confirmed_seq =
-                                   years->given ? UINT64_MAX : rule->confirmed_seq };
+    const struct former_rule proposed = { .years = years->number,
+                                          .confirmed_seq = UINT64_MAX,
+                                          .agreed = 1 };
+    struct preview preview = { .rule = years->given ? proposed : *rule };
     int32_t today;
     enum status status;
 
