@@ -103,7 +103,7 @@ static void check_form(char *file, size_t size, struct settings_wrong *wrong)
     }
     if (check.utf8_told)
         blank_strange_lines(file, size);
-    for (size_t i = 0; i < size && check.windows_told; i++)
+    for (size_t i = 0; i < size; i++)
         if (file[i] == '\r')
             file[i] = ' ';
 }
@@ -138,6 +138,7 @@ static int compare_lines(const void *a, const void *b)
 static enum status parse(char *file, size_t size, struct settings *out_settings,
                          struct settings_wrong *out_wrong)
 {
+    const size_t mark_size = settings_mark_size(slice_of(file, size));
     struct settings settings;
     enum status status;
 
@@ -148,7 +149,7 @@ static enum status parse(char *file, size_t size, struct settings *out_settings,
     }
     settings_init(&settings);
     check_form(file, size, out_wrong);
-    if ((status = read_tree(file, &settings, out_wrong)) != OK)
+    if ((status = read_tree(file + mark_size, &settings, out_wrong)) != OK)
         return status;
     if (out_wrong->count > 0) {
         qsort(out_wrong->list,
@@ -187,6 +188,7 @@ enum status config_read(const char *path, struct settings *out_settings,
 static void print_changed(FILE *stream, const char *file, const struct config_change *changes,
                           size_t count)
 {
+    file += settings_mark_size(slice_of_text(file));
     while (*file != '\0') {
         const size_t size = strcspn(file, "\n");
         bool kept = true;

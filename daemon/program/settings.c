@@ -338,14 +338,9 @@ static enum status check_bytes(struct settings_check *check, struct slice text,
 
         if (byte == '\t')
             return wrong(out_error, line, "the line contains a tab", "use spaces instead");
-        if (byte == '\r') {
-            check->windows_told = true;
-            return wrong(out_error, line, "the file has Windows line endings",
-                         "save the file with Unix line endings");
-        }
         if (byte < ' ' || byte == 0x7f)
             return wrong(out_error, line, "the line contains a control character",
-                         "remove the character");
+                         "remove the character, or save the file as plain text in UTF-8");
     }
     if (u8_check(text.data, text.size) == NULL)
         return OK;
@@ -407,9 +402,14 @@ static enum status check_line(char *text, size_t line, uint64_t *seen,
     return unknown(out_error, line, name);
 }
 
+size_t settings_mark_size(struct slice file)
+{
+    return file.size >= 3 && memcmp(file.data, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+}
+
 void settings_check_begin(struct settings_check *out_check, struct slice file)
 {
-    *out_check = (struct settings_check){ .file = file };
+    *out_check = (struct settings_check){ .file = file, .at = settings_mark_size(file) };
 }
 
 bool settings_check_next(struct settings_check *check, struct slice *out_text,
@@ -427,7 +427,7 @@ bool settings_check_next(struct settings_check *check, struct slice *out_text,
         *out_text = text;
         check->line++;
         check->at += text.size + 1;
-        if (check->windows_told && text.size > 0 && text.data[text.size - 1] == '\r')
+        if (text.size > 0 && text.data[text.size - 1] == '\r')
             text.size--;
         if (check->utf8_told && u8_check(text.data, text.size) != NULL)
             continue;

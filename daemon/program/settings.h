@@ -75,10 +75,11 @@ struct settings_check {
     struct slice file;
     size_t at;
     size_t line;
-    uint64_t seen;     /* one bit per setting, in table order */
-    bool windows_told; /* errors that affect the whole file are reported once */
-    bool utf8_told;
+    uint64_t seen;  /* one bit per setting, in table order */
+    bool utf8_told; /* a wrong encoding affects the whole file, and is reported once */
 };
+/* Return the size of the byte order mark that editors on Windows put first, or 0. */
+size_t settings_mark_size(struct slice file);
 void settings_check_begin(struct settings_check *out_check, struct slice file);
 /* Find the next bad line and put its bytes in `out_text`.  Returns false if none is left. */
 bool settings_check_next(struct settings_check *check, struct slice *out_text,

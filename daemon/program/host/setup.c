@@ -40,10 +40,10 @@ bool setup_address(const char *name, char out_address[SETUP_ADDRESS_SIZE])
     CLEANUP(file_close) const int fd = open(DOMAIN_FILE, O_RDONLY | O_CLOEXEC);
     char line[sizeof KEY + SETUP_DOMAIN_SIZE] = "";
     const char *domain = line + strlen(KEY);
-    const ssize_t size = fd >= 0 ? read(fd, line, sizeof line - 1) : 0;
+    ssize_t size = fd >= 0 ? read(fd, line, sizeof line - 1) : 0;
 
-    if (size > 0 && line[size - 1] == '\n')
-        line[size - 1] = '\0';
+    while (size > 0 && (line[size - 1] == '\n' || line[size - 1] == '\r'))
+        line[--size] = '\0';
     if (strncmp(line, KEY, strlen(KEY)) == 0 && is_domain(domain)) {
         (void)snprintf(out_address, SETUP_ADDRESS_SIZE, SETUP_SCHEME "%s.%s", name, domain);
         return true;
