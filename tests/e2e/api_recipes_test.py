@@ -1,14 +1,18 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Run the recipes for the HTTP API in own-tool.md.  Only the server's address is replaced."""
+"""Run the query for Paheko and the recipes for the HTTP API in own-tool.md.  Only the address is replaced."""
 
+import csv
+import io
 import os
 import pathlib
 import re
 import shutil
+import sqlite3
 import subprocess
 
 from api import api_of, equal, member_list, new_token, read
 from federation import SLOW, Federation, check, main
+from list_server import ListServer, runs
 from skips import skip
 
 
@@ -52,6 +56,42 @@ def test_curl_from_cron():
         f.nodes["fr"].ctl("web", "token", "revoke", "crm")
         code, output = night(member_list(29))
         check(code == 1 and "revoked" in output, output)
+        mirror_paheko(f.hq)
+
+
+def mirror_paheko(node):
+    """Run the guide's query on the columns of Paheko's tables that it needs."""
+    past, future = "2020-12-31", "2060-12-31"
+    people = {  # the category, the subscriptions as (activity, paid, end), and what chapterd makes of them
+        "Paul Roux": (1, [(1, 1, past), (1, 1, future)], ("active", future, None)),
+        "Rita Blanc": (1, [(1, 1, past), (1, 0, future), (2, 1, None)], ("lapsed", past, None)),
+        "Jean Petit": (1, [(1, 0, future)], ("lapsed", None, None)),
+        "Vera Morel": (1, [(1, 1, past), (1, 1, None)], ("active", None, None)),
+        "Yves Faure": (1, [(1, 1, past), (1, 0, None)], ("lapsed", past, None)),
+        "Emma Girard": (2, [(1, 1, future)], ("active", future, "student")),
+        "Anne Garnier": (3, [(1, 1, None)], ("left", None, None))}
+    database = sqlite3.connect(":memory:")
+    database.executescript("""
+        CREATE TABLE users (id, numero, nom, email, ville, date_inscription, lettre_infos, id_category);
+        CREATE TABLE users_categories (id, name, hidden);
+        CREATE TABLE services (id, label);
+        CREATE TABLE services_users (id_user, id_service, paid, expiry_date);
+        INSERT INTO users_categories VALUES (1, 'Actifs', 0), (2, 'Étudiants', 0), (3, 'Anciens', 1);
+        INSERT INTO services VALUES (1, 'Cotisation'), (2, 'Atelier');""")
+    for n, (name, (category, subscriptions, _)) in enumerate(people.items(), 100):
+        database.execute("INSERT INTO users VALUES (?, ?, ?, NULL, 'Dijon', '2019-03-15', 1, ?)", (n, n, name, category))
+        database.executemany("INSERT INTO services_users VALUES (%d, ?, ?, ?)" % n, subscriptions)
+    rows = database.execute(re.search('query="(.*?)"', read("client/doc/own-tool.md"), re.S)[1])
+    text = io.StringIO()
+    csv.writer(text).writerows([[column[0] for column in rows.description], *rows])
+    with ListServer() as server:
+        server.serve(text.getvalue().encode())
+        node.ctl("classes", "set", "student=no-vote")
+        node.ctl("source", "set", server.link, "--mode", "mirror")
+        runs(node, added=len(people), rejected=0)
+    equal(node.ask("source.report")["state"], "fresh")
+    equal({x["name"]: (x["status"], x.get("expires"), x.get("member_class")) for x in node.json("export")},
+          {name: person[2] for name, person in people.items()})
 
 
 def test_members_only_website():
