@@ -17,11 +17,13 @@
 #include "daemon/members/imports.h"
 #include "daemon/gate/gate.h"
 #include "daemon/gate/membership.h"
+#include "daemon/gate/mirror_mark.h"
 #include "daemon/own/batch.h"
 #include "daemon/records/expiry.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/mp_fields.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -366,6 +368,14 @@ static enum status store_mark(struct node *node, struct import *import, struct s
     return status == OK ? note_mark(node, import) : status;
 }
 
+/* Check whether an edit only notes that a mirrored list has the member. */
+static bool is_note(const struct node *node, struct slice edit)
+{
+    struct mp_fields field = mp_fields_of(edit, 1, RECORD_SIZE_MAX);
+
+    return mp_fields_next(&field) && slice_is_text(field.name, mirror_mark_field(node));
+}
+
 static enum status append_mark(struct node *node, struct import *import,
                                const struct write_op *op, const uint8_t id[ID_SIZE])
 {
@@ -375,6 +385,7 @@ static enum status append_mark(struct node *node, struct import *import,
 
     mp_writer_init(&writer, node->batch->history, sizeof node->batch->history);
     write_mark_head(&writer, import, id);
+    const size_t head = writer.size;
     if (op->remove)
         mp_write_nil(&writer);
     else if (is_new)
@@ -387,7 +398,10 @@ static enum status append_mark(struct node *node, struct import *import,
         return writer.status;
     import->removed += op->remove;
     import->added += !op->remove && is_new;
-    import->changed += !op->remove && !is_new;
+    import->changed +=
+        !op->remove && !is_new &&
+        (import->action != BULK_NONE ||
+         !is_note(node, slice_of(node->batch->history + head, writer.size - head)));
     return store_mark(node, import, mp_writer_bytes(&writer));
 }
 
