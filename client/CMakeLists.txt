@@ -40,7 +40,7 @@ configure_file(chapterd-web.service.in chapterd-web.service @ONLY)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/chapterd-web.service DESTINATION lib/systemd/system)
 
 # The web UI serves the guides, so that they can be read offline.
-set(guides guide hq terminal web)
+set(guides guide hq own-tool terminal web)
 set(guides_dir ${PROJECT_BINARY_DIR}/share/chapterd/guides)
 list(TRANSFORM guides REPLACE "(.+)" "${CMAKE_CURRENT_SOURCE_DIR}/doc/\\1.md")
 file(GLOB pictures doc/*.png web/*.png)

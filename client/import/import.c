@@ -115,6 +115,18 @@ static enum exit_code plan_again(struct import *import)
     return exit_code;
 }
 
+/* Tell the daemon which fields the next list will replace. */
+static void announce_mirror(const struct import *import)
+{
+    json_t *fields = json_object();
+
+    for (size_t i = 0; i < import->columns.count; i++)
+        if (import->columns.column[i].role == COLUMN_FIELD)
+            (void)json_object_set_new(fields, import->columns.column[i].name, json_true());
+    json_decref(
+        session_try(import->session, "mirror.put", json_pack("{s:o}", "fields", fields)));
+}
+
 /* Send the changes.  In a dry run, the daemon only checks them. */
 static enum exit_code apply(struct import *import)
 {
@@ -126,6 +138,9 @@ static enum exit_code apply(struct import *import)
     import->counts.lapsed = import->requests.prechecked[REQUEST_LAPSE];
     import->counts.removed = import->requests.prechecked[REQUEST_REMOVE];
     precheck_note_unchecked(import);
+    /* A source only checks a list that is unchanged, but unlike a dry run it holds the lock. */
+    if (import->mode == PLAN_MIRROR && import->lock->plan != 0)
+        announce_mirror(import);
     do {
         join_done(&import->join);
         existing_done(&import->members);

@@ -479,14 +479,18 @@ void pages_done(struct pages *pages)
 json_t *session_look_up(const struct session *session, const char *command, const char *key,
                         const char *value)
 {
+    return session_try(session, command,
+                       key == NULL ? json_object()
+                                   : json_pack("{s:o*}", key, json_string(value)));
+}
+
+json_t *session_try(const struct session *session, const char *command, json_t *args)
+{
     struct options options = *session_options(session);
     CLEANUP(session_close) struct session *own = NULL;
-    json_t *args = json_object();
     json_t *result = NULL;
 
     options.silent = true;
-    if (key != NULL)
-        (void)json_object_set_new(args, key, json_string(value));
     if (session_open(&options, &own) != OK ||
         session_request(own, command, args, &result) != EXIT_OK)
         result = NULL;

@@ -53,6 +53,8 @@ void pages_done(struct pages *pages);
  * failure, return NULL and print nothing. */
 json_t *session_look_up(const struct session *session, const char *command, const char *key,
                         const char *value);
+/* Do the same with any arguments.  Take ownership of args. */
+json_t *session_try(const struct session *session, const char *command, json_t *args);
 
 /* Send requests without waiting for each reply.  At most SESSION_WINDOW requests may be
  * pending, and replies arrive in the order sent.  After EXIT_UNREACHABLE, no requests are

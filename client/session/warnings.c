@@ -69,6 +69,47 @@ void warnings_report_fields(struct session *session, const struct options *optio
                                 "an e-mail address in the field \"email\".");
 }
 
+static bool is_taken_back(const json_t *list, json_t *fields)
+{
+    const char *name;
+    json_t *value;
+
+    json_object_foreach(fields, name, value)
+    {
+        const json_t *kept = json_object_get(json_object_get(list, "fields"), name);
+
+        if (json_is_null(kept) || (kept != NULL && !json_equal(kept, value)))
+            return true;
+    }
+    return fields == NULL;
+}
+
+bool warnings_report_mirror(struct session *session, const json_t *ops)
+{
+    json_auto_t *ids = json_array();
+    json_auto_t *list = NULL;
+
+    for (size_t i = 0; i < json_array_size(ops); i++)
+        (void)json_array_append(ids, json_object_get(json_array_get(ops, i), "id"));
+    if (json_array_size(ids) == 0)
+        return false;
+    list = session_try(session, "mirror.get", json_pack("{s:O}", "ids", ids));
+    for (size_t i = 0, next = 0; i < json_array_size(ops); i++) {
+        const json_t *op = json_array_get(ops, i);
+        const bool listed = json_equal(json_object_get(op, "id"),
+                                       json_array_get(json_object_get(list, "ids"), next));
+
+        next += listed;
+        if (listed && is_taken_back(list, json_object_get(op, "fields"))) {
+            report_warning(session_options(session),
+                           "this list is kept in another tool. Make the change there too, or "
+                           "the next import takes it back.");
+            return true;
+        }
+    }
+    return json_object_get(list, "fields") == NULL;
+}
+
 json_t *warnings_add(json_t *result, const char *code, const char *field, json_t *text)
 {
     json_t *warning = json_pack("{s:s, s:s?, s:o}", "code", code, "field", field, "text", text);

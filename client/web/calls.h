@@ -67,6 +67,7 @@
     X("members.who_sees", "id", false)                                                         \
     X("members.year", "", false)                                                               \
     X("members.year_set", "fields", true)                                                      \
+    X("mirror.get", "ids", false)                                                              \
     X("offices.add", "fields", true)                                                           \
     X("offices.edit", "id fields", true)                                                       \
     X("offices.end", "id ends", true)                                                          \

@@ -148,6 +148,8 @@
     X("import.lock", control_import_lock, 0, 0, READS)                                         \
     X("import.undo", control_import_undo,                                                      \
       TAKES(cursor) | TAKES(dry_run) | TAKES(import) | TAKES(time), TAKES(import), WRITES)     \
+    X("mirror.get", control_mirror_get, TAKES(ids), TAKES(ids), READS)                         \
+    X("mirror.put", control_mirror_put, TAKES(fields), TAKES(fields), WRITES)                  \
     X("log", control_log,                                                                      \
       TAKES(after) | TAKES(chapter) | TAKES(member) | TAKES(since) | TAKES(limit) |            \
           TAKES(newest) | TAKES(wait_ms),                                                      \

@@ -44,7 +44,9 @@
 #define META_SOURCE "source"   /* records/list_source.c */
 #define META_LIST "list."      /* HQ: + code: sync/list_reports.c */
 
-#define META_MIRROR_MARK "mirror_mark" /* which name the mark has: gate/mirror_mark.c */
+#define META_MIRROR_MARK "mirror_mark"     /* which name the mark has: gate/mirror_mark.c */
+#define META_MIRROR_FIELDS "mirror_fields" /* {field: true} of the last mirrored list */
+#define META_MIRROR_TIME "mirror_time"     /* when that list came; 0: from the source */
 
 #define META_AUTHOR "author."          /* + epoch, sequence number: members/authors.c */
 #define META_WEB_LINK "web_link."      /* + name: control/node/web.c */

@@ -100,6 +100,8 @@
     X("import.limits", "return the limits within which an import needs no check")              \
     X("import.list", "list the imports of the last 30 days")                                   \
     X("import.undo", "undo an import, except where the data has changed since")                \
+    X("mirror.get", "tell which fields and members a mirrored list decides")                   \
+    X("mirror.put", "record the fields of a mirrored list")                                    \
     X("log", "list changes, and optionally wait for new ones")                                 \
     X("follow", "return the next changes of one chapter, exactly as they were published")      \
     X("heads", "return the newest signed state of each chapter, or wait until one changes")    \

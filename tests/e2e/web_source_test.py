@@ -1,9 +1,129 @@
 # SPDX-License-Identifier: MPL-2.0
-"""A secretary answers and restarts a scheduled import in the browser."""
+"""A secretary answers and restarts a scheduled import in the browser, and works beside a mirrored list."""
+
+import json
+import pathlib
 
 from browser import browser_of, run
 from federation import Federation, check
 from list_server import HEADER, SECRET, ListServer, list_of, people, runs, stops
+
+
+NOTE = "kept in another tool"
+
+
+def check_offers(browser, place, offered, withheld):
+    for text in offered:
+        browser.sees(place + " :is(button, a)", text)
+    for text in withheld:
+        check(not browser.all(place + " button", text), "%s offers %s" % (place, text))
+
+
+def check_warning(node, wanted, *words, **options):
+    _, out, error = node.ctl("--json", "members", *words, **options)
+    check((NOTE in error) == wanted and NOTE not in out, (words, out, error))
+
+
+def check_the_steps(node, server, browser):
+    server.serve(b"<!doctype html><html><body>Log in</body></html>")
+    stops(node, "not-a-list")
+    for language, badge, who, title, note in (
+            ("fr", "À traiter", "Seul votre administrateur", "Garder votre propre outil", "autre outil"),
+            ("es", "Por revisar", "Solo su administrador", "Conservar su propia", "otra herramienta"),
+            ("en", "Action needed", "Only your administrator", "Keep your own tool", NOTE)):
+        browser.speak(language)
+        browser.open("lists")
+        browser.sees("#sync", badge)
+        browser.sees(".mirror", note)
+        browser.sees(".source", who)
+        browser.press(title)
+        browser.sees(".own-tool li a[href='/own-tool.html']")
+    browser.fits("own-tool")
+    check(SECRET not in browser.driver.page_source and not browser.all(".own-tool input"), "the page has the link")
+    browser.driver.get("http://%s/guide.html" % browser.host)
+    browser.press("connect it to chapterd")
+    browser.sees("h1", "Keep your own tool")
+    browser.speak("en")
+
+
+def check_mirrored_pages(node, browser, listed, other, removed):
+    browser.open("members")
+    browser.sees(".mirror", NOTE)
+    browser.press("", "input[value='%s']" % other)
+    check_offers(browser, ".selection", ["Renew", "Remove"], [])
+    browser.press("", "input[value='%s']" % listed)
+    check_offers(browser, ".selection", ["Merge", "Edit tags", "Transfer"], ["Renew", "Remove"])
+    browser.open("removed")
+    check_offers(browser, ".removed", ["Erase"], ["Restore"])
+    browser.open("member/" + removed)
+    check_offers(browser, ".former-member", ["Erase"], ["Restore"])
+    browser.open("member/" + other)
+    check_offers(browser, "main", ["Renew", "Remove"], [])
+    browser.open("member/" + listed)
+    browser.sees(".mirror", NOTE)
+    check_offers(browser, "main", ["Erase", "Transfer"], ["Renew", "Remove"])
+    browser.press("Edit")
+    for field in ("name", "email", "city", "expires"):
+        browser.sees("#field-%s:disabled" % field)
+    check([x.text for x in browser.all("#field-status option")] == ["Active", "Suspended"], "the statuses")
+    browser.fits("mirror-form")
+    browser.press("Suspended", "#field-status option")
+    browser.press("", "#field-mail:enabled option[value=no]")
+    browser.type("#field-phone", "0123")
+    browser.press("Save")
+    browser.sees(".member-summary", "Unsubscribed")
+    runs(node, "--again", changed=0)
+    member = node.ask("members.get", id=listed)["member"]
+    check((member["status"], member["mail"], member["phone"]) == ("suspended", "no", "0123"), member)
+
+
+def check_a_mirror(node, server, browser):
+    ids = {x["external_id"]: x["id"] for x in node.json("export")}
+    listed, header = ids["M1"], HEADER.replace("city", "city,expires,mail")
+    rows = people(20, "Lyon,2060-12-31,yes")
+
+    def send(*options):
+        path = pathlib.Path(node.federation.dir, "list.csv")
+        path.write_bytes(list_of(rows, header))
+        node.ctl("import", str(path), *options)
+
+    node.ctl("source", "remove")
+    send("--apply")
+    send("--mode", "mirror")
+    check("fields" not in node.ask("mirror.get", ids=[]), "a dry run or an update counts as a mirror")
+    send("--mode", "mirror", "--apply")
+    browser.open("members")
+    browser.sees(".members")
+    browser.open("lists")
+    browser.sees(".past-imports")
+    check([x.text for x in browser.all(".past-imports tbody tr:first-child .figure")][:2] == ["0", "0"],
+          "a first mirror is listed with updated members")
+    check_warning(node, True, "edit", listed, "city=Nice")
+    node.ctl("import", "undo", str(node.ask("import.list")["imports"][0]["import"]))
+    check(node.ask("import.list")["imports"][1]["state"] == "undone", "the first mirror is not undone")
+    check_warning(node, False, "edit", listed, "city=Metz")
+
+    rows[2] = rows[2].replace("yes", "no")
+    server.serve(list_of(rows[:-1], header))
+    node.ctl("source", "set", server.link, "--mode", "mirror")
+    runs(node, removed=1)
+    other = node.json("members", "add", "name=Olga Offen", "expires=2060-12-31")["id"]
+    check_mirrored_pages(node, browser, listed, other, ids["M19"])
+    for words in (("renew", other), ("edit", listed, "status=active", "mail=yes", "notes=x"),
+                  ("edit", ids["M2"], "status=suspended")):
+        check_warning(node, False, *words)
+    runs(node, "--again", changed=0)
+    for words in (("renew", listed), ("edit", ids["M2"], "mail=yes"), ("edit", ids["M3"], "status=left"),
+                  ("remove", ids["M4"], "--confirm"), ("restore", ids["M19"])):
+        check_warning(node, True, *words)
+    for field in ("city", "notes"):
+        check_warning(node, field == "city", "apply", "-",
+                      stdin=json.dumps({"op": "put", "id": ids["M5"], "fields": {field: "Nice"}}))
+    runs(node, "--again", added=1, changed=4, removed=1)
+    check_the_steps(node, server, browser)
+    node.ctl("source", "remove")
+    browser.open("member/" + listed)
+    check_offers(browser, "main", ["Renew", "Remove"], [])
 
 
 def test_a_stopped_source():
@@ -38,6 +158,7 @@ def test_a_stopped_source():
         serve(10, "status,city", "zorp,Lyon")
         reply("Read the list again", changed=0)
         reply("Import these columns too", changed=10)
+        check_a_mirror(node, server, browser)
 
 
 if __name__ == "__main__":

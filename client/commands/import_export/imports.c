@@ -12,6 +12,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "client/session/warnings.h"
 #include "proto/base/size.h"
 
 static const struct table_column columns[] = {
@@ -187,6 +188,8 @@ static enum exit_code run_members_restore(struct session *session, struct argume
     if (!arguments_id(options, arguments.words[0]))
         return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
+    json_auto_t *ops = json_pack("[O]", arguments.args);
+    (void)warnings_report_mirror(session, ops);
     code = session_request(session, "members.restore", arguments.args, &result);
     if (code != EXIT_OK)
         return code;

@@ -16,6 +16,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/json_mp.h"
+#include "client/session/warnings.h"
 #include "proto/record.h"
 
 #define BATCH_OPS_MAX 256
@@ -40,6 +41,7 @@ struct applying {
     size_t first;
     size_t under_way;
     bool any_failed;
+    bool mirror_settled;
     char *input;
     size_t input_size;
     unsigned long line;
@@ -148,6 +150,8 @@ static enum exit_code flush_batch(struct applying *applying)
     if (batch->op_count > 0) {
         json_t *args = json_pack("{s:O}", "ops", batch->ops);
 
+        if (!applying->mirror_settled)
+            applying->mirror_settled = warnings_report_mirror(applying->session, batch->ops);
         if (applying->confirmed)
             (void)json_object_set_new(args, "confirm", json_true());
         code = session_send(applying->session, "members.apply", args);

@@ -101,6 +101,7 @@ static enum exit_code apply_one(struct session *session, json_t *args, json_t *o
     enum exit_code code;
 
     (void)json_object_set_new(args, "ops", json_pack("[o]", operation));
+    (void)warnings_report_mirror(session, json_object_get(args, "ops"));
     code = session_request(session, "members.apply", args, &reply);
     if (code != EXIT_OK)
         return code;

@@ -8,6 +8,7 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
+#include "client/session/warnings.h"
 
 static void print_result(const struct options *options, const json_t *result)
 {
@@ -37,6 +38,7 @@ static enum exit_code renew_some(struct session *session, json_t *args, char **i
 {
     const struct options *options = session_options(session);
     json_auto_t *reply = NULL;
+    json_auto_t *ops = json_array();
     json_t *list = json_array();
     json_t *result;
     enum exit_code code;
@@ -52,8 +54,12 @@ static enum exit_code renew_some(struct session *session, json_t *args, char **i
         if (options->form != OUTPUT_JSON)
             print_result(options, result);
         written_report(options, result, json_text(result, "id"));
+        (void)json_array_append_new(
+            ops, json_pack("{s:s, s:{s:n, s:O*}}", "id", json_text(result, "id"), "fields",
+                           "expires", "status", json_object_get(result, "status_change")));
         (void)json_array_append(all, result);
     }
+    (void)warnings_report_mirror(session, ops);
     return EXIT_OK;
 }
 

@@ -7,13 +7,15 @@ import { drawDropZone } from "./drop.js";
 import { showPreview } from "./import.js";
 import { _ } from "./language.js";
 import { hush } from "./message.js";
+import { drawMirrorNote, isMirrored } from "./mirror.js";
 import { drawPastImports } from "./past_imports.js";
 import { heading } from "./pieces.js";
 import { drawReviews } from "./reviews.js";
-import { drawSource } from "./source.js";
+import { drawOwnTool, drawSource } from "./source.js";
 
 /* receipt tells what the last import did.  It goes as soon as an undo makes it untrue. */
 async function showStart(main, page, receipt) {
+    const mirrored = await isMirrored().catch(() => false); /* the receipt must still be shown */
     const reviews = el("section", { tabindex: "-1" });
     const source = el("section", {});
     const pasts = el("section", {});
@@ -24,8 +26,8 @@ async function showStart(main, page, receipt) {
     const redraw = () => Promise.all([!page.readOnly && drawReviews(reviews, redrawPasts), redrawPasts(),
                                       !page.readOnly && drawSource(source, page)]);
 
-    replace(main, heading(_("Import members")), receipt, source, reviews,
-            drawDropZone(page.signal, () => showLists(main, page)), pasts);
+    replace(main, heading(_("Import members")), receipt, mirrored && drawMirrorNote(), source, reviews,
+            drawDropZone(page.signal, () => showLists(main, page)), drawOwnTool(), pasts);
     receipt?.querySelector("h2").focus();
     await redraw();
 }

@@ -90,6 +90,15 @@ export class Control {
         }
     }
 
+    /* Offer only one other value, or none if it is null.  Return the element. */
+    restrictTo(value) {
+        [...this.input.options ?? []].filter((option) => !option.selected && option.value !== value).forEach((option) => option.remove());
+        this.input.disabled = !(this.input.options?.length > 1);
+        this.element.replaceChildren(this.element.firstChild, this.input, el("p", { class: "hint", id: `${this.id}-hint` },
+            value === "suspended" && _("A suspension lasts until your list says that the member is active or has left.")));
+        return this.element;
+    }
+
     /* A date that is partly typed reads as empty. */
     get incomplete() {
         return this.input.validity.badInput;

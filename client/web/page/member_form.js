@@ -13,6 +13,7 @@ import { Draft, MemberGone } from "./member_draft.js";
 import { editableFields, groupsOf, isOwnField, isPlainField } from "./member_fields.js";
 import { describeAbsence, fetchReport, isRestorable, lookUp } from "./member_record.js";
 import { action, say, technicalDetails, trouble } from "./message.js";
+import { drawMirrorNote, LISTED, markListed } from "./mirror.js";
 import { go, guardLeaving } from "./navigation.js";
 import { backLink, heading } from "./pieces.js";
 import { ask, chapterNames } from "./server.js";
@@ -73,11 +74,14 @@ function drawTagChoices(control, tags) {
 function drawGroups(draft, values, facets, classes, page, chapters) {
     const used = withoutLinkFields(facets.fields.map(({ field: name }) => name));
     const tags = [...fieldsOf(values), ...used].find(isTagsField) ?? "tags";
-    const fields = new Set([...editableFields(classes), tags, ...fieldsOf(values), ...used.filter(isOwnField)]);
+    const fields = new Set([...editableFields(classes), tags, ...fieldsOf(values), ...[...used, ...values[LISTED]?.keys() ?? []].filter(isOwnField)]);
     const adder = el("div", { class: "add-field" }, button(_("Add a field"), () => addField(draft, adder)));
     const drawField = (name) => {
         const control = addControl(draft, name, textOf(values, name));
 
+        if (values[LISTED]?.has(name)) {
+            return control.restrictTo(values[LISTED].get(name));
+        }
         return name === tags ? el("div", {}, control.element, drawTagChoices(control, facets.tags)) : control.element;
     };
 
@@ -142,6 +146,7 @@ export async function showForm(main, page, id) {
         }
         return;
     }
+    await markListed(adding ? [] : [values]);
     const draft = new Draft(adding ? null : values);
     const back = adding ? lastTableAddress() : `#/member/${id}`;
     const problems = el("div", { class: "problems" });
@@ -202,5 +207,5 @@ export async function showForm(main, page, id) {
     guardLeaving(page.signal, hasInput);
     /* The title has no name, because the browser's history would keep it after an erasure. */
     replace(main, backLink(back, adding ? _("Members") : el("bdi", {}, values.name ?? _("(no name)"))),
-            heading(adding ? _("Add a member") : _("Edit member")), form);
+            heading(adding ? _("Add a member") : _("Edit member")), values[LISTED] && drawMirrorNote(), form);
 }

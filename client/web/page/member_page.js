@@ -12,6 +12,7 @@ import { drawHistory } from "./member_history.js";
 import { describeAbsence, destinationOf, fetchReport, isErased, isRestorable, lookUp, nameIn,
          watchErasure } from "./member_record.js";
 import { action, say, trouble } from "./message.js";
+import { drawMirrorNote, LISTED, listRenews, markListed } from "./mirror.js";
 import { addressOf, go } from "./navigation.js";
 import { backLink, heading } from "./pieces.js";
 import { drawReview, fetchReviews } from "./reviews.js";
@@ -83,7 +84,7 @@ function drawMember(main, page, { member, revoked, link_note: linkNote, today, a
         revoked && el("p", { class: "note" }, fill(_("{chapter} is closed, so this record is not counted or used for mail."), { chapter })),
         !revoked && !own && el("p", { class: "detail" },
             fill(_("This member belongs to {chapter}. Only that chapter can make changes."), { chapter })),
-        own && drawLinkNotes(member, editable, changed),
+        member[LISTED] && drawMirrorNote(), own && drawLinkNotes(member, editable, changed),
         question && drawReview(question, (kept) => go(`#/member/${kept}`, { replace: true })));
     const history = el("div", {}, el("p", { class: "hint" }, _("Loading the history")));
 
@@ -92,16 +93,16 @@ function drawMember(main, page, { member, revoked, link_note: linkNote, today, a
            el("div", {}, el("h1", {}, el("bdi", {}, name)), drawSummary(member, own, linkNote, today)),
            editable && el("div", { class: "tools" }, el("a", { class: "button", href: `#/member/${id}/edit` }, _("Edit")),
                           member.status === "pending"
-                              ? [act(_("Decline"), declineMembers), !question && act(_("Approve"), approveMembers, "main")]
-                              : !linkNote && act(_("Renew"), renewMembers, "main"))),
+                              ? !member[LISTED] && [act(_("Decline"), declineMembers), !question && act(_("Approve"), approveMembers, "main")]
+                              : !linkNote && !listRenews(member) && act(_("Renew"), renewMembers, "main"))),
         notes,
         el("div", { class: "member-page" },
            el("div", {}, applications, drawDetails(member, seen, page)),
            el("div", {},
               el("section", { class: "card screen-only" }, el("h2", {}, _("More actions")),
                  el("div", { class: "more-actions" }, drawDataLink(id),
-                    editable && page.isHq && act(_("Choose chapters"), chooseChapters),
-                    editable && [!isLinked(member) && act(_("Transfer"), transferMembers), act(_("Remove"), removeMembers)],
+                    editable && page.isHq && !member[LISTED]?.has("applies_to") && act(_("Choose chapters"), chooseChapters),
+                    editable && [!isLinked(member) && act(_("Transfer"), transferMembers), !member[LISTED] && act(_("Remove"), removeMembers)],
                     erasable && drawEraseButton(id, name))),
               own && el("section", { class: "card" }, el("h2", {}, _("History")), history))));
     if (own) {
@@ -134,7 +135,7 @@ async function drawFormerMember(main, page, report, nameOf) {
     const name = nameIn(report) ?? _("Former member");
     const editable = own && !page.readOnly;
     const removed = report.state === "removed";
-    const restorable = own && removed && await isRestorable(id);
+    const [restorable] = await Promise.all([own && removed && isRestorable(id), markListed([report])]);
     const destination = !removed && destinationOf(report);
     const restore = async () => {
         const result = await ask("members.restore", { id });
@@ -147,11 +148,11 @@ async function drawFormerMember(main, page, report, nameOf) {
         el("section", { class: "card former-member" },
            el("p", {}, el("strong", {}, describeAbsence(report, nameOf))),
            report.removed && el("p", { class: "hint" }, time(report.removed)),
-           own && removed && el("p", {}, restorable
+           own && removed && (report[LISTED] ? drawMirrorNote() : el("p", {}, restorable
                ? _("You can restore the member for a limited time. Their details stay in the history until you erase them or the history expires.")
-               : _("The member can no longer be restored. If they rejoin, add them as a new member.")),
+               : _("The member can no longer be restored. If they rejoin, add them as a new member."))),
            el("div", { class: "tools" },
-              editable && restorable && action(_("Restore"), restore, "main"),
+              editable && restorable && !report[LISTED] && action(_("Restore"), restore, "main"),
               destination && el("a", { class: "button", href: `#/member/${destination.id}` }, _("Show the new membership")),
               drawDataLink(id), editable && drawEraseButton(id, name))),
         report.changes.length > 0 && el("section", { class: "card former-member" }, el("h2", {}, _("History")), drawHistory(report)));
@@ -167,7 +168,7 @@ export async function showMember(main, page, id) {
         lookUp(id), Promise.allSettled([ask("members.who_sees", { id })]), chapterNames()]);
 
     if (found.member !== undefined) {
-        const applications = await drawApplications(found.member, nameOf);
+        const [applications] = await Promise.all([drawApplications(found.member, nameOf), markListed([found.member])]);
         const question = found.member.status === "pending" && !page.readOnly && (await fetchReviews(true)).find((review) => review.id === id);
 
         drawMember(main, page, { ...found, applications, question }, seen.value ?? await ask("members.who_sees", { id }), nameOf);

@@ -10,6 +10,7 @@ import { withoutLinkFields } from "./fields.js";
 import { _, n_, number } from "./language.js";
 import { follow } from "./live.js";
 import { action, trouble } from "./message.js";
+import { drawMirrorNote, isMirrored, markListed } from "./mirror.js";
 import { drawWaitingApplicants, drawWaitingTransfers } from "./moves.js";
 import { go, record } from "./navigation.js";
 import { heading } from "./pieces.js";
@@ -91,6 +92,7 @@ class MemberTable {
             const request = this.#request();
             const [reply] = await Promise.all([pageOf(request, pageNumber(state), this.#page.signal), lists, this.#loadQuestions()]);
 
+            await markListed(this.#page.mirrored ? reply.members : []);
             if (ticket !== this.#loads) {
                 return;
             }
@@ -264,8 +266,8 @@ async function showEmpty(main, page, transfers, lookForTransfers) {
 }
 
 export async function showMembers(main, page) {
-    const [{ chapters }, classes, empty] = await Promise.all([
-        ask("chapters.list"), ask("classes"), !isFiltered(readState(page.query)) && isEmpty(page)]);
+    const [{ chapters }, classes, empty, mirrored] = await Promise.all([
+        ask("chapters.list"), ask("classes"), !isFiltered(readState(page.query)) && isEmpty(page), isMirrored()]);
     const transfers = el("div", {});
     const lookForTransfers = async () => update(transfers, await Promise.all([
         drawWaitingApplicants(page), drawWaitingTransfers(page), drawExpiring(page)]));
@@ -275,8 +277,8 @@ export async function showMembers(main, page) {
         await showEmpty(main, page, transfers, lookForTransfers);
         return;
     }
-    const table = new MemberTable(page, chapters, classes.rows.map(({ name }) => name));
+    const table = new MemberTable({ ...page, mirrored }, chapters, classes.rows.map(({ name }) => name));
 
-    replace(main, drawHeading(page), drawOwnEnding(page, chapters), transfers, table.draw());
+    replace(main, drawHeading(page), drawOwnEnding(page, chapters), mirrored && drawMirrorNote(), transfers, table.draw());
     await follow(transfers, page, () => Promise.all([table.refresh(), lookForTransfers()]), REFRESH_MS);
 }

@@ -6,6 +6,7 @@ import { el, fill, fillText, replace } from "./dom.js";
 import { askToErase } from "./erasure.js";
 import { _, time } from "./language.js";
 import { action, say, trouble } from "./message.js";
+import { drawMirrorNote, isMirrored, LISTED, markListed } from "./mirror.js";
 import { backLink, heading } from "./pieces.js";
 import { ask } from "./server.js";
 import { table } from "./table.js";
@@ -52,7 +53,7 @@ function drawButtons(member, redraw) {
     const labeled = (text, work, look) => Object.assign(action(text, work, look),
         { ariaLabel: fillText("{text}: {name}", { text, name }) });
 
-    return el("div", { class: "row-actions" }, member.restorable && labeled(_("Restore"), restore),
+    return el("div", { class: "row-actions" }, member.restorable && !member[LISTED] && labeled(_("Restore"), restore),
               labeled(_("Erase permanently"), () => askToErase(id, name), "danger"));
 }
 
@@ -76,12 +77,13 @@ export async function showRemoved(main, page) {
                                  "aria-label": _("Search removed members"), placeholder: _("Search removed members") });
     const empty = el("div", { role: "status" });
     const list = el("div", {});
+    const mirrored = await isMirrored();
     let results = null;
     let timer = 0;
 
     const show = async (count) => {
         const asked = results;
-        const failure = await asked.fetch(count + 1).catch((error) => error);
+        const failure = await asked.fetch(count + 1).then(() => markListed(mirrored ? asked.members : [])).catch((error) => error);
 
         if (asked !== results) {
             return; /* a newer search has begun */
@@ -107,7 +109,7 @@ export async function showRemoved(main, page) {
         timer = setTimeout(start, TYPING_PAUSE_MS);
     });
     await start();
-    replace(main, backLink(lastTableAddress(), _("Members")), heading(_("Recently removed")),
+    replace(main, backLink(lastTableAddress(), _("Members")), heading(_("Recently removed")), mirrored && drawMirrorNote(),
             el("p", { class: "lead" }, _("You can restore a removed member for up to 30 days. Their details stay in the history"
               + " for longer. If someone asks you to delete their data, erase them permanently.")),
             el("div", { class: "removed" }, search, empty, list));

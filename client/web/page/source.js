@@ -6,7 +6,7 @@
 import { el, fill, replace } from "./dom.js";
 import { _, language, number, time } from "./language.js";
 import { action } from "./message.js";
-import { figures } from "./pieces.js";
+import { figures, guideLink } from "./pieces.js";
 import { drawQuestions } from "./questions.js";
 import { ask } from "./server.js";
 
@@ -24,6 +24,15 @@ const causes = {
     "undone": _("An import of this list was undone. Correct the list before you go on."),
     "restored": _("A backup was restored. Check that the list has nobody who was erased."),
 };
+
+const drawWhoConnects = () => [_("Only your administrator, or your host, can set or change the link to your list."), " ",
+                               guideLink(_("Instructions for the administrator"), "own-tool")];
+
+export const drawOwnTool = () => el("details", { class: "card own-tool" }, el("summary", {}, _("Keep your own tool")),
+    el("p", {}, _("You can go on working in an online spreadsheet or another program, and let chapterd read its list every hour.")),
+    el("ol", {}, [_("In your tool, create a read-only link that downloads the list, if possible as an Excel file."),
+                  [_("Pass the link on privately."), " ", drawWhoConnects()],
+                  _("Come back to this page to check the first import and answer any questions.")].map((step) => el("li", {}, step))));
 
 const drawSamples = (texts) => texts?.length > 0 &&
     el("ul", { class: "samples" }, texts.map((text) => el("li", {}, el("bdi", {}, text))));
@@ -45,7 +54,7 @@ async function drawStop(cause, report, list) {
             report.removed > 0 ? [_("To be removed"), report.removed] : [_("Not in the list"), report.absent]),
         drawSamples(missing.length < report.absent
             ? [...missing, `+ ${number(report.absent - missing.length)}`] : missing),
-        drawQuestions(list, { questions }),
+        drawQuestions(list, { questions }), el("p", { class: "hint" }, drawWhoConnects()),
     ];
 }
 

@@ -7,6 +7,7 @@ import { askOwnHealth, drawHealth } from "./health.js";
 import { _, ago, number } from "./language.js";
 import { follow } from "./live.js";
 import { action } from "./message.js";
+import { drawMirrorNote, isMirrored } from "./mirror.js";
 import { heading } from "./pieces.js";
 import { drawReceiving, drawSending } from "./progress.js";
 import { ask } from "./server.js";
@@ -42,12 +43,12 @@ export function showStatus(main, page) {
     const section = (title, problems) => problems.length > 0 && [el("h2", {}, title), drawProblems(problems, toolsOf)];
 
     async function look() {
-        const [state, status, health] = await Promise.all([
-            refreshSync(), ask("status", { chapter: "hq" }), askOwnHealth(page)]);
+        const [state, status, health, mirrored] = await Promise.all([
+            refreshSync(), ask("status", { chapter: "hq" }), askOwnHealth(page), isMirrored()]);
         const problems = problemsOf([...status.alarms, ...status.notices]);
 
         update(main, el("div", { class: "status-page" },
-            heading(_("Sync status")),
+            heading(_("Sync status")), mirrored && drawMirrorNote(),
             el("section", { class: "card" },
                el("p", { class: `sync ${state.tone}` }, el("span", {}, state.word)),
                status.node.at_hq && drawSending(status.node), drawReceiving(status.node),

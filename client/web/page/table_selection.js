@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* table_selection.js - Keep the members that are selected in the table, and offer actions on them. */
 import { button, el, fill, update } from "./dom.js";
-import { isLinked, LINK_NOTE } from "./fields.js";
+import { isLinked, isTagsField, LINK_NOTE } from "./fields.js";
 import { _, n_, number } from "./language.js";
 import { action, warn } from "./message.js";
+import { LISTED, listRenews, markListed } from "./mirror.js";
 import { idsOf } from "./table_requests.js";
 
 /* [label, function in actions.js, whether it changes the members, the number of members if that is fixed] */
@@ -101,10 +102,11 @@ export class Selection {
     async #selectAll() {
         const { request } = this.#view;
         const clearings = this.#clearings;
-        const ids = await idsOf(request, this.#page.signal);
+        const all = (await idsOf(request, this.#page.signal)).map((id) => ({ id, chapter: request.chapter, status: request.status }));
 
+        await markListed(this.#page.mirrored ? all : []);
         if (clearings === this.#clearings && JSON.stringify(request) === JSON.stringify(this.#view.request)) {
-            this.#members = new Map(ids.map((id) => [id, { chapter: request.chapter, status: request.status }]));
+            this.#members = new Map(all.map((member) => [member.id, member]));
             this.#draw();
             this.#focusActions();
         }
@@ -169,10 +171,13 @@ export class Selection {
         const here = this.#markRows();
         const count = this.#members.size;
         const own = [...this.#members.values()].every(({ chapter }) => chapter === this.#page.chapter);
-        const pending = [...this.#members.values()].filter(({ status }) => status === "pending").length;
+        const listed = [...this.#members.values()].filter((member) => member[LISTED]);
+        const isPending = ({ status }) => status === "pending";
+        const pending = listed.some(isPending) ? 0 : [...this.#members.values()].filter(isPending).length;
         const actions = pending === count ? [...ANSWERS, ...ACTIONS] : [...ACTIONS, ...pending > 0 ? ANSWERS : []];
-        const useless = { transferMembers: [...this.#members.values()].every(isLinked),
-                          renewMembers: [...this.#members.values()].every((member) => member[LINK_NOTE]) };
+        const useless = { transferMembers: [...this.#members.values()].every(isLinked), removeMembers: listed.length > 0,
+                          tagMembers: [...listed[0]?.[LISTED].keys() ?? []].some(isTagsField),
+                          renewMembers: listed.some(listRenews) || [...this.#members.values()].every((member) => member[LINK_NOTE]) };
         const offered = actions.filter(([, name, changes, needed = count]) => !useless[name] &&
             needed === count && (!changes || (own && !this.#page.readOnly)));
 

@@ -116,6 +116,22 @@ enum status bulk_close(struct request *request, const struct bulk *bulk)
     return bulk->record.number == 0 ? OK : imports_put(request->node, &bulk->record);
 }
 
+enum status bulk_last_version(struct node *node, struct store_txn *txn,
+                              struct later_removals *removals, const uint8_t id[ID_SIZE],
+                              struct history_entry *out_entry)
+{
+    struct store_history_entry stored;
+    uint64_t number;
+    enum status status;
+
+    if (typed_records_get_member(node, id, out_entry->before))
+        return OK;
+    if ((status = later_removals_find(removals, txn, id, &number)) != OK ||
+        (status = store_next_history(txn, number - 1, &stored)) != OK)
+        return status;
+    return history_read(stored.value, out_entry) ? OK : STORE_DAMAGED;
+}
+
 void bulk_write_name(struct node *node, struct mp_writer *writer, const uint8_t id[ID_SIZE])
 {
     struct slice values[TIERS_ALL];

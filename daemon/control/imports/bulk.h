@@ -9,6 +9,7 @@
 
 #include "daemon/control/request.h"
 #include "daemon/members/imports.h"
+#include "daemon/members/later_removals.h"
 
 struct bulk_ids {
     struct mp_reader reader;
@@ -40,6 +41,10 @@ struct import *bulk_record(struct bulk *bulk);
 /* Store the record after the request's changes. */
 enum status bulk_close(struct request *request, const struct bulk *bulk) MUST_CHECK;
 
+/* Put the last version of a current or removed member in out_entry->before. */
+enum status bulk_last_version(struct node *node, struct store_txn *txn,
+                              struct later_removals *removals, const uint8_t id[ID_SIZE],
+                              struct history_entry *out_entry) MUST_CHECK;
 /* Write the key "name", which is nil unless this chapter has the member. */
 void bulk_write_name(struct node *node, struct mp_writer *writer, const uint8_t id[ID_SIZE]);
 /* Write the result for a member who could not be changed. */

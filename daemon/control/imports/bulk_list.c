@@ -92,22 +92,14 @@ static bool is_full(const struct list *list)
 static enum status name_of(struct list *list, const uint8_t id[ID_SIZE], struct slice *out_name)
 {
     enum erased_how erased = ERASED_NOT;
-    struct store_history_entry stored;
     struct history_entry entry;
-    uint64_t number;
     enum status status = erased_find(list->node, ERASED_ID, slice_of(id, ID_SIZE), &erased);
 
     if (status != OK || erased != ERASED_NOT)
         return status == OK ? NOT_FOUND : status;
-    if (!typed_records_get_member(list->node, id, entry.before)) {
-        if ((status = later_removals_find(&list->removals, list->txn, id, &number)) != OK ||
-            (status = store_next_history(list->txn, number - 1, &stored)) != OK)
-            return status;
-        if (!history_read(stored.value, &entry))
-            return STORE_DAMAGED;
-    }
-    *out_name = history_text(entry.before, "name");
-    return OK;
+    if ((status = bulk_last_version(list->node, list->txn, &list->removals, id, &entry)) == OK)
+        *out_name = history_text(entry.before, "name");
+    return status;
 }
 
 /* The only member of a bulk change, and the fields that it has set. */
