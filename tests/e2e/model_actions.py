@@ -455,8 +455,8 @@ class Actions:
         self.w.seen["erased by retention"] += len(erased)
         yield
         for other in self.w.online():
-            equal("alarms about removals at " + other,
-                  [a for a in self.nodes[other].ask("status")["alarms"] if "remov" in a["code"]], [])
+            codes = [alarm["code"] for alarm in self.nodes[other].ask("status")["alarms"]]
+            equal("alarms about removals at " + other, [x for x in codes if "remov" in x], [])
         back = [p for p in erased if not p.at and (p, code) not in self.former]
         term = {"status": "active", "expires": self.model.today + 500 * DAY}
         for person in back:
