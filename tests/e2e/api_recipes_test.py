@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Run the query for Paheko and the recipes for the HTTP API in own-tool.md.  Only the address is replaced."""
+"""Run the recipes for the HTTP API and the query for Paheko in own-tool.md."""
 
 import csv
 import io
@@ -62,7 +62,7 @@ def test_curl_from_cron():
 def mirror_paheko(node):
     """Run the guide's query on the columns of Paheko's tables that it needs."""
     past, future = "2020-12-31", "2060-12-31"
-    people = {  # the category, the subscriptions as (activity, paid, end), and what chapterd makes of them
+    people = {  # the category, the subscriptions as (activity, paid, end), and the outcome
         "Paul Roux": (1, [(1, 1, past), (1, 1, future)], ("active", future, None)),
         "Rita Blanc": (1, [(1, 1, past), (1, 0, future), (2, 1, None)], ("lapsed", past, None)),
         "Jean Petit": (1, [(1, 0, future)], ("lapsed", None, None)),
@@ -72,14 +72,16 @@ def mirror_paheko(node):
         "Anne Garnier": (3, [(1, 1, None)], ("left", None, None))}
     database = sqlite3.connect(":memory:")
     database.executescript("""
-        CREATE TABLE users (id, numero, nom, email, ville, date_inscription, lettre_infos, id_category);
+        CREATE TABLE users (id, numero, nom, email, ville, date_inscription, lettre_infos,
+                            id_category);
         CREATE TABLE users_categories (id, name, hidden);
         CREATE TABLE services (id, label);
         CREATE TABLE services_users (id_user, id_service, paid, expiry_date);
-        INSERT INTO users_categories VALUES (1, 'Actifs', 0), (2, 'Étudiants', 0), (3, 'Anciens', 1);
+        INSERT INTO users_categories VALUES (1, 'Tous', 0), (2, 'Étudiants', 0), (3, 'Anciens', 1);
         INSERT INTO services VALUES (1, 'Cotisation'), (2, 'Atelier');""")
     for n, (name, (category, subscriptions, _)) in enumerate(people.items(), 100):
-        database.execute("INSERT INTO users VALUES (?, ?, ?, NULL, 'Dijon', '2019-03-15', 1, ?)", (n, n, name, category))
+        database.execute("INSERT INTO users VALUES (?, ?, ?, NULL, 'Dijon', '2019-03-15', 1, ?)",
+                         (n, n, name, category))
         database.executemany("INSERT INTO services_users VALUES (%d, ?, ?, ?)" % n, subscriptions)
     rows = database.execute(re.search('query="(.*?)"', read("client/doc/own-tool.md"), re.S)[1])
     text = io.StringIO()
@@ -90,7 +92,8 @@ def mirror_paheko(node):
         node.ctl("source", "set", server.link, "--mode", "mirror")
         runs(node, added=len(people), rejected=0)
     equal(node.ask("source.report")["state"], "fresh")
-    equal({x["name"]: (x["status"], x.get("expires"), x.get("member_class")) for x in node.json("export")},
+    equal({x["name"]: (x["status"], x.get("expires"), x.get("member_class"))
+           for x in node.json("export")},
           {name: person[2] for name, person in people.items()})
 
 

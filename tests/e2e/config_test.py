@@ -32,7 +32,8 @@ def test_every_wrong_line():
                     "store_size = 3\nlog_level = debug\nlog_format = xml\n",
               (1, "did you mean listen?"), (3, "comment"), (4, "use spaces"),
               (5, "from 16M to"), (6, "remove one"), (7, "text or json"))
-        wrong(f.hq, "log_level = debug\r\nlog_format = xml\r\nsandbox = no\r\n", (2, "text or json"))
+        wrong(f.hq, "log_level = debug\r\nlog_format = xml\r\nsandbox = no\r\n",
+              (2, "text or json"))
         wrong(f.hq, "\ufefflog_format = xml\r\n", (1, "text or json"))
         path = os.path.join(f.dir, "draft.conf")
         write(path, b"# caf\xe9\n")
@@ -52,7 +53,7 @@ def test_every_wrong_line():
 def test_what_changes_and_when():
     with Federation() as f:
         path = os.path.join(f.hq.dir, "chapterd.conf")
-        write(path, '\ufeffcore_dumps = yes\r\n\r\nlog_level = "debug"\r\nlog_format = json\r\n')  # as on Windows
+        write(path, '\ufeffcore_dumps = yes\r\n\r\nlog_level = "debug"\r\nlog_format = json\r\n')
         expected = [("log_format", "text", "json", False), ("log_level", "notice", "debug", False),
                     ("core_dumps", "no", "yes", True)]
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""A secretary answers and restarts a scheduled import in the browser, and works beside a mirrored list."""
+"""A secretary restarts a scheduled import in the browser, and works beside a mirrored list."""
 
 import json
 import pathlib
@@ -28,8 +28,10 @@ def check_the_steps(node, server, browser):
     server.serve(b"<!doctype html><html><body>Log in</body></html>")
     stops(node, "not-a-list")
     for language, badge, who, title, note in (
-            ("fr", "À traiter", "Seul votre administrateur", "Garder votre propre outil", "autre outil"),
-            ("es", "Por revisar", "Solo su administrador", "Conservar su propia", "otra herramienta"),
+            ("fr", "À traiter", "Seul votre administrateur", "Garder votre propre outil",
+             "autre outil"),
+            ("es", "Por revisar", "Solo su administrador", "Conservar su propia",
+             "otra herramienta"),
             ("en", "Action needed", "Only your administrator", "Keep your own tool", NOTE)):
         browser.speak(language)
         browser.open("lists")
@@ -39,7 +41,8 @@ def check_the_steps(node, server, browser):
         browser.press(title)
         browser.sees(".own-tool li a[href='/own-tool.html']")
     browser.fits("own-tool")
-    check(SECRET not in browser.driver.page_source and not browser.all(".own-tool input"), "the page has the link")
+    check(SECRET not in browser.driver.page_source and not browser.all(".own-tool input"),
+          "the page has the link")
     browser.driver.get("http://%s/guide.html" % browser.host)
     browser.press("connect it to chapterd")
     browser.sees("h1", "Keep your own tool")
@@ -65,7 +68,8 @@ def check_mirrored_pages(node, browser, listed, other, removed):
     browser.press("Edit")
     for field in ("name", "email", "city", "expires"):
         browser.sees("#field-%s:disabled" % field)
-    check([x.text for x in browser.all("#field-status option")] == ["Active", "Suspended"], "the statuses")
+    check([x.text for x in browser.all("#field-status option")] == ["Active", "Suspended"],
+          "the statuses")
     browser.fits("mirror-form")
     browser.press("Suspended", "#field-status option")
     browser.press("", "#field-mail:enabled option[value=no]")
@@ -74,7 +78,8 @@ def check_mirrored_pages(node, browser, listed, other, removed):
     browser.sees(".member-summary", "Unsubscribed")
     runs(node, "--again", changed=0)
     member = node.ask("members.get", id=listed)["member"]
-    check((member["status"], member["mail"], member["phone"]) == ("suspended", "no", "0123"), member)
+    check((member["status"], member["mail"], member["phone"]) == ("suspended", "no", "0123"),
+          member)
 
 
 def check_a_mirror(node, server, browser):
@@ -90,17 +95,20 @@ def check_a_mirror(node, server, browser):
     node.ctl("source", "remove")
     send("--apply")
     send("--mode", "mirror")
-    check("fields" not in node.ask("mirror.get", ids=[]), "a dry run or an update counts as a mirror")
+    check("fields" not in node.ask("mirror.get", ids=[]),
+          "a dry run or an update counts as a mirror")
     send("--mode", "mirror", "--apply")
     browser.open("members")
     browser.sees(".members")
     browser.open("lists")
     browser.sees(".past-imports")
-    check([x.text for x in browser.all(".past-imports tbody tr:first-child .figure")][:2] == ["0", "0"],
+    check([x.text
+           for x in browser.all(".past-imports tbody tr:first-child .figure")][:2] == ["0", "0"],
           "a first mirror is listed with updated members")
     check_warning(node, True, "edit", listed, "city=Nice")
     node.ctl("import", "undo", str(node.ask("import.list")["imports"][0]["import"]))
-    check(node.ask("import.list")["imports"][1]["state"] == "undone", "the first mirror is not undone")
+    check(node.ask("import.list")["imports"][1]["state"] == "undone",
+          "the first mirror is not undone")
     check_warning(node, False, "edit", listed, "city=Metz")
 
     rows[2] = rows[2].replace("yes", "no")
@@ -113,7 +121,8 @@ def check_a_mirror(node, server, browser):
                   ("edit", ids["M2"], "status=suspended")):
         check_warning(node, False, *words)
     runs(node, "--again", changed=0)
-    for words in (("renew", listed), ("edit", ids["M2"], "mail=yes"), ("edit", ids["M3"], "status=left"),
+    for words in (("renew", listed), ("edit", ids["M2"], "mail=yes"),
+                  ("edit", ids["M3"], "status=left"),
                   ("remove", ids["M4"], "--confirm"), ("restore", ids["M19"])):
         check_warning(node, True, *words)
     for field in ("city", "notes"):
