@@ -62,7 +62,9 @@ void warnings_report_fields(struct session *session, const struct options *optio
         if (!is_shared(who_sees, name))
             (void)json_object_set(private, name, value);
     }
-    warnings_report_unknown(options, private, "it stays in this chapter");
+    warnings_report_unknown(
+        options, private,
+        "it stays in this chapter and affects neither mailings nor the class");
     if (mail[0] != '\0' && !mail_is_refused(slice_of_text(mail)) &&
         strcasecmp(mail, "yes") != 0)
         report_warning(options, "the field \"mail\" is only for unsubscribing (mail=no). Put "

@@ -1,30 +1,19 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* facets.c - Pass on "members.facets", and add which custom field holds last names.
+/* facets.c - Pass on "members.facets", and add which custom field holds last names or a consent.
  *
  * The daemon cannot tell, because only the importer knows such names in each language. */
 #include "client/web/endpoints.h"
 
-#include <string.h>
-
-#include "client/import/languages/vocabulary.h"
+#include "client/import/languages/headers.h"
 #include "client/output/json.h"
 
-/* An import may be running in another thread, which rules out header_meaning(). */
-static bool holds_last_names(const char *field)
-{
-    struct vocabulary_meaning meanings[VOCABULARY_MEANINGS_MAX];
-
-    return vocabulary_meanings("column", slice_of_text(field), meanings) > 0 &&
-           strcmp(meanings[0].list, "last_name") == 0;
-}
-
-/* {chapter?, name?} -> the daemon's answer, with last_names? */
+/* {chapter?, name?} -> the daemon's answer, with last_names? and each field's consent? */
 void endpoint_facets(const struct visitor *visitor, struct reply *reply, json_t *args,
                      struct http_answer *out)
 {
     json_t *result = NULL;
     enum exit_code exit_code;
-    const json_t *row;
+    json_t *row;
     size_t at;
 
     (void)visitor;
@@ -36,10 +25,11 @@ void endpoint_facets(const struct visitor *visitor, struct reply *reply, json_t 
     }
     json_array_foreach(json_object_get(result, "fields"), at, row)
     {
-        if (holds_last_names(json_text(row, "field"))) {
+        if (header_usually_holds(json_text(row, "field"), HEADER_CONSENTS))
+            (void)json_object_set_new(row, "consent", json_true());
+        if (header_usually_holds(json_text(row, "field"), "last_name") &&
+            json_object_get(result, "last_names") == NULL)
             (void)json_object_set(result, "last_names", json_object_get(row, "field"));
-            break;
-        }
     }
     reply_json(out, 200, result);
 }

@@ -7,6 +7,7 @@
 #include "client/commands/command.h"
 #include "client/commands/confirm.h"
 #include "client/commands/written.h"
+#include "client/import/languages/headers.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -99,6 +100,8 @@ static enum exit_code apply_one(struct session *session, json_t *args, json_t *o
     json_t *reply = NULL;
     json_t *result;
     enum exit_code code;
+    const char *name;
+    json_t *value;
 
     (void)json_object_set_new(args, "ops", json_pack("[o]", operation));
     (void)warnings_report_mirror(session, json_object_get(args, "ops"));
@@ -108,6 +111,13 @@ static enum exit_code apply_one(struct session *session, json_t *args, json_t *o
     result = json_array_get(json_object_get(reply, "results"), 0);
     warnings_report_fields(session, session_options(session), json_text(result, "id"),
                            json_object_get(operation, "fields"));
+    json_object_foreach(json_object_get(operation, "fields"), name, value)
+    {
+        if (header_usually_holds(name, HEADER_CONSENTS))
+            report_warning(session_options(session),
+                           "\"%s\" does not unsubscribe anyone. To do that, set mail=no.",
+                           name);
+    }
     written_explain_older(reply, operation, result);
     if (json_flag(result, "ok"))
         print_applied(session, result, done);

@@ -9,6 +9,7 @@
 #include "client/import/interpret/columns.h"
 #include "client/import/interpret/doubts.h"
 #include "client/import/languages/choices.h"
+#include "client/import/languages/page_headings.h"
 
 /* Return the column with a field, unless it is empty or the user has chosen it. */
 static size_t find_checked(const struct survey *survey, enum column_holds holds)
@@ -23,7 +24,9 @@ static size_t find_checked(const struct survey *survey, enum column_holds holds)
 
 static bool is_named(const struct survey *survey, size_t at, const char *name)
 {
-    return claims_is_named(columns_cell(survey->header, at), name);
+    return claims_is_named(page_heading_field(page_headings_language(survey->header),
+                                              columns_cell(survey->header, at)),
+                           name);
 }
 
 /* Ask, and keep the column out of the way of the checks that its cells would fail. */
@@ -103,8 +106,8 @@ static void check_short_names(struct survey *survey)
         const struct survey_column *column = &survey->column[i];
 
         if ((column->holds == HOLDS_EMAIL || column->spare == HOLDS_EMAIL) &&
-            column->filled > 0 && column->profile.shapes[SHAPE_ADDRESS] == 0 &&
-            is_named(survey, i, "mail"))
+            (column->filled > 0 || survey->verbatim) &&
+            column->profile.shapes[SHAPE_ADDRESS] == 0 && is_named(survey, i, "mail"))
             becomes(survey, i, HOLDS_MAIL);
     }
     if (chapter != COLUMN_NONE &&

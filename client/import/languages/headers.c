@@ -11,6 +11,7 @@
 #include <unistr.h>
 
 #include "client/import/languages/key.h"
+#include "proto/base/words.h"
 
 #define HEADER_SIZE_MAX 400 /* longer names are not cut into parts */
 #define PARTS_MAX 8
@@ -306,4 +307,12 @@ uint64_t header_languages(const struct slice *names, size_t count)
         }
     }
     return twice;
+}
+
+bool header_usually_holds(const char *field, const char *lists)
+{
+    struct vocabulary_meaning meanings[VOCABULARY_MEANINGS_MAX];
+
+    return vocabulary_meanings("column", slice_of_text(field), meanings) > 0 &&
+           words_contain(lists, meanings[0].list);
 }

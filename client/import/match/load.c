@@ -131,6 +131,7 @@ enum exit_code load_members(struct import *import, bool all)
     exit_code = all ? take_all(import, &own) : take_wanted(import, &own);
     if (exit_code != EXIT_OK)
         return exit_code;
+    columns_drop_copies(&import->columns, import->row_values);
     if (columns_finish(&import->columns, reason) != OK)
         return rows_report_columns(import, reason);
     import->erased_unknown = own.erased_unknown;

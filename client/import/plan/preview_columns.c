@@ -14,6 +14,7 @@
 #include "client/import/interpret/row_status.h"
 #include "client/import/state.h"
 #include "client/import/text.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 #include "proto/members/application.h"
 #include "proto/members/person.h"
@@ -76,6 +77,7 @@ struct value {
     unsigned effects; /* that all those rows have */
     struct text cell;
     struct text stored; /* in the column's own field */
+    struct text given;  /* in the field that the column also gives */
 };
 
 struct example {
@@ -87,6 +89,7 @@ struct example {
 struct column {
     enum column_holds holds;
     size_t place; /* the canonical column, or COLUMN_NONE */
+    size_t gives; /* the same for the class or the chapters, if read from this column */
     uint64_t filled;
     bool settled; /* no better example is looked for */
     struct example examples[2];
@@ -115,6 +118,7 @@ static size_t place_of(const struct import *import, size_t column)
 
 struct preview_columns *preview_columns_new(const struct import *import, size_t mail)
 {
+    const struct reading *reading = values_reading(import->row_values);
     const size_t count = csv_reader_header(import->reader)->count;
     struct preview_columns *columns =
         calloc(1, sizeof *columns + count * sizeof *columns->column);
@@ -125,7 +129,13 @@ struct preview_columns *preview_columns_new(const struct import *import, size_t 
         columns->mail = mail;
         column->holds = values_holds(import->row_values, i);
         column->place = place_of(import, i);
-        if (!meanings[column->holds].counted)
+        column->gives = i == reading->class_at ? columns_place(&import->columns, CLASS_FIELD)
+                        : i == reading->chapters_at
+                            ? columns_place(&import->columns, APPLIES_TO_FIELD)
+                            : COLUMN_NONE;
+        if (column->gives == column->place)
+            column->gives = COLUMN_NONE;
+        if (!meanings[column->holds].counted && column->gives == COLUMN_NONE)
             continue;
         columns->any_counted = true;
         if ((column->values = calloc(VALUES_MAX + 1, sizeof *column->values)) == NULL) {
@@ -207,6 +217,7 @@ static void count_value(struct column *column, struct slice cell, const struct c
     if (value->rows++ == 0) {
         keep_text(&value->cell, cell);
         keep_text(&value->stored, columns_cell(row, column->place));
+        keep_text(&value->given, columns_cell(row, column->gives));
         value->effects = effects;
     }
     value->effects &= effects;
@@ -355,6 +366,10 @@ static void explain_value(const struct preview_columns *columns, const struct im
         append(out, ", ", _("ends the membership on that date"));
     if (no_mail)
         append_effect(out, "mail=", "no", value->effects & EFFECT_NO_MAIL);
+    if (value->given.size > 0 && value != &column->values[VALUES_MAX]) {
+        append(out, ", ", import->columns.column[column->gives].name);
+        text_add(out, MEANING_SIZE, "=%.*s", READING_TEXT(bytes_of(&value->given)));
+    }
 }
 
 /* List the counted values, with the most frequent first. */
@@ -426,6 +441,8 @@ static json_t *describe_meaning(const struct import *import, const struct column
 
     if (meaning != NULL)
         append(text, "", _(meaning));
+    if (column->gives != COLUMN_NONE)
+        append(text, "; ", import->columns.column[column->gives].name);
     if (is_extra(import, field))
         append_extra(text, field, header);
     else if (field != NULL && meaning == NULL)

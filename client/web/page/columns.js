@@ -53,7 +53,8 @@ function storedText({ field }, stored) {
     }
     /* The importer lists a value's effects as "status=left, mail=no". */
     const effects = stored.replace("mail=no", _("Unsubscribed")).replace(
-        field === "status" ? /^(\w+)/ : /\bstatus=(\w+)/, (all, word) => Object.hasOwn(statuses, word) ? statuses[word] : all);
+        field === "status" ? /^(\w+)/ : /\bstatus=(\w+)/, (all, word) => Object.hasOwn(statuses, word) ? statuses[word] : all)
+        .replace(/member_class=none$/, _("No class")).replace(/applies_to=none$/, _("No chapter")).replace(/(member_class|applies_to)=/, "");
 
     return effects === stored ? fieldValue(field, stored) : effects;
 }
@@ -68,22 +69,20 @@ function drawExamples(column) {
               column.other_rows > 0 && drawOne(_("other values"), column.other_stored, column.other_rows));
 }
 
-function drawMeaning(list, { name, holds, at, read }) {
-    const options = groups.map(([label, choices]) =>
-        el("optgroup", { label }, drawOptions(Object.entries(choices), holds)));
+/* The map names the columns of the classes and of the chapters in lines of their own. */
+function drawMeaning(list, picture, { name, holds, at, read }) {
+    const roles = [["member_class", _("Class"), picture.class_column], ["applies_to", _("Chapters applied to"), picture.chapter_column]]
+        .filter(([, , column]) => column !== undefined);
+    const role = roles.find(([, , column]) => column === at)?.[0];
+    const options = groups.map(([label, choices]) => el("optgroup", { label },
+        drawOptions([...Object.entries(choices), ..."status" in choices ? roles : []], role ?? holds)));
+    const choose = (chosen) => list.choose({
+        map: picture.map.filter((line) => line !== mapLine(holds, name)),
+        answers: [...role ? [mapLine(role, "none")] : [], mapLine(chosen, name)] }, `#column-${at}`);
 
     return el("div", {},
-        drawSelect(`column-${at}`, name, [!meanings.has(holds) && drawOptions([[holds, fieldName(holds)]], holds),
-                                          options], (chosen) => list.answer(mapLine(chosen, name), `#column-${at}`)),
+        drawSelect(`column-${at}`, name, [!meanings.has(holds) && drawOptions([[holds, fieldName(holds)]], holds), options], choose),
         read?.fill_only && el("p", { class: "hint" }, _("Only fills in an empty field.")));
-}
-
-/* The columns of the classes and of the chapters keep their other meaning, so they are chosen apart from the table. */
-function drawColumnChoice(list, { columns }, { id, field, label, none, chosen }) {
-    const options = [[-1, none], ...columns.map(({ name }, at) => [at, name])].filter(([, name]) => name !== "");
-
-    return chosen !== undefined && el("label", {}, label, drawSelect(id, label, drawOptions(options, chosen),
-        (at) => list.answer(mapLine(field, columns[at]?.name ?? "none"), `#${id}`)));
 }
 
 function drawFormat(list, picture) {
@@ -98,10 +97,6 @@ function drawFormat(list, picture) {
         picture.sheet && el("label", {}, _("Sheet"), el("input", { id: "sheet", value: picture.sheet,
             onchange: (event) => list.answer(mapLine("sheet", event.target.value), "#sheet") })),
         drawChoice("dates", _("Dates"), orders, dates),
-        drawColumnChoice(list, picture, { id: "class-column", field: "member_class", label: _("Class"),
-                                          none: _("No column has the class"), chosen: picture.class_column }),
-        drawColumnChoice(list, picture, { id: "chapter-column", field: "applies_to", label: _("Chapters applied to"),
-                                          none: _("No column has the chapters"), chosen: picture.chapter_column }),
         encoding !== undefined && !/\.(xlsx|xlsm|ods)$/i.test(list.draft.name) &&
             drawChoice("encoding", _("Character encoding"), found.map((name) => [name, name]), encoding));
 }
@@ -114,7 +109,7 @@ export function drawColumns(list, picture) {
         el("h2", { id: "columns", tabindex: "-1" }, _("How the file is read")), drawFormat(list, picture),
         table(_("Columns"), [
             [_("Column"), ({ name }) => el("bdi", {}, name)],
-            [_("Import as"), (column) => drawMeaning(list, column)],
+            [_("Import as"), (column) => drawMeaning(list, picture, column)],
             [_("Examples"), ({ read, example }) => read ? drawExamples(read) : el("bdi", {}, example ?? "")],
         ], columns, { download: false }));
 }

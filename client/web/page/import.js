@@ -16,11 +16,14 @@ import { sendList } from "./server.js";
 import { drawAdded, drawChanged, drawDoubtful, drawRejected, drawSums, drawTotals, drawWaiting, waitingCount }
     from "./understood.js";
 
-function importLabel({ added, changed }) {
+function importLabel({ added, changed, read }, waits) {
     const count = added + changed;
 
     if (count === 0) {
         return _("Answer the questions");
+    }
+    if (waits) {
+        return fill(_("Import only {count} of {total} rows"), { count: number(count), total: number(read) });
     }
     return fill(changed === 0 ? n_("Import {count} member", "Import {count} members", count)
                               : n_("Import {count} change", "Import {count} changes", count),
@@ -108,8 +111,8 @@ class Preview {
 
         return [
             this.drawHeading(_("Preview of {file}"), hasWork && !this.page.readOnly &&
-                el("button", { type: "button", id: "import", class: "main", onclick },
-                   el("span", {}, importLabel(picture)))),
+                el("button", { type: "button", id: "import", class: waits ? "" : "main", onclick },
+                   el("span", {}, importLabel(picture, waits)))),
             problems,
             el("div", { class: "apart" }, drawSums(picture), el("p", { class: "detail" },
                 hasWork ? _("Nothing has been saved yet.")

@@ -86,10 +86,13 @@ function drawGroups(draft, values, facets, classes, page, chapters) {
     };
 
     const isCustom = (name) => name in values && !values.hq_version;
-    const groups = groupsOf([...fields].filter((name) => isCustom(name) || isPlainField(name, page)));
+    const isConsent = (name) => facets.fields.some((other) => other.field === name && other.consent);
+    const groups = groupsOf([...fields].filter((name) => !isConsent(name) && (isCustom(name) || isPlainField(name, page))));
 
     return groups.map(({ key, title, fields: names }) => el("section", { class: `card ${key}` },
-        el("h2", {}, title), el("div", { class: "controls" }, names.map(drawField), key === "own" && adder,
+        el("h2", {}, title),
+        key === "own" && names.length > 0 && el("p", { class: "hint" }, _("These fields do not unsubscribe a member, and change neither the class nor the chapter.")),
+        el("div", { class: "controls" }, names.map(drawField), key === "own" && adder,
             key === "membership" && chapters.length > 1 && addControl(draft, "applies_to", "", { options: chapters, hint: sharingHint }).element)));
 }
 
