@@ -27,6 +27,7 @@
 #include "daemon/gate/linked.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/gate/mirror_mark.h"
+#include "daemon/gate/origin.h"
 #include "daemon/hq/chapters.h"
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/epochs.h"
@@ -284,8 +285,9 @@ static enum status open_parts(struct node *node)
         return status;
     start_timers(node);
     if ((status = load_node(node)) != OK || (status = mirror_mark_load(node)) != OK ||
-        (status = census_upgrade(node)) != OK || (status = epoch_check_marker(node)) != OK ||
-        (status = found_roster(node)) != OK || (status = last_backup_load(node)) != OK)
+        (status = origin_load(node)) != OK || (status = census_upgrade(node)) != OK ||
+        (status = epoch_check_marker(node)) != OK || (status = found_roster(node)) != OK ||
+        (status = last_backup_load(node)) != OK)
         return status;
     if ((status = open_transport(node)) != OK)
         return status;

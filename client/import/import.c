@@ -75,7 +75,8 @@ static enum exit_code match_and_plan(struct import *import)
         return exit_code;
     if (preview_new(import, &import->preview) != OK)
         return state_no_memory(import);
-    tell_notices_early(import);
+    if (import->apply) /* a preview begins with its outcome */
+        tell_notices_early(import);
     if ((exit_code = decide_matches(import)) != EXIT_OK)
         return exit_code;
     /* Only now is it known whether a question about categories asks for the classes too. */
@@ -132,7 +133,10 @@ static enum exit_code apply(struct import *import)
 {
     enum exit_code exit_code;
 
-    tell_notices(import);
+    if (import->apply)
+        tell_notices(import);
+    if ((exit_code = absent_note_listed(import)) != EXIT_OK)
+        return exit_code;
     import->counts.added = import->requests.prechecked[REQUEST_ADD];
     import->counts.changed = import->requests.prechecked[REQUEST_CHANGE];
     import->counts.lapsed = import->requests.prechecked[REQUEST_LAPSE];
@@ -170,6 +174,8 @@ static enum exit_code run(struct import *import)
         if (exit_code == EXIT_OK)
             exit_code = rejects_code;
     }
+    if (import->notices.status == OK)
+        import->notices.status = import->held.status;
     if (exit_code == EXIT_OK && import->notices.status != OK)
         exit_code = state_spool_failed(import, import->notices.status);
     if (exit_code != EXIT_OK) {
@@ -281,6 +287,7 @@ static enum exit_code attempt(struct session *session, const struct import_setti
     refusals_done(&import->stale);
     questions_done(&import->questions);
     notices_done(&import->notices);
+    notices_done(&import->held);
     free(import);
     return exit_code;
 }

@@ -31,7 +31,8 @@ struct import_counts {
     uint64_t absent;    /* active members that no row matches */
     uint64_t lapsed;    /* absent members that --absent lapse marked */
     uint64_t removed;   /* absent members of any status that a mirror removed */
-    uint64_t outsiders; /* absent members who came another way than by a mirrored list */
+    uint64_t outsiders; /* absent members who came another way than by a list */
+    uint64_t dropped;   /* active members who have dropped out of the list */
     uint64_t warnings;  /* notices that row_dates.h has added */
     uint64_t different[DIFFERENCE_KINDS]; /* only when comparing */
 };
@@ -115,8 +116,10 @@ struct import {
 
     struct preview *preview;
     struct notices notices;
+    struct notices held; /* lines that a view shows only after the outcome */
     struct questions questions;
     struct import_counts counts;
+    bool lists_outsiders;       /* a row matches a member whom no list has had */
     bool many_absent;           /* too many members would lapse or be removed */
     bool rejects_may_be_absent; /* a rejected row may belong to one of those members */
     uint64_t unknown_rejects;   /* rejected rows that could belong to any member */

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "client/csv/reader.h"
+#include "client/import/plan/preview.h"
 #include "client/import/questions/remember.h"
 #include "client/import/read/row_place.h"
 #include "client/import/text.h"
@@ -107,6 +108,9 @@ static void note_result(void *context, struct import *import)
     uint64_t offset = 0;
 
     note_header(pass, import);
+    if (import->lock->plan == 0) /* a dry run */
+        (void)json_object_set_new(pass->details, "preview",
+                                  json_pack("{s:o}", "outcome", preview_outcome(import)));
     pass->finished = true;
     pass->counts = import->counts;
     pass->number = import->number;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* facets.c - Pass on "members.facets", and add which custom field holds last names or a consent.
+/* facets.c - Pass on "members.facets", and add which fields hold last names or a consent.
  *
  * The daemon cannot tell, because only the importer knows such names in each language. */
 #include "client/web/endpoints.h"

@@ -145,6 +145,7 @@
       TAKES(since), READS)                                                                     \
     X("import.limits", control_import_limits, 0, 0, READS)                                     \
     X("import.list", control_import_list, 0, 0, READS)                                         \
+    X("import.listed", control_import_listed, TAKES(ids), TAKES(ids), WRITES)                  \
     X("import.lock", control_import_lock, 0, 0, READS)                                         \
     X("import.undo", control_import_undo,                                                      \
       TAKES(cursor) | TAKES(dry_run) | TAKES(import) | TAKES(time), TAKES(import), WRITES)     \

@@ -14,6 +14,7 @@
 #include "daemon/gate/mirror_mark.h"
 #include "daemon/gate/movers.h"
 #include "daemon/gate/numbers.h"
+#include "daemon/gate/origin.h"
 #include "daemon/gate/policy.h"
 #include "daemon/gate/returns.h"
 #include "daemon/io/clock.h"
@@ -50,7 +51,8 @@ static enum status store(struct node *node, const struct write_op *op, const cha
     /* The other side's facts cannot spoil a plan. */
     if (policy_of(op)->link != LINK_SET)
         import_lock_note(node, op, result->id);
-    return movers_note(node, op);
+    status = origin_note(node, op, result->id);
+    return status == OK ? movers_note(node, op) : status;
 }
 
 /* Let nobody create a field whose name is reserved for the daemon. */

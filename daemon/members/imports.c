@@ -29,7 +29,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define BULK_MARK_BASE (UINT64_C(1) << 48)
 #define VALUE_SIZE_MAX (IMPORT_FILE_SIZE + IMPORT_WHO_SIZE + 128)
 
 _Static_assert(IMPORT_WHO_SIZE <= STORE_WHO_SIZE, "a range must fit the author of an import");

@@ -14,6 +14,7 @@
 #define HISTORY_BY_HQ "headquarters" /* the same for a linked member who follows HQ's record */
 #define HISTORY_BY_ANSWER "chapters" /* the same for the answers in HQ's record */
 #define HISTORY_OP_MARK "import" /* an entry that marks the one before it (members/imports.h) */
+#define BULK_MARK_BASE (UINT64_C(1) << 48) /* added to the number in a bulk change's mark */
 
 struct node;
 struct store_txn;

@@ -13,7 +13,7 @@
 
 struct sketch {
     uint32_t seq;
-    uint32_t shape;             /* a hash of the names of the custom fields; 0: none */
+    uint32_t shape; /* a hash of the custom field names, the class and whether it expires */
     uint16_t keys[SKETCH_KEYS]; /* short hashes; 0: none */
     bool active;
     bool skippable; /* otherwise the row must always be read */

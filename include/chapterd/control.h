@@ -96,6 +96,7 @@
     X("bulk.undo", "undo a bulk change, except where the data has changed since")              \
     X("import.begin", "start an import and return its number")                                 \
     X("import.check", "list the changes of an import that would be refused")                   \
+    X("import.listed", "note that a list has had these members")                               \
     X("import.edits", "list the members that were edited since a time")                        \
     X("import.limits", "return the limits within which an import needs no check")              \
     X("import.list", "list the imports of the last 30 days")                                   \

@@ -16,6 +16,10 @@
 /* The same, and only the list has set mail=no, so the list can also take that back. */
 #define MIRRORED_NO_MAIL "yes, with mail=no"
 
+/* What daemon/gate/origin.h has noted.  "members.list" shows it under this key. */
+#define ORIGIN_KEY FIELD_INTERNAL_PREFIX "origin"
+enum member_origin { ORIGIN_UNNOTED, ORIGIN_OUTSIDE, ORIGIN_LISTED };
+
 static inline const char *mirrored_field(bool has_old_marks)
 {
     return has_old_marks ? MIRRORED_OLD_FIELD : MIRRORED_FIELD;

@@ -41,6 +41,19 @@ def outcome(node, path, *options):
     return {"exit": code, "rejects": rejects, **result}
 
 
+def check_outcome(node, dry):
+    """Compare a dry run's outcome with the chapter after the import."""
+    everyone = node.json("export")
+    active = [x for x in everyone if x["status"] == "active"]
+    counted = sum(x["memberships"] for x in node.json("counts", "--by", "chapter")["rows"]
+                  if everyone and x["key"] == everyone[0]["chapter"])
+    names = [x["name"] for x in node.json("classes")]
+    classes = [x["member_class"] if x.get("member_class") in names else "none" for x in active]
+    real = {"members": counted, "never_expire": sum(not x.get("expires") for x in active),
+            "classes": {name: classes.count(name) for name in names and names + ["none"]}}
+    check(dry["preview"]["outcome"] == real, (dry["preview"]["outcome"], real))
+
+
 def compare(node, path, *options):
     before = members(node), node.json("import", "list")
     dry = outcome(node, path, *options)
@@ -51,6 +64,7 @@ def compare(node, path, *options):
             SEED, key, dry[key], real[key]))
     after = members(node)
     check(len(after) == len(before[0]) + dry["added"], "the number of members")
+    check_outcome(node, dry)
     stored = [{k: v for k, v in m.items() if k not in ("id", "chapter", "seq", "updated")}
               for m in after.values()]
     for row in dry["preview"]["rows"]:

@@ -253,6 +253,10 @@ class Node:
         _, out, _ = self.ctl("members", "apply", "-", "--confirm", stdin=text, check=False)
         return [json.loads(line) for line in out.splitlines()]
 
+    def note_all_listed(self):
+        """Let the members who were added by hand drop out of a list, as if one had had them."""
+        self.ask("import.listed", ids=[x["id"] for x in self.json("export")])
+
     def add(self, **fields):
         return self.apply([{"op": "put", "fields": fields}])[0]
 

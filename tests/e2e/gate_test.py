@@ -133,6 +133,7 @@ def test_writes_between_a_plan_and_its_changes():
         ann, dee, eve, gus = (add(hq, **person(name, expires="2080-12-31"))
                               for name in (ANN, DEE, EVE, "Gus Hart"))
         add(hq, name="Hal Iver")
+        hq.note_all_listed()
         path = save(hq, [person(name, number, city="Lyon", expires=SOON)
                          for number, name in enumerate((ANN, BOB, CID, DEE, "Ida Jung"))])
 
@@ -264,6 +265,7 @@ def test_a_merged_row_keeps_its_member_from_lapsing():
         hq = f.hq
         keep, other, _ = (add(hq, **person(name, n)) for n, name in enumerate((ANN, BOB, CID)))
         hq.ctl("members", "merge", keep, other)
+        hq.note_all_listed()
         equal(imported(hq, [person(BOB, 1)], "--absent", "lapse", "--force")["lapsed"], 1)
         equal(by_name(hq, "status"), [(ANN, "active"), (CID, "lapsed")])
         for ends in ((SOON, SOON), (PAST, SOON), (PAST, LATE), (LATE, PAST)):

@@ -5,6 +5,7 @@ import re
 
 from api import api_of, equal
 from applying import approve, begin_applications, linked, members, sign_up
+from dry_run_test import check_outcome
 from federation import Federation, check, main, wait_until
 from import_classes_test import NAMES, codes, give, listed
 from list_server import ListServer, alarms, runs, written
@@ -191,8 +192,11 @@ def check_entering(hq, fr, api, tool):
     equal((result["added"], result["removed"]), (1, 2))  # Dee and Fay came from a list.
     until(lambda: sorted(x["id"] for x in fr.json("import", "review")),
           sorted(linked(fr, person, status="pending")["id"] for person in people[3:]), "questions")
+    load(fr, [eva], "--apply")
     for lapsed in 1, 0:  # HQ charges Eva, so only the chapter's layer lapses.
-        equal(load(fr, rows, "--absent=lapse", "--apply")["lapsed"], lapsed)
+        result = load(fr, rows, "--absent=lapse", "--apply")
+        equal(result["lapsed"], lapsed)
+        check_outcome(fr, result)
 
 
 def test_a_chapter_that_mirrors_its_own_tool():

@@ -4,6 +4,7 @@
 import json
 import os
 
+from dry_run_test import check_outcome
 from federation import Federation, check, main
 from list_server import ListServer, runs, stops
 from page_server import page_of
@@ -29,7 +30,10 @@ def give(node, text, *answers, options=("--apply",)):
         file.write(text)
     _, out, err = node.ctl("--json", "import", path, *options, *("--answer=" + x for x in answers),
                            check=False)
-    return json.loads(out or err)
+    result = json.loads(out or err)
+    if result.get("applied"):
+        check_outcome(node, result)
+    return result
 
 
 def stored(node, field="member_class"):
@@ -86,6 +90,10 @@ def check_terminal(node):
     terminal.read(20, "3 changed")
     terminal.process.wait()
     check(stored(node) == ["senior", None, None], stored(node))
+    check(stored(node, "Group") == [None] * 3, "the column is stored only as the class")
+    text = node.ctl("import", path, "--answer=class student = Elms")[1]
+    check(text.startswith("Active members after the import: 2. Of these, never expiring: 2.\n") and
+          text.index("1 senior, 1 student") < text.index("change ") < text.index("=student"), text)
     check(stored(node, "status")[2] == "left", "the same question says who is a member")
 
 
@@ -105,6 +113,16 @@ def check_source(node):
         stops(node, "question")
 
 
+def check_consent_copy(node):
+    give(node, listed("Newsletter", "yes", "no", "yes"))
+    check((stored(node, "mail"), stored(node, "Newsletter")) == ([None, "no", None], [None] * 3),
+          "one column becomes one field")
+    error = node.ctl("members", "edit", stored(node, "id")[0], "Newsletter=no")[2]
+    check("set mail=no" in error, error)
+    give(node, listed("Newsletter", "yes", "no", "no"))
+    check(stored(node, "Newsletter") == ["yes", "no", "no"], "a field in use stays current")
+
+
 def test_classes():
     with Federation() as f, page_of(f.hq) as page:
         page.enter()
@@ -113,6 +131,7 @@ def test_classes():
         check_export(f.hq, page)
         check_terminal(f.hq)
         check_source(f.hq)
+        check_consent_copy(f.hq)
 
 
 def test_a_source_is_not_asked():

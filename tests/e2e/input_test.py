@@ -146,6 +146,7 @@ def test_files_that_cannot_be_taken():
         pipe = os.path.join(f.dir, "pipe.csv")
         os.mkfifo(pipe)
         refused(import_path(pipe), FAILED, "not a regular file", "save")
+        f.hq.note_all_listed()
         # a header alone says so, and is no reason to end anybody's membership
         code, out, err, _ = files.give("header.csv", b"name,city\n", "--apply")
         check(code == OK and "0 rows" in out, out + err)

@@ -57,6 +57,7 @@ def test_half_a_year_later():
                              "Cid Dee": {"status": "lapsed"}, "Eve Fox": {"email": "e@x.org"},
                              "UNESCO": {}, "Gus Hay": {"email": "g@x.org"}}.items():
             check(f.hq.add(name=name, **fields)["ok"], name)
+        f.hq.note_all_listed()
         path = write(f, "a.csv", "name,email,expires,No Bulk Emails", "Ann Bee,,2099-12-31,",
                      "Cid Dee,,,", "Eva Fuchs,e@x.org,,Yes", "UNESCO,,,", "PARIS,,,",
                      "Ida Jay,i@x.org,2099-12-31,", "Kim Low,k@x.org,2099-12-31,")

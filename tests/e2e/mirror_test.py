@@ -11,6 +11,7 @@ import os
 import random
 
 from api import Api, new_token
+from dry_run_test import check_outcome
 from federation import CLEARED, Federation, check, main
 from list_server import ListServer, alarms, runs, stops, written
 from page_server import page_of
@@ -259,6 +260,27 @@ def test_a_second_record_from_a_join_form_changes_nothing():
         check(written(f.hq) == before, "the listed member was replaced")
 
 
+def check_only_the_listed_lapse(node, rows):
+    rows = [{"name": x["name"], "email": x["email"]} for x in rows]
+    zoe = {"name": "Zoe Quist", "email": "zoe@example.org"}
+    node.add(**zoe)
+    load(node, rows + [zoe])
+    result = load(node, rows, "--absent=lapse", "--apply")
+    check(result["lapsed"] == 0 and "not-in-list" in codes(result), result)
+    before = written(node), members(node), node.json("import", "list")
+    load(node, rows + [zoe], "--apply")
+    check((written(node), members(node), node.json("import", "list")) == before, "a visible change")
+    check_outcome(node, load(node, rows, "--absent=lapse", "--apply"))
+    check(named(node, zoe["name"])["status"] == "lapsed", "the list has had her")
+
+
+def check_outcome_of_a_return(node, rows):
+    rows = [{"name": x["name"], "email": x["email"]} for x in rows]
+    node.ctl("members", "edit", named(node, rows[-1]["name"])["id"], "expires=" + day(90))
+    for listed in rows[:-1], rows:
+        check_outcome(node, mirror(node, listed))
+
+
 def test_guards():
     with Federation() as f, ListServer() as server:
         node, rows = f.hq, roster(20)
@@ -344,6 +366,7 @@ def test_an_update_ends_outdated_facts():
               "the member rejoins")
         check(update([], "--absent", "lapse")[0] == "lapsed", "one of twelve needs no --force")
         check(update([{}], "--absent", "lapse")[0] == "active", "the member returns")
+        check_only_the_listed_lapse(node, rows)
 
         ana = {"name": rows[0]["name"], "email": rows[0]["email"]}
         load(node, [{**ana, "expires": "2020-06-30"}], "--apply")
@@ -352,6 +375,7 @@ def test_an_update_ends_outdated_facts():
         check((member["status"], member.get("expires")) == ("active", None), member)
         node.ctl("members", "edit", member["id"], "status=pending")
         check("still-pending" in codes(load(node, [ana])), "an applicant stays pending unsaid")
+        check_outcome_of_a_return(node, rows)
         load(node, [{**ana, "joined": "2024-13-14", "mail": "no"}], "--apply", status=(4,))
         check(named(node, ana["name"]).get("mail") == "no", "a rejected row's unsubscription")
 

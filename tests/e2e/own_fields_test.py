@@ -7,7 +7,7 @@ from classes_test import import_text, is_refused
 from federation import BIN, Federation, check, main
 from former import former_programs
 from gate_test import ANN, BOB, imported, person
-from mirror_test import mirror, named, roster
+from mirror_test import load, mirror, named, roster
 
 FIRST = {"mirrored": "yes", "member_class": "gold", "applies_to": "newsletter", "hq_link": "home"}
 SECOND = {"mirrored": "2024", "member_class": "Silver B", "applies_to": "lu et approuve",
@@ -70,9 +70,14 @@ def test_the_marks_of_the_last_release_hold():
         hq, rows = f.hq, roster(3, Newsletter="no")
         add(hq, **{name: rows[0][name] for name in ("name", "email")})
         mirror(hq, rows)
+        load(hq, [person(ANN)], "--apply")
+        add(hq, **person(BOB))
         hq.stop()
         hq.bin = BIN
         hq.start()
+        load(hq, [{"name": x["name"], "email": x["email"]} for x in rows], "--absent=lapse",
+             "--apply")
+        equal([named(hq, name)["status"] for name in (ANN, BOB)], ["lapsed", "active"])
         equal(mirror(hq, rows)["changed"], 0)
         mirror(hq, [{**row, "Newsletter": "yes"} for row in rows[1:]])
         equal(named(hq, rows[0]["name"]), None)

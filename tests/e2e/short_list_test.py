@@ -89,6 +89,10 @@ def fill(f):
 def test_the_same_from_few_bytes():
     with Federation() as f:
         path = fill(f)
+        f.hq.ctl("classes", "set", "student=vote", "senior=vote")
+        sums(f.hq, write(f, "classes.csv", "name,member_class,expires,status\n" + "".join(
+            "Classed %s,%s,%s,active\n" % (chr(65 + n) * 5, ("student", "senior", "")[n % 3],
+                                           "2050-01-01" * (n % 2)) for n in range(20))), "--apply")
         garbled = write(f, "garbled.csv", "name,phone,hat\nZoÃ© Petit,01 23456789,red\n")
         for args in (("import", path, "-v"), ("--json", "import", path), ("import", garbled)):
             picked, few = relayed(f, *args)

@@ -150,6 +150,20 @@ static void print_with_notices(struct import *import, const json_t *object)
 
 /* --- rows --------------------------------------------------------------------------------- */
 
+/* A dry run holds its rows back until it has printed the outcome. */
+#define SHOW(import, ...)                                                                      \
+    ((import)->apply ? print_line(__VA_ARGS__)                                                 \
+                     : notices_add(&(import)->held, 0, NULL, "", __VA_ARGS__))
+
+static void print_held(void *context, struct import *import)
+{
+    struct notice line;
+
+    (void)context;
+    for (uint64_t offset = 0; notices_next(&import->held, &offset, &line) == OK;)
+        print_wrapped("", line.text);
+}
+
 /* Puts quotes around a text, and cuts it if it is too long for a line of output. */
 static const char *shorten(struct slice text, char *out, size_t out_size)
 {
@@ -171,7 +185,7 @@ static const char *shorten(struct slice text, char *out, size_t out_size)
     return out;
 }
 
-static void show_changes(const struct import *import, bool layered)
+static void show_changes(struct import *import, bool layered)
 {
     char old[VALUE_SHOWN + 8];
     char text[VALUE_SHOWN + 8];
@@ -183,9 +197,9 @@ static void show_changes(const struct import *import, bool layered)
             layered && (slice_equal(change->old, change->text) ||
                         !slice_equal(change->text, layers_get(&import->after, field).shown));
 
-        print_line("           %s: %s -> %s%s", field, shorten(change->old, old, sizeof old),
-                   shorten(change->text, text, sizeof text),
-                   is_covered ? _(" (HQ's record decides what is shown)") : "");
+        SHOW(import, "           %s: %s -> %s%s", field, shorten(change->old, old, sizeof old),
+             shorten(change->text, text, sizeof text),
+             is_covered ? _(" (HQ's record decides what is shown)") : "");
     }
 }
 
@@ -206,8 +220,8 @@ static void print_row(void *context, struct import *import, const struct csv_row
         return;
     progress_hide(&import->progress);
     if (action == PLAN_REJECT) {
-        print_line("%-8s %s: %s", _(words[action]), place_of(import, row->line, place),
-                   import->plan.reason);
+        SHOW(import, "%-8s %s: %s", _(words[action]), place_of(import, row->line, place),
+             import->plan.reason);
         return;
     }
     if (member != NULL)
@@ -217,8 +231,8 @@ static void print_row(void *context, struct import *import, const struct csv_row
     /* The name is shown as it will be stored. */
     json_auto_t *unnamed = row_place_add(import, row->line, json_pack("{s:s}", "name", ""));
 
-    print_line("%-8s %s: %s%s%s", _(words[action]), import_hint_place(unnamed, place),
-               shorten(name, shown, sizeof shown), member == NULL ? "" : "  ", id);
+    SHOW(import, "%-8s %s: %s%s%s", _(words[action]), import_hint_place(unnamed, place),
+         shorten(name, shown, sizeof shown), member == NULL ? "" : "  ", id);
     if (action == PLAN_CHANGE)
         show_changes(import, member != NULL && member->layered);
 }
@@ -233,8 +247,8 @@ static void print_refusal(void *context, struct import *import, const struct csv
     if (!for_people(print) || (print->refusals_shown++ >= SHOWN_MAX && !print->verbose))
         return;
     progress_hide(&import->progress);
-    print_line("%-8s %s: %s%s", _("refused"), place_of(import, row->line, place), reason,
-               import_hint(print->options, cause, hint));
+    SHOW(import, "%-8s %s: %s%s", _("refused"), place_of(import, row->line, place), reason,
+         import_hint(print->options, cause, hint));
 }
 
 /* --- sums --------------------------------------------------------------------------------- */
@@ -261,8 +275,8 @@ static void print_absent(const struct import *import)
     else if (import->lapse)
         print_line(ngettext("%" PRIu64 " active member is not in the file and would lapse",
                             "%" PRIu64 " active members are not in the file and would lapse",
-                            absent),
-                   absent);
+                            counts->lapsed),
+                   counts->lapsed);
     else if (absent > 0)
         print_line(
             ngettext("%" PRIu64 " active member is not in the file and is left unchanged",
@@ -389,8 +403,11 @@ static void print_result(void *context, struct import *import)
     const struct import_print *print = context;
     json_t *object;
 
+    if (for_people(print) && !import->apply)
+        preview_print_outcome(preview_outcome(import));
     print_notices(context, import);
     print_hidden_notices(print);
+    print_held(context, import);
     if (print->options->form == OUTPUT_TEXT) {
         print_hidden_rows(print);
         if (for_people(print))
@@ -416,6 +433,7 @@ static void print_result(void *context, struct import *import)
 struct import_view import_print_view(struct import_print *print)
 {
     return (struct import_view){ .context = print,
+                                 .asked = print_held,
                                  .noticed = print_notices,
                                  .planned = print_row,
                                  .refused = print_refusal,

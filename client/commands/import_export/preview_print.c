@@ -312,6 +312,18 @@ static void print_counts(const char *label, json_t *counts, size_t shown_max)
     putchar('\n');
 }
 
+void preview_print_outcome(json_t *outcome)
+{
+    print_line("Active members after the import: %lld. Of these, never expiring: %lld.",
+               (long long)json_count(outcome, "members"),
+               (long long)json_count(outcome, "never_expire"));
+    if (json_object_size(json_object_get(outcome, "classes")) > 0)
+        print_counts(_("class"), json_object_get(outcome, "classes"), SIZE_MAX);
+    putchar('\n');
+    (void)fflush(stdout); /* notices follow on standard error */
+    json_decref(outcome);
+}
+
 void preview_print_totals(const json_t *preview, bool verbose)
 {
     const json_t *totals = json_object_get(preview, "totals");

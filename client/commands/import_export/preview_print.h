@@ -12,5 +12,7 @@
 void preview_print_columns(const json_t *preview, bool verbose);
 void preview_print_rows(const json_t *preview);
 void preview_print_totals(const json_t *preview, bool verbose);
+/* Take ownership of outcome. */
+void preview_print_outcome(json_t *outcome);
 
 #endif

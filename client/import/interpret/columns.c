@@ -13,8 +13,6 @@
 
 #include "client/base/language.h"
 #include "client/csv/write.h"
-#include "client/import/interpret/reading.h"
-#include "client/import/interpret/values.h"
 #include "client/import/text.h"
 #include "proto/base/text_add.h"
 #include "proto/fields.h"
@@ -209,26 +207,6 @@ void columns_keep(struct import_columns *columns, struct slice member)
         if (mp_peek(&reader) == MP_STR)
             keep_spelling(columns, field);
         (void)mp_read_raw(&reader, SIZE_MAX);
-    }
-}
-
-void columns_drop_copies(struct import_columns *columns, const struct values *values)
-{
-    const struct reading *reading = values_reading(values);
-
-    for (size_t i = 0; i < columns->count && !reading->exported; i++) {
-        struct import_column *column = &columns->column[i];
-        const size_t at = values_source(values, i);
-        enum column_holds holds = values_holds(values, at);
-
-        if (at == COLUMN_NONE || !is_unknown(column) || column->classes != NULL ||
-            column->spelling != SPELLING_OF_HEADER ||
-            (holds == HOLDS_OWN &&
-             map_find(reading->map, columns_cell(reading->header, at), &holds)))
-            continue;
-        if (holds == HOLDS_OPT_IN || holds == HOLDS_OPT_OUT || at == reading->class_at ||
-            at == reading->chapters_at)
-            column->role = COLUMN_COPY;
     }
 }
 

@@ -23,7 +23,6 @@ enum column_role {
 enum column_spelling { SPELLING_OF_HEADER, SPELLING_OF_MEMBERS, SPELLING_OF_BOTH };
 
 struct reading;
-struct values;
 
 struct import_column {
     char name[FIELD_NAME_MAX + 1];   /* the field's name */
@@ -82,9 +81,6 @@ enum status columns_find(struct import_columns *columns,
  * several spellings, the one in the header wins.  If no member has the field, the header's
  * spelling stays.  member is a map from members.list. */
 void columns_keep(struct import_columns *columns, struct slice member);
-/* Store no column twice, unless the members, the map or an export have its custom field.  Call
- * this after columns_keep() has seen each of the members' field names. */
-void columns_drop_copies(struct import_columns *columns, const struct values *values);
 /* Sort the columns, after columns_keep() has seen all members.  Return INVALID if two columns
  * have the same name. */
 enum status columns_finish(struct import_columns *columns,

@@ -79,8 +79,8 @@ size_t header_meanings(struct slice header,
                        struct header_meaning out_meanings[VOCABULARY_MEANINGS_MAX]);
 /* Return the usual meaning. */
 struct header_meaning header_meaning(struct slice header);
-/* Check whether a field's name usually has one of these meanings, such as "email phone".  Unlike
- * header_meaning(), this is safe while another thread imports. */
+/* Check whether a field's name usually has one of these meanings, such as "email phone".
+ * Unlike header_meaning(), this is safe while another thread imports. */
 bool header_usually_holds(const char *field, const char *lists);
 #define HEADER_CONSENTS "opt_in opt_out"
 /* Check whether a word of a name is in a list of the section [words].  "paymentMethod" has two

@@ -7,7 +7,6 @@
 
 #include "proto/base/text_key.h"
 #include "proto/members/application.h"
-#include "proto/members/mirrored.h"
 
 #define RIVALED 0x80 /* added to a claim */
 
@@ -17,6 +16,7 @@ struct header {
     uint64_t line;
     uint32_t size;
     bool active : 1, layered : 1;
+    unsigned origin : 2;
     uint8_t outdated;
     uint8_t claim;
     uint8_t mentioned;
@@ -56,6 +56,8 @@ static enum status read_texts(struct slice member, struct member_texts *texts, s
 
         if (mp_peek(&reader) == MP_STR)
             take_field(name, mp_read_str(&reader, SIZE_MAX), texts, id, status);
+        else if (slice_is_text(name, ORIGIN_KEY))
+            texts->origin = (uint8_t)mp_read_uint(&reader, ORIGIN_LISTED);
         else
             (void)mp_read_raw(&reader, SIZE_MAX);
         texts->layered |= slice_is_text(name, FIELD_INTERNAL_PREFIX "terms");
@@ -81,6 +83,7 @@ enum status existing_add(struct import_members *members, struct slice member,
         return INVALID;
     memcpy(header.id, texts.id, ID_SIZE);
     header.layered = texts.layered;
+    header.origin = texts.origin & 3;
     header.size = (uint32_t)member.size;
     header.active = member_status_of(status_text) == MEMBER_ACTIVE;
     if ((status = spool_add(&members->spool, &header, sizeof header)) != OK ||
@@ -117,6 +120,7 @@ enum status existing_get(struct import_members *members, uint64_t number,
     out_member->mirror_field = mirrored_field(members->has_old_marks);
     out_member->line = header.line;
     out_member->active = header.active;
+    out_member->origin = (enum member_origin)header.origin;
     out_member->layered = header.layered;
     out_member->outdated = header.outdated != 0;
     out_member->rivaled = (header.claim & RIVALED) != 0;

@@ -10,6 +10,8 @@
 #include "client/base/spool.h"
 #include "client/import/interpret/columns.h"
 #include "proto/members/link_rule.h"
+#include "proto/members/mirrored.h"
+#include "proto/members/outcome.h"
 #include "proto/members/paid_time.h"
 
 struct import_members {
@@ -17,7 +19,8 @@ struct import_members {
     uint64_t count; /* including the outdated copies */
     uint64_t active_count;
     uint64_t outdated_count;
-    bool has_old_marks; /* see mirrored_field().  existing_done() keeps this. */
+    uint64_t skipped[OUTCOME_GROUPS]; /* the active members that were not loaded */
+    bool has_old_marks;               /* see mirrored_field().  existing_done() keeps this. */
 };
 
 /* One member.  It is valid until the next call into this module. */
@@ -32,6 +35,7 @@ struct import_member {
     bool rivaled;    /* a row has its name, and a second row has its name or external id */
     bool contested;  /* a row with another name has its external id */
     bool mentioned;  /* a row that needs a review may be this member */
+    enum member_origin origin;
     struct slice fields;
     const char *mirror_field;
 };
@@ -44,6 +48,7 @@ struct member_texts {
     struct slice name;
     struct slice hq_email, hq_name;
     bool layered;
+    uint8_t origin;
 };
 
 /* Add a member, which is a map from members.list.  A zeroed import_members is empty.

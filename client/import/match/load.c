@@ -109,6 +109,7 @@ static enum exit_code take_wanted(struct import *import, const struct own_chapte
     if (others.counted) {
         import->has_all_members = like.size == 0;
         import->counts.absent = others.active;
+        memcpy(import->members.skipped, others.groups, sizeof others.groups);
         return EXIT_OK;
     }
     existing_done(&import->members);
@@ -116,6 +117,29 @@ static enum exit_code take_wanted(struct import *import, const struct own_chapte
     if (join_init(&import->join, SORTER_MEMORY) != OK)
         return state_no_memory(import);
     return take_all(import, own);
+}
+
+/* Store no column twice, unless the members, the map or an export have its custom field.
+ * Even for a short list, the daemon sends one member with each field. */
+static void drop_copies(struct import_columns *columns, const struct values *values)
+{
+    const struct reading *reading = values_reading(values);
+
+    for (size_t i = 0; i < columns->count && !reading->exported; i++) {
+        struct import_column *column = &columns->column[i];
+        const size_t at = values_source(values, i);
+        enum column_holds holds = values_holds(values, at);
+
+        if (at == COLUMN_NONE || column->role != COLUMN_FIELD || column->rule != NULL ||
+            column->chapters != NULL || column->classes != NULL ||
+            column->spelling != SPELLING_OF_HEADER ||
+            (holds == HOLDS_OWN &&
+             map_find(reading->map, columns_cell(reading->header, at), &holds)))
+            continue;
+        if (holds == HOLDS_OPT_IN || holds == HOLDS_OPT_OUT || at == reading->class_at ||
+            at == reading->chapters_at)
+            column->role = COLUMN_COPY;
+    }
 }
 
 enum exit_code load_members(struct import *import, bool all)
@@ -131,7 +155,7 @@ enum exit_code load_members(struct import *import, bool all)
     exit_code = all ? take_all(import, &own) : take_wanted(import, &own);
     if (exit_code != EXIT_OK)
         return exit_code;
-    columns_drop_copies(&import->columns, import->row_values);
+    drop_copies(&import->columns, import->row_values);
     if (columns_finish(&import->columns, reason) != OK)
         return rows_report_columns(import, reason);
     import->erased_unknown = own.erased_unknown;

@@ -171,6 +171,7 @@ static enum exit_code visit_members(struct walk *walk, struct slice members)
 static enum exit_code receive(struct walk *walk, struct slice *page)
 {
     enum exit_code exit_code;
+    struct mp_reader groups;
     uint64_t reached = 0;
     uint64_t active = 0;
 
@@ -184,10 +185,15 @@ static enum exit_code receive(struct walk *walk, struct slice *page)
     if (walk->like.size == 0)
         return session_receive_raw(walk->session, page);
     exit_code = session_receive_if_known(walk->session, page);
+    mp_reader_init(&groups, mp_map_get(*page, "others"));
+    mp_read_array_exact(&groups, COUNT_OF(walk->others.groups));
+    for (size_t i = 0; i < COUNT_OF(walk->others.groups); i++)
+        walk->others.groups[i] += mp_read_uint(&groups, UINT64_MAX);
     /* A member that changed after the listing began may have been counted already. */
-    walk->others.counted =
-        exit_code == EXIT_OK && mp_map_get_uint(*page, "others_active", &active) &&
-        mp_map_get_uint(*page, "reached", &reached) && reached <= walk->own->seq;
+    walk->others.counted = exit_code == EXIT_OK && groups.status == OK &&
+                           mp_map_get_uint(*page, "others_active", &active) &&
+                           mp_map_get_uint(*page, "reached", &reached) &&
+                           reached <= walk->own->seq;
     walk->others.active += active;
     walk->done += active;
     return exit_code == EXIT_USAGE ? EXIT_OK : exit_code;

@@ -8,7 +8,7 @@
 
 #include "client/base/options.h"
 #include "client/session/session.h"
-#include "proto/members/classes.h"
+#include "proto/members/outcome.h"
 
 struct own_chapter {
     char code[CODE_SIZE];
@@ -50,6 +50,7 @@ struct own_others {
      * must then start again with own_members(). */
     bool counted;
     uint64_t active; /* the number of skipped members who are active; valid if counted */
+    uint64_t groups[OUTCOME_GROUPS];
 };
 /* Like own_members(), but visit only the members that the filter `like` selects (wanted.h). */
 enum exit_code own_members_like(struct session *session, const struct own_chapter *own,

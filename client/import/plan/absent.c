@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* absent.c - Walk the members that no row has matched.
  *
- * A mirror removes those who came from a list.  The others came by a transfer, a join form or
- * the like, and the tool has not heard of them yet. */
+ * Only someone whom a list has had can drop out of it.  A mirror removes them, and --absent
+ * lapse lapses them.  Those who came by a transfer, a join form or by hand are reported. */
 #include "client/import/plan/absent.h"
 
 #include <inttypes.h>
@@ -12,16 +12,12 @@
 #include "client/base/language.h"
 #include "client/import/match/own.h"
 #include "client/import/plan/linked.h"
+#include "client/import/plan/preview.h"
 #include "client/import/plan/row_dates.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
 #include "proto/base/words.h"
 #include "proto/members/guard.h"
-
-static bool is_absent(const struct import_member *member)
-{
-    return !member->outdated && !member->mentioned && member->line == 0;
-}
 
 /* Leave an absent member whom only HQ has entered out of every count.
  *  Otherwise many such members would hide from the guards that a list is too short. */
@@ -40,47 +36,35 @@ static void tell(struct import *import, const struct import_member *member)
         import->view.absent(import->view.context, import, member);
 }
 
-/* --- keeping or lapsing ------------------------------------------------------------------- */
+static enum status keep(struct import *import, const struct import_member *member)
+{
+    preview_count_member(import, member, NULL);
+    return OK;
+}
 
 static enum status lapse(struct import *import, const struct reverts *reverts,
                          const struct import_member *member)
 {
-    const struct paid_term term = existing_term(member);
-    struct paid_term shown = term;
+    struct paid_term shown = existing_term(member);
 
-    if (member->layered) {
+    if (paid_time_runs(shown, import->plan.statuses.today) &&
+        reverts_row_is_older(reverts, import, NULL, member)) {
+        row_dates_note_spared(import, existing_text(member, "name"));
+        return keep(import, member);
+    }
+    if (member->layered) { /* HQ's record may keep the member active */
+        import->plan.enters = false;
+        import->plan.change_count = 1;
+        import->plan.changes[0] = (struct plan_change){ import->columns.status, shown.status,
+                                                        slice_of_text("lapsed") };
+        preview_count_member(import, member, &import->plan);
         linked_derive(import, member, NULL, &import->before);
         shown.status = layers_get(&import->before, "status").shown;
         shown.expires = layers_get(&import->before, "expires").shown;
     }
-    if (!paid_time_runs(term, import->plan.statuses.today) ||
-        !reverts_row_is_older(reverts, import, NULL, member))
-        return requests_add_lapse(&import->requests, member->id,
-                                  import->lock->plan != 0 ? &shown : NULL);
-    row_dates_note_spared(import, existing_text(member, "name"));
-    return OK;
+    return requests_add_lapse(&import->requests, member->id,
+                              import->lock->plan != 0 ? &shown : NULL);
 }
-
-static enum status keep_or_lapse(struct import *import, const struct reverts *reverts)
-{
-    struct import_member member;
-    uint64_t number = 0;
-    enum status status;
-
-    while ((status = existing_next(&import->members, &number, &member)) == OK) {
-        if (!member.active || !is_absent(&member) || skip_if_sent(import, &member))
-            continue;
-        import->counts.absent++;
-        tell(import, &member);
-        if (import->lapse && (status = lapse(import, reverts, &member)) != OK)
-            return status;
-    }
-    import->many_absent =
-        guard_is_exceeded(import->counts.absent, import->members.active_count);
-    return status == NOT_FOUND ? OK : status;
-}
-
-/* --- in a mirror -------------------------------------------------------------------------- */
 
 enum exit_code absent_check_daemon(struct import *import)
 {
@@ -102,28 +86,28 @@ enum exit_code absent_check_daemon(struct import *import)
     return EXIT_FAILED;
 }
 
-struct mirror {
+struct walk {
     struct import *import;
     struct sorter
         *unmarked;   /* ids with the member's number, or with 0 if an import added them */
     json_t *offered; /* the ids of the members who are offered to other chapters */
-    uint64_t active_removed;
+    const struct reverts *reverts;
 };
 
-static void mirror_done(struct mirror *mirror)
+static void walk_done(struct walk *walk)
 {
-    sorter_free(&mirror->unmarked);
-    json_decref(mirror->offered);
+    sorter_free(&walk->unmarked);
+    json_decref(walk->offered);
 }
 
 /* A secretary may delete a member in the tool before the other chapter has taken them. */
-static enum exit_code fetch_offered(struct mirror *mirror)
+static enum exit_code fetch_offered(struct walk *walk)
 {
     json_auto_t *args = json_object();
     CLEANUP(pages_done)
-    struct pages pages = pages_of(mirror->import->session, "transfers.list", args);
+    struct pages pages = pages_of(walk->import->session, "transfers.list", args);
 
-    mirror->offered = json_object();
+    walk->offered = json_object();
     while (!interrupted() && pages_next(&pages)) {
         const json_t *transfers = json_object_get(pages.reply, "transfers");
 
@@ -132,31 +116,30 @@ static enum exit_code fetch_offered(struct mirror *mirror)
 
             if (!json_flag(transfer, "incoming") &&
                 words_contain("offered taken", json_text(transfer, "state")) &&
-                json_object_set_new(mirror->offered, json_text(transfer, "member"),
+                json_object_set_new(walk->offered, json_text(transfer, "member"),
                                     json_true()) != 0)
-                return state_no_memory(mirror->import);
+                return state_no_memory(walk->import);
         }
     }
     return pages.ended || pages.code != EXIT_OK ? pages.code : EXIT_FAILED;
 }
 
-static bool is_offered(const struct mirror *mirror, const struct import_member *member)
+static bool is_offered(const struct walk *walk, const struct import_member *member)
 {
     char id[UUID_TEXT_SIZE];
 
     uuid_format(member->id, id);
-    return json_object_get(mirror->offered, id) != NULL;
+    return json_object_get(walk->offered, id) != NULL;
 }
 
-static enum status settle(struct mirror *mirror, const struct import_member *member,
-                          bool listed)
+static enum status settle(struct walk *walk, const struct import_member *member, bool listed)
 {
-    struct import *import = mirror->import;
+    struct import *import = walk->import;
     const struct slice name = existing_text(member, "name");
 
     import->counts.absent += member->active;
-    if (listed) {
-        mirror->active_removed += member->active;
+    import->counts.dropped += member->active && listed;
+    if (listed && import->mode == PLAN_MIRROR) {
         if (!import->apply) /* afterward, the member is no longer missing */
             tell(import, member);
         notices_add(&import->notices, 0, NULL, "removes",
@@ -165,33 +148,52 @@ static enum status settle(struct mirror *mirror, const struct import_member *mem
         return requests_add_removal(&import->requests, member->id, import->apply);
     }
     if (!member->active && member_status_of(existing_term(member).status) != MEMBER_PENDING)
-        return OK;
-    import->counts.outsiders++;
-    row_dates_note_outsider(import, name);
+        return keep(import, member);
     tell(import, member);
-    return OK;
+    if (import->lapse && listed)
+        return lapse(import, walk->reverts, member);
+    if (import->lapse) {
+        import->counts.outsiders++;
+        row_dates_note_outsider(import, name);
+    }
+    return keep(import, member);
 }
 
-static enum status settle_marked(struct mirror *mirror)
+/* A member without a note was imported, or is older than this node's records.  That is enough
+ * for a lapse, but a removal needs proof from the history. */
+static enum status visit(struct walk *walk, const struct import_member *member, uint64_t number)
+{
+    struct import *import = walk->import;
+    const bool mirrors = import->mode == PLAN_MIRROR;
+
+    import->lists_outsiders |= member->line != 0 && member->origin == ORIGIN_OUTSIDE;
+    if (member->mentioned || member->line != 0 || (!member->active && !mirrors) ||
+        is_offered(walk, member) || skip_if_sent(import, member))
+        return keep(import, member);
+    if (existing_is_mirrored(member))
+        return settle(walk, member, true);
+    return mirrors && member->origin == ORIGIN_UNNOTED
+               ? sorter_add_id(walk->unmarked, member->id, number)
+               : settle(walk, member, member->origin != ORIGIN_OUTSIDE);
+}
+
+static enum status visit_all(struct walk *walk)
 {
     struct import_member member;
     uint64_t number = 0;
-    enum status status = sorter_new(JOIN_LESS_MEMORY, &mirror->unmarked);
+    enum status status = sorter_new(JOIN_LESS_MEMORY, &walk->unmarked);
 
     while (status == OK &&
-           (status = existing_next(&mirror->import->members, &number, &member)) == OK)
-        if (is_absent(&member) && !is_offered(mirror, &member) &&
-            !skip_if_sent(mirror->import, &member))
-            status = existing_is_mirrored(&member)
-                         ? settle(mirror, &member, true)
-                         : sorter_add_id(mirror->unmarked, member.id, number);
+           (status = existing_next(&walk->import->members, &number, &member)) == OK)
+        if (!member.outdated)
+            status = visit(walk, &member, number);
     return status == NOT_FOUND ? OK : status;
 }
 
 /* Only the history knows the members that an import in another mode has added. */
-static enum exit_code add_imported(struct mirror *mirror)
+static enum exit_code add_imported(struct walk *walk)
 {
-    struct import *import = mirror->import;
+    struct import *import = walk->import;
     json_auto_t *args = json_pack("{s:b, s:i}", "added", true, "since", 0);
     CLEANUP(pages_done) struct pages pages = pages_of(import->session, "import.edits", args);
 
@@ -204,61 +206,83 @@ static enum exit_code add_imported(struct mirror *mirror)
 
             if (!uuid_parse(slice_of_text(json_text(json_array_get(edits, i), "id")), id))
                 return own_malformed(import->session);
-            if ((status = sorter_add_id(mirror->unmarked, id, 0)) != OK)
+            if ((status = sorter_add_id(walk->unmarked, id, 0)) != OK)
                 return state_spool_failed(import, status);
         }
     }
     return pages.ended || pages.code != EXIT_OK ? pages.code : EXIT_FAILED;
 }
 
-static enum status settle_unmarked(struct mirror *mirror)
+static enum status settle_unmarked(struct walk *walk)
 {
     struct sort_record last = { .value = 1 };
     struct import_member member;
     struct sort_record record;
     enum status status;
 
-    while ((status = sorter_next(mirror->unmarked, &record)) == OK) {
+    while ((status = sorter_next(walk->unmarked, &record)) == OK) {
         const bool imported =
             last.value == 0 && last.high == record.high && last.low == record.low;
 
         if (record.value != 0 &&
-            ((status = existing_get(&mirror->import->members, record.value, &member)) != OK ||
-             (status = settle(mirror, &member, imported)) != OK))
+            ((status = existing_get(&walk->import->members, record.value, &member)) != OK ||
+             (status = settle(walk, &member, imported)) != OK))
             return status;
         last = record;
     }
     return status == NOT_FOUND ? OK : status;
 }
 
-static enum exit_code remove_listed(struct import *import)
+enum exit_code absent_plan(struct import *import, const struct reverts *reverts)
 {
-    CLEANUP(mirror_done) struct mirror mirror = { .import = import };
+    CLEANUP(walk_done) struct walk walk = { .import = import, .reverts = reverts };
     const struct import_members *members = &import->members;
     enum exit_code exit_code;
     enum status status;
 
-    if ((exit_code = fetch_offered(&mirror)) != EXIT_OK)
+    preview_count_others(import);
+    if (import->lapse && (exit_code = fetch_offered(&walk)) != EXIT_OK)
         return exit_code;
-    if ((status = settle_marked(&mirror)) != OK)
+    if ((status = visit_all(&walk)) != OK)
         return state_spool_failed(import, status);
-    if (sorter_count(mirror.unmarked) > 0 && (exit_code = add_imported(&mirror)) != EXIT_OK)
+    if (sorter_count(walk.unmarked) > 0 && (exit_code = add_imported(&walk)) != EXIT_OK)
         return exit_code;
-    if ((status = settle_unmarked(&mirror)) != OK)
+    if ((status = settle_unmarked(&walk)) != OK)
         return state_spool_failed(import, status);
-    import->many_absent = guard_is_exceeded(mirror.active_removed, members->active_count) ||
+    import->many_absent = guard_is_exceeded(import->counts.dropped, members->active_count) ||
                           guard_is_exceeded(requests_count(&import->requests, REQUEST_REMOVE),
                                             members->count - members->outdated_count);
     return EXIT_OK;
 }
 
-enum exit_code absent_plan(struct import *import, const struct reverts *reverts)
+/* A source only checks an unchanged list, but unlike a dry run it holds the lock.  An export
+ * has everyone, so it counts as the list only if absence from it matters. */
+enum exit_code absent_note_listed(struct import *import)
 {
-    if (import->mode == PLAN_MIRROR)
-        return remove_listed(import);
-    const enum status status = keep_or_lapse(import, reverts);
+    json_auto_t *args = json_pack("{s:[]}", "ids");
+    json_t *ids = json_object_get(args, "ids");
+    enum exit_code exit_code = EXIT_OK;
+    struct import_member member;
+    enum status status = OK;
 
-    return status == OK ? EXIT_OK : state_spool_failed(import, status);
+    if (!import->lists_outsiders || import->lock->plan == 0 || import->suspended ||
+        (values_exported(import->row_values) && !import->lapse))
+        return EXIT_OK;
+    for (uint64_t number = 0; status == OK && exit_code == EXIT_OK;) {
+        json_auto_t *reply = NULL;
+        char id[UUID_TEXT_SIZE];
+
+        if ((status = existing_next(&import->members, &number, &member)) == OK &&
+            member.line != 0 && member.origin == ORIGIN_OUTSIDE) {
+            uuid_format(member.id, id);
+            (void)json_array_append_new(ids, json_string(id));
+        }
+        if (json_array_size(ids) >= (status == OK ? CONTROL_RENEWALS_MAX : 1)) {
+            exit_code = session_request(import->session, "import.listed", args, &reply);
+            (void)json_array_clear(ids);
+        }
+    }
+    return status == OK || status == NOT_FOUND ? exit_code : state_spool_failed(import, status);
 }
 
 /* --- the guard ---------------------------------------------------------------------------- */
@@ -267,7 +291,7 @@ enum exit_code absent_check(struct import *import)
 {
     const bool mirrors = import->mode == PLAN_MIRROR;
     const uint64_t absent =
-        mirrors ? requests_count(&import->requests, REQUEST_REMOVE) : import->counts.absent;
+        mirrors ? requests_count(&import->requests, REQUEST_REMOVE) : import->counts.dropped;
     /* A list without a usable row must not empty even the smallest chapter. */
     const bool many =
         import->many_absent || (absent > 0 && import->counts.rows == import->counts.rejected);

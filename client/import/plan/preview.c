@@ -5,14 +5,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/import/plan/linked.h"
 #include "client/import/plan/preview_columns.h"
 #include "client/import/read/row_place.h"
 #include "client/import/state.h"
 #include "client/import/text.h"
+#include "client/output/json.h"
 #include "proto/members/person.h"
 
 #define SAMPLES_SHOWN 3
 #define SAMPLES_MAX 12
+#define UNCOUNTED OUTCOME_GROUPS
 #define COUNTRIES (26 * 26 + 1) /* 0 stands for no country */
 
 /* What a row adds to the totals. */
@@ -20,7 +23,8 @@ struct facts {
     uint64_t line;
     uint16_t country;
     uint16_t status;
-    uint32_t no_mail;
+    uint16_t no_mail;
+    uint8_t group_before, group_after;
 };
 
 struct sample {
@@ -39,7 +43,8 @@ struct preview {
     uint64_t by_status[MEMBER_STATUS_COUNT];
     uint64_t by_country[COUNTRIES];
     uint64_t no_mail;
-    uint64_t sorts; /* one bit for each sort that has a sample */
+    uint64_t groups[UNCOUNTED + 1]; /* of the whole chapter */
+    uint64_t sorts;                 /* one bit for each sort that has a sample */
     size_t sample_count;
     struct sample samples[SAMPLES_MAX];
 };
@@ -114,6 +119,77 @@ static struct slice value_after(const struct import *import, const struct import
     return text;
 }
 
+/* Return a field as the member shows it, after the plan unless that is NULL. */
+static struct slice shown(const struct import *import, const struct import_member *member,
+                          const struct plan *plan, const char *field)
+{
+    if (member != NULL && member->layered)
+        return layers_get(plan != NULL ? &import->after : &import->before, field).shown;
+    for (size_t i = 0; plan != NULL && i < plan->change_count; i++)
+        if (strcmp(import->columns.column[plan->changes[i].column].name, field) == 0)
+            return plan->changes[i].text;
+    return member != NULL && may_have(member, field) ? existing_text(member, field)
+                                                     : SLICE_NONE;
+}
+
+static uint8_t group_of(const struct import *import, const struct import_member *member,
+                        const struct plan *plan)
+{
+    const struct slice status = shown(import, member, plan, "status");
+
+    if (status.size == 0 ? plan == NULL : member_status_of(status) != MEMBER_ACTIVE)
+        return UNCOUNTED;
+    return outcome_group(&import->classes, shown(import, member, plan, CLASS_FIELD),
+                         shown(import, member, plan, "expires"));
+}
+
+void preview_count_member(struct import *import, const struct import_member *member,
+                          const struct plan *plan)
+{
+    if (member->layered)
+        linked_derive(import, member, plan, plan != NULL ? &import->after : &import->before);
+    import->preview->groups[group_of(import, member, plan)]++;
+}
+
+void preview_count_return(struct import *import, const json_t *kept)
+{
+    const char *const fields[] = { "status", CLASS_FIELD, "expires" };
+    struct slice texts[COUNT_OF(fields)];
+
+    for (size_t i = 0; i < COUNT_OF(fields); i++)
+        if ((texts[i] = slice_of_text(json_text(kept, fields[i]))).size == 0)
+            texts[i] = shown(import, NULL, &import->plan, fields[i]);
+    import->preview->groups[group_of(import, NULL, &import->plan)]--;
+    if (texts[0].size == 0 || member_status_of(texts[0]) == MEMBER_ACTIVE)
+        import->preview->groups[outcome_group(&import->classes, texts[1], texts[2])]++;
+}
+
+void preview_count_others(struct import *import)
+{
+    for (size_t i = 0; i < COUNT_OF(import->members.skipped); i++)
+        import->preview->groups[i] += import->members.skipped[i];
+}
+
+json_t *preview_outcome(const struct import *import)
+{
+    const uint64_t *groups = import->preview->groups;
+    json_t *classes = json_object();
+    uint64_t members = 0, endless = 0;
+
+    for (size_t i = 0; i <= import->classes.count; i++, groups += 2) {
+        const uint64_t both = groups[0] + groups[1];
+
+        members += both;
+        endless += groups[1];
+        if (import->classes.count > 0)
+            (void)json_object_set_new(classes,
+                                      i == 0 ? MAP_NONE : import->classes.list[i - 1].name,
+                                      json_integer((json_int_t)both));
+    }
+    return json_pack("{s:I, s:I, s:o}", "members", (json_int_t)members, "never_expire",
+                     (json_int_t)endless, "classes", classes);
+}
+
 static bool is_letter(uint8_t byte)
 {
     return byte >= 'A' && byte <= 'Z';
@@ -135,6 +211,10 @@ static struct facts facts_of(const struct import *import, uint64_t line,
     if (country.size == 2 && is_letter(country.data[0]) && is_letter(country.data[1]))
         facts.country = (uint16_t)(1 + (country.data[0] - 'A') * 26 + (country.data[1] - 'A'));
     facts.no_mail = mail_is_refused(value_after(import, member, preview->mail, "mail"));
+    if (import->plan.action != PLAN_SAME) {
+        facts.group_before = group_of(import, member, NULL);
+        facts.group_after = group_of(import, member, &import->plan);
+    }
     return facts;
 }
 
@@ -142,6 +222,8 @@ static struct facts facts_of(const struct import *import, uint64_t line,
 static void count(struct preview *preview, const struct facts *facts, uint64_t step)
 {
     preview->members += step;
+    preview->groups[facts->group_before] -= step;
+    preview->groups[facts->group_after] += step;
     preview->by_status[facts->status] += step;
     preview->by_country[facts->country] += step;
     preview->no_mail += facts->no_mail ? step : 0;
@@ -334,11 +416,11 @@ json_t *preview_describe(struct import *import)
 {
     const struct preview *preview = import->preview;
 
-    return json_pack("{s:o, s:o, s:{s:I, s:o, s:o, s:I}}", "columns",
-                     preview_columns_describe(preview->columns, import), "rows",
-                     describe_samples(preview), "totals", "members",
-                     (json_int_t)preview->members, "status",
-                     describe_counts(preview->by_status, MEMBER_STATUS_COUNT, name_status),
-                     "country", describe_counts(preview->by_country, COUNTRIES, name_country),
-                     "no_mail", (json_int_t)preview->no_mail);
+    return json_pack(
+        "{s:o, s:o, s:o, s:{s:I, s:o, s:o, s:I}}", "outcome", preview_outcome(import),
+        "columns", preview_columns_describe(preview->columns, import), "rows",
+        describe_samples(preview), "totals", "members", (json_int_t)preview->members, "status",
+        describe_counts(preview->by_status, MEMBER_STATUS_COUNT, name_status), "country",
+        describe_counts(preview->by_country, COUNTRIES, name_country), "no_mail",
+        (json_int_t)preview->no_mail);
 }

@@ -14,6 +14,7 @@
 #include "client/import/match/existing.h"
 
 struct import;
+struct plan;
 struct preview;
 
 /* Create a preview, after the columns are final.  May return NO_MEMORY. */
@@ -24,14 +25,23 @@ void preview_free(struct preview **preview);
  * and the next function may return NO_MEMORY, or NO_SPACE or IO with errno. */
 enum status preview_add(struct import *import, const struct csv_row *row,
                         const struct import_member *member) MUST_CHECK;
+/* Count an existing member who stays.  plan is NULL unless they change without having a row. */
+void preview_count_member(struct import *import, const struct import_member *member,
+                          const struct plan *plan);
+/* Count the current row's new member again, with the fields that come back after a removal. */
+void preview_count_return(struct import *import, const json_t *kept);
+/* Count the members that were not loaded. */
+void preview_count_others(struct import *import);
 /* Take back the current row of a later pass.  Call this in line order. */
 enum status preview_withdraw(struct import *import) MUST_CHECK;
 
 /* Return the fields that the row in import->plan leaves its member with: the name, the standard
  * fields, then the rest.  member is NULL for a new member. */
 json_t *preview_fields(const struct import *import, const struct import_member *member);
-/* Return {columns, rows, totals} as client/doc/json.md describes them, or NULL if memory runs
- * out. */
+/* Return the chapter's {members, never_expire, classes} after the import. */
+json_t *preview_outcome(const struct import *import);
+/* Return {outcome, columns, rows, totals} as client/doc/json.md describes them, or NULL if
+ * memory runs out. */
 json_t *preview_describe(struct import *import);
 
 #endif

@@ -8,6 +8,7 @@
 #include "client/base/interrupt.h"
 #include "client/import/match/name_likeness.h"
 #include "client/import/match/recency.h"
+#include "client/import/plan/preview.h"
 #include "client/output/json.h"
 #include "proto/base/fold.h"
 #include "proto/members/mirrored.h"
@@ -170,6 +171,7 @@ enum status removed_bring_back(struct import *import, uint64_t line, json_t *mem
         if (!json_is_string(value) || (!made_here && strcmp(name, mark) == 0))
             (void)json_object_del(kept, name);
     }
+    preview_count_return(import, kept);
     return requests_add_again(&import->requests, line, id, columns, &import->plan, kept);
 }
 

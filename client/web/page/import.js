@@ -13,7 +13,7 @@ import { action, say, trouble } from "./message.js";
 import { heading, save } from "./pieces.js";
 import { drawAnswers, drawQuestions } from "./questions.js";
 import { sendList } from "./server.js";
-import { drawAdded, drawChanged, drawDoubtful, drawRejected, drawSums, drawTotals, drawWaiting, waitingCount }
+import { drawAdded, drawChanged, drawDoubtful, drawOutcome, drawRejected, drawSums, drawTotals, drawWaiting, waitingCount }
     from "./understood.js";
 
 function importLabel({ added, changed, read }, waits) {
@@ -113,7 +113,7 @@ class Preview {
             this.drawHeading(_("Preview of {file}"), hasWork && !this.page.readOnly &&
                 el("button", { type: "button", id: "import", class: waits ? "" : "main", onclick },
                    el("span", {}, importLabel(picture, waits)))),
-            problems,
+            problems, drawOutcome(picture.preview.outcome),
             el("div", { class: "apart" }, drawSums(picture), el("p", { class: "detail" },
                 hasWork ? _("Nothing has been saved yet.")
                 : waits ? _("Nothing is imported until you answer.") : _("There is nothing to import from this file."))),

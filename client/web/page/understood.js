@@ -20,6 +20,10 @@ const reasonColumn = [_("Reason"), (row) => el("span", { class: "sentence" }, ro
 /* A row that waits for an answer is no error, unless the page has no question to ask. */
 export const waitingCount = (picture) => questionsOf(picture).length > 0 ? picture.waiting : 0;
 
+export const drawOutcome = ({ members, never_expire: endless, classes }) => el("div", { class: "card outcome" },
+    figures([_("Active members after the import"), members], [_("Of these, never expiring"), endless],
+            ...Object.entries(classes).map(([name, count]) => [name === "none" ? _("No class") : name, count])));
+
 export function drawSums(picture) {
     const { added, changed, same, repeated, doubtful, rejected } = picture;
     const waiting = waitingCount(picture);

@@ -3,6 +3,7 @@
 #include "daemon/control/members/record.h"
 #include "daemon/control/values.h"
 #include "daemon/gate/link_facts.h"
+#include "daemon/gate/origin.h"
 #include "daemon/own/history.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
@@ -226,6 +227,17 @@ void record_view_write_member(struct record_view *view, struct mp_writer *writer
     write_fields(view, writer);
 }
 
+static void write_with_origin(struct record_view *view, struct mp_writer *writer)
+{
+    const uint8_t origin = (uint8_t)origin_get(view->txn, view->change->id);
+
+    if (origin != ORIGIN_UNNOTED) /* a small number is its own encoding */
+        push(view, ORIGIN_KEY, slice_of(&origin, 1));
+    gather_said(view);
+    write_fields(view, writer);
+    view->field_count = 0;
+}
+
 void record_view_write_own(struct record_view *view, struct mp_writer *writer)
 {
     const struct slice values[] = { view->change->value[TIER_FEDERATION], view->hq,
@@ -235,7 +247,8 @@ void record_view_write_own(struct record_view *view, struct mp_writer *writer)
 
     if (!view->feed->replica.own || !link_state_of(view->hq).known ||
         !uuid_parse(history_text(values, HQ_ID_FIELD), hq_id)) {
-        record_view_write_member(view, writer);
+        record_view_gather(view);
+        write_with_origin(view, writer);
         return;
     }
     const struct linked_person person = link_facts_person(view->node, hq_id);
@@ -250,8 +263,7 @@ void record_view_write_own(struct record_view *view, struct mp_writer *writer)
     view->field_count = 0;
     push(view, FIELD_INTERNAL_PREFIX "terms", in_buffer(&map));
     gather_value(view, layers_chapter_view(values, own), true);
-    gather_said(view);
-    write_fields(view, writer);
+    write_with_origin(view, writer);
 }
 
 void record_view_write_fields(struct record_view *view, struct mp_writer *writer)

@@ -33,9 +33,13 @@ struct import_candidates {
     bool asked[SORT_COUNT];
     size_t field_name_count;
     uint64_t others_active;
-    uint64_t slots[SLOTS];           /* hashes of keys and of field names; 0: free */
-    bool short_keys[UINT16_MAX + 1]; /* the keys, as a sketch has them */
+    uint64_t others[OUTCOME_GROUPS];
+    struct classes classes;
+    struct slice member_class, expires; /* of the current member */
+    uint64_t slots[SLOTS];              /* hashes of keys and of field names; 0: free */
+    bool short_keys[UINT16_MAX + 1];    /* the keys, as a sketch has them */
     uint32_t shapes[SHAPES]; /* of members who were read, so their field names are not new */
+    uint8_t groups[SHAPES];  /* of the members with those shapes */
     struct sketch sketch;
 };
 
@@ -108,7 +112,7 @@ static enum status read_keys(struct import_candidates *candidates, enum sort sor
     return OK;
 }
 
-enum status import_candidates_new(struct slice argument,
+enum status import_candidates_new(struct slice argument, const struct classes *classes,
                                   struct import_candidates **out_candidates)
 {
     struct import_candidates *candidates = calloc(1, sizeof *candidates);
@@ -117,6 +121,8 @@ enum status import_candidates_new(struct slice argument,
     struct mp_reader reader;
     size_t count;
 
+    if (status == OK)
+        candidates->classes = *classes;
     mp_reader_init(&reader, argument);
     count = mp_read_map(&reader, SORT_COUNT);
     for (size_t i = 0; i < count && status == OK; i++) {
@@ -201,6 +207,10 @@ static bool takes_value(struct import_candidates *candidates, struct slice value
             continue;
         }
         text = mp_read_str(&reader, RECORD_SIZE_MAX);
+        if (slice_is_text(name, "expires"))
+            candidates->expires = text;
+        else if (slice_is_text(name, CLASS_FIELD))
+            candidates->member_class = text;
         if (sort == SORT_NAME) {
             taken |= take_text(candidates, SORT_SPELLING, text);
             taken |= take_key(candidates, KEY_UNSPACED, spelling_unspaced_key(text));
@@ -227,13 +237,21 @@ bool import_candidates_match(struct import_candidates *candidates,
     bool taken;
 
     *sketch = (struct sketch){ .seq = (uint32_t)view->change->seq, .skippable = true };
+    candidates->member_class = candidates->expires = slice_of_text("");
     taken = take_text(candidates, SORT_ID, slice_of(view->change->id, ID_SIZE));
     taken |= takes_value(candidates, view->change->value[TIER_FEDERATION], &status);
     taken |= takes_value(candidates, view->hq, &status);
     taken |= takes_value(candidates, view->chapter, &status);
     sketch->active = member_status_of(status) == MEMBER_ACTIVE;
-    if (candidates->field_name_count < FIELD_NAMES_MAX)
+    const uint8_t group =
+        outcome_group(&candidates->classes, candidates->member_class, candidates->expires);
+
+    sketch->shape += (uint32_t)text_key_of(candidates->member_class).low + 1 + group % 2;
+    if (candidates->field_name_count < FIELD_NAMES_MAX) {
         candidates->shapes[sketch->shape % SHAPES] = sketch->shape;
+        candidates->groups[sketch->shape % SHAPES] = group;
+    }
+    candidates->others[group] += !taken && sketch->active;
     candidates->others_active += !taken && sketch->active;
     return taken;
 }
@@ -256,12 +274,18 @@ uint64_t import_candidates_skip(struct import_candidates *candidates,
         if (wanted)
             break;
         candidates->others_active += sketch->active;
+        candidates->others[candidates->groups[sketch->shape % SHAPES]] += sketch->active;
         seq = sketch->seq;
     }
     return seq;
 }
 
-uint64_t import_candidates_others_active(const struct import_candidates *candidates)
+void import_candidates_write_others(const struct import_candidates *candidates,
+                                    struct mp_writer *writer)
 {
-    return candidates->others_active;
+    mp_write_text(writer, "others");
+    mp_write_array(writer, COUNT_OF(candidates->others));
+    for (size_t i = 0; i < COUNT_OF(candidates->others); i++)
+        mp_write_uint(writer, candidates->others[i]);
+    mp_write_key_uint(writer, "others_active", candidates->others_active);
 }

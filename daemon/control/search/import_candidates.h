@@ -10,12 +10,13 @@
 
 #include "daemon/control/members/record.h"
 #include "daemon/own/sketches.h"
+#include "proto/members/outcome.h"
 
 struct import_candidates;
 
 /* Create the filter for one page of results.  Returns INVALID if the argument does not follow
  * proto/CONTROL.md, or NO_MEMORY. */
-enum status import_candidates_new(struct slice argument,
+enum status import_candidates_new(struct slice argument, const struct classes *classes,
                                   struct import_candidates **out_candidates) MUST_CHECK;
 void import_candidates_free(struct import_candidates **candidates);
 /* Return whether the member has one of the keys, or a custom field that no earlier member
@@ -28,7 +29,8 @@ const struct sketch *import_candidates_sketch(const struct import_candidates *ca
  * number of the last of them, or else `seq`. */
 uint64_t import_candidates_skip(struct import_candidates *candidates,
                                 const struct sketches *sketches, uint64_t seq);
-/* Return the number of active members that did not match. */
-uint64_t import_candidates_others_active(const struct import_candidates *candidates);
+/* Write the keys that count the active members that did not match. */
+void import_candidates_write_others(const struct import_candidates *candidates,
+                                    struct mp_writer *writer);
 
 #endif

@@ -19,6 +19,7 @@
 #include "daemon/gate/member_index.h"
 #include "daemon/members/tiers_preset.h"
 #include "daemon/records/census.h"
+#include "daemon/records/classes.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -157,8 +158,14 @@ static enum status read_filter(struct request *request, struct filter *filter)
 static enum status read_like(struct request *request, struct import_candidates **out_like)
 {
     const struct argument *like = ARGUMENT(request, like);
-    const enum status status = like->given ? import_candidates_new(like->text, out_like) : OK;
+    struct classes classes;
+    enum status status;
 
+    if (!like->given)
+        return OK;
+    if ((status = classes_get(request->node, &classes)) != OK)
+        return request_store_error(request, status);
+    status = import_candidates_new(like->text, &classes, out_like);
     if (status == INVALID)
         return request_error(
             request, USAGE, "omit it to list all members",
@@ -442,7 +449,7 @@ static void write_page(struct mp_writer *writer, const struct page *page, uint32
     mp_write_array(writer, page->count);
     mp_write_part(writer, page->rows);
     if (page->like != NULL) {
-        mp_write_key_uint(writer, "others_active", import_candidates_others_active(page->like));
+        import_candidates_write_others(page->like, writer);
         mp_write_key_uint(writer, "reached", page->after.seq);
     }
     revoked_filter_write(&page->revoked, writer);
