@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* origin.c - Store "origin.<the member's id>" -> enum member_origin in the meta table. */
+/* origin.c - Store "origin.<hash of the id>" -> enum member_origin in the meta table. */
 #include "daemon/gate/origin.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
@@ -7,12 +7,24 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
+#include <sodium.h>
+#include <string.h>
+
+/* A note can outlive a member whose erasure a recovery brings back, so it lacks the id. */
+static void name_of(const uint8_t id[ID_SIZE], char out[META_NAME_SIZE])
+{
+    uint8_t hash[crypto_generichash_BYTES_MIN];
+
+    (void)crypto_generichash(hash, sizeof hash, id, ID_SIZE, NULL, 0);
+    hex_format(hash, sizeof hash, stpcpy(out, META_ORIGIN));
+}
+
 enum member_origin origin_get(struct store_txn *txn, const uint8_t id[ID_SIZE])
 {
-    char name[META_NAME_SIZE] = META_ORIGIN;
+    char name[META_NAME_SIZE];
     uint64_t origin = 0;
 
-    uuid_format(id, name + sizeof META_ORIGIN - 1);
+    name_of(id, name);
     return store_get_meta_uint(txn, name, &origin) == OK && origin <= ORIGIN_LISTED
                ? (enum member_origin)origin
                : ORIGIN_OUTSIDE;
@@ -21,9 +33,9 @@ enum member_origin origin_get(struct store_txn *txn, const uint8_t id[ID_SIZE])
 enum status origin_put(struct store_txn *txn, const uint8_t id[ID_SIZE],
                        enum member_origin origin)
 {
-    char name[META_NAME_SIZE] = META_ORIGIN;
+    char name[META_NAME_SIZE];
 
-    uuid_format(id, name + sizeof META_ORIGIN - 1);
+    name_of(id, name);
     return origin == ORIGIN_UNNOTED ? store_delete_meta(txn, name)
                                     : store_put_meta_uint(txn, name, origin);
 }

@@ -73,7 +73,7 @@
 #define META_YEAR_ENDS "year_ends"   /* a day of the year (own/year.h); 0: none */
 #define META_YEAR_GRACE "year_grace" /* 1 + the days of the grace period; 0: none */
 
-#define META_ORIGIN "origin."            /* + id: gate/origin.c */
+#define META_ORIGIN "origin."            /* + hash: gate/origin.c */
 #define META_ORIGINS_READ "origins_read" /* 1: the history was read for those */
 
 #define META_PROVISIONAL "provisional." /* + id: own/provisional.c */

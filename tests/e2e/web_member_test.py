@@ -114,8 +114,10 @@ def check_untouched_values(node, browser):
 
 
 def check_adding(node, browser):
+    node.ctl("members", "edit", node.json("members", "list")[0]["id"], "Newsletter=yes")
     browser.open("add")
     browser.type("#field-name", "BEE Ann")
+    check(not browser.all("label", "Newsletter"), "there is one place to unsubscribe")
     browser.type(control(browser, "elements"), "offered")
     browser.press("Add a field")
     browser.type("#field-new-field", "Group\n")

@@ -91,7 +91,7 @@ function drawGroups(draft, values, facets, classes, page, chapters) {
 
     return groups.map(({ key, title, fields: names }) => el("section", { class: `card ${key}` },
         el("h2", {}, title),
-        key === "own" && names.length > 0 && el("p", { class: "hint" }, _("These fields do not unsubscribe a member, and change neither the class nor the chapter.")),
+        key === "own" && el("p", { class: "hint" }, _("These fields do not unsubscribe a member, and change neither the class nor the chapter.")),
         el("div", { class: "controls" }, names.map(drawField), key === "own" && adder,
             key === "membership" && chapters.length > 1 && addControl(draft, "applies_to", "", { options: chapters, hint: sharingHint }).element)));
 }
