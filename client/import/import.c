@@ -22,6 +22,7 @@
 #include "client/import/plan/diff.h"
 #include "client/import/plan/preview.h"
 #include "client/import/plan/suspended.h"
+#include "client/import/questions/known_lists.h"
 #include "client/import/questions/recall.h"
 #include "client/import/questions/remember.h"
 #include "client/import/read/open.h"
@@ -37,7 +38,9 @@ static void tell_notices(struct import *import)
 /* Show the notices so far, unless an answer may start the import again and repeat them. */
 static void tell_notices_early(struct import *import)
 {
-    if (!import->settings->prompts)
+    if (!import->settings->prompts &&
+        (import->questions.stopped ||
+         memchr(import->earlier.is_new, true, sizeof import->earlier.is_new) == NULL))
         tell_notices(import);
 }
 
@@ -79,6 +82,8 @@ static enum exit_code match_and_plan(struct import *import)
         tell_notices_early(import);
     if ((exit_code = decide_matches(import)) != EXIT_OK)
         return exit_code;
+    if ((import->recall->again = import->questions.stopped = known_lists_set_aside(import)))
+        return EXIT_FAILED;
     /* Only now is it known whether a question about categories asks for the classes too. */
     if ((import->settings->by_person &&
          chapter_column_offer(values_reading(import->row_values))) ||
@@ -222,7 +227,9 @@ static void conclude(struct import *import, enum exit_code exit_code, recall_att
 
     recall->outcome = (struct import_outcome){ .questions = json_incref(import->questions.list),
                                                .stopped = import->questions.stopped };
-    if (recall->trial)
+    if (recall->trial || recall->again ||
+        (import->preview == NULL && import->questions.stopped &&
+         (recall->again = known_lists_set_aside(import))))
         return;
     recall->again =
         import->questions.stopped &&
@@ -272,6 +279,7 @@ static enum exit_code attempt(struct session *session, const struct import_setti
                                         : run(import);
     conclude(import, exit_code, attempt);
     json_decref(import->remembered);
+    json_decref(import->stored);
     rejects_done(&import->rejects);
     preview_free(&import->preview);
     values_free(&import->row_values);
@@ -300,10 +308,11 @@ enum exit_code import_run(struct session *session, const struct import_settings 
 
     do {
         json_decref(recall.outcome.questions);
-        recall = (struct recall){ .lines = recall.lines };
+        recall = (struct recall){ .lines = recall.lines, .waiting = recall.waiting };
         exit_code = attempt(session, settings, &recall);
     } while (recall.again);
     json_decref(recall.lines);
+    json_decref(recall.waiting);
     *out_outcome = recall.outcome;
     return exit_code;
 }

@@ -11,12 +11,12 @@
 #include "client/import/questions/map.h"
 #include "client/import/view.h"
 
-/* What is known of a source's last list (questions/remember.c).  It may be zeroed. */
+/* What is known of a source's last list (questions/known_lists.h).  It may be zeroed. */
 struct earlier_list {
-    const char *keys;      /* see struct earlier_match */
-    const json_t *answers; /* the lines that are remembered for its header */
-    bool ended_line;       /* it ended with a line break */
-    bool takes_new;        /* import new columns too */
+    const char *keys;   /* see struct earlier_match */
+    const char *header; /* see remember_kind() */
+    bool ended_line;    /* it ended with a line break */
+    bool takes_new;     /* import new columns too */
 };
 
 struct import_settings {

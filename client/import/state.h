@@ -48,10 +48,15 @@ struct import_rejects {
 #define EARLIER_KEY_SIZE 9 /* a column's hash in hexadecimal digits, and a space */
 #define EARLIER_KEYS_SIZE (EARLIER_COLUMNS_MAX * EARLIER_KEY_SIZE + 1)
 
-/* See questions/remember.c. */
+/* See questions/known_lists.h. */
 struct earlier_match {
     char keys[EARLIER_KEYS_SIZE]; /* of the columns that are read; "" if they have no names */
-    bool fits;                    /* every column of the last list is still there */
+    bool fits;                    /* every column of the source's last list is still there */
+    bool was_open;                /* the last import of this list has left a question open */
+    bool has_reports;             /* the daemon can report that */
+    bool on_trial; /* this attempt only finds the questions about a source's new columns */
+    bool is_new[EARLIER_COLUMNS_MAX];
+    bool unwanted[EARLIER_COLUMNS_MAX]; /* new in a source, and nobody has accepted it */
     bool left_out[EARLIER_COLUMNS_MAX];
 };
 
@@ -80,7 +85,8 @@ struct import {
     enum date_order dates;
     const struct column_map *map; /* points to own_map */
     struct column_map own_map;    /* see remember.h */
-    json_t *remembered;           /* the lines stored for this header, or NULL */
+    json_t *remembered;           /* the lines stored for these columns, or NULL */
+    json_t *stored;               /* all that is stored under this very header */
     struct recall *recall;
 
     struct csv_input input;
@@ -95,6 +101,7 @@ struct import {
     const struct csv_row *file_row; /* the current row, as written in the file */
     struct classes classes;         /* that HQ has declared */
     struct chapter_list chapters;   /* empty unless this is HQ */
+    uint64_t year_ends;             /* see struct reading */
     char code[CODE_SIZE];           /* of this node's chapter */
     struct import_columns columns;
     struct import_members members;

@@ -104,7 +104,10 @@ json_t *exchange_report(const struct pass *pass, enum source_stop stop, const ch
         first_of(json_object_get(pass->details, "left_out"), PART_SIZE_MAX / 4), "added",
         (json_int_t)pass->counts.added, "changed", (json_int_t)pass->counts.changed, "absent",
         (json_int_t)pass->counts.absent, "removed", (json_int_t)pass->counts.removed, "missing",
-        missing, "questions", stop == STOP_QUESTION ? questions_of(session, settings) : NULL);
+        missing, "questions",
+        stop == STOP_QUESTION || questions_count(pass->questions, "waits") > 0
+            ? questions_of(session, settings)
+            : NULL);
     if (cause != STOP_NONE)
         (void)json_object_set_new(
             report, "accept",

@@ -43,7 +43,7 @@ static void note_header(void *context, struct import *import)
     if (import->sheet.kind[0] != '\0')
         memcpy(pass->header, import->sheet.kind, sizeof pass->header);
     else if (import->reader != NULL)
-        remember_kind(csv_reader_header(import->reader), pass->header);
+        remember_kind(csv_reader_header(import->reader), COLUMN_NONE, pass->header);
     pass->earlier = import->earlier;
     pass->ended_line = !import->ending.mid_line;
     pass->remembered = json_incref(import->remembered);
@@ -123,13 +123,6 @@ static void note_result(void *context, struct import *import)
                            json_pack("{s:s, s:s}", "code", notice.code, "text", notice.text)));
 }
 
-/* A new category costs only its own rows, and a notice gives the answers. */
-static bool stops_run(const json_t *question)
-{
-    return json_flag(question, "blocking") ||
-           strcmp(json_text(question, "code"), "which-members") != 0;
-}
-
 void pass_run(struct pass *pass, struct session *session, struct import_settings settings)
 {
     struct import_outcome outcome;
@@ -144,8 +137,8 @@ void pass_run(struct pass *pass, struct session *session, struct import_settings
                                           .absent = note_absent,
                                           .finished = note_result };
     (void)import_run(session, &settings, &outcome);
-    for (size_t i = 0; i < json_array_size(outcome.questions); i++)
-        pass->asks |= stops_run(json_array_get(outcome.questions, i));
+    pass->asks =
+        questions_count(outcome.questions, "waits") < json_array_size(outcome.questions);
     pass->questions = outcome.questions;
 }
 

@@ -15,8 +15,8 @@
 /* A zeroed struct is empty. */
 struct pass {
     bool finished;
-    bool empty;                   /* the list has a header and nothing else */
-    bool asks;                    /* a question is open, even if it concerns only some rows */
+    bool empty; /* the list has a header and nothing else */
+    bool asks;  /* a question cannot wait, even if it concerns only some rows */
     char header[SHEET_KIND_SIZE]; /* identifies the column names; "" if they were not found */
     struct earlier_match earlier;
     bool ended_line;    /* the list ends with a line break, or is a workbook */

@@ -6,9 +6,10 @@
  *   version           for a conditional request; only if the last run succeeded
  *   content           identifies the list that was imported completely, and its options
  *   header            identifies that list's columns
- *   columns, left_out the keys of those that are read (remember.c), and how many are not
+ *   columns, left_out the keys of those that are read (known_lists.c), and how many are not
  *   saved, ended_line that list's date, and whether it ended with a line break
  *   rows, rejected, missing    that list's figures
+ *   questions, column_questions    how many wait, and how many of those concern new columns
  *   missing_accepted  how many members may be missing without an alarm
  *   import_id, warnings        the newest import, and the number of its warnings
  *   detail            why the last download failed
@@ -138,7 +139,9 @@ static enum source_stop judge(const struct source_run *run, bool lapse)
     if (pass->asks && !run->accepts[STOP_QUESTION])
         return STOP_QUESTION;
     if (pass->counts.rows == pass->counts.rejected)
-        return STOP_EMPTY;
+        return json_array_size(pass->questions) > 0 && !run->accepts[STOP_QUESTION]
+                   ? STOP_QUESTION
+                   : STOP_EMPTY;
     if (lacks_many(run, lapse) && !run->accepts[STOP_MISSING])
         return STOP_MISSING;
     if (pass->rejects_may_be_absent && !run->accepts[STOP_REJECTS])
@@ -217,6 +220,8 @@ static void note_success(struct source_run *run)
     note_count(run, "rows", counts->rows);
     note_count(run, "rejected", counts->rejected);
     note_count(run, "missing", missing);
+    note_count(run, "questions", questions_count(run->pass.questions, "waits"));
+    note_count(run, "column_questions", questions_count(run->pass.questions, "new_column"));
     if ((run->accepts[STOP_MISSING] && !(source_run_mirrors(run) && run->pass.many_absent)) ||
         missing < noted(run, "missing_accepted"))
         note_count(run, "missing_accepted", missing);
@@ -229,11 +234,6 @@ static enum source_stop check(struct source_run *run, struct session *session,
     for (;;) {
         settings->earlier.takes_new = run->accepts[STOP_HEADER];
         pass_run(&run->pass, session, *settings);
-        if (settings->earlier.answers != NULL && has_other_header(run) &&
-            run->pass.columns != NULL && !run->pass.earlier.fits) {
-            settings->earlier.answers = NULL; /* they may not suit other columns */
-            continue;
-        }
         const enum source_stop stop = judge(run, settings->lapse);
         const enum source_stop accepted = exchange_accepted(reply_of(run), &run->pass, stop);
 
@@ -282,7 +282,6 @@ static enum source_stop import_list(struct source_run *run, const struct downloa
     CLEANUP(session_close) struct session *session = NULL;
     CLEANUP(lock_done) struct lock lock = { 0 };
     json_auto_t *answers = json_array();
-    json_auto_t *earlier = NULL;
     struct import_settings settings = { .path = SOURCE_AUTHOR, .fd = download->fd };
     enum source_stop stop = judge_file(download->fd);
 
@@ -293,8 +292,6 @@ static enum source_stop import_list(struct source_run *run, const struct downloa
     (void)json_array_extend(answers, json_object_get(stored, "answer"));
     (void)json_array_extend(answers, json_object_get(reply_of(run), "answers"));
     (void)json_array_extend(answers, run->answers);
-    if (json_text(last, "header")[0] != '\0')
-        earlier = session_look_up(run->session, "map.get", "header", json_text(last, "header"));
     /* No other import may come between the check of the list and its changes. */
     if ((!run->dry && lock_take(&lock, &options) != EXIT_OK) ||
         !import_settings_read(&options, stored, &settings) ||
@@ -310,7 +307,7 @@ static enum source_stop import_list(struct source_run *run, const struct downloa
     settings.answers = answers;
     settings.earlier =
         (struct earlier_list){ .keys = json_text(last, "columns"),
-                               .answers = json_object_get(earlier, "map"),
+                               .header = json_text(last, "header"),
                                .ended_line = json_count(last, "ended_line") != 0 };
     session_act_for(session, SOURCE_AUTHOR);
     stop = check_and_apply(run, session, settings);
@@ -328,6 +325,8 @@ static bool may_skip_download(const struct source_run *run)
            json_text(run->source, "last_run")[0] != '\0' && !run->dry && !run->again &&
            !run->accepts[STOP_HEADER] && !json_is_object(reply_of(run)) &&
            run->answers == NULL && noted(run, "rejected") == 0 &&
+           (noted(run, "questions") == 0 ||
+            (run->unattended && json_is_object(json_object_get(run->exchange, "report")))) &&
            noted(run, "missing") <= (run->unattended ? noted(run, "missing_accepted") : 0);
 }
 

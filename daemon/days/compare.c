@@ -3,6 +3,7 @@
 #include "daemon/days/compare.h"
 #include "daemon/core/census.h"
 #include "daemon/io/store.h"
+#include "daemon/members/maps.h"
 #include "daemon/records/census.h"
 #include "daemon/records/member_scan.h"
 #include "daemon/sync/list_reports.h"
@@ -64,6 +65,7 @@ enum status compare_count(struct node *node, uint32_t feed, int32_t date,
     out->tally.seq = mark->seq;
     memcpy(out->tally.head, mark->hash, HASH_SIZE);
     randombytes_buf(out->salt, SALT_SIZE);
+    out->open_question = feed == node->feeds->own && maps_have_question(node);
     out->stale_list = list_reports_stale_on(node, feed, date, &out->list_read_s);
     return read_census(node, stored->tier[TIER_FEDERATION].generation, out);
 }

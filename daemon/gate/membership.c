@@ -10,8 +10,6 @@
 #include "proto/base/date.h"
 #include "proto/members/application.h"
 
-#define LAST_MONTHS 2 /* a membership that begins in these also covers the next year */
-
 struct membership_dates membership_dates(struct node *node)
 {
     const int32_t begun = today_begun(node);
@@ -199,7 +197,7 @@ int32_t membership_extended(int32_t expires, unsigned years,
      * any day before the last months. */
     const int32_t start = is_paid_up(expires, dates) ? expires + 1 : dates->today;
 
-    return year_day_next(dates->year_ends, year_add_months(start, months - 12 + LAST_MONTHS));
+    return year_term_end(start, months, dates->year_ends);
 }
 
 bool membership_is_endless(enum member_status status, int32_t expires)

@@ -5,11 +5,14 @@
 #include "daemon/members/maps.h"
 #include "daemon/io/clock.h"
 #include "daemon/io/store.h"
+#include "daemon/records/list_source.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/date.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 _Static_assert(sizeof META_MAP + MAP_KIND_SIZE_MAX <= META_NAME_SIZE, "META_NAME_SIZE");
 
@@ -42,50 +45,76 @@ enum status maps_get(struct store_txn *txn, struct slice kind, struct slice *out
     return status == OK ? decode(value, &time_s, out_map) : status;
 }
 
-/* Delete the oldest mapping if there are more than MAPS_MAX. */
-static enum status forget_oldest(struct store_txn *txn)
+enum status maps_list(struct store_txn *txn, struct maps_entry out_entries[MAPS_MAX],
+                      size_t *out_count)
 {
     char name[META_NAME_SIZE] = "";
-    char oldest[META_NAME_SIZE];
-    uint64_t oldest_s = UINT64_MAX;
+    enum status status = OK;
+    struct maps_entry entry;
     struct slice value;
-    struct slice map;
     size_t count = 0;
-    enum status status;
 
-    while ((status = store_next_meta(txn, META_MAP, name, name, &value)) == OK) {
-        uint64_t time_s;
+    while (count < MAPS_MAX &&
+           (status = store_next_meta(txn, META_MAP, name, name, &value)) == OK &&
+           (status = decode(value, &entry.time_s, &value)) == OK) {
+        size_t at = count++;
 
-        if ((status = decode(value, &time_s, &map)) != OK)
-            return status;
-        count++;
-        if (time_s < oldest_s) {
-            oldest_s = time_s;
-            memcpy(oldest, name, sizeof oldest);
-        }
+        (void)snprintf(entry.kind, sizeof entry.kind, "%.*s", MAP_KIND_SIZE_MAX,
+                       name + strlen(META_MAP));
+        for (; at > 0 && out_entries[at - 1].time_s < entry.time_s; at--)
+            out_entries[at] = out_entries[at - 1];
+        out_entries[at] = entry;
     }
-    if (status != NOT_FOUND)
-        return status;
-    return count <= MAPS_MAX ? OK : store_delete_meta(txn, oldest);
+    *out_count = count;
+    return status == NOT_FOUND ? OK : status;
+}
+
+enum status maps_note_question(struct node *node, bool open)
+{
+    struct store_txn *txn = turn_write(node);
+
+    return txn == NULL ? node->turn->error
+                       : turn_check(node, store_put_meta_uint(txn, META_OPEN_QUESTION,
+                                                              open ? clock_wall_s() : 0));
+}
+
+/* A list that has not been imported for a year is out of use, and nobody could answer. */
+bool maps_have_question(struct node *node)
+{
+    struct store_txn *txn = turn_read(node);
+    uint64_t asked_s = 0;
+
+    return list_source_count(node, "questions") != 0 ||
+           (txn != NULL && store_get_meta_uint(txn, META_OPEN_QUESTION, &asked_s) == OK &&
+            asked_s != 0 && asked_s + 366ull * DATE_SECONDS > clock_wall_s());
 }
 
 enum status maps_put(struct node *node, struct slice kind, struct slice map)
 {
     CLEANUP(mp_writer_done) struct mp_writer writer = { 0 };
     struct store_txn *txn = turn_write(node);
+    struct maps_entry others[MAPS_MAX];
     char name[META_NAME_SIZE];
+    size_t count = 0;
     enum status status;
 
     if (txn == NULL)
         return node->turn->error;
     name_of(kind, name);
-    if (map.size == 1 && map.data[0] == 0xc0)
-        return turn_check(node, store_delete_meta(txn, name));
+    if ((status = store_delete_meta(txn, name)) != OK ||
+        (map.size == 1 && map.data[0] == 0xc0) ||
+        (status = maps_list(txn, others, &count)) != OK)
+        return turn_check(node, status);
     mp_writer_init_heap(&writer, MAP_SIZE_MAX + 16);
     mp_write_array(&writer, 2);
-    mp_write_uint(&writer, clock_wall_s());
+    /* The order must also hold within one second. */
+    mp_write_uint(&writer, MAX(clock_wall_s(), count == 0 ? 0 : others[0].time_s + 1));
     mp_write_raw(&writer, map);
     if ((status = writer.status) == OK)
         status = store_put_meta(txn, name, mp_writer_bytes(&writer));
-    return turn_check(node, status == OK ? forget_oldest(txn) : status);
+    if (status == OK && count == MAPS_MAX) {
+        name_of(slice_of_text(others[count - 1].kind), name);
+        status = store_delete_meta(txn, name);
+    }
+    return turn_check(node, status);
 }

@@ -2,7 +2,7 @@
 /* maps.h - Remember which spreadsheet column holds which member field.
  *
  * The importer saves the user's choices through a control command, keyed by the kind of file.
- * The next import of a file with the same header then needs no choices. */
+ * The next import of a file with such columns then needs no choices. */
 #ifndef CHAPTERD_MEMBERS_MAPS_H
 #define CHAPTERD_MEMBERS_MAPS_H
 
@@ -18,6 +18,17 @@ struct store_txn;
 /* Get a mapping.  The slice points into the store.  Returns NOT_FOUND if there is none. */
 enum status maps_get(struct store_txn *txn, struct slice kind,
                      struct slice *out_map) MUST_CHECK;
+struct maps_entry {
+    char kind[MAP_KIND_SIZE_MAX + 1];
+    uint64_t time_s;
+};
+/* List the mappings, with the newest first. */
+enum status maps_list(struct store_txn *txn, struct maps_entry out_entries[MAPS_MAX],
+                      size_t *out_count) MUST_CHECK;
+/* Record whether a list that is not the source's was imported despite an open question. */
+enum status maps_note_question(struct node *node, bool open) MUST_CHECK;
+/* Check for such a question, or one of the source. */
+bool maps_have_question(struct node *node);
 /* Store a mapping, which may be any MessagePack value.  nil deletes the mapping. */
 enum status maps_put(struct node *node, struct slice kind, struct slice map) MUST_CHECK;
 

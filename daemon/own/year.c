@@ -176,31 +176,3 @@ const char *year_day_format(int32_t day, char out[YEAR_DAY_TEXT_SIZE])
                    (unsigned)day % 100);
     return out;
 }
-
-int32_t year_day_of(int32_t date)
-{
-    const int32_t month = date_month(date);
-
-    return (month % 12 + 1) * 100 + date - date_of_month(month) + 1;
-}
-
-static int32_t day_in_month(int32_t month, int32_t day)
-{
-    const int32_t date = date_of_month(month) + day - 1;
-    const int32_t last = date_of_month(month + 1) - 1;
-
-    return date < last ? date : last;
-}
-
-int32_t year_day_next(int32_t day, int32_t date)
-{
-    const int32_t month = date_month(date) / 12 * 12 + day / 100 - 1;
-    const int32_t this_year = day_in_month(month, day % 100);
-
-    return this_year >= date ? this_year : day_in_month(month + 12, day % 100);
-}
-
-int32_t year_add_months(int32_t date, int32_t months)
-{
-    return day_in_month(date_month(date) + months, year_day_of(date) % 100);
-}

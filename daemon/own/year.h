@@ -6,6 +6,7 @@
 #ifndef CHAPTERD_OWN_YEAR_H
 #define CHAPTERD_OWN_YEAR_H
 
+#include "proto/base/date.h"
 #include "proto/base/mp.h"
 #include "proto/members/link_rule.h"
 
@@ -51,10 +52,5 @@ static inline int32_t year_grace(struct year year)
 /* Read or write a day of the year as MM-DD.  year_day_format() returns `out`. */
 bool year_day_parse(struct slice text, int32_t *out_day);
 const char *year_day_format(int32_t day, char out[YEAR_DAY_TEXT_SIZE]);
-int32_t year_day_of(int32_t date);
-/* Return the first date from `date` on that falls on this day of the year. */
-int32_t year_day_next(int32_t day, int32_t date);
-/* Return the same day some months later, or the last day of that month if it is shorter. */
-int32_t year_add_months(int32_t date, int32_t months);
 
 #endif

@@ -216,7 +216,8 @@ static enum list_state state_of(struct node *node)
         return has_passed(node, source->set_s, LATE_S) ? LIST_OVERDUE : LIST_WAITING;
     if (list_source_is_overdue(node, source->read_s, source->every_s))
         return LIST_OVERDUE;
-    return list_source_count(node, "rejected") != 0 || list_source_lacks_members(node)
+    return list_source_count(node, "rejected") != 0 ||
+                   list_source_count(node, "questions") != 0 || list_source_lacks_members(node)
                ? LIST_INCOMPLETE
                : LIST_FRESH;
 }

@@ -87,7 +87,7 @@ enum status list_source_note_undo(struct node *node) MUST_CHECK;
 
 bool list_source_is_due(struct node *node);
 enum source_stop list_source_stop(struct node *node);
-/* Return a count from the notes: "rejected", "missing", "missing_accepted" or "left_out". */
+/* Return a count from the notes, which client/source/run.c lists. */
 uint64_t list_source_count(const struct node *node, const char *name);
 /* Check whether the list lacks more members than the operator has accepted. */
 bool list_source_lacks_members(const struct node *node);

@@ -42,3 +42,40 @@ const char *date_format(int32_t date, char out[DATE_TEXT_SIZE])
     out[DATE_TEXT_SIZE - 1] = '\0';
     return out;
 }
+
+int32_t year_day_of(int32_t date)
+{
+    const int32_t month = date_month(date);
+
+    return (month % 12 + 1) * 100 + date - date_of_month(month) + 1;
+}
+
+static int32_t day_in_month(int32_t month, int32_t day)
+{
+    const int32_t date = date_of_month(month) + day - 1;
+    const int32_t last = date_of_month(month + 1) - 1;
+
+    return date < last ? date : last;
+}
+
+int32_t year_day_next(int32_t day, int32_t date)
+{
+    const int32_t month = date_month(date) / 12 * 12 + day / 100 - 1;
+    const int32_t this_year = day_in_month(month, day % 100);
+
+    return this_year >= date ? this_year : day_in_month(month + 12, day % 100);
+}
+
+int32_t year_add_months(int32_t date, int32_t months)
+{
+    return day_in_month(date_month(date) + months, year_day_of(date) % 100);
+}
+
+int32_t year_term_end(int32_t start, int32_t months, int32_t year_ends)
+{
+    enum { LAST_MONTHS = 2 }; /* a membership that begins in these also covers the next year */
+
+    return year_ends == 0
+               ? year_add_months(start, months)
+               : year_day_next(year_ends, year_add_months(start, months - 12 + LAST_MONTHS));
+}

@@ -17,6 +17,15 @@ int32_t date_of_month(int32_t month); /* returns the month's first day */
 /* Format a date as YYYY-MM-DD, which date_parse() can read.  Returns out. */
 const char *date_format(int32_t date, char out[DATE_TEXT_SIZE]);
 
+/* Return the day of the year, as month * 100 + day. */
+int32_t year_day_of(int32_t date);
+/* Return the first date from `date` on that falls on this day of the year. */
+int32_t year_day_next(int32_t day, int32_t date);
+/* Return the same day some months later, or the last day of that month if it is shorter. */
+int32_t year_add_months(int32_t date, int32_t months);
+/* Return the last day of a term.  year_ends is the last day of the membership year, or 0. */
+int32_t year_term_end(int32_t start, int32_t months, int32_t year_ends);
+
 static inline int64_t date_midnight(int32_t date)
 {
     return (int64_t)date * DATE_SECONDS;

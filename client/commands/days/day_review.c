@@ -25,6 +25,8 @@ static const char *why_of(const json_t *row, char out[WHY_SIZE])
                                               { "replaced", "HQ used another count" },
                                               { "not-here", "count not on this node" },
                                               { "stale-list", "list not read" },
+                                              { "open-question",
+                                                "open question about its list" },
                                               { "no-classes", "no classes" },
                                               { "classes-differ", "differs from HQ's count" },
                                               { "signed-two", "signed two counts" },

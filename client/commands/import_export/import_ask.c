@@ -181,11 +181,14 @@ static enum exit_code report_open(const struct options *options, json_t *questio
     return EXIT_FAILED;
 }
 
-/* Show the questions that only cost some rows.  An import's JSON result has them already. */
-static void report_optional(const struct options *options, bool compare, json_t *questions)
+void import_ask_report(const struct options *options, bool compare, json_t *questions)
 {
-    const char *text = _("some rows were left out. To include them, run the command again "
-                         "with an --answer option for each question");
+    const char *text =
+        questions_count(questions, "waits") > 0
+            ? _("the import goes on without the answers. To give them, run the command again "
+                "with an --answer option for each question")
+            : _("some rows were left out. To include them, run the command again "
+                "with an --answer option for each question");
 
     if (json_array_size(questions) == 0 || options->quiet)
         return;
@@ -210,7 +213,7 @@ static void report_typed(const struct options *options, const struct import_sett
         return;
     (void)fflush(stdout);
     if (carried)
-        print_wrapped_error("", _("your answers are remembered for files with these columns. "
+        print_wrapped_error("", _("your answers are remembered for these columns. "
                                   "To change one, give its new line with --answer:"));
     else if (remembered)
         print_wrapped_error("", _("your answers are remembered together with the map. To use "
@@ -340,7 +343,16 @@ static enum reply prompt(struct dialog *dialog, const json_t *question)
     for (size_t i = 0; i < count && values == NULL; i++)
         print_numbered(i + 1, json_text(json_array_get(choices, i), "label"));
     if (last > count)
-        print_numbered(last, _("Leave these rows out"));
+        print_numbered(last, json_flag(question, "waits") && values == NULL
+                                 ? _("Decide later")
+                                 : _("Leave these rows out"));
+    for (size_t i = 0; i < json_array_size(choices) && values != NULL; i++)
+        if (map_line_is(json_text(json_array_get(choices, i), "answer"), "organization")) {
+            print_wrapped_error(
+                "  ", _("For organizations or affiliates, first type a line such as:"));
+            print_wrapped_error("    ", json_text(json_array_get(choices, i), "answer"));
+            break;
+        }
     for (;;) {
         struct slice typed;
         size_t number;
@@ -539,7 +551,7 @@ enum exit_code import_ask_run(struct session *session, const struct import_setti
     }
     interrupt_release();
     if (!run.prompts && (exit_code == EXIT_OK || exit_code == EXIT_DIFFERENCES))
-        report_optional(options, run.compare, outcome.questions);
+        import_ask_report(options, run.compare, outcome.questions);
     report_typed(options, &run, outcome.remembered);
     json_decref(outcome.questions);
     json_decref(dialog.typed);

@@ -13,5 +13,8 @@
  * view's context before each further run, and may be NULL. */
 enum exit_code import_ask_run(struct session *session, const struct import_settings *settings,
                               void (*restart)(void *context));
+/* Show the questions that have not stopped an import.  JSON results have them already, except
+ * that of a comparison. */
+void import_ask_report(const struct options *options, bool compare, json_t *questions);
 
 #endif

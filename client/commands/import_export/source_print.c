@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "client/base/time.h"
+#include "client/commands/import_export/import_ask.h"
 #include "client/commands/import_export/import_hints.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -212,6 +213,11 @@ enum exit_code source_print_run(const struct options *options, const struct sour
 {
     json_auto_t *result = describe_run(run);
 
+    if (run->stop == STOP_NONE && !run->unattended &&
+        questions_count(run->pass.questions, "waits") > 0) {
+        (void)json_object_set(run->pass.details, "questions", run->pass.questions);
+        import_ask_report(options, false, run->pass.questions);
+    }
     if (options->form == OUTPUT_JSON) {
         if (!run->unattended)
             (void)json_object_update(result, run->pass.details);

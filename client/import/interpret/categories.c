@@ -64,7 +64,54 @@ static void offer(const struct reading *reading, const struct status_column *col
                         .otherwise = member_status_name(status) });
 }
 
-/* A scheduled import shows its notices, but no question that lets it go on. */
+static void offer_kinds(struct questions *questions, const struct status_column *column,
+                        struct slice value)
+{
+    char buffer[MEANING_PHRASE_SIZE];
+    const struct slice phrase = meaning_phrase(&column->kind, value, buffer);
+
+    questions_choice(questions, "organization", phrase, "\"%.*s\" are organizations",
+                     READING_TEXT(value));
+    questions_choice(questions, "affiliate", phrase, "\"%.*s\" are affiliates",
+                     READING_TEXT(value));
+}
+
+enum member_kind categories_kind(const struct status_column *column, struct slice value)
+{
+    const enum member_kind kind = meaning_kind(&column->kind, value);
+
+    return kind == KIND_NONE && value.size > 0 ? KIND_INDIVIDUAL : kind;
+}
+
+bool categories_judge_kinds(const struct reading *reading, struct status_column *column)
+{
+    const struct distinct *values = &reading->values[column->at];
+    struct questions *questions = reading->questions;
+    char phrase[MEANING_PHRASE_SIZE];
+
+    if (column->kind.holds != HOLDS_CATEGORY)
+        return false;
+    for (size_t i = 0;
+         i < values->count && survey_find(reading->survey, HOLDS_KIND) == COLUMN_NONE; i++) {
+        const struct slice value = distinct_text(values, i);
+
+        if (meaning_kind(&column->kind, value) != KIND_NONE ||
+            column->meanings[i].status > MEMBER_ACTIVE ||
+            !(vocabulary_within("kind.organization", value) ||
+              vocabulary_within("kind.affiliate", value)))
+            continue;
+        questions_add(questions, "which-kind", column->kind.name,
+                      "Column \"%.*s\" has the value \"%.*s\". What kind of members are these?",
+                      READING_TEXT(column->kind.name), READING_TEXT(value));
+        offer_kinds(questions, column, value);
+        questions_choice(questions, "individual", meaning_phrase(&column->kind, value, phrase),
+                         "\"%.*s\" are people", READING_TEXT(value));
+        questions_wait_if(questions, questions->established);
+    }
+    return column->gives_kind = map_explains(reading->map, column->kind.name, MAP_KIND);
+}
+
+/* Programs that read only the notices learn of the question there. */
 static void note_open(const struct reading *reading, const struct status_column *column,
                       struct slice value)
 {
@@ -100,12 +147,16 @@ static void ask(const struct reading *reading, const struct status_column *colum
         offer(reading, column, value, 1, &(struct meaning){ .understood = false });
     if (blank > 0)
         offer(reading, column, SLICE_NONE, blank, &column->of_blank);
+    for (size_t i = 0; i < values->count; i++)
+        if (!column->meanings[i].understood && !seems_no_member(distinct_text(values, i)))
+            offer_kinds(reading->questions, column, distinct_text(values, i));
     class_column_offer(reading, column->at);
     questions_choice(reading->questions, "own", slice_of_text(column->label),
                      "The column does not say who is a member");
-    if (!column->kind.answered && (!reading->scheduled || open * 2 > rows))
+    if (!column->kind.answered &&
+        (!(reading->scheduled || reading->questions->established) || open * 2 > rows))
         return;
-    questions_only_rejects(reading->questions);
+    questions_wait_if(reading->questions, true);
     for (size_t i = 0; i < values->count; i++)
         if (!column->meanings[i].understood)
             note_open(reading, column, distinct_text(values, i));

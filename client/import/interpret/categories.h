@@ -14,5 +14,10 @@
  * is true if another column of the row says whether the person is a member. */
 bool categories_hold_back(const struct reading *reading, struct status_column *column,
                           struct slice value, bool stated);
+/* Ask about the categories that sound like organizations or affiliates.  Set and return
+ * column->gives_kind. */
+bool categories_judge_kinds(const struct reading *reading, struct status_column *column);
+/* Return the kind of member for a cell of such a column. */
+enum member_kind categories_kind(const struct status_column *column, struct slice value);
 
 #endif

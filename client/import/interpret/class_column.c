@@ -17,18 +17,6 @@ static bool is_declined(const struct reading *reading)
     return map_has(reading->map, CLASS_FIELD, slice_of_text(MAP_NONE));
 }
 
-size_t class_column_find(const struct reading *reading, const struct layout *layout)
-{
-    const size_t at = claims_find_setting(reading->survey, CLASS_FIELD, reading->notices);
-
-    if (at != COLUMN_NONE || count_of(reading) == 0)
-        return at;
-    for (size_t i = 0; i < layout->count; i++)
-        if (strcmp(layout->column[i].name, CLASS_FIELD) == 0)
-            return layout->column[i].from;
-    return COLUMN_NONE;
-}
-
 /* Return the class or MAP_NONE that the map or the word itself gives, or else NULL. */
 static const char *class_of(const struct reading *reading, struct slice word)
 {
@@ -38,6 +26,33 @@ static const char *class_of(const struct reading *reading, struct slice word)
         if (claims_is_named(word, reading->classes->list[i].name))
             given = reading->classes->list[i].name;
     return given == NULL && claims_is_named(word, MAP_NONE) ? MAP_NONE : given;
+}
+
+/* A heading such as "Member Class" must not start to cost rows of a list after an upgrade. */
+static bool is_recognized(const struct reading *reading, size_t at)
+{
+    if (!claims_is_named(columns_cell(reading->header, at), CLASS_FIELD) || reading->exported ||
+        reading->survey->column[at].chosen || is_declined(reading))
+        return false;
+    for (size_t i = 0; i < reading->values[at].count; i++)
+        if (reading->questions->upgraded && (reading->map->topics & MAP_CLASS) == 0 &&
+            class_of(reading, distinct_text(&reading->values[at], i)) == NULL)
+            return false;
+    return true;
+}
+
+size_t class_column_find(const struct reading *reading, const struct layout *layout)
+{
+    size_t at = claims_find_setting(reading->survey, CLASS_FIELD, reading->notices);
+
+    if (at != COLUMN_NONE || count_of(reading) == 0)
+        return at;
+    for (size_t i = 0; i < layout->count; i++) {
+        if (strcmp(layout->column[i].name, CLASS_FIELD) == 0)
+            return layout->column[i].from;
+        at = is_recognized(reading, layout->column[i].from) ? layout->column[i].from : at;
+    }
+    return at;
 }
 
 struct slice class_column_read(const struct reading *reading, struct slice cell)
@@ -104,17 +119,22 @@ bool class_column_ask(const struct reading *reading, bool by_person)
 {
     char label[CLAIMS_LABEL_SIZE];
     bool any = false;
+    bool likely = by_person;
 
-    for (size_t i = 0; i < reading->survey->count; i++)
+    for (size_t i = 0; i < reading->survey->count; i++) {
         any |= is_candidate(reading, i);
-    if (!any || !is_open(reading) || reading->scheduled || questions_block(reading->questions))
+        likely |= reading->survey->column[i].holds == HOLDS_CATEGORY;
+        for (size_t k = 0; k < reading->values[i].count && is_candidate(reading, i); k++)
+            likely |= class_of(reading, distinct_text(&reading->values[i], k)) != NULL;
+    }
+    if (!any || !is_open(reading) || questions_block(reading->questions))
         return false;
-    if (!by_person) {
+    if (!by_person)
         notices_add(
             reading->notices, 0, NULL, "no-class-column",
             "headquarters has declared member classes, but no column is read as the class");
+    if (!likely)
         return false;
-    }
     questions_add(reading->questions, "which-class", SLICE_NONE,
                   "Headquarters sorts members into classes, which can decide dues and the "
                   "right to vote. Which column has the class?");
@@ -130,7 +150,8 @@ bool class_column_ask(const struct reading *reading, bool by_person)
     }
     questions_choice(reading->questions, CLASS_FIELD, slice_of_text(MAP_NONE),
                      "No column has the class");
-    return true;
+    questions_wait_if(reading->questions, !by_person);
+    return by_person;
 }
 
 void class_column_ask_word(const struct reading *reading, const struct csv_row *row,
@@ -154,4 +175,5 @@ void class_column_ask_word(const struct reading *reading, const struct csv_row *
     }
     questions_choice(questions, MAP_CLASS_PREFIX MAP_NONE, word, "No class");
     questions_only_rejects(questions);
+    questions_wait_if(questions, questions->established);
 }

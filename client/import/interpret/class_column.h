@@ -18,8 +18,8 @@ struct slice class_column_read(const struct reading *reading, struct slice cell)
 /* Let the last question, which lists the values of a column, also ask for their classes.  Do
  * nothing if there are no classes, or if another column has them. */
 void class_column_offer(const struct reading *reading, size_t at);
-/* Ask which column has the classes, if that is open.  Without a person, add only a notice.
- * Return whether it was asked. */
+/* Ask which column has the classes, if that is open.  Without a person, the question waits.
+ * Return whether it stops the import. */
 bool class_column_ask(const struct reading *reading, bool by_person);
 /* Ask about the word in a row of the file, unless `asked` has it.  The row is rejected. */
 void class_column_ask_word(const struct reading *reading, const struct csv_row *row,

@@ -27,7 +27,8 @@ static void take(struct date_sample *sample, struct slice text)
 
 bool date_of_membership(enum column_holds holds)
 {
-    return holds == HOLDS_JOINED || holds == HOLDS_EXPIRES || holds == HOLDS_LEFT_ON;
+    return holds == HOLDS_PAID_ON || holds == HOLDS_JOINED || holds == HOLDS_EXPIRES ||
+           holds == HOLDS_LEFT_ON;
 }
 
 static bool is_date(enum column_holds holds)
@@ -61,6 +62,8 @@ struct date_rules date_counts_rules(const struct date_columns *columns, size_t a
 
     return (struct date_rules){ .order = columns->given,
                                 .year_max = columns->this_year + ahead,
+                                .year_ends =
+                                    holds == HOLDS_EXPIRES ? columns->reading->year_ends : 0,
                                 .last_day = holds == HOLDS_EXPIRES || holds == HOLDS_LEFT_ON };
 }
 

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "client/import/text.h"
 #include "proto/base/date.h"
 #include "proto/record.h"
 
@@ -131,11 +132,70 @@ bool date_days(struct slice text, const struct date_rules *rules, int32_t *out_d
                       numbers[order == DATES_MONTH_FIRST].value, rules, out_days);
 }
 
+static struct date_number take_number(struct slice text, size_t *at)
+{
+    struct date_number number = { 0, 0 };
+
+    for (; *at < text.size && text_is_digit(text.data[*at]); number.digits++)
+        number.value = number.value % 10000 * 10 + text.data[(*at)++] - '0';
+    return number;
+}
+
+struct date_year date_find_year(struct slice text)
+{
+    size_t at = 0;
+
+    while (at < text.size && !text_is_digit(text.data[at]))
+        at++;
+    const size_t begin = at;
+    const struct date_number first = take_number(text, &at);
+    const int year =
+        first.digits == 2 ? 2000 + first.value : first.value - (first.value > 2550 ? 543 : 0);
+    size_t end = at;
+
+    while (at < text.size && !text_is_digit(text.data[at]))
+        at++;
+    const bool is_near = at - end <= strlen(" – ");
+    const struct date_number second = take_number(text, &at);
+    /* 2011/12 may be a month, and 11/12 a day. */
+    const bool is_season =
+        is_near && second.value > 12 &&
+        second.value == (first.value + 1) % (second.digits == 2 ? 100 : 10000);
+
+    end = is_season ? at : end;
+    for (at = end; at < text.size && !text_is_digit(text.data[at]);)
+        at++;
+    if (at < text.size || year < 1970 || year > 2099 || (first.digits != 4 && !is_season))
+        return (struct date_year){ .last = 0 };
+    return (struct date_year){ year + is_season, is_season, slice_of(text.data, begin),
+                               slice_of(text.data + end, text.size - end) };
+}
+
+static int32_t end_in(int year, int32_t year_ends)
+{
+    return year_day_next(year_ends == 0 ? 1231 : year_ends, date_of_month(year * 12));
+}
+
+/* A membership year is named after the calendar year that has most of it. */
+int32_t date_year_end(struct date_year year, int32_t year_ends)
+{
+    return end_in(year.last + (!year.is_season && year_ends != 0 && year_ends < 601),
+                  year_ends);
+}
+
 bool date_period(struct slice text, const struct date_rules *rules, int32_t *out_days)
 {
+    const struct date_year named = date_find_year(text);
     struct date_parts parts;
     struct date_number year;
     int month;
+
+    if (rules->last_day && named.last != 0 && rules->calendar == CALENDAR_GREGORIAN &&
+        named.before.size + named.after.size == 0 &&
+        (named.is_season || whole_number(text) == named.last)) {
+        *out_days = end_in(named.last, rules->year_ends);
+        return true;
+    }
 
     if (!date_parts_split(text, &parts) || date_parts_complete(&parts) || parts.count == 0)
         return false;

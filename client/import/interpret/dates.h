@@ -32,6 +32,7 @@ struct date_rules {
     bool dots_follow_order; /* otherwise 03.04.2024 has the day first */
     int year_max;           /* a two-digit year is the latest such year up to this one */
     bool last_day;          /* a year or a month stands for its last day */
+    int32_t year_ends;      /* the last day of the membership year, if years stand for that */
     bool reaches_1970;      /* other dates are as old, so 1970-01-01 is no placeholder */
 };
 
@@ -39,8 +40,18 @@ struct date_rules {
 /* Count the days since 1970, dropping any time.  Return false if text is not a date, or if it
  * is ambiguous and the order is undecided. */
 bool date_days(struct slice text, const struct date_rules *rules, int32_t *out_days);
-/* Do the same for a year or a month ("2025", "06/2026", "December 2026"). */
+/* Do the same for a year, a season or a month ("2025", "2026/27", "06/2026", "December
+ * 2026"). */
 bool date_period(struct slice text, const struct date_rules *rules, int32_t *out_days);
+/* A year such as 2027, or a season such as 2026/27, within a text. */
+struct date_year {
+    int last; /* the Gregorian year, or the second of a season; 0 if the text has none */
+    bool is_season;
+    struct slice before, after;
+};
+struct date_year date_find_year(struct slice text);
+/* Return the last day of the membership year that has this name. */
+int32_t date_year_end(struct date_year year, int32_t year_ends);
 /* Convert a Gregorian date to YYYY-MM-DD. */
 bool date_read(struct slice text, enum date_order order, int year_max,
                char out_date[DATE_SIZE]);

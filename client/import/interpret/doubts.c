@@ -7,6 +7,7 @@
 
 #include "client/import/interpret/claims.h"
 #include "client/import/interpret/columns.h"
+#include "client/import/interpret/payments.h"
 #include "client/import/languages/choices.h"
 #include "client/import/languages/names.h"
 
@@ -25,7 +26,6 @@ static const char *const labels[HOLDS_COUNT] = {
     [HOLDS_ENROLLED] = N_("Whether the person is a member"),
     [HOLDS_GONE] = N_("Whether the member has left"),
     [HOLDS_PAUSED] = N_("Whether the membership is suspended"),
-    [HOLDS_PAID] = N_("Whether the member has paid"),
     [HOLDS_OPT_IN] = N_("Whether the member wants e-mail"),
     [HOLDS_OPT_OUT] = N_("Whether the member refuses e-mail"),
     [HOLDS_JOINED] = N_("When the member joined"),
@@ -397,24 +397,11 @@ static bool may_refuse_email(const struct survey *survey, size_t at)
            !is_from_civicrm(survey);
 }
 
-/* Check for a column of fees that says who has paid, in a list that has no other status. */
-static bool hides_arrears(const struct survey *survey, size_t at)
-{
-    const struct profile *profile = &survey->column[at].profile;
-    const bool free_of_charge =
-        profile_only(profile, SHAPE_NO) && profile_only(profile, SHAPE_NO_LETTERS);
-
-    return !states_status(survey) && !has_column(survey, HOLDS_EXPIRES) &&
-           vocabulary_has("dues", columns_cell(survey->header, at)) &&
-           (profile->shapes[SHAPE_ARREARS] > 0 || (has_answers(profile) && !free_of_charge));
-}
-
 /* A harmless header excuses only the cells that one expects under it. */
 static void check_harmless(struct survey *survey, size_t at)
 {
     static const enum column_holds refusals[] = { HOLDS_OPT_OUT, HOLDS_OWN };
     static const enum column_holds wishes[] = { HOLDS_OPT_IN, HOLDS_OWN };
-    static const enum column_holds payments[] = { HOLDS_PAID, HOLDS_OWN };
     const struct survey_column *column = &survey->column[at];
     const struct profile *profile = &column->profile;
 
@@ -427,8 +414,6 @@ static void check_harmless(struct survey *survey, size_t at)
     else if (profile->shapes[SHAPE_UNSUBSCRIBED] > 0 && !has_column(survey, HOLDS_OPT_OUT) &&
              !has_column(survey, HOLDS_UNSUBSCRIBED))
         doubts_ask(survey, at, DOUBT_MISMATCH, wishes);
-    else if (hides_arrears(survey, at))
-        doubts_ask(survey, at, DOUBT_MISMATCH, payments);
 }
 
 /* --- categories --------------------------------------------------------------------------- */
@@ -458,7 +443,8 @@ static bool is_category(const struct survey *survey, size_t at)
         return false;
     if (is_named_category(survey, at))
         return true;
-    if (!profile_has_few(profile) || hides_arrears(survey, at) ||
+    if (!profile_has_few(profile) ||
+        map_names(survey->map, "no_payments", columns_cell(survey->header, at)) ||
         claims_mention(survey, at, "about_mail") ||
         (has_column(survey, HOLDS_STATUS) && !claims_mention(survey, at, "about_member")))
         return false;
@@ -480,6 +466,7 @@ void doubts_raise(struct survey *survey)
     if (survey->verbatim)
         return;
     survey->foreign = is_foreign(survey);
+    payments_ask(survey);
     for (size_t i = 0; i < survey->count; i++) {
         const struct slice header = columns_cell(survey->header, i);
         const enum column_holds *choices;

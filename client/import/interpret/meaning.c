@@ -255,7 +255,8 @@ static struct meaning in_flag_column(const struct meaning_column *column, struct
  * membership only once the user has said that the column is about that. */
 static struct meaning in_category_column(const struct meaning_column *column, struct slice text)
 {
-    bool known = choice_status(text) == MEMBER_ACTIVE || vocabulary_has("member_class", text);
+    bool known = meaning_kind(column, text) != KIND_NONE ||
+                 choice_status(text) == MEMBER_ACTIVE || vocabulary_has("member_class", text);
     bool pause;
 
     while (!known && text.size > 0) {
@@ -278,6 +279,15 @@ struct slice meaning_phrase(const struct meaning_column *column, struct slice va
     (void)snprintf(buffer, MEANING_PHRASE_SIZE, "%.*s in %.*s", (int)value.size,
                    (const char *)value.data, READING_TEXT(column->name));
     return slice_of_text(buffer);
+}
+
+enum member_kind meaning_kind(const struct meaning_column *column, struct slice text)
+{
+    char phrase[MEANING_PHRASE_SIZE];
+    const char *word =
+        map_meaning_in(column->map, meaning_phrase(column, text, phrase), MAP_KIND);
+
+    return word == NULL ? KIND_NONE : member_kind_of(slice_of_text(word));
 }
 
 static const char *find_line(const struct meaning_column *column, struct slice text,
@@ -341,7 +351,7 @@ struct meaning_column meaning_column_of(enum column_holds holds, struct slice na
     };
     bool of_membership = false;
 
-    column.answered = holds == HOLDS_CATEGORY && map_explains(map, name);
+    column.answered = holds == HOLDS_CATEGORY && map_explains(map, name, MAP_STATUS);
     for (size_t i = 0; i < values->count; i++) {
         uint8_t buffer[DISTINCT_TEXT_MAX];
         const struct slice text = plain_code(distinct_text(values, i), PLAIN_DIGITS, buffer);

@@ -37,6 +37,8 @@ struct meaning {
 };
 /* text must not be empty. */
 struct meaning meaning_of(const struct meaning_column *column, struct slice text);
+/* Return the kind of member that the map gives a category. */
+enum member_kind meaning_kind(const struct meaning_column *column, struct slice text);
 /* Return only what the map says about the text, which may be empty. */
 struct meaning meaning_in_map(const struct meaning_column *column, struct slice text);
 

@@ -93,6 +93,7 @@ static void add_shapes(uint32_t shapes[SHAPE_COUNT], struct slice text)
     const bool number = has.digits == text.size;
     const bool date = !number && has.digits > 0 && date_look(text) != DATE_NONE;
     const bool words = at == NULL && !date && has.letters > has.digits && has.spaces < 8;
+    const struct date_year year = date_find_year(text);
     const enum member_status status = choice_status(text);
 
     shapes[SHAPE_ADDRESS] +=
@@ -104,6 +105,9 @@ static void add_shapes(uint32_t shapes[SHAPE_COUNT], struct slice text)
         add_date_shapes(shapes, text);
     shapes[SHAPE_YEAR] += number && text.size == 4 &&
                           (memcmp(text.data, "19", 2) == 0 || memcmp(text.data, "20", 2) == 0);
+    /* 2000 is more likely an amount. */
+    shapes[SHAPE_TERM] += year.is_season || (year.last > 2000 && year.last < 2050 &&
+                                             (!number || text.data[1] == '0'));
     shapes[SHAPE_CODE] += !date && at == NULL && has.spaces == 0 && has.digits > 0 &&
                           has.digits < 9 && text.size <= 16;
     shapes[SHAPE_UUID] += uuid_parse(text, (uint8_t[ID_SIZE]){ 0 });

@@ -20,6 +20,7 @@ enum shape {
     SHAPE_FUTURE,   /* a date after today */
     SHAPE_LONG_AGO, /* a date as early as most dates of birth */
     SHAPE_YEAR,
+    SHAPE_TERM, /* 2027, 2026/27, Dues 2027 */
     SHAPE_CODE, /* 1042, M-17 */
     SHAPE_UUID,
     SHAPE_HASH,       /* of a password */

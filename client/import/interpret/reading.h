@@ -40,8 +40,9 @@ struct reading {
     const struct chapter_list *chapters; /* NULL unless this is HQ */
     size_t chapters_at;                  /* the column with the chapters, or COLUMN_NONE */
     int32_t today;
-    bool scheduled; /* a program sends the list, so nobody is there to answer */
-    bool exported;  /* chapterctl exported the file; known once all rows were seen */
+    int32_t year_ends; /* the last day of the membership year, or 0 */
+    bool scheduled;    /* a program sends the list, so nobody is there to answer */
+    bool exported;     /* chapterctl exported the file; known once all rows were seen */
 };
 
 /* The arguments of "%.*s" for a column's name or a cell, shortened for a message. */

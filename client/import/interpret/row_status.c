@@ -6,9 +6,11 @@
 #include "client/import/interpret/row_status.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "client/base/language.h"
 #include "client/import/interpret/categories.h"
+#include "client/import/interpret/cell.h"
 #include "client/import/interpret/columns.h"
 #include "client/import/interpret/date_years.h"
 #include "client/import/interpret/full_name.h"
@@ -123,6 +125,24 @@ static void ask_blank(const struct status_columns *columns, const struct status_
     offer_meanings(columns, column, SLICE_NONE);
 }
 
+void row_status_ask_empty(const struct status_columns *columns)
+{
+    struct questions *questions = columns->reading->questions;
+    const struct meaning_column kind = { .name = columns_cell(columns->reading->header,
+                                                              columns->empty_at) };
+    char buffer[MEANING_PHRASE_SIZE];
+    const struct slice phrase = meaning_phrase(&kind, SLICE_NONE, buffer);
+
+    questions_add(questions, "empty-cells", kind.name,
+                  "Column \"%.*s\" is empty in some rows, so those people have no status and "
+                  "no end date. What does an empty cell mean?",
+                  READING_TEXT(kind.name));
+    questions_choice(questions, "lapsed", phrase, "Not paid: not counted until they pay");
+    questions_choice(questions, "pending", phrase, "Pending: not a member yet");
+    questions_choice(questions, "left", phrase, "Left: no longer a member");
+    questions_choice(questions, "active", phrase, "A member without an end date");
+}
+
 static void ask_conflict(const struct status_columns *columns,
                          const struct status_column *column, const struct csv_row *row)
 {
@@ -234,8 +254,9 @@ static bool is_decisive(const struct status_columns *columns, size_t at)
     case HOLDS_OWN:
         return column->spare == HOLDS_STATUS && !column->chosen && counts;
     case HOLDS_PAID:
-        return column->chosen || (counts && !has_column(columns, HOLDS_STATUS) &&
-                                  !has_column(columns, HOLDS_EXPIRES));
+        return column->chosen ? !payments_are_in(columns->reading->survey, at)
+                              : (counts && !has_column(columns, HOLDS_STATUS) &&
+                                 !has_column(columns, HOLDS_EXPIRES));
     case HOLDS_LEFT_ON:
     case HOLDS_CATEGORY:
     case HOLDS_CLEANED:
@@ -356,13 +377,41 @@ static bool note_effects(struct status_columns *columns, const struct status_col
            (holds != HOLDS_PAID && holds != HOLDS_CATEGORY && !column->kind.of_newsletter);
 }
 
+/* Note a column that states a status or an end date.  One answer holds for all of them. */
+static void note_stating(struct status_columns *columns, size_t at)
+{
+    const struct reading *reading = columns->reading;
+
+    if (at == COLUMN_NONE || reading->exported || columns->of_empty.understood)
+        return;
+    if (columns->empty_at == COLUMN_NONE ||
+        reading->survey->column[columns->empty_at].filled == 0)
+        columns->empty_at = at;
+    columns->of_empty =
+        meaning_in_map(&(struct meaning_column){ .holds = HOLDS_ENROLLED,
+                                                 .name = columns_cell(reading->header, at),
+                                                 .map = reading->map },
+                       SLICE_NONE);
+}
+
+static bool is_stating(const struct status_column *column)
+{
+    return !column->second && !column->kind.of_newsletter &&
+           (column->kind.holds == HOLDS_STATUS || column->kind.holds == HOLDS_ENROLLED ||
+            column->kind.holds == HOLDS_PAID);
+}
+
 void row_status_decide(struct status_columns *columns, const struct reading *reading,
                        const struct date_columns *dates)
 {
-    bool states_status = false;
+    bool states_status;
 
     columns->reading = reading;
     columns->dates = dates;
+    columns->empty_at = COLUMN_NONE;
+    note_stating(columns, survey_find(reading->survey, HOLDS_EXPIRES));
+    payments_begin(&columns->payments, dates);
+    states_status = columns->sets_expires = columns->payments.count > 0;
     for (size_t at = 0; at < reading->survey->count; at++) {
         struct status_column *column = &columns->column[columns->count];
         const enum column_holds holds = reading->survey->column[at].holds;
@@ -388,6 +437,9 @@ void row_status_decide(struct status_columns *columns, const struct reading *rea
     for (size_t i = 0; i < columns->count; i++) {
         judge_values(columns, &columns->column[i]);
         states_status |= note_effects(columns, &columns->column[i]);
+        columns->sets_kind |= categories_judge_kinds(reading, &columns->column[i]);
+        if (is_stating(&columns->column[i]))
+            note_stating(columns, columns->column[i].at);
     }
     columns->status_for_new &= !states_status;
     columns->sets_status |=
@@ -550,24 +602,36 @@ bool row_status_ends_mail(const struct status_column *column, const struct csv_r
     return text.size == 0 ? column->of_blank.no_mail : meaning_of(&column->kind, text).no_mail;
 }
 
-/* Tell once that a row has no status although the list has a column for it. */
-static void note_blank(struct status_columns *columns, const struct status_column *column,
-                       const struct csv_row *row)
+/* Settle a row that has no end date of its own.  `stated` is true if it has a status. */
+static void read_undated(struct status_columns *columns, const struct csv_row *row, bool stated,
+                         struct row_status *result)
 {
-    char label[FULL_NAME_LABEL_SIZE];
+    const struct survey *survey = columns->reading->survey;
+    const struct slice end = columns_cell(row, survey_find(survey, HOLDS_EXPIRES));
+    enum member_status status = stated ? MEMBER_NONE : columns->of_empty.status;
 
-    if (columns->blank_told || column->kind.of_newsletter ||
-        columns_cell(row, column->at).size > 0 ||
-        columns->reading->values[column->at].count == 0 ||
-        is_stated_elsewhere(columns, column, row) ||
-        meaning_in_map(&column->kind, SLICE_NONE).understood)
+    if (end.size > 0 && !date_is_null(end) && !choice_is_nothing(end) &&
+        cell_loss(end) != CELL_NOTHING) {
+        /* An end date renews only a lapsed member by itself. */
+        if (result->status == MEMBER_NONE &&
+            (status == MEMBER_PENDING || status == MEMBER_LEFT))
+            result->status = MEMBER_ACTIVE;
         return;
-    columns->blank_told = true;
-    notices_add(columns->reading->notices, 0, "status", "status-empty",
-                "column %.*s is empty in some rows, first in row %s. A new member without a "
-                "status is active, and an existing member keeps the status",
-                READING_TEXT(column->kind.name),
-                full_name_label(columns->reading->survey, row, label));
+    }
+    if (columns->payments.count > 0) {
+        result->paid_until = payments_read(&columns->payments, row, &result->open_category);
+        status = MEMBER_LAPSED;
+    } else if (stated || columns->empty_at == COLUMN_NONE || result->leaves)
+        return;
+    if (result->status > MEMBER_ACTIVE || row_status_never_ends(columns, row))
+        return;
+    if (vocabulary_within("no_end", columns_cell(row, survey_find(survey, HOLDS_CATEGORY))))
+        result->paid_until = DATE_MAX; /* as in "Life member" */
+    if (result->paid_until != 0)
+        return;
+    result->unstated = status == MEMBER_NONE && !columns->of_empty.understood;
+    result->unpaid = status > MEMBER_ACTIVE;
+    result->status = result->unpaid ? status : result->status;
 }
 
 /* Return a category of the row that must be explained before the person can be counted. */
@@ -581,11 +645,11 @@ static struct slice find_open_category(struct status_columns *columns,
 
         if (column->kind.holds == HOLDS_CATEGORY &&
             !read_cell(columns, column, row, result).understood && !has_expired(columns, row) &&
-            categories_hold_back(columns->reading, column, columns_cell(row, column->at),
-                                 is_stated_elsewhere(columns, column, row) ||
-                                     has_column(columns, HOLDS_ENROLLED) ||
-                                     has_column(columns, HOLDS_GONE) ||
-                                     has_column(columns, HOLDS_LEFT_ON)))
+            categories_hold_back(
+                columns->reading, column, columns_cell(row, column->at),
+                is_stated_elsewhere(columns, column, row) || columns->payments.count > 0 ||
+                    has_column(columns, HOLDS_ENROLLED) || has_column(columns, HOLDS_GONE) ||
+                    has_column(columns, HOLDS_LEFT_ON)))
             open = columns_cell(row, column->at);
     }
     return open;
@@ -597,6 +661,7 @@ struct row_status row_status_read(struct status_columns *columns, const struct c
                                  .invalid_date = COLUMN_NONE };
     struct status_column *denying = NULL;
     bool says_active = false;
+    bool stated = false;
     bool removed = false;
     int weight = 0;
 
@@ -607,11 +672,13 @@ struct row_status row_status_read(struct status_columns *columns, const struct c
         meaning.status = weaken(columns, column, row, meaning.status);
         result.no_mail |= meaning.no_mail;
         removed |= meaning.removed;
+        stated |= is_stating(column) && columns_cell(row, column->at).size > 0;
+        if (column->gives_kind)
+            result.kind =
+                MAX(result.kind, categories_kind(column, columns_cell(row, column->at)));
         if (column->kind.holds == HOLDS_STATUS && !column->second) {
             result.status_unknown = !meaning.understood;
             says_active = meaning.status == MEMBER_ACTIVE;
-            if (meaning.status == MEMBER_NONE)
-                note_blank(columns, column, row);
         }
         if (may_conflict(columns, column, meaning.status))
             denying = column;
@@ -627,13 +694,15 @@ struct row_status row_status_read(struct status_columns *columns, const struct c
     if (columns->status_for_new && removed)
         result.status = MEMBER_LAPSED;
     result.open_category = find_open_category(columns, row, &result);
+    read_undated(columns, row, stated, &result);
     return result;
 }
 
 struct row_status row_status_of_cell(const struct status_columns *columns, size_t at,
                                      struct slice text)
 {
-    struct row_status result = { .invalid_date = COLUMN_NONE };
+    struct row_status result = { .invalid_date = COLUMN_NONE,
+                                 .paid_until = payments_of_cell(&columns->payments, at, text) };
     const struct status_column *column = columns->column;
     struct csv_row row = { .count = at + 1 };
     struct meaning meaning;
@@ -653,6 +722,7 @@ struct row_status row_status_of_cell(const struct status_columns *columns, size_
     else
         meaning = meaning_of(&column->kind, text);
     result.no_mail = meaning.no_mail;
+    result.kind = column->gives_kind ? categories_kind(column, text) : KIND_NONE;
     if (weight_of(column, meaning.status) > 0)
         result.status = meaning.status;
     if (columns->status_for_new && meaning.removed)

@@ -8,6 +8,7 @@
 #define CHAPTERCTL_ROW_STATUS_H
 
 #include "client/import/interpret/date_columns.h"
+#include "client/import/interpret/payments.h"
 #include "client/import/interpret/status_column.h"
 
 /* A zeroed struct is ready for row_status_decide(). */
@@ -15,11 +16,15 @@ struct status_columns {
     const struct reading *reading;
     const struct date_columns *dates;
     bool no_mail_for_all;
-    bool blank_told;
+    struct payments payments;
+    size_t
+        empty_at; /* the column to ask about if a row has no status and no end date, or COLUMN_NONE */
+    struct meaning of_empty; /* the answer */
     /* The fields that the rows can set. */
     bool sets_mail;
     bool sets_status;
     bool sets_expires;
+    bool sets_kind;
     bool status_for_new; /* the status is a guess and applies only to new members */
     size_t count;
     struct status_column column[CSV_COLUMNS_MAX];
@@ -36,6 +41,11 @@ struct row_status {
     bool status_unknown;        /* the status column has a value that is not understood */
     struct slice open_category; /* the row waits for an answer about this cell; may be empty */
     bool no_mail;
+    enum member_kind kind; /* that the category gives */
+    int32_t paid_until;    /* see payments_read() */
+    bool unpaid; /* the status follows only from the lack of a payment or an end date */
+    bool
+        unstated; /* the row has no status and no end date, and nobody has said what that means */
     bool leaves; /* on a day that is still to come */
     int32_t last_day;
     size_t
@@ -43,6 +53,8 @@ struct row_status {
 };
 /* Read a member's row.  This can raise further questions, such as about an empty cell. */
 struct row_status row_status_read(struct status_columns *columns, const struct csv_row *row);
+/* Ask what it means if a row has no status and no end date. */
+void row_status_ask_empty(const struct status_columns *columns);
 /* Check whether the row's end date, or else its date of leaving, stands for "never". */
 bool row_status_never_ends(const struct status_columns *columns, const struct csv_row *row);
 /* Return what one cell says by itself, without raising a question. */

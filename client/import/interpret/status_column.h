@@ -14,9 +14,10 @@ struct status_column {
     struct meaning_column kind;
     struct meaning meanings[DISTINCT_MAX]; /* of the column's distinct values */
     struct meaning of_blank;
-    bool second; /* a status column that lost to another one */
-    bool weak;   /* a yes or no such as "Active", which the status column outweighs */
-    bool asked;  /* a question was raised while the rows were converted */
+    bool gives_kind; /* a category that the map says is an organization or an affiliate */
+    bool second;     /* a status column that lost to another one */
+    bool weak;       /* a yes or no such as "Active", which the status column outweighs */
+    bool asked;      /* a question was raised while the rows were converted */
 };
 
 #endif

@@ -90,6 +90,28 @@ bool stray_is_possible(const struct survey *survey)
     return survey->header->line != 0;
 }
 
+bool stray_is_spare(const struct survey *survey, const struct csv_row *row, bool numbered)
+{
+    bool has_names = false;
+
+    for (size_t i = 0; i < survey->count; i++) {
+        const struct survey_column *column = &survey->column[i];
+        const enum column_holds holds =
+            column->holds == HOLDS_OWN ? column->spare : column->holds;
+        const struct slice text = columns_cell(row, i);
+
+        has_names |= is_name(holds);
+        if (text.size == 0 || (text.size == 1 && memchr("0,", text.data[0], 2) != NULL))
+            continue; /* what a formula makes of empty cells */
+        if ((holds >= HOLDS_NAME && holds <= HOLDS_EMAIL) || holds == HOLDS_ID ||
+            holds == HOLDS_PHONE || holds == HOLDS_CITY ||
+            (holds == HOLDS_EXTERNAL_ID && !numbered) ||
+            memchr(text.data, '@', text.size) != NULL)
+            return false;
+    }
+    return has_names && row->broken[0] == '\0' && row->count <= survey->count;
+}
+
 bool stray_repeats(const struct csv_row *header, const struct csv_row *row)
 {
     if (header->count != row->count)
@@ -194,7 +216,8 @@ enum stray stray_row(const struct stray_rows *rows, const struct survey *survey,
         return STRAY_NONE;
     if (stray_repeats(header, row))
         return STRAY_HEADER;
-    if (survey->sections.footer != 0 && row->line >= survey->sections.footer)
+    if ((survey->sections.footer != 0 && row->line >= survey->sections.footer) ||
+        stray_is_spare(survey, row, false))
         return STRAY_OTHER;
     if ((filled > 1 ? first_total != 0 && row->line >= first_total
                     : rows->fuller * 2 >= rows->rows) &&
@@ -215,6 +238,6 @@ void stray_tell(const struct csv_row *row, struct notices *notices)
 
     notices_add(notices, row->line, NULL, "row-is-no-member",
                 "%.*s was skipped because it looks like a heading, a total or a comment. If it "
-                "is a member, fill in another cell of the row, such as the country",
+                "is a member, fill in the name and another cell, such as the country",
                 text.size > 80 ? 80 : (int)text.size, (const char *)text.data);
 }

@@ -24,6 +24,9 @@ enum stray stray_row(const struct stray_rows *rows, const struct survey *survey,
                      const struct csv_row *header, const struct csv_row *row);
 /* Check whether the rows come from a table.  Those made from vCards are all members. */
 bool stray_is_possible(const struct survey *survey);
+/* Check for a row that identifies nobody, such as formulas below the last member.  If
+ * `numbered` is set, the row may have a member number. */
+bool stray_is_spare(const struct survey *survey, const struct csv_row *row, bool numbered);
 /* Check whether a row is the same as the header. */
 bool stray_repeats(const struct csv_row *header, const struct csv_row *row);
 /* Recognize "Total: 12", "Sous-total", or such a word followed by amounts. */

@@ -96,7 +96,8 @@ static bool look_at_row(struct survey *survey, const struct csv_row *row)
     char code[NAMES_CODE_SIZE];
     uint8_t id[ID_SIZE];
 
-    if (stray_is_possible(survey) && !sections_look(survey, row))
+    if (stray_is_possible(survey) &&
+        (!sections_look(survey, row) || stray_is_spare(survey, row, false)))
         return false;
     survey->rows++;
     for (size_t i = 0; i < survey->count && i < row->count; i++) {
@@ -178,8 +179,9 @@ void values_set_path(struct values *values, const char *path)
 }
 
 void values_set_federation(struct values *values, const struct classes *classes,
-                           const struct chapter_list *chapters)
+                           const struct chapter_list *chapters, int32_t year_ends)
 {
+    values->reading.year_ends = year_ends;
     values->reading.classes = classes;
     values->reading.chapters = chapters;
 }
@@ -327,6 +329,7 @@ enum status values_decide(struct values *values, struct values_question *out_que
                 values->status_columns.sets_expires ||
                     (values->wants_status && survey_find(survey, HOLDS_LEFT_ON) != COLUMN_NONE),
                 HOLDS_EXPIRES) ||
+        !derive(&values->layout, values->status_columns.sets_kind, HOLDS_KIND) ||
         !derive_copies(values)) {
         (void)snprintf(out_question->text, sizeof out_question->text,
                        _("the file has too many columns"));
@@ -357,6 +360,11 @@ uint64_t values_row_count(const struct values *values)
 enum stray values_stray(const struct values *values)
 {
     return values->stray;
+}
+
+const struct row_status *values_row_status(const struct values *values)
+{
+    return &values->row_status;
 }
 
 bool values_exported(const struct values *values)

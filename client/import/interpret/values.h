@@ -18,6 +18,7 @@
 #include "client/import/questions/map.h"
 #include "client/import/questions/questions.h"
 
+struct row_status;
 struct status_columns;
 struct values;
 
@@ -30,9 +31,10 @@ void values_free(struct values **values);
 /* Give the name of the file, which can say that its people are unsubscribed.  path must stay
  * valid. */
 void values_set_path(struct values *values, const char *path);
-/* Give the classes that HQ has declared, and at HQ the chapters.  Both must stay valid. */
+/* Give the classes that HQ has declared, at HQ the chapters, and the last day of the membership
+ * year.  The lists must stay valid. */
 void values_set_federation(struct values *values, const struct classes *classes,
-                           const struct chapter_list *chapters);
+                           const struct chapter_list *chapters, int32_t year_ends);
 /* Say that a program sends the list, so that a new category costs only its own rows. */
 void values_set_scheduled(struct values *values);
 /* Say that the last column is not from the file.  It sets the status and becomes no field. */
@@ -78,6 +80,7 @@ void values_set_silent(struct values *values, bool silent);
 uint64_t values_row_count(const struct values *values);
 /* Return whether the last converted row is a member, a repeated header or another stray row. */
 enum stray values_stray(const struct values *values);
+const struct row_status *values_row_status(const struct values *values);
 /* Check whether the file is a chapterctl export or was derived from one. */
 bool values_exported(const struct values *values);
 /* Return the file's column for a canonical column, or COLUMN_NONE if it is derived from

@@ -386,12 +386,14 @@ static struct slice make_expires(struct values *values, const struct csv_row *ro
                                  size_t column)
 {
     const struct row_status *row_status = &values->row_status;
-    const struct slice cell = values->layout.column[column].from == COLUMN_NONE
-                                  ? SLICE_NONE
-                                  : read_cell(values, row, column);
+    struct slice cell = values->layout.column[column].from == COLUMN_NONE
+                            ? SLICE_NONE
+                            : read_cell(values, row, column);
     char date[DATE_TEXT_SIZE];
     int32_t days;
 
+    if (row_status->paid_until != 0 && row_status->paid_until != DATE_MAX)
+        cell = keep(values, slice_of_text(date_format(row_status->paid_until, date)));
     if (row_status->leaves &&
         (text_trim(cell).size == 0 || (date_parse(cell, &days) && days > row_status->last_day)))
         return keep(values, slice_of_text(date_format(row_status->last_day, date)));
@@ -430,6 +432,9 @@ static struct slice make_cell(struct values *values, const struct csv_row *row, 
         return join_name(values, row);
     if (known->holds == HOLDS_MAIL && values->row_status.no_mail)
         return slice_of_text("no");
+    if (known->holds == HOLDS_KIND && values->row_status.kind != KIND_NONE &&
+        (values->row_status.kind != KIND_INDIVIDUAL || known->from == COLUMN_NONE))
+        return slice_of_text(member_kind_name(values->row_status.kind));
     if (known->holds == HOLDS_STATUS)
         return make_status(values, row, column);
     if (known->holds == HOLDS_EXPIRES)

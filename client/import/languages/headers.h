@@ -42,6 +42,7 @@
     X(HOLDS_ENROLLED, "enrolled")           /* no: is not a member */                          \
     X(HOLDS_PAUSED, "paused")               /* yes: the membership is suspended */             \
     X(HOLDS_PAID, "paid")                   /* no: the fee is unpaid */                        \
+    X(HOLDS_PAID_ON, "paid_on")             /* the date of the last payment */                 \
     X(HOLDS_LEFT_ON, "left_on")             /* the date on which the member left */            \
     X(HOLDS_CATEGORY, "category")           /* some of its values may not be members */        \
     X(HOLDS_TERM_START, "term_start")       /* start of a term, or a sign-up date */           \

@@ -7,6 +7,8 @@
 #include <string.h>
 
 #include "client/base/interrupt.h"
+#include "client/import/interpret/deceased.h"
+#include "client/import/interpret/row_status.h"
 #include "client/import/match/match.h"
 #include "client/import/match/recency.h"
 #include "client/import/match/row_store.h"
@@ -21,6 +23,7 @@ static const char *const details[] = { FIELDS_INHERITED };
 #define DETAIL_COUNT COUNT_OF(details)
 #define ANSWERED (1u << DETAIL_COUNT) /* the row says whether the person wants mail */
 #define UNMERGED (4u << DETAIL_COUNT) /* the row is not that of a merged record */
+#define CURRENT (2u << DETAIL_COUNT)  /* the row is for a term that counts today */
 
 /* Dates such as 03/04/2024 are read both ways until all rows have been seen. */
 enum date_reading { DAY_FIRST, MONTH_FIRST, READINGS };
@@ -32,9 +35,10 @@ struct entry {
     uint64_t facts;  /* a hash of the status, the dates and the consent */
     struct recency recency[READINGS];
     int32_t joined; /* INT32_MAX if there is no date */
-    unsigned has;   /* one bit for each valid detail, ANSWERED and UNMERGED */
+    unsigned has;   /* one bit for each valid detail, ANSWERED, CURRENT and UNMERGED */
     bool no_mail;
     bool shares_number; /* with the group's first row, which is someone else */
+    bool yields;        /* the term is cancelled or unpaid, which does not end another one */
     bool ended;         /* the status is left or suspended */
 };
 
@@ -169,6 +173,29 @@ static bool answers_about_mail(const struct import *import)
     return false;
 }
 
+/* A suspension, a death and a date of leaving are about the person, and not about one term. */
+static void weigh_term(const struct import *import, enum member_status status,
+                       struct entry *entry)
+{
+    const struct values *values = import->row_values;
+    const bool endless = status <= MEMBER_ACTIVE && values_never_expires(values);
+
+    for (int reading = 0; reading < READINGS && (endless || values_row_status(values)->unpaid);
+         reading++) {
+        entry->recency[reading].key[RECENCY_EXPIRES] = endless ? DATE_MAX : 0;
+        entry->recency[reading].known |= 1u << RECENCY_EXPIRES;
+    }
+    if (status <= MEMBER_ACTIVE &&
+        statuses_find(&import->plan.statuses, (struct status_row){ .date_changed = true },
+                      entry->recency->key[RECENCY_EXPIRES]) == MEMBER_NONE)
+        entry->has |= CURRENT;
+    entry->yields =
+        status == MEMBER_PENDING || status == MEMBER_LAPSED ||
+        (status == MEMBER_LEFT &&
+         deceased_word(values_reading(values), import->file_row).size == 0 &&
+         columns_cell(import->file_row, values_find(values, HOLDS_STATUS)).size > 0);
+}
+
 static void summarize(const struct repeats *repeats, const struct csv_row *row,
                       struct entry *entry)
 {
@@ -198,6 +225,7 @@ static void summarize(const struct repeats *repeats, const struct csv_row *row,
         entry->has |= ANSWERED;
     if (json_object_size(state_gone_row(repeats->import, row->line)) == 0)
         entry->has |= UNMERGED;
+    weigh_term(repeats->import, status, entry);
 }
 
 enum status repeats_collect(struct repeats *repeats, const struct csv_row *row)
@@ -238,12 +266,13 @@ struct group {
     uint64_t end;
     struct entry first;
     uint64_t differing; /* the line of a row whose facts differ from the first row's, or 0 */
-    unsigned known[READINGS]; /* the keys of recency that all rows have */
-    int32_t joined;           /* the earliest */
-    enum identity identity;   /* the least certain */
-    bool outdates_first;      /* a row for the first row's person has other facts */
-    bool has_merged;          /* some row lacks UNMERGED */
-    bool has_pair;            /* some row is more than a namesake of the first */
+    unsigned known[READINGS];  /* the keys of recency that all rows have */
+    int32_t joined;            /* the earliest */
+    enum identity identity;    /* the least certain */
+    bool outdates_first;       /* a row for the first row's person has other facts */
+    bool has_merged;           /* some row lacks UNMERGED */
+    bool any_yields, any_ends; /* a row yields, or has ended and does not */
+    bool has_pair;             /* some row is more than a namesake of the first */
 };
 
 static enum status get_entry(struct spool *spool, uint64_t offset, struct entry *out_entry)
@@ -348,6 +377,8 @@ static enum status add_to_group(struct repeats *repeats, struct group *group, ui
     if (entry.joined < group->joined)
         group->joined = entry.joined;
     group->has_merged |= !(entry.has & UNMERGED);
+    group->any_yields |= entry.yields;
+    group->any_ends |= entry.ended && !entry.yields;
     group->has_pair |= !first && identity != NAMESAKES;
     group->outdates_first |= identity == ONE_PERSON && entry.facts != group->first.facts;
     if (identity > group->identity)
@@ -404,15 +435,26 @@ static enum status find_winner(struct repeats *repeats, const struct group *grou
     struct search turned = { .reading = MONTH_FIRST, .keys = group->known[MONTH_FIRST] };
     struct search recorded = { .reading = reading,
                                .keys = group->known[reading] & RECENCY_TIMESTAMP };
+    struct search current = { .reading = reading,
+                              .keys = group->known[reading] | 1u << RECENCY_EXPIRES,
+                              .has = CURRENT };
     enum status status;
 
     *out = (struct search){ .reading = reading, .keys = group->known[reading] };
     if ((status = find_latest(repeats, group, out)) != OK ||
         (!decided && (status = find_latest(repeats, group, &turned)) != OK) ||
-        (recorded.keys != 0 && (status = find_latest(repeats, group, &recorded)) != OK))
+        (recorded.keys != 0 && (status = find_latest(repeats, group, &recorded)) != OK) ||
+        (group->any_yields && !group->any_ends &&
+         (status = find_latest(repeats, group, &current)) != OK))
         return status;
     out->conflict |= (!decided && turned.latest.line != out->latest.line) ||
                      (recorded.latest.ended && !recorded.tie && !out->latest.ended);
+    /* The current term wins, unless that cancellation may be its own. */
+    if (current.latest.line != 0 &&
+        (!recorded.latest.ended || recorded.tie ||
+         recency_compare(recorded.latest.recency, current.latest.recency,
+                         1u << RECENCY_EXPIRES) > 0))
+        *out = current;
     return OK;
 }
 

@@ -28,7 +28,9 @@
 #include "client/import/plan/row_dates.h"
 #include "client/import/plan/row_notes.h"
 #include "client/import/plan/suspended.h"
+#include "client/import/plan/unpaid.h"
 #include "client/import/read/rows.h"
+#include "client/import/settings.h"
 #include "proto/base/words.h"
 #include "proto/members/person.h"
 
@@ -221,6 +223,7 @@ static enum status plan(struct import *import, const struct repeat *repeat,
         linked_prepare(import, row, member,
                        values_exported(import->row_values) ||
                            (verdict->number_is_id && import->mode != PLAN_MIRROR));
+        unpaid_keep_term(import, row);
     }
     /* A member who was matched by name keeps the stored spelling of the name. */
     if (known && verdict->by_name && import->columns.name < row->count &&
@@ -295,10 +298,15 @@ static void reject_as_unclear(struct match_verdict *verdict, uint64_t other_line
                    (unsigned long long)other_line);
 }
 
-/* Check whether the row looks like a heading and matches no member. */
+/* Check whether the row matches no member, and looks like a heading or has only a number that
+ * a complete list holds ready. */
 static bool is_stray(const struct import *import, const struct match_verdict *verdict)
 {
-    return values_stray(import->row_values) == STRAY_OTHER && verdict->number == 0;
+    return verdict->number == 0 &&
+           (values_stray(import->row_values) == STRAY_OTHER ||
+            ((import->lapse || import->settings->undated) && verdict->candidate == 0 &&
+             stray_is_spare(values_reading(import->row_values)->survey, import->file_row,
+                            true)));
 }
 
 /* Check whether the row is only a tool's record of someone who has gone. */
@@ -466,6 +474,7 @@ struct checks {
     struct reverts reverts;
     struct symptoms symptoms;
     struct row_notes notes;
+    struct unpaid unpaid;
     struct distinct class_words; /* that have been asked about */
     struct distinct chapter_words;
     json_t *applicants;       /* see new_links.h */
@@ -581,6 +590,7 @@ static enum exit_code check_row(struct import *import, const struct csv_row *row
     if (!checks->lapses_accepted)
         keep_renewal(import, &checks->reverts, row, &member);
     keep_suspension(import, &checks->reverts, row, &member);
+    unpaid_check(&checks->unpaid, import, verdict.number == 0 ? NULL : &member);
     if ((status = suspended_check_row(import, row, &member)) != OK)
         return state_spool_failed(import, status);
     if (member.layered)
@@ -629,6 +639,7 @@ enum exit_code decide_rows(struct import *import)
         (exit_code = new_links_tell(checks.applicants, import)) != EXIT_OK)
         return exit_code;
     row_notes_tell(&checks.notes, import);
+    unpaid_ask(&checks.unpaid, import);
     exit_code = absent_plan(import, &checks.reverts);
     implausible_ask(&checks.symptoms, import); /* absent_plan() has settled who counts */
     return exit_code;

@@ -3,6 +3,7 @@
 #include "client/import/plan/outdated.h"
 
 #include "client/import/interpret/row_status.h"
+#include "proto/base/date.h"
 #include "proto/members/mirrored.h"
 
 /* Check whether the stored end date is a date of leaving that the row has replaced.  The member
@@ -48,6 +49,7 @@ static void find_in_update(struct import *import, bool has_status, bool several)
     plan->end_withdrawn = has_own_cell(import, import->columns.expires)
                               ? values_never_expires(import->row_values)
                               : has_left_on && !has_status && notice_changed(import, left_on);
+    plan->end_withdrawn |= values_row_status(import->row_values)->paid_until == DATE_MAX;
     if (has_status || import->columns.status == COLUMN_NONE)
         return;
     /* A date of leaving that has passed would have given the row a status. */

@@ -45,7 +45,7 @@ struct plan {
     bool end_withdrawn;      /* the stored end date no longer holds, even if the row has none */
     bool status_as_new;      /* the member gets the status that a new member would get */
     bool enters;             /* the row enters a waiting applicant from HQ as a member */
-    bool repeats[CSV_COLUMNS_MAX]; /* cells of an export that only show a linked member */
+    bool repeats[CSV_COLUMNS_MAX]; /* cells that change nothing (linked.h, unpaid.h) */
 
     bool mirrors;     /* the row is from a mirrored list */
     bool kept_joined; /* the row's join date is ignored, because it is later */

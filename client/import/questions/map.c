@@ -36,6 +36,7 @@ static const struct left_side {
     { "no", MAP_YES_NO, NULL },
     { "empty", MAP_ANY_COLUMN, NULL },
     { "no_mail", MAP_ANY_COLUMN, NULL },
+    { "no_payments", MAP_NO_PAYMENTS, NULL },
     { "accept", MAP_ACCEPT, NULL },
     { "dates", MAP_SETTING, "dmy, mdy, ymd" },
     { CLASS_FIELD, MAP_SETTING, NULL },
@@ -105,6 +106,39 @@ bool map_line_is(const char *line, const char *left)
     struct slice right;
 
     return split(slice_of_text(line), found, &right) && strcmp(found, left) == 0;
+}
+
+static bool names_column(const char *left, struct spelling_keys right,
+                         struct spelling_keys column)
+{
+    return right.exact == column.exact || right.loose == column.loose ||
+           (right.yearly != 0 && right.yearly == column.yearly &&
+            words_contain("paid no_payments", left));
+}
+
+size_t map_line_column(const char *line, const struct spelling_keys *columns, size_t count)
+{
+    const unsigned topic = map_topic_of(line);
+    const bool scoped = (topic & MAP_VALUES) != 0;
+    char left[FIELD_NAME_MAX + 1];
+    uint8_t cell[MAP_SIZE_MAX];
+    struct spelling_keys keys;
+    struct slice right;
+
+    if (!split(slice_of_text(line), left, &right) || right.size > sizeof cell ||
+        slice_is_text(right, MAP_NONE) ||
+        !(scoped || (topic & (MAP_COLUMN | MAP_NO_PAYMENTS)) != 0 ||
+          words_contain(CLASS_FIELD " " APPLIES_TO_FIELD, left)))
+        return MAP_NO_COLUMN;
+    for (size_t at = 0; at < right.size; at++) {
+        if (scoped ? at < 4 || memcmp(right.data + at - 4, " in ", 4) != 0 : at > 0)
+            continue;
+        (void)spelling_read(slice_of(right.data + at, right.size - at), cell, &keys);
+        for (size_t i = 0; i < count; i++)
+            if (names_column(left, keys, columns[i]))
+                return i;
+    }
+    return scoped ? MAP_NO_COLUMN : count;
 }
 
 bool map_listed(const json_t *lines, const char *line)
@@ -246,8 +280,7 @@ enum status map_add_answers(struct column_map *map, const json_t *answers,
 
 void map_bind(struct column_map *map, struct slice header)
 {
-    const struct spelling_keys keys = { spelling_exact_key(header),
-                                        spelling_loose_key(header) };
+    const struct spelling_keys keys = spelling_keys_of(header);
 
     for (size_t i = 0; i < map->count; i++) {
         struct map_line *line = &map->lines[i];
@@ -255,7 +288,7 @@ void map_bind(struct column_map *map, struct slice header)
         if (line->topic != MAP_COLUMN)
             continue;
         line->only_exact |= line->keys.exact == keys.exact;
-        line->has_column |= line->only_exact || line->keys.loose == keys.loose;
+        line->has_column |= names_column(line->left, line->keys, keys);
     }
 }
 
@@ -394,6 +427,17 @@ static bool has_topic(const struct column_map *map, unsigned topics)
     return map != NULL && (map->topics & topics) != 0;
 }
 
+bool map_names(const struct column_map *map, const char *left, struct slice header)
+{
+    const struct spelling_keys keys = spelling_keys_of(header);
+
+    for (size_t i = 0; map != NULL && i < map->count; i++)
+        if (!map->lines[i].replaced && strcmp(map->lines[i].left, left) == 0 &&
+            names_column(left, map->lines[i].keys, keys))
+            return true;
+    return false;
+}
+
 bool map_find(const struct column_map *map, struct slice header, enum column_holds *out_holds)
 {
     size_t exact;
@@ -403,8 +447,10 @@ bool map_find(const struct column_map *map, struct slice header, enum column_hol
         return false;
     exact = find_exact(map, header, MAP_COLUMN);
     loose = find_loose(map, header, MAP_COLUMN);
-    return exact + loose != 0 &&
-           header_holds_of(map->lines[(exact > loose ? exact : loose) - 1].left, out_holds);
+    if (exact + loose == 0)
+        return date_find_year(header).last != 0 && map_names(map, "paid", header) &&
+               header_holds_of("paid", out_holds);
+    return header_holds_of(map->lines[(exact > loose ? exact : loose) - 1].left, out_holds);
 }
 
 bool map_country(const struct column_map *map, struct slice cell,
@@ -446,16 +492,16 @@ const char *map_chapter(const struct column_map *map, struct slice text)
     return at == 0 ? NULL : map->lines[at - 1].left + strlen(MAP_CHAPTER_PREFIX);
 }
 
-bool map_explains(const struct column_map *map, struct slice column)
+bool map_explains(const struct column_map *map, struct slice column, enum map_topic topic)
 {
     const uint64_t key = spelling_exact_key(column);
 
-    for (size_t i = 0; has_topic(map, MAP_STATUS) && i < map->count; i++) {
+    for (size_t i = 0; has_topic(map, topic) && i < map->count; i++) {
         const struct map_line *line = &map->lines[i];
         const uint8_t *cell = map->cells + line->at;
 
-        for (size_t at = 4;
-             line->topic == MAP_STATUS && !line->replaced && at < line->cell_size; at++)
+        for (size_t at = 4; line->topic == topic && !line->replaced && at < line->cell_size;
+             at++)
             if (memcmp(cell + at - 4, " in ", 4) == 0 &&
                 spelling_exact_key(slice_of(cell + at, line->cell_size - at)) == key)
                 return true;

@@ -42,7 +42,8 @@ enum map_topic {
     MAP_OPENING = 1 << 7, /* a setting that is needed before the header is known */
     MAP_ACCEPT = 1 << 8,
     MAP_CLASS = 1 << 9,
-    MAP_CHAPTER = 1 << 10
+    MAP_CHAPTER = 1 << 10,
+    MAP_NO_PAYMENTS = 1 << 11
 };
 #define MAP_VALUES (MAP_STATUS | MAP_KIND | MAP_YES_NO | MAP_ANY_COLUMN)
 
@@ -96,6 +97,9 @@ void map_bind(struct column_map *map, struct slice header);
 
 /* Look up a column.  Return false if the map does not mention it. */
 bool map_find(const struct column_map *map, struct slice header, enum column_holds *out_holds);
+/* Check whether a line with this left side names the column.  A line about payments also names
+ * the columns of the other years. */
+bool map_names(const struct column_map *map, const char *left, struct slice header);
 /* Look up a country name.  Return false if the map does not mention it. */
 bool map_country(const struct column_map *map, struct slice cell,
                  char out_code[NAMES_CODE_SIZE]);
@@ -110,9 +114,9 @@ const char *map_meaning_in(const struct column_map *map, struct slice cell, unsi
 const char *map_class(const struct column_map *map, struct slice cell);
 /* Do the same for a line such as "chapter de = Deutschland". */
 const char *map_chapter(const struct column_map *map, struct slice text);
-/* Check whether a line gives a status to a value of this column, as "left = Old in Group"
+/* Check whether a line on this topic explains a value of this column, as "left = Old in Group"
  * does. */
-bool map_explains(const struct column_map *map, struct slice column);
+bool map_explains(const struct column_map *map, struct slice column, enum map_topic topic);
 /* Return the right side of a setting, such as "buddhist" for the key "calendar".  The result is
  * empty if there is none. */
 struct slice map_setting(const struct column_map *map, const char *key);
@@ -127,6 +131,10 @@ bool map_has(const struct column_map *map, const char *key, struct slice value);
 json_t *map_lines(const struct column_map *map);
 /* Return the topic of a line, or 0 if its left side is unknown. */
 unsigned map_topic_of(const char *line);
+/* Return the index of the column that a line is about.  Return `count` if it names another
+ * column, and MAP_NO_COLUMN if it names none. */
+#define MAP_NO_COLUMN SIZE_MAX
+size_t map_line_column(const char *line, const struct spelling_keys *columns, size_t count);
 /* Check whether a line has this left side. */
 bool map_line_is(const char *line, const char *left);
 /* Check whether a list of lines contains a line. */

@@ -56,12 +56,12 @@ static void append(struct questions *questions, const char *key, json_t *value)
         questions->failed = true;
 }
 
-static size_t count(const struct questions *questions, bool blocking)
+size_t questions_count(const json_t *list, const char *flag)
 {
     size_t found = 0;
 
-    for (size_t i = 0; i < json_array_size(questions->list); i++)
-        found += json_flag(json_array_get(questions->list, i), "blocking") == blocking;
+    for (size_t i = 0; i < json_array_size(list); i++)
+        found += json_flag(json_array_get(list, i), flag);
     return found;
 }
 
@@ -74,7 +74,7 @@ void questions_add(struct questions *questions, const char *code, struct slice c
     questions->last = NULL;
     if (questions->list == NULL)
         questions->list = json_array();
-    if (count(questions, true) == QUESTIONS_MAX)
+    if (questions_count(questions->list, "blocking") == QUESTIONS_MAX)
         return;
     va_start(arguments, format);
     question = json_pack("{s:s, s:o, s:o, s:[], s:[], s:b}", "code", code, "column",
@@ -160,12 +160,20 @@ void questions_only_rejects(struct questions *questions)
 {
     if (questions->last == NULL)
         return;
-    if (count(questions, false) < QUESTIONS_MAX) {
+    if (json_array_size(questions->list) - questions_count(questions->list, "blocking") <
+        QUESTIONS_MAX) {
         (void)json_object_set_new(questions->last, "blocking", json_false());
         return;
     }
     (void)json_array_remove(questions->list, json_array_size(questions->list) - 1);
     questions->last = NULL;
+}
+
+void questions_wait_if(struct questions *questions, bool waits)
+{
+    if (waits && json_object_set_new(questions->last, "waits", json_true()) == 0 &&
+        json_flag(questions->last, "blocking"))
+        questions_only_rejects(questions);
 }
 
 /* --- going on regardless ------------------------------------------------------------------ */
@@ -238,7 +246,7 @@ bool questions_accepts_once(const char *line)
 
 bool questions_block(const struct questions *questions)
 {
-    return questions->failed || count(questions, true) > 0;
+    return questions->failed || questions_count(questions->list, "blocking") > 0;
 }
 
 const json_t *questions_first(const json_t *list)

@@ -19,10 +19,13 @@
 struct questions {
     /* as client/doc/json.md describes them, or NULL */
     json_t *list;
-    json_t *last;  /* the question added last; NULL if it was dropped */
-    bool failed;   /* memory ran out */
-    bool stopped;  /* the import ended in order to ask */
-    const int *fd; /* of the file; NULL if there is none */
+    json_t *last;     /* the question added last; NULL if it was dropped */
+    bool failed;      /* memory ran out */
+    bool unattended;  /* nobody is there to answer */
+    bool established; /* and the node may have imported this list before */
+    bool upgraded;    /* and may have done so with version 1.3.0 or earlier, which asked less */
+    bool stopped;     /* the import ended in order to ask */
+    const int *fd;    /* of the file; NULL if there is none */
     char fingerprint[QUESTION_FINGERPRINT_SIZE]; /* of the file; empty until it is needed */
 };
 
@@ -59,6 +62,8 @@ void questions_value(struct questions *questions, const struct question_value *v
 void questions_choice_accept(struct questions *questions, const char *label);
 /* Let the import go on without an answer.  The caller must reject the rows concerned. */
 void questions_only_rejects(struct questions *questions);
+/* If `waits` is set, let the import go on, also a source's.  The node reports the question. */
+void questions_wait_if(struct questions *questions, bool waits);
 
 /* Check whether the user has chosen to go on despite the question with this code. */
 bool questions_accepted(struct questions *questions, const struct column_map *map,
@@ -70,6 +75,8 @@ bool questions_accepts_file(struct questions *questions, const char *line);
 /* Check whether a map line accepts what a file does to the stored members.  Such an answer ends
  * when the file is imported, since the same file would later undo newer facts. */
 bool questions_accepts_once(const char *line);
+/* Count the questions of a list that have this flag. */
+size_t questions_count(const json_t *list, const char *flag);
 /* Check whether the import must stop. */
 bool questions_block(const struct questions *questions);
 /* Return the first question of a list that stops the import, or else the first of all. */

@@ -13,10 +13,11 @@
 
 /* One attempt at an import. */
 struct recall {
-    json_t *lines;  /* the recalled answers, or those on trial; may be NULL */
-    bool trial;     /* only open the file, silently */
-    bool confirmed; /* result of a trial: the remembered map has all the lines */
-    bool again;     /* result of another attempt: answers were recalled, so try again */
+    json_t *lines;   /* the recalled answers, or those on trial; may be NULL */
+    json_t *waiting; /* the questions about new columns that are left out; may be NULL */
+    bool trial;      /* only open the file, silently */
+    bool confirmed;  /* result of a trial: the remembered map has all the lines */
+    bool again;      /* result of another attempt: answers were recalled, so try again */
     struct import_outcome outcome;
 };
 

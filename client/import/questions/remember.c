@@ -2,16 +2,17 @@
 /* remember.c - Store and fetch the lines of a map with map.put and map.get. */
 #include "client/import/questions/remember.h"
 
-#include <inttypes.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "client/base/language.h"
 #include "client/csv/reader.h"
+#include "client/import/questions/known_lists.h"
 #include "client/import/questions/recall.h"
 #include "client/import/settings.h"
 #include "client/import/state.h"
+#include "client/output/json.h"
 #include "client/output/report.h"
 #include "proto/base/fold.h"
 #include "proto/base/text_add.h"
@@ -29,7 +30,7 @@ static const char *line_at(const json_t *lines, size_t at)
     return line == NULL ? "" : line;
 }
 
-void remember_kind(const struct csv_row *header, char out_kind[SHEET_KIND_SIZE])
+void remember_kind(const struct csv_row *header, size_t without, char out_kind[SHEET_KIND_SIZE])
 {
     crypto_generichash_state hash;
     uint8_t kind[KIND_SIZE];
@@ -37,6 +38,8 @@ void remember_kind(const struct csv_row *header, char out_kind[SHEET_KIND_SIZE])
 
     (void)crypto_generichash_init(&hash, NULL, 0, sizeof kind);
     for (size_t i = 0; i < header->count; i++) {
+        if (i == without)
+            continue;
         fold_text(columns_cell(header, i), folded);
         (void)crypto_generichash_update(&hash, (const uint8_t *)folded, strlen(folded) + 1);
     }
@@ -58,7 +61,7 @@ static json_t *arguments_of(struct import *import)
         return json_pack("{s:s}", "header", questions_fingerprint(&import->questions));
     if (import->sheet.kind[0] != '\0')
         return json_pack("{s:s}", "header", import->sheet.kind);
-    remember_kind(csv_reader_header(import->reader), kind);
+    remember_kind(csv_reader_header(import->reader), COLUMN_NONE, kind);
     return json_pack("{s:s}", "header", kind);
 }
 
@@ -69,90 +72,6 @@ static const char *sheets_note(const struct import *import, char out[SHEETS_NOTE
     (void)snprintf(out, SHEETS_NOTE_SIZE, "# sheets %016llx",
                    (unsigned long long)import->sheet.names_hash);
     return out;
-}
-
-/* --- a source's last list ----------------------------------------------------------------- */
-
-/* Answers are remembered under a list's header, and would be lost when a column is added or
- * moved.  A source keeps them, and leaves the new columns out.  Headers are compared by the
- * hashes of their cells, which may be stored anywhere. */
-
-/* Put the earlier answers before those in import->remembered, which therefore win. */
-static void earlier_inherit(struct import *import)
-{
-    const json_t *answers = import->settings->earlier.answers;
-    size_t count = 0;
-
-    for (size_t i = 0; i < json_array_size(answers); i++) {
-        json_t *line = json_array_get(answers, i);
-
-        if (!json_is_string(line) || map_listed(import->remembered, json_string_value(line)))
-            continue;
-        if (!json_is_array(import->remembered))
-            import->remembered = json_array();
-        (void)json_array_insert(import->remembered, count++, line);
-    }
-}
-
-static uint32_t hash_of(const struct csv_row *header, size_t at)
-{
-    char folded[FOLD_SIZE];
-
-    fold_text(columns_cell(header, at), folded);
-    return (uint32_t)spelling_exact_key(slice_of_text(folded));
-}
-
-/* A column without a name of its own is known only by its position, and so cannot move. */
-static void write_key(const struct csv_row *header, const uint32_t *hashes, size_t count,
-                      size_t at, char out[EARLIER_KEY_SIZE + 1])
-{
-    bool named = columns_cell(header, at).size > 0;
-
-    for (size_t i = 0; i < count; i++)
-        named &= i == at || hashes[i] != hashes[at];
-    (void)snprintf(out, EARLIER_KEY_SIZE + 1, "%08" PRIx32 " ",
-                   hashes[at] + (named ? 0 : (uint32_t)at + 1));
-}
-
-static void leave_out(struct import *import, size_t at)
-{
-    char reason[MAP_REASON_SIZE];
-    char line[64];
-
-    (void)snprintf(line, sizeof line, "nothing = " CSV_UNNAMED, at + 1);
-    import->earlier.left_out[at] = map_add(&import->own_map, slice_of_text(line), reason) == OK;
-    import->earlier.fits &= import->earlier.left_out[at];
-}
-
-/* Fill in import->earlier, and leave new columns out of the map.  The header must be known. */
-static void earlier_compare(struct import *import)
-{
-    const struct earlier_list *earlier = &import->settings->earlier;
-    const struct csv_row *header = csv_reader_header(import->reader);
-    const size_t count = header->count - import->sheet.marks_left;
-    char keys[EARLIER_COLUMNS_MAX][EARLIER_KEY_SIZE + 1];
-    struct earlier_match *match = &import->earlier;
-    uint32_t hashes[EARLIER_COLUMNS_MAX];
-    size_t known = 0;
-
-    if (earlier->keys == NULL || count > EARLIER_COLUMNS_MAX ||
-        !csv_reader_has_header(import->reader))
-        return;
-    for (size_t i = 0; i < count; i++)
-        hashes[i] = hash_of(header, i);
-    for (size_t i = 0; i < count; i++) {
-        write_key(header, hashes, count, i, keys[i]);
-        known += strstr(earlier->keys, keys[i]) != NULL;
-    }
-    match->fits = known > 0 && known * EARLIER_KEY_SIZE == strlen(earlier->keys);
-    match->keys[0] = '\0';
-    for (size_t i = 0; i < count; i++) {
-        if (match->fits && !earlier->takes_new && !import->input.cards &&
-            strstr(earlier->keys, keys[i]) == NULL)
-            leave_out(import, i);
-        if (!match->left_out[i])
-            text_add(match->keys, sizeof match->keys, "%s", keys[i]);
-    }
 }
 
 /* --- putting the map together ------------------------------------------------------------- */
@@ -204,7 +123,7 @@ enum exit_code remember_begin(struct import *import)
 static void note_summary(struct import *import, const char *summary)
 {
     notices_add(&import->notices, 0, NULL, "map-remembered",
-                "using the answers remembered for files with these columns: %s", summary);
+                "using the answers remembered for these columns: %s", summary);
 }
 
 static enum exit_code note_remembered(struct import *import)
@@ -286,18 +205,6 @@ static void bind_columns(struct import *import)
 
 /* --- finding ------------------------------------------------------------------------------ */
 
-static enum exit_code fetch(struct import *import)
-{
-    json_auto_t *args = arguments_of(import);
-    json_auto_t *result = NULL;
-    const enum exit_code exit_code = session_request(import->session, "map.get", args, &result);
-
-    json_decref(import->remembered);
-    import->remembered = json_incref(json_object_get(result, "map"));
-    earlier_inherit(import);
-    return exit_code;
-}
-
 /* Check whether all the answers on trial were given for this header before. */
 static bool confirms(const struct import *import, const json_t *lines)
 {
@@ -311,22 +218,22 @@ static bool confirms(const struct import *import, const json_t *lines)
     return true;
 }
 
-enum exit_code remember_find_for_sheet(struct import *import)
+enum exit_code remember_find_for_sheet(struct import *import, const struct csv_row *header)
 {
-    enum exit_code exit_code = EXIT_OK;
+    const enum exit_code exit_code = import->sheet.kind[0] == '\0'
+                                         ? EXIT_OK
+                                         : known_lists_find(import, import->sheet.kind, header);
 
-    if (import->settings->map == NULL && import->sheet.kind[0] != '\0')
-        exit_code = fetch(import);
     return exit_code == EXIT_OK ? put_together(import) : exit_code;
 }
 
 enum exit_code remember_find(struct import *import)
 {
-    enum exit_code exit_code;
+    json_auto_t *args = arguments_of(import);
+    enum exit_code exit_code =
+        known_lists_find(import, json_text(args, "header"), csv_reader_header(import->reader));
 
-    if (import->settings->map == NULL &&
-        (import->sheet.kind[0] == '\0' || lacks_header(import)) &&
-        (exit_code = fetch(import)) != EXIT_OK)
+    if (exit_code != EXIT_OK)
         return exit_code;
     if (import->recall->trial) {
         import->recall->confirmed = confirms(import, import->recall->lines);
@@ -336,7 +243,7 @@ enum exit_code remember_find(struct import *import)
         (exit_code = note_remembered(import)) != EXIT_OK)
         return exit_code;
     ask_about_unreadable(import);
-    earlier_compare(import);
+    known_lists_leave_out(import);
     bind_columns(import);
     return EXIT_OK;
 }
@@ -382,12 +289,26 @@ static enum exit_code store(struct import *import, struct session *session,
             lines = lines_to_keep(import, map);
     }
     free(map);
+    /* A source reports its own questions. */
+    const size_t open = import->settings->earlier.keys != NULL
+                            ? 0
+                            : questions_count(import->questions.list, "waits");
+
+    known_lists_describe(import, import->apply ? open > 0 : import->earlier.was_open, lines);
     if (lines == NULL ||
         (json_array_size(lines) > 0 && json_object_set(args, "map", lines) != 0)) {
         report_warning(session_options(session),
                        "the answers were not remembered, because there are too many");
         return import->apply ? EXIT_OK : EXIT_FAILED;
     }
+
+    if (import->apply && import->earlier.has_reports && (open > 0 || import->earlier.was_open))
+        (void)json_object_set_new(args, "count", json_integer((json_int_t)open));
+    else if (import->settings->map == NULL &&
+             json_array_size(answers) + json_array_size(import->settings->typed) == 0 &&
+             (json_equal(lines, import->stored) ||
+              json_array_size(lines) + json_array_size(import->stored) == 0))
+        return EXIT_OK;
     return session_request(session, "map.put", args, &result);
 }
 
@@ -395,18 +316,12 @@ enum exit_code remember_keep(struct import *import)
 {
     const struct import_settings *settings = import->settings;
     json_auto_t *answers = json_array();
-    bool spent = false;
 
-    for (size_t i = 0; i < json_array_size(import->remembered); i++)
-        spent |= questions_accepts_once(line_at(import->remembered, i));
     (void)json_array_extend(answers, (json_t *)settings->answers);
     if (import->dates != DATES_UNDECIDED)
         (void)json_array_append_new(
             answers,
             json_string(import->dates == DATES_DAY_FIRST ? "dates = dmy" : "dates = mdy"));
-    if (settings->map == NULL && !spent &&
-        json_array_size(answers) + json_array_size(settings->typed) == 0)
-        return EXIT_OK;
     return store(import, import->session, answers);
 }
 

@@ -11,13 +11,16 @@
 
 /* Set import->map to what the user gave.  Call this before the file is opened. */
 enum exit_code remember_begin(struct import *import) MUST_CHECK;
-/* Name the kind of file by a hash of its header, ignoring case and accents. */
-void remember_kind(const struct csv_row *header, char out_kind[SHEET_KIND_SIZE]);
+/* Name the kind of file by a hash of its header, ignoring case, accents and the column
+ * `without`. */
+void remember_kind(const struct csv_row *header, size_t without,
+                   char out_kind[SHEET_KIND_SIZE]);
 /* Add the remembered map for import->sheet.kind, before the sheet is converted. */
-enum exit_code remember_find_for_sheet(struct import *import) MUST_CHECK;
+enum exit_code remember_find_for_sheet(struct import *import,
+                                       const struct csv_row *header) MUST_CHECK;
 /* Add the remembered map, unless the user gave a map.  Call this once the header is known. */
 enum exit_code remember_find(struct import *import) MUST_CHECK;
-/* Save the map of an import that was applied.  An empty map deletes the remembered one. */
+/* Save the map of an import that was applied.   */
 enum exit_code remember_keep(struct import *import) MUST_CHECK;
 /* Save the answers that were typed during a dry run.  Return false, and report nothing, if the
  * daemon does not take them. */

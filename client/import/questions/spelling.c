@@ -12,6 +12,7 @@
 #include <uninorm.h>
 #include <unistr.h>
 
+#include "client/import/interpret/dates.h"
 #include "client/import/text.h"
 #include "proto/base/fnv.h"
 #include "proto/base/words.h"
@@ -178,11 +179,9 @@ size_t spelling_read(struct slice spelling, uint8_t *out_cell, struct spelling_k
             size += (size_t)u8_uctomb(out_cell + size, character, ESCAPE_SIZE);
         at += taken;
     }
+    *out_keys = spelling_keys_of(slice_of(out_cell, size));
     if (read_cut(spelling, &out_keys->exact))
         out_keys->loose = out_keys->exact;
-    else
-        *out_keys = (struct spelling_keys){ spelling_exact_key(slice_of(out_cell, size)),
-                                            spelling_loose_key(slice_of(out_cell, size)) };
     return size;
 }
 
@@ -241,4 +240,15 @@ void spelling_write(struct slice cell, char out[SPELLING_SIZE])
         write_escaped(text_trim(cell), out, CUT_KEPT);
         spelling_write_hash(cell, out + strlen(out));
     }
+}
+
+struct spelling_keys spelling_keys_of(struct slice text)
+{
+    const struct date_year year = date_find_year(text);
+
+    return (struct spelling_keys){
+        spelling_exact_key(text), spelling_loose_key(text),
+        year.last == 0 ? 0
+                       : (spelling_loose_key(year.before) + spelling_loose_key(year.after)) | 1
+    };
 }

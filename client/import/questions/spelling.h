@@ -19,7 +19,9 @@ void spelling_write_hash(struct slice cell, char *out);
 struct spelling_keys {
     uint64_t exact;
     uint64_t loose;
+    uint64_t yearly; /* the same for "Paid 2026" and "Paid 2027"; 0 without a year */
 };
+struct spelling_keys spelling_keys_of(struct slice text);
 /* Read a spelling, which must be UTF-8.  out_cell needs spelling.size bytes.  Return the size
  * of the cell. */
 size_t spelling_read(struct slice spelling, uint8_t *out_cell, struct spelling_keys *out_keys);

@@ -9,6 +9,7 @@
 #include "client/base/interrupt.h"
 #include "client/csv/ahead.h"
 #include "client/import/interpret/reading.h"
+#include "client/import/interpret/row_status.h"
 #include "client/import/interpret/sections.h"
 #include "client/import/read/ending.h"
 #include "client/import/read/input.h"
@@ -185,7 +186,8 @@ enum exit_code rows_decide(struct import *import)
 
     values_set_path(import->row_values, import->path);
     values_set_federation(import->row_values, &import->classes,
-                          strcmp(import->code, "hq") == 0 ? &import->chapters : NULL);
+                          strcmp(import->code, "hq") == 0 ? &import->chapters : NULL,
+                          (int32_t)import->year_ends);
     if (import->settings->undated)
         values_set_scheduled(import->row_values);
     if (import->sheet.marks_left)
@@ -223,7 +225,8 @@ enum exit_code rows_decide(struct import *import)
         import->columns.column[i].fill_only = layout->column[i].fill_only;
         import->columns.column[i].counts_rows = layout->column[i].counts_rows;
         import->columns.column[i].shortens_only =
-            layout->column[i].holds == HOLDS_EXPIRES && layout->column[i].from == COLUMN_NONE;
+            layout->column[i].holds == HOLDS_EXPIRES && layout->column[i].from == COLUMN_NONE &&
+            values_status_columns(import->row_values)->payments.count == 0;
         import->columns.column[i].classes =
             layout->column[i].of_class ? &import->classes : NULL;
         import->columns.column[i].chapters =

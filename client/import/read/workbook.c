@@ -299,8 +299,14 @@ static enum exit_code run_steps(struct workbook *workbook)
     errno = error;
     if (status != OK)
         return report(workbook, status);
+    struct csv_row header = { .count = 0 };
+
+    for (; header.count < workbook->head.count && header.count < CSV_COLUMNS_MAX;
+         header.count++)
+        header.cells[header.count] = slice_of(workbook->head.labels[header.count].text,
+                                              workbook->head.labels[header.count].size);
     if ((exit_code = state_check_questions(import)) != EXIT_OK ||
-        (exit_code = remember_find_for_sheet(import)) != EXIT_OK)
+        (exit_code = remember_find_for_sheet(import, &header)) != EXIT_OK)
         return exit_code;
     if ((status = convert(workbook)) != OK)
         return report(workbook, status);

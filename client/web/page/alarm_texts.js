@@ -118,6 +118,7 @@ const reminders = {
     "retention-unconfirmed": _("Some former members were entered with an old date. They are not erased until your administrator confirms the list."),
     "chapter-forked": _("{name} is running on two computers, so its updates are paused. Other chapters are not affected. Ask that chapter to stop one of them."),
     "chapter-diverged": _("The data of {name} is inconsistent, so its updates are paused until it has recovered. Other chapters are not affected. Tell that chapter."),
+    "list-question": _("An imported list has an open question about who counts. Answer it on the import page. If it is not shown there, import the list there once."),
     "source-missing": (count) => n_("{count} member is not in the list of the scheduled import. Add them to the list, or change their status here if they have left.",
                                     "{count} members are not in the list of the scheduled import. Add them to the list, or change their status here if they have left.", count),
     "chapter-source": _("The scheduled import of {name} has stopped or is late, so its figures may be out of date. Tell that chapter."),

@@ -43,7 +43,12 @@ function drawValues(list, values, classes) {
     const selects = values.map((value) => classes && value.word !== undefined && drawClass(classes, value));
     const boxes = values.map(({ member }, at) => el("input", { type: "checkbox", checked: member,
         onchange: (event) => selects[at] && selects[at].toggleAttribute("disabled", !event.target.checked) }));
+    const kindSelects = values.map(({ value, open }) => open && value !== "" && el("select",
+        { "aria-label": fillText(_("Type of {value}"), { value }) },
+        Object.entries(kinds).map(([kind, label]) => el("option", { value: kind }, label))));
     const lines = () => [
+        ...values.flatMap((value, at) => kindSelects[at] && kindSelects[at].value !== "individual"
+            ? value.if_member.replace("active", kindSelects[at].value) : []),
         ...values.map((value, at) => boxes[at].checked ? value.if_member : value.if_not),
         ...classes?.chosen || selects.some((select) => select && select.value !== NO_CLASS)
             ? [...values.flatMap(({ word }, at) => selects[at] ? `class ${selects[at].value} = ${word}` : []),
@@ -54,7 +59,7 @@ function drawValues(list, values, classes) {
         [classes && el("p", { class: "hint" }, _("If a value stands for one of headquarters' classes, choose it too.")),
          values.map(({ value, rows }, at) => el("div", { class: "category" },
              el("label", { class: "choice" }, boxes[at],
-                el("span", {}, el("bdi", {}, value || _("(empty)")), drawRowCount(rows))), selects[at]))],
+                el("span", {}, el("bdi", {}, value || _("(empty)")), drawRowCount(rows))), kindSelects[at], selects[at]))],
         button(_("The ticked values are members"), (event) =>
             busy(event.currentTarget, () => list.choose({ answers: [...list.choices.answers, ...lines()] }))),
     ];
@@ -86,12 +91,12 @@ const drawCard = (id, text, blocking, content, tools) =>
        el("div", { class: "tools" }, tools));
 
 function drawQuestion(list, question, id) {
-    const { code, text, samples, choices, values, classes, blocking } = question;
+    const { code, text, samples, choices, values, classes, blocking, waits } = question;
     const saysMore = samples.length > 1 || samples.some((sample) => !text.includes(sample));
     const offered = values ? choices.slice(-1) : choices;
     const [boxes, confirm] = values ? drawValues(list, values, classes) : [];
 
-    return drawCard(id, capitalized(text), blocking,
+    return drawCard(id, capitalized(text), blocking || (waits && !values),
         [saysMore && el("ul", { class: "samples", "aria-label": _("For example") },
                         samples.map((sample) => el("li", {}, el("bdi", {}, sample)))), boxes],
         [confirm, offered.length > BUTTONS_MAX ? drawLists(list, [question], () => ({ "aria-labelledby": id }))
@@ -125,6 +130,7 @@ export function drawQuestions(list, picture) {
 }
 
 const valueMeanings = { yes: _("Yes"), no: _("No"), no_mail: _("Unsubscribed"), empty: _("no effect"),
+                        no_payments: _("Does not say who has paid"),
                         member_class: _("Class"), applies_to: _("Chapters applied to") };
 const settings = { dates: _("Dates"), calendar: _("Calendar"), names: _("Names with a comma"), sheet: _("Sheet"),
                    encoding: _("Character encoding"), header_row: _("Row with the headings"),
@@ -165,6 +171,6 @@ export function drawAnswers(list, picture) {
 
     return lines.length > 0 && el("section", {}, el("h2", {}, _("Your answers")),
         el("p", { class: "hint" }, _("When you import the file, these answers are remembered for the next file with"
-          + " the same columns.")),
+          + " these columns.")),
         el("ul", { class: "card answers" }, lines.map(drawAnswer)));
 }

@@ -40,10 +40,15 @@ const drawSamples = (texts) => texts?.length > 0 &&
 const namesOf = async (ids = []) => (await Promise.all(ids.map(
     (id) => ask("members.get", { id }).then(({ member }) => member.name, () => null)))).filter(Boolean);
 
-async function drawStop(cause, report, list) {
+function drawOpen(report, list) {
     const asked = report.questions?.[language] ?? report.questions?.en ?? [];
     const questions = asked.filter(
         ({ choices }) => !choices.some(({ answer }) => list.choices.answers.includes(answer)));
+
+    return drawQuestions(list, { questions });
+}
+
+async function drawStop(cause, report) {
     const missing = await namesOf(report.missing);
 
     return [
@@ -54,7 +59,7 @@ async function drawStop(cause, report, list) {
             report.removed > 0 ? [_("To be removed"), report.removed] : [_("Not in the list"), report.absent]),
         drawSamples(missing.length < report.absent
             ? [...missing, `+ ${number(report.absent - missing.length)}`] : missing),
-        drawQuestions(list, { questions }), el("p", { class: "hint" }, drawWhoConnects()),
+        el("p", { class: "hint" }, drawWhoConnects()),
     ];
 }
 
@@ -72,7 +77,7 @@ async function draw(place, page, source) {
         el("h2", {}, cause ? _("The scheduled import has stopped") : _("Scheduled import")),
         lastRead && el("p", { class: "detail" },
                        fill(_("The list was last read on {time}."), { time: time(lastRead) })),
-        cause && await drawStop(cause, report, list),
+        cause && await drawStop(cause, report), drawOpen(report, list),
         report.left_out?.length > 0 &&
             [el("p", {}, _("These new columns are left out:")), drawSamples(report.left_out)],
         waiting && el("p", { class: "lead", role: "status" }, _("The list will be read again within five minutes.")),

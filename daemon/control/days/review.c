@@ -30,7 +30,7 @@
 
 struct row {
     const char *code;
-    const char *reasons[6];
+    const char *reasons[7];
     size_t reason_count;
     bool doubts_all; /* a reason puts all the chapter's members in doubt */
     uint64_t list_read_s;
@@ -201,6 +201,7 @@ static void add_reasons(const struct review *review, const struct tally_record *
     else
         row->list_read_s = 0;
     add_reason(row, is_stale, "stale-list");
+    add_reason(row, record->open_question, "open-question");
     add_reason(row,
                (bill_applies_to(row->code) || record->shares.exists) &&
                    lacks_classes(terms, &record->claimed),

@@ -62,6 +62,7 @@ static const struct {
     { "not-compacted", .level = LEVEL_WARNING },
     { "number-twice", .level = LEVEL_WARNING },
     { "officers-lost", .level = LEVEL_WARNING },
+    { "list-question", .level = LEVEL_WARNING, .mild = LEVEL_NOTICE },
     { "port-blocked", .level = LEVEL_WARNING, .mild = LEVEL_PASSING },
     { "recovering", .level = LEVEL_WARNING },
     { "recovery-waits", .level = LEVEL_WARNING },

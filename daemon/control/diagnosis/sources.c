@@ -4,6 +4,7 @@
 #include "daemon/control/diagnosis/alarm_code.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/values.h"
+#include "daemon/members/maps.h"
 #include "daemon/sync/list_reports.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -152,6 +153,18 @@ static void add_missing(const struct node *node, bool is_alarm, struct listing *
               count, words_plural(count, "member is", "members are"));
 }
 
+/* A question is an alarm if the source has a new column that is not read meanwhile. */
+static void add_question(struct node *node, bool is_alarm, struct listing *list)
+{
+    if (maps_have_question(node) &&
+        is_alarm == (list_source_count(node, "column_questions") != 0))
+        alarm_add(list, ALARM("list-question", .mild = !is_alarm),
+                  list_source_count(node, "questions") != 0
+                      ? "chapterctl source run   (shows the question)"
+                      : "chapterctl import FILE   (shows the question)",
+                  "an imported list has an open question about who counts, or in which class");
+}
+
 void sources_add_alarms(struct node *node, struct listing *alarms)
 {
     uint32_t order[ORIGINS_MAX];
@@ -169,13 +182,15 @@ void sources_add_alarms(struct node *node, struct listing *alarms)
     }
     add_rejected(node, alarms);
     add_missing(node, true, alarms);
+    add_question(node, true, alarms);
 }
 
-void sources_add_notices(const struct node *node, struct listing *notices)
+void sources_add_notices(struct node *node, struct listing *notices)
 {
     const uint64_t count = list_source_count(node, "left_out");
 
     add_missing(node, false, notices);
+    add_question(node, false, notices);
     if (count == 0)
         return;
     alarm_add(notices, ALARM("source-columns", .count = count),

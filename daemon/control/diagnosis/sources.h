@@ -19,7 +19,7 @@ void sources_write(struct node *node, uint32_t feed, struct mp_writer *writer);
 /* Write the key "stale_lists" with the chapters whose source is not fresh, if there are any. */
 void sources_write_stale(struct node *node, struct mp_writer *writer);
 void sources_add_alarms(struct node *node, struct listing *alarms);
-void sources_add_notices(const struct node *node, struct listing *notices);
+void sources_add_notices(struct node *node, struct listing *notices);
 /* Keep a finding from saying that all is well while the feed's list is not fresh. */
 void sources_explain(struct node *node, uint32_t feed, struct finding *finding);
 

@@ -5,6 +5,8 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
+#include "daemon/io/store.h"
+#include "daemon/turn/meta.h"
 
 /* Check the fingerprint of the file's header row: 1 to MAP_KIND_SIZE_MAX hexadecimal digits. */
 static enum status check_kind(struct request *request, struct slice *out_kind)
@@ -26,6 +28,9 @@ static enum status check_kind(struct request *request, struct slice *out_kind)
 
 enum status control_map_get(struct request *request, struct mp_writer *writer)
 {
+    struct maps_entry entries[MAPS_MAX];
+    uint64_t imports = 0, lists_known = 0;
+    size_t count = 0;
     struct store_txn *txn;
     struct slice kind;
     struct slice map;
@@ -34,15 +39,23 @@ enum status control_map_get(struct request *request, struct mp_writer *writer)
     if ((status = check_kind(request, &kind)) != OK ||
         (status = request_read(request, &txn)) != OK)
         return status;
-    status = maps_get(txn, kind, &map);
+    if ((status = maps_list(txn, entries, &count)) == OK &&
+        (status = store_get_meta_uint(txn, META_IMPORTS, &imports)) == OK &&
+        (status = store_get_meta_uint(txn, META_LISTS_KNOWN, &lists_known)) == OK)
+        status = maps_get(txn, kind, &map);
     if (status != OK && status != NOT_FOUND)
         return request_store_error(request, status);
     const size_t reply = mp_map_begin(writer);
+    mp_write_text(writer, "headers");
+    mp_write_array(writer, count);
+    for (size_t i = 0; i < count; i++)
+        mp_write_text(writer, entries[i].kind);
     mp_write_text(writer, "map");
     if (status == OK)
         mp_write_raw(writer, map);
     else
         mp_write_nil(writer);
+    mp_write_key_bool(writer, "upgraded", imports != 0 && lists_known == 0);
     mp_map_end(writer, reply);
     return OK;
 }
@@ -77,6 +90,8 @@ enum status control_map_put(struct request *request, struct mp_writer *writer)
     if ((status = server_may_write_for(request, SIGNING_UNSUBSCRIPTION)) != OK)
         return status;
     status = maps_put(request->node, kind, map->given ? map->text : slice_of(nil, sizeof nil));
+    if (status == OK && ARGUMENT(request, count)->given)
+        status = maps_note_question(request->node, ARGUMENT(request, count)->number != 0);
     mp_write_map(writer, 0);
     return status;
 }

@@ -70,6 +70,7 @@ enum status control_members_status_rule(struct request *request, struct mp_write
     mp_write_key_bool(writer, "own", true);
     if (dates.by_clock != 0)
         mp_write_key_text(writer, "today", date_format(dates.by_clock, text));
+    mp_write_key_uint(writer, "year_ends", (uint64_t)dates.year_ends);
     mp_map_end(writer, map);
     return OK;
 }

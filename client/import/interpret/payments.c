@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* payments.c - Judge a column by its heading and the shapes of its cells, and read its
+ * terms. */
+#include "client/import/interpret/payments.h"
+
+#include <sys/param.h>
+
+#include "client/base/language.h"
+#include "client/import/interpret/claims.h"
+#include "client/import/interpret/columns.h"
+#include "proto/base/date.h"
+
+static struct date_year year_of(const struct survey *survey, size_t at)
+{
+    return date_find_year(columns_cell(survey->header, at));
+}
+
+static bool has_terms(const struct survey *survey, size_t at)
+{
+    return year_of(survey, at).last == 0 &&
+           profile_mostly(&survey->column[at].profile, SHAPE_TERM);
+}
+
+bool payments_are_in(const struct survey *survey, size_t at)
+{
+    const enum column_holds holds = survey->column[at].holds;
+
+    return survey->column[at].chosen &&
+           (holds == HOLDS_PAID_ON || holds == HOLDS_YEAR ||
+            (holds == HOLDS_PAID && (year_of(survey, at).last != 0 || has_terms(survey, at))));
+}
+
+/* --- asking ------------------------------------------------------------------------------- */
+
+static bool is_settled(const struct survey *survey)
+{
+    for (size_t i = 0; i < survey->count; i++) {
+        const struct survey_column *column = &survey->column[i];
+
+        if (payments_are_in(survey, i) ||
+            (column->filled > 0 &&
+             (column->holds == HOLDS_STATUS || column->holds == HOLDS_EXPIRES ||
+              column->holds == HOLDS_ENROLLED)))
+            return true;
+    }
+    return false;
+}
+
+/* Return what a column holds if it is about payments, or HOLDS_OWN if it cannot be. */
+static enum column_holds guess(const struct survey *survey, size_t at)
+{
+    const struct survey_column *column = &survey->column[at];
+    const struct profile *profile = &column->profile;
+    const bool of_dues =
+        claims_mention(survey, at, "dues") || claims_mention(survey, at, "column.paid");
+    const bool is_unexplained = !column->known && !claims_mention(survey, at, "harmless");
+    const bool has_marks = profile->shapes[SHAPE_ANSWER] + profile->shapes[SHAPE_STATUS] +
+                               profile->shapes[SHAPE_ARREARS] >
+                           0;
+    const bool has_dates = profile_mostly(profile, SHAPE_DATE);
+    const bool has_amounts = profile_mostly(profile, SHAPE_NO_LETTERS);
+
+    if ((column->holds != HOLDS_OWN && column->holds != HOLDS_YEAR &&
+         column->holds != HOLDS_PAID) ||
+        column->spare != HOLDS_OWN || column->chosen || column->asked || column->filled == 0 ||
+        claims_mention(survey, at, "column.opt_in") ||
+        claims_mention(survey, at, "own_states") ||
+        map_names(survey->map, "no_payments", columns_cell(survey->header, at)))
+        return HOLDS_OWN;
+    if (year_of(survey, at).last != 0)
+        return of_dues || (is_unexplained && (has_marks || has_dates || has_amounts))
+                   ? HOLDS_PAID
+                   : HOLDS_OWN;
+    if (has_terms(survey, at) && (of_dues || column->holds == HOLDS_YEAR))
+        return HOLDS_YEAR;
+    if (has_dates)
+        return !of_dues                            ? HOLDS_OWN
+               : profile->shapes[SHAPE_FUTURE] > 0 ? HOLDS_EXPIRES
+                                                   : HOLDS_PAID_ON;
+    /* Without a year, a column says nothing unless it tells the rows apart. */
+    if (survey_find(survey, HOLDS_PAID) != COLUMN_NONE ||
+        (has_amounts && profile->values == 1 && column->filled == survey->rows))
+        return HOLDS_OWN;
+    return (of_dues && (has_marks || (has_amounts && column->filled < survey->rows))) ||
+                   (is_unexplained && claims_mention(survey, at, "column.status") &&
+                    profile_has_few(profile) && profile->values > 1 &&
+                    (of_dues || claims_mention(survey, at, "other_person")))
+               ? HOLDS_PAID
+               : HOLDS_OWN;
+}
+
+void payments_ask(struct survey *survey)
+{
+    struct questions *questions = survey->questions;
+    char label[CLAIMS_LABEL_SIZE];
+    bool asked = false;
+
+    for (size_t at = is_settled(survey) ? 0 : survey->count; at-- > 0;) {
+        const enum column_holds holds = guess(survey, at);
+
+        if (holds == HOLDS_OWN)
+            continue;
+        const struct slice heading = columns_cell(survey->header, at);
+        const uint64_t yearly = spelling_keys_of(heading).yearly;
+
+        if (!asked)
+            questions_add(questions, "which-paid", heading,
+                          "The list has no end dates, so its memberships would never end. "
+                          "Which column says who has paid?");
+        asked = true;
+        questions_choice(
+            questions, header_holds_name(holds), claims_label(survey, at, label),
+            yearly != 0 ? N_("\"%s\" and the same columns for other years. A membership ends "
+                             "with the last year that is paid")
+            : holds == HOLDS_YEAR ? N_("\"%s\" is the year that is paid")
+            : holds == HOLDS_PAID_ON
+                ? N_("\"%s\" is the day of the payment, which covers one membership year")
+            : holds == HOLDS_EXPIRES ? N_("\"%s\" is the day on which the membership ends")
+                                     : N_("\"%s\" says who has paid"),
+            label);
+        questions_choice(questions, "no_payments", heading, "\"%s\" does not say who has paid",
+                         label);
+        for (size_t i = 0; i < survey->count; i++)
+            survey->column[i].asked |=
+                i == at || (yearly != 0 &&
+                            spelling_keys_of(columns_cell(survey->header, i)).yearly == yearly);
+    }
+    questions_wait_if(questions, asked && questions->established);
+}
+
+/* --- reading ------------------------------------------------------------------------------ */
+
+void payments_begin(struct payments *payments, const struct date_columns *dates)
+{
+    const struct reading *reading = dates->reading;
+
+    payments->dates = dates;
+    payments->first_end = DATE_MAX;
+    for (size_t at = 0; at < reading->survey->count; at++) {
+        const struct date_year year = year_of(reading->survey, at);
+        struct payment_column *column = &payments->column[payments->count];
+
+        if (!payments_are_in(reading->survey, at))
+            continue;
+        column->at = at;
+        column->end = year.last == 0 ? DATE_MAX : date_year_end(year, reading->year_ends);
+        column->kind = meaning_column_of(HOLDS_PAID, columns_cell(reading->header, at),
+                                         reading->map, &reading->values[at]);
+        payments->first_end = MIN(payments->first_end, column->end);
+        payments->count++;
+    }
+}
+
+/* Without a year in the heading, a yes would be for life, so the cell or the map must say
+ * that. */
+static enum choice_answer answer_of(const struct payment_column *column, struct slice text)
+{
+    struct meaning meaning = meaning_in_map(&column->kind, text);
+
+    if (meaning.understood || text.size == 0)
+        return meaning.status == MEMBER_ACTIVE || meaning.answer == ANSWER_YES ? ANSWER_YES
+                                                                               : ANSWER_NO;
+    if (vocabulary_has("no_end", text) && !vocabulary_has("never", text))
+        return ANSWER_YES;
+    meaning = meaning_of(&column->kind, text);
+    if (meaning.answer == ANSWER_YES)
+        return column->end == DATE_MAX ? ANSWER_UNKNOWN : ANSWER_YES;
+    return meaning.understood || meaning.answer == ANSWER_NO ||
+                   choice_status(text) > MEMBER_ACTIVE || date_is_null(text) ||
+                   slice_is_text(text, "-") || vocabulary_has("never", text)
+               ? ANSWER_NO
+               : ANSWER_UNKNOWN;
+}
+
+/* Return the end of the term that a cell names by a date or a year, or 0. */
+static int32_t term_of(const struct payments *payments, const struct payment_column *column,
+                       struct slice text)
+{
+    const int32_t year_ends = payments->dates->reading->year_ends;
+    int32_t day;
+
+    if (column->end != DATE_MAX || text.size == 0 || date_is_null(text) ||
+        vocabulary_within("arrears", text))
+        return 0;
+    const struct date_rules rules = date_columns_rules(payments->dates, column->at);
+    const struct date_year year = date_find_year(text);
+
+    if (date_days(text, &rules, &day) ||
+        (!year.is_season && text.size > 4 && date_period(text, &rules, &day)))
+        return year_term_end(day, 12, year_ends);
+    return year.last == 0 ? 0 : date_year_end(year, year_ends);
+}
+
+int32_t payments_of_cell(const struct payments *payments, size_t at, struct slice text)
+{
+    for (const struct payment_column *column = payments->column;
+         column < payments->column + payments->count; column++)
+        if (column->at == at)
+            return answer_of(column, text) == ANSWER_YES ? column->end
+                                                         : term_of(payments, column, text);
+    return 0;
+}
+
+/* The answers name no column, so that they also hold for the next year's. */
+static void ask_value(struct payments *payments, const struct payment_column *column,
+                      struct slice text)
+{
+    struct questions *questions = payments->dates->reading->questions;
+
+    if (distinct_find(&payments->asked, text) < DISTINCT_MAX)
+        return;
+    distinct_add(&payments->asked, text);
+    questions_add(questions, "unknown-value", column->kind.name,
+                  "Column \"%.*s\" says who has paid, and it has the value \"%.*s\". What does "
+                  "this value mean?",
+                  READING_TEXT(column->kind.name), READING_TEXT(text));
+    questions_sample(questions, text);
+    questions_choice(questions, "active", text, "%s",
+                     column->end == DATE_MAX ? _("A member without an end date")
+                                             : _("Paid, or exempt"));
+    questions_choice(questions, "lapsed", text, "Not paid");
+    questions_only_rejects(questions);
+    questions_wait_if(questions, questions->established);
+}
+
+int32_t payments_read(struct payments *payments, const struct csv_row *row,
+                      struct slice *out_unknown)
+{
+    const struct payment_column *unknown = NULL;
+    int32_t end = 0;
+
+    for (const struct payment_column *column = payments->column;
+         column < payments->column + payments->count; column++) {
+        const struct slice text = columns_cell(row, column->at);
+        const int32_t term = term_of(payments, column, text);
+        uint8_t *answer = memo_of(&payments->answers, column->at, text);
+
+        if (*answer == 0 && term == 0)
+            *answer = (uint8_t)(1 + answer_of(column, text));
+        end = MAX(end, *answer == 1 + ANSWER_YES ? column->end : term);
+        if (*answer == 1 + ANSWER_UNKNOWN && (unknown == NULL || column->end > unknown->end))
+            unknown = column;
+    }
+    if (unknown != NULL && unknown->end > end) {
+        *out_unknown = columns_cell(row, unknown->at);
+        ask_value(payments, unknown, *out_unknown);
+    }
+    return end;
+}

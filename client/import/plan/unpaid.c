@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* unpaid.c - Compare what a row lacks with what the member has. */
+#include "client/import/plan/unpaid.h"
+
+#include "client/base/language.h"
+#include "client/import/interpret/row_status.h"
+#include "proto/base/date.h"
+
+void unpaid_keep_term(struct import *import, const struct csv_row *row)
+{
+    const struct import_columns *columns = &import->columns;
+    struct plan *plan = &import->plan;
+    int32_t stored;
+    int32_t given;
+
+    if (import->mode == PLAN_MIRROR || columns->expires == COLUMN_NONE ||
+        values_exported(import->row_values) || plan->enters)
+        return;
+    const enum member_status was = member_status_of(plan->stored.status);
+    const bool is_dated = date_parse(plan->stored.expires, &stored);
+
+    if (values_row_status(import->row_values)->unpaid
+            ? was > MEMBER_ACTIVE ||
+                  (is_dated &&
+                   stored < values_status_columns(import->row_values)->payments.first_end)
+            : was == MEMBER_ACTIVE && is_dated &&
+                  member_status_of(columns_cell(row, columns->status)) == MEMBER_PENDING &&
+                  (!date_parse(columns_cell(row, columns->expires), &given) || given > stored))
+        plan->repeats[columns->status] = plan->repeats[columns->expires] = true;
+}
+
+/* Check whether a program may rely on an empty cell being imported.  That holds for the
+ * standard format, and for lists that an earlier version has taken. */
+static bool is_relied_on(const struct import *import)
+{
+    const struct status_columns *columns = values_status_columns(import->row_values);
+    const struct slice heading = columns_cell(columns->reading->header, columns->empty_at);
+
+    return import->questions.upgraded ||
+           (import->questions.unattended &&
+            (slice_is_text(heading, "expires") || slice_is_text(heading, "status")));
+}
+
+void unpaid_check(struct unpaid *unpaid, struct import *import,
+                  const struct import_member *member)
+{
+    const struct status_columns *columns = values_status_columns(import->row_values);
+    struct plan *plan = &import->plan;
+
+    if (!values_row_status(import->row_values)->unstated || plan->action == PLAN_REJECT ||
+        (member != NULL && member->layered))
+        return;
+    const struct plan_change *status = plan_change_of(plan, import->columns.status);
+    const bool loses_end = plan_change_of(plan, import->columns.expires) != NULL;
+    const bool is_active = status != NULL ? member_status_of(status->text) == MEMBER_ACTIVE
+                                          : member == NULL || member->active;
+    const bool is_used = columns->reading->survey->column[columns->empty_at].filled > 0 ||
+                         import->columns.reason != COLUMN_NONE;
+
+    if (!is_active ||
+        (!loses_end && (!is_used || (member != NULL && plan->stored.expires.size > 0))))
+        return;
+    unpaid->any = true;
+    if ((member != NULL && status == NULL && !loses_end) || is_relied_on(import))
+        return;
+    unpaid->any_new = true;
+    plan_reject(plan, N_("the row has no status and no end date. Answer the question about "
+                         "empty cells, or complete the row"));
+    plan->unknown_word = true;
+}
+
+void unpaid_ask(const struct unpaid *unpaid, struct import *import)
+{
+    if (!unpaid->any)
+        return;
+    row_status_ask_empty(values_status_columns(import->row_values));
+    questions_wait_if(&import->questions, import->questions.established || !unpaid->any_new);
+}

@@ -1,0 +1,378 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* known_lists.c - Rank the stored lists by the columns that they share with the file. */
+#include "client/import/questions/known_lists.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "client/import/interpret/claims.h"
+#include "client/import/languages/page_headings.h"
+#include "client/import/questions/recall.h"
+#include "client/import/questions/remember.h"
+#include "client/import/settings.h"
+#include "client/output/json.h"
+#include "proto/base/fold.h"
+#include "proto/base/text_add.h"
+#include "proto/base/words.h"
+
+#define COLUMNS_NOTE "# columns "
+#define OPEN_NOTE "# open question"
+#define NO_KEY "-------- " /* holds the place of a column that was left out */
+#define BY_POSITION " = Column "
+
+struct file_columns {
+    size_t count; /* 0 if the columns have no names, or are too many */
+    char key[EARLIER_COLUMNS_MAX][EARLIER_KEY_SIZE + 1];
+    struct spelling_keys name[EARLIER_COLUMNS_MAX];
+    enum column_holds holds[EARLIER_COLUMNS_MAX]; /* by the heading alone */
+    char kind_without[EARLIER_COLUMNS_MAX][SHEET_KIND_SIZE];
+    bool settled[EARLIER_COLUMNS_MAX]; /* by a more similar list */
+    bool has_settings;                 /* such a list has given the lines that name no column */
+};
+
+/* Keys are hashes, so they may be stored anywhere.  A column without a name of its own is known
+ * only by its position, and so cannot move. */
+static void read_columns(const struct import *import, const struct csv_row *header,
+                         struct file_columns *out)
+{
+    const size_t count = header->count - import->sheet.marks_left;
+    uint32_t hashes[EARLIER_COLUMNS_MAX];
+    char folded[FOLD_SIZE];
+
+    memset(out, 0, sizeof *out);
+    if (count > EARLIER_COLUMNS_MAX ||
+        (import->reader != NULL && !csv_reader_has_header(import->reader)))
+        return;
+    out->count = count;
+    for (size_t at = 0; at < count; at++) {
+        fold_text(columns_cell(header, at), folded);
+        hashes[at] = (uint32_t)spelling_exact_key(slice_of_text(folded));
+        out->name[at] = spelling_keys_of(columns_cell(header, at));
+        out->holds[at] = header_meaning(columns_cell(header, at)).holds;
+    }
+    for (size_t at = 0; at < count; at++) {
+        bool named = columns_cell(header, at).size > 0;
+
+        for (size_t i = 0; i < count; i++)
+            named &= i == at || hashes[i] != hashes[at];
+        (void)snprintf(out->key[at], sizeof out->key[at], "%08" PRIx32 " ",
+                       hashes[at] + (named ? 0 : (uint32_t)at + 1));
+    }
+}
+
+/* An export has the results of the answers, so it neither takes nor gives any. */
+static bool is_export(const struct csv_row *header)
+{
+    return page_headings_language(header) != NULL ||
+           (slice_is_text(columns_cell(header, 0), "id") &&
+            slice_is_text(columns_cell(header, 1), "external_id"));
+}
+
+/* Return "" for a list that version 1.3.0 or earlier has stored. */
+static const char *keys_of(const json_t *lines)
+{
+    const char *first = json_string_value(json_array_get(lines, 0));
+
+    return first != NULL && strncmp(first, COLUMNS_NOTE, strlen(COLUMNS_NOTE)) == 0
+               ? first + strlen(COLUMNS_NOTE)
+               : "";
+}
+
+static size_t count_shared(const struct file_columns *file, const char *keys)
+{
+    size_t shared = 0;
+
+    for (size_t i = 0; i < file->count; i++)
+        shared += strstr(keys, file->key[i]) != NULL;
+    return shared;
+}
+
+/* --- answers ------------------------------------------------------------------------------ */
+
+/* Like map_line_column(), but also follow a line such as "nothing = Column 3" to the place that
+ * the column of a list with these keys has now. */
+static size_t follow(const struct file_columns *file, const char *keys, json_t **line)
+{
+    const char *text = json_string_value(*line);
+    const char *place = strstr(text, BY_POSITION);
+    const size_t at = map_line_column(text, file->name, file->count);
+    const size_t was =
+        place == NULL ? SIZE_MAX : strtoul(place + strlen(BY_POSITION), NULL, 10) - 1;
+
+    for (size_t i = 0;
+         i < file->count && at == file->count && was < strlen(keys) / EARLIER_KEY_SIZE; i++)
+        if (strncmp(keys + was * EARLIER_KEY_SIZE, file->key[i], EARLIER_KEY_SIZE) == 0) {
+            json_t *moved =
+                json_sprintf("%.*s" BY_POSITION "%zu", (int)(place - text), text, i + 1);
+
+            json_decref(*line);
+            *line = moved;
+            return i;
+        }
+    return at;
+}
+
+/* An answer about an unrelated list must not overrule the file's own heading for a field. */
+static bool overrules(const struct file_columns *file, const char *line, size_t at)
+{
+    for (size_t i = 0; i < file->count && map_topic_of(line) == MAP_COLUMN; i++)
+        if (file->holds[i] != HOLDS_OWN && file->holds[i] < HOLDS_NOTES &&
+            (i == at || map_line_is(line, header_holds_name(file->holds[i]))))
+            return true;
+    return false;
+}
+
+/* Put a list's lines before those of the more similar lists, which therefore win. */
+static void inherit(struct import *import, struct file_columns *file, const json_t *lines,
+                    const char *keys, bool is_same)
+{
+    size_t count = 0;
+
+    for (size_t at = 0, size = strlen(keys); at < size; at += EARLIER_KEY_SIZE)
+        count += keys[at] != NO_KEY[0];
+    const size_t shared = count_shared(file, keys);
+    const bool is_within = count > 0 && shared == count;
+    const bool is_related = is_same || is_within || shared * 3 > MAX(count, file->count) * 2;
+    size_t added = 0;
+
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        json_auto_t *line = json_incref(json_array_get(lines, i));
+        const size_t at = json_is_string(line) ? follow(file, keys, &line) : 0;
+        const char *text = json_string_value(line);
+
+        if (text == NULL || (i == 0 && keys_of(lines)[0] != '\0') ||
+            map_listed(import->remembered, text))
+            continue;
+        if (at < file->count
+                ? !file->settled[at] && (is_related || !overrules(file, text, at))
+                : is_same || (at == MAP_NO_COLUMN && is_related && !file->has_settings))
+            (void)json_array_insert(import->remembered, added++, line);
+    }
+    file->has_settings |= is_related;
+    import->questions.established |= is_same || (is_within && shared * 2 > file->count);
+    for (size_t i = 0; i < file->count && is_related; i++)
+        file->settled[i] |= count == 0 || strstr(keys, file->key[i]) != NULL;
+}
+
+static enum exit_code fetch(struct import *import, const char *kind, json_t **out_reply)
+{
+    json_auto_t *args = json_pack("{s:s}", "header", kind);
+
+    return session_request(import->session, "map.get", args, out_reply);
+}
+
+/* Find the keys of a list that was stored without them, if it is the source's last list or the
+ * file has gained one column. */
+static const char *guess_keys(const struct earlier_list *last, const struct file_columns *file,
+                              const char *kind, char out[EARLIER_KEYS_SIZE])
+{
+    out[0] = '\0';
+    for (size_t added = 0; added < file->count && out[0] == '\0'; added++)
+        for (size_t at = 0; at < file->count && strcmp(file->kind_without[added], kind) == 0;
+             at++)
+            text_add(out, EARLIER_KEYS_SIZE, "%s", at == added ? "" : file->key[at]);
+    return last->header != NULL && strcmp(kind, last->header) == 0 ? last->keys : out;
+}
+
+/* Fetch the lists, with the most similar first.  Of equal ones, the newest comes first. */
+static enum exit_code rank(struct import *import, const struct file_columns *file,
+                           const char *own, const json_t *kinds, json_t *lists)
+{
+    const struct earlier_list *last = &import->settings->earlier;
+    enum exit_code exit_code = EXIT_OK;
+    char guessed[EARLIER_KEYS_SIZE];
+
+    for (size_t i = 0; i < json_array_size(kinds) && exit_code == EXIT_OK; i++) {
+        const char *kind = json_string_value(json_array_get(kinds, i));
+        json_auto_t *list = NULL;
+        size_t at = 0;
+
+        if (kind == NULL || (exit_code = fetch(import, kind, &list)) != EXIT_OK ||
+            !json_is_array(json_object_get(list, "map")))
+            continue;
+        const bool is_same = strcmp(kind, own) == 0;
+        const char *keys = keys_of(json_object_get(list, "map"));
+
+        if (keys[0] == '\0' && !is_same)
+            keys = guess_keys(last, file, kind, guessed);
+        const json_int_t shared =
+            (json_int_t)(is_same ? file->count : count_shared(file, keys));
+
+        while (at < json_array_size(lists) &&
+               json_count(json_array_get(lists, at), "shared") >= shared)
+            at++;
+        if (json_array_insert_new(lists, at,
+                                  json_pack("{s:O, s:s, s:b, s:I}", "map",
+                                            json_object_get(list, "map"), "keys", keys, "same",
+                                            is_same, "shared", shared)) != 0)
+            return state_no_memory(import);
+    }
+    return exit_code;
+}
+
+enum exit_code known_lists_find(struct import *import, const char *kind,
+                                const struct csv_row *header)
+{
+    const struct earlier_list *last = &import->settings->earlier;
+    json_auto_t *own = json_pack(
+        "[s, s*]", kind, last->header != NULL && last->header[0] != '\0' ? last->header : NULL);
+    struct questions *questions = &import->questions;
+    struct earlier_match *match = &import->earlier;
+    json_auto_t *lists = json_array();
+    json_auto_t *reply = NULL;
+    struct file_columns file;
+    enum exit_code exit_code = fetch(import, kind, &reply);
+    const json_t *kinds = json_object_get(reply, "headers");
+
+    read_columns(import, header, &file);
+    for (size_t at = 0; at < file.count; at++)
+        remember_kind(header, at, file.kind_without[at]);
+    if (exit_code != EXIT_OK ||
+        (exit_code = rank(import, &file, kind,
+                          kinds == NULL || file.count == 0 || is_export(header) ? own : kinds,
+                          lists)) != EXIT_OK)
+        return exit_code;
+    json_decref(import->stored);
+    json_decref(import->remembered);
+    import->stored = json_incref(json_object_get(reply, "map"));
+    import->remembered = json_array();
+    for (size_t i = 0; i < json_array_size(lists); i++) {
+        const json_t *list = json_array_get(lists, i);
+
+        inherit(import, &file, json_object_get(list, "map"), json_text(list, "keys"),
+                json_flag(list, "same"));
+    }
+    match->has_reports = kinds != NULL;
+    match->was_open = map_listed(import->remembered, OPEN_NOTE);
+    match->fits = last->keys != NULL && last->keys[0] != '\0' &&
+                  count_shared(&file, last->keys) * EARLIER_KEY_SIZE == strlen(last->keys);
+    questions->unattended = !import->settings->by_person;
+    for (size_t i = 0; i < file.count && !import->input.cards; i++)
+        match->is_new[i] =
+            last->keys != NULL
+                ? match->fits && !last->takes_new && strstr(last->keys, file.key[i]) == NULL
+                : questions->unattended && questions->established && !file.settled[i] &&
+                      !import->settings->compare;
+    questions->upgraded =
+        questions->unattended && (kinds == NULL || json_flag(reply, "upgraded"));
+    questions->established =
+        questions->unattended && (questions->established || questions->upgraded ||
+                                  match->fits || import->settings->compare);
+    if (import->settings->map != NULL)
+        (void)json_array_clear(import->remembered);
+    return EXIT_OK;
+}
+
+void known_lists_describe(const struct import *import, bool open, json_t *lines)
+{
+    const struct csv_row *header = csv_reader_header(import->reader);
+
+    char note[sizeof COLUMNS_NOTE + EARLIER_KEYS_SIZE] = COLUMNS_NOTE;
+    struct file_columns file;
+
+    read_columns(import, header, &file);
+    for (size_t at = 0; at < file.count; at++)
+        text_add(note, sizeof note, "%s", import->earlier.left_out[at] ? NO_KEY : file.key[at]);
+    if (file.count > 0 && !is_export(header))
+        (void)json_array_insert_new(lines, 0, json_string(note));
+    if (open)
+        (void)json_array_append_new(lines, json_string(OPEN_NOTE));
+}
+
+/* --- new columns -------------------------------------------------------------------------- */
+
+static bool is_about(const json_t *question, struct slice heading)
+{
+    return heading.size > 0 && slice_is_text(heading, json_text(question, "column"));
+}
+
+static bool is_asked(const json_t *questions, struct slice heading)
+{
+    for (size_t i = 0; i < json_array_size(questions); i++)
+        if (is_about(json_array_get(questions, i), heading))
+            return true;
+    return false;
+}
+
+void known_lists_leave_out(struct import *import)
+{
+    const struct csv_row *header = csv_reader_header(import->reader);
+    json_auto_t *lines = map_lines(import->map);
+    struct earlier_match *match = &import->earlier;
+    json_t *waiting = import->recall->waiting;
+    char reason[MAP_REASON_SIZE];
+    struct file_columns file;
+    char line[64];
+
+    read_columns(import, header, &file);
+    for (size_t at = 0; at < file.count; at++) {
+        match->unwanted[at] = match->is_new[at] && import->settings->earlier.keys != NULL;
+        for (size_t i = 0; i < json_array_size(lines) && match->unwanted[at]; i++)
+            match->unwanted[at] = map_line_column(json_string_value(json_array_get(lines, i)),
+                                                  &file.name[at], 1) != 0;
+        match->on_trial |= match->unwanted[at] && waiting == NULL;
+        match->left_out[at] =
+            waiting != NULL && match->is_new[at] &&
+            (match->unwanted[at] || is_asked(waiting, columns_cell(header, at)));
+        (void)snprintf(line, sizeof line, "nothing = " CSV_UNNAMED, at + 1);
+        if (match->left_out[at])
+            import->questions.failed |=
+                map_add(&import->own_map, slice_of_text(line), reason) != OK;
+        else
+            text_add(match->keys, sizeof match->keys, "%s", file.key[at]);
+    }
+    if (json_array_size(waiting) > 0 && json_array_extend(import->questions.list, waiting) != 0)
+        import->questions.list = json_copy(waiting);
+}
+
+/* Ask before a source reads a new column that needs no other answer, and may change who
+ * counts. */
+static void ask_to_read(struct import *import, size_t at, struct slice heading)
+{
+    const bool is_class = values_reading(import->row_values)->class_at == at;
+    const char *holds =
+        is_class ? CLASS_FIELD : header_holds_name(values_holds(import->row_values, at));
+
+    if (values_reading(import->row_values)->survey->column[at].filled == 0 ||
+        is_asked(import->questions.list, heading) ||
+        !words_contain(
+            "status expires left_on gone enrolled paused paid category kind " CLASS_FIELD,
+            holds))
+        return;
+    questions_add(
+        &import->questions, "new-column", heading,
+        "The list has the new column \"%.*s\", which may change who counts. Should it be read?",
+        READING_TEXT(heading));
+    questions_choice(&import->questions, holds, heading, "Yes, read the column");
+    questions_choice(&import->questions, "nothing", heading, "No, leave it out");
+}
+
+bool known_lists_set_aside(struct import *import)
+{
+    const struct earlier_match *match = &import->earlier;
+    json_t **waiting = &import->recall->waiting;
+    bool again = match->on_trial;
+
+    if (import->row_values == NULL || (*waiting == NULL && (*waiting = json_array()) == NULL))
+        return false;
+    for (size_t at = 0; at < EARLIER_COLUMNS_MAX; at++) {
+        const struct slice heading = columns_cell(csv_reader_header(import->reader), at);
+
+        if (!match->is_new[at] || match->left_out[at])
+            continue;
+        if (match->unwanted[at])
+            ask_to_read(import, at, heading);
+        for (size_t i = 0; i < json_array_size(import->questions.list); i++) {
+            json_t *question = json_array_get(import->questions.list, i);
+
+            if (is_about(question, heading) &&
+                (match->unwanted[at] || json_flag(question, "blocking")))
+                again |= json_array_append(*waiting, question) == 0 &&
+                         json_object_update_new(
+                             question, json_pack("{s:b, s:b, s:b}", "blocking", false, "waits",
+                                                 true, "new_column", true)) == 0;
+        }
+    }
+    return again;
+}
