@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "client/csv/reader.h"
+#include "client/csv/write.h"
 #include "client/import/interpret/columns.h"
 #include "client/import/interpret/reading.h"
 #include "client/import/languages/page_headings.h"
@@ -228,4 +229,39 @@ void claims_read(struct survey *survey)
     survey->first_name = survey_find(survey, HOLDS_FIRST_NAME);
     survey->last_name = survey_find(survey, HOLDS_LAST_NAME);
     survey->email = survey_find(survey, HOLDS_EMAIL);
+}
+
+struct slice claims_exported_name(const struct survey *survey, size_t at)
+{
+    return page_heading_field(page_headings_language(survey->header),
+                              csv_restore(survey->header->cells[at]));
+}
+
+static bool has_exported(const struct survey *survey, enum column_holds holds)
+{
+    for (size_t i = 0; i < survey->count; i++)
+        if (slice_is_text(claims_exported_name(survey, i), header_holds_name(holds)))
+            return true;
+    return false;
+}
+
+void claims_keep_custom(struct survey *survey)
+{
+    for (size_t i = 0; i < survey->count && has_exported(survey, HOLDS_ID) &&
+                       has_exported(survey, HOLDS_NAME);
+         i++) {
+        struct survey_column *column = &survey->column[i];
+        const enum column_holds holds =
+            column->holds == HOLDS_OWN ? column->spare : column->holds;
+        const struct slice name = claims_exported_name(survey, i);
+
+        if (column->chosen || holds <= HOLDS_NOTHING || holds >= HOLDS_MAIL ||
+            slice_is_text(name, "mail") || slice_is_text(name, header_holds_name(holds)))
+            continue;
+        column->lookalike =
+            column->canonical && (holds == HOLDS_CHAPTER || has_exported(survey, holds) ||
+                                  !slice_equal(name, columns_cell(survey->header, i)));
+        if (column->lookalike || !column->canonical)
+            claims_withdraw(survey, i);
+    }
 }

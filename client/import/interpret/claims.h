@@ -17,6 +17,11 @@ void claims_make(struct survey *survey, size_t at, enum column_holds holds);
 /* Make a column a custom field, and give its field to the best spare. */
 void claims_withdraw(struct survey *survey, size_t at);
 
+/* In an export, withdraw the claims of custom fields such as "E-mail" to standard ones. */
+void claims_keep_custom(struct survey *survey);
+/* Return the exact name of the field in a column of an export. */
+struct slice claims_exported_name(const struct survey *survey, size_t at);
+
 /* Check whether header is this name, as "External ID" is external_id. */
 bool claims_is_named(struct slice header, const char *name);
 /* Check whether any of the meanings of a column's header is `holds`. */

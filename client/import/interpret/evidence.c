@@ -434,7 +434,9 @@ void evidence_weigh(struct survey *survey)
     survey->verbatim = survey_has_ids(survey);
     for (size_t i = 0; i < survey->count && !survey->verbatim; i++)
         choose_meaning(survey, i);
-    if (!survey->verbatim)
+    if (survey->verbatim)
+        claims_keep_custom(survey);
+    else
         check_level(survey);
     check_short_names(survey);
     if (survey->verbatim)

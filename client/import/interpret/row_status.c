@@ -660,7 +660,6 @@ struct row_status row_status_read(struct status_columns *columns, const struct c
     struct row_status result = { .no_mail = columns->no_mail_for_all,
                                  .invalid_date = COLUMN_NONE };
     struct status_column *denying = NULL;
-    bool says_active = false;
     bool stated = false;
     bool removed = false;
     int weight = 0;
@@ -678,7 +677,7 @@ struct row_status row_status_read(struct status_columns *columns, const struct c
                 MAX(result.kind, categories_kind(column, columns_cell(row, column->at)));
         if (column->kind.holds == HOLDS_STATUS && !column->second) {
             result.status_unknown = !meaning.understood;
-            says_active = meaning.status == MEMBER_ACTIVE;
+            result.stated = meaning.status;
         }
         if (may_conflict(columns, column, meaning.status))
             denying = column;
@@ -687,7 +686,7 @@ struct row_status row_status_read(struct status_columns *columns, const struct c
             result.status = meaning.status;
         }
     }
-    if (says_active && denying != NULL) {
+    if (result.stated == MEMBER_ACTIVE && !columns->reading->exported && denying != NULL) {
         denying->asked = true;
         ask_conflict(columns, denying, row);
     }

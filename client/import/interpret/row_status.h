@@ -38,6 +38,7 @@ void row_status_decide(struct status_columns *columns, const struct reading *rea
 
 struct row_status {
     enum member_status status;  /* MEMBER_NONE: the row does not set one */
+    enum member_status stated;  /* by the status column alone */
     bool status_unknown;        /* the status column has a value that is not understood */
     struct slice open_category; /* the row waits for an answer about this cell; may be empty */
     bool no_mail;

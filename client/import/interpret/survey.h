@@ -68,6 +68,7 @@ struct survey_column {
     int rank;                /* of its claim to the field; a lower rank wins */
     bool weak;               /* stands in for a missing column, and only fills empty fields */
     bool reasons;            /* says why a row of a rejects file was rejected */
+    bool lookalike;          /* an export's custom field with a name such as "Status" */
     bool secret;             /* see secrets.h */
     bool asked;              /* a question about it is open */
     struct profile profile;

@@ -70,10 +70,11 @@ const struct csv_row *values_row(struct values *values, const struct csv_row *ro
 bool values_never_expires(const struct values *values);
 /* Note that values_row() has seen every row, which makes later passes faster. */
 void values_end_pass(struct values *values);
-/* Do not end the mail in the converted row because of a custom field that the member already
- * has, as in an export.  stored holds the member's value for each canonical column. */
-void values_keep_consent(struct values *values, const struct csv_row *row,
-                         const struct slice *stored);
+/* Do not end the mail or change the status in the converted row because of a custom field that
+ * the member already has, as in an export.  stored holds the member's value for each canonical
+ * column. */
+void values_keep_unedited(struct values *values, const struct csv_row *row,
+                          const struct slice *stored);
 /* Turn the notices about rows off or on.  Once they are on again, every row counts as new. */
 void values_set_silent(struct values *values, bool silent);
 /* Return the number of rows seen, excluding broken ones. */

@@ -180,7 +180,8 @@ static bool is_lost(struct values *values, size_t column, struct slice text)
         loss = CELL_NOTHING;
     if (loss == CELL_WHOLE || (loss == CELL_NOTHING && values->rules.exported))
         return false;
-    note_loss(values, column, text, loss);
+    if (values->layout.column[column].holds != HOLDS_EXPIRES || !vocabulary_has("no_end", text))
+        note_loss(values, column, text, loss);
     return true;
 }
 
@@ -510,24 +511,34 @@ void values_end_pass(struct values *values)
     values->all_seen = true;
 }
 
-void values_keep_consent(struct values *values, const struct csv_row *row,
-                         const struct slice *stored)
+void values_keep_unedited(struct values *values, const struct csv_row *row,
+                          const struct slice *stored)
 {
-    if (!values->row_status.no_mail)
-        return;
+    bool keeps_mail = values->row_status.no_mail;
+    bool keeps_status =
+        !values->row_status.status_unknown && values->status_columns.payments.count == 0;
+
     for (size_t i = 0; i < values->status_columns.count; i++) {
         const struct status_column *column = &values->status_columns.column[i];
         const size_t place = values_place(values, column->at);
 
-        if (row_status_ends_mail(column, row) &&
-            (place == COLUMN_NONE || stored[place].size == 0 ||
-             !slice_equal(columns_cell(row, column->at), stored[place])))
-            return;
+        if (place != COLUMN_NONE && slice_equal(columns_cell(row, column->at), stored[place]) &&
+            !values->survey.column[column->at].chosen)
+            continue;
+        keeps_mail = keeps_mail && !row_status_ends_mail(column, row);
+        keeps_status &=
+            column->kind.holds == HOLDS_STATUS || meaning_is_consent(column->kind.holds);
     }
     for (size_t i = 0; i < values->layout.count; i++) {
         const size_t from = values->layout.column[i].from;
 
-        if (values->layout.column[i].holds == HOLDS_MAIL)
+        if (values->layout.column[i].holds == HOLDS_MAIL && keeps_mail)
             values->row.cells[i] = from < row->count ? row->cells[from] : SLICE_NONE;
+        if (values->layout.column[i].holds == HOLDS_STATUS && keeps_status &&
+            values->row_status.status != values->row_status.stated)
+            values->row.cells[i] =
+                values->row_status.stated == MEMBER_NONE
+                    ? SLICE_NONE
+                    : slice_of_text(member_status_name(values->row_status.stated));
     }
 }

@@ -147,7 +147,7 @@ static void keep_exported(struct import *import, const struct csv_row *row)
 
     if (!values_exported(import->row_values) || import->mode == PLAN_MIRROR)
         return;
-    values_keep_consent(import->row_values, file, import->values);
+    values_keep_unedited(import->row_values, file, import->values);
     for (size_t i = 0; i < import->columns.count && i < row->count; i++) {
         const size_t from = values_source(import->row_values, i);
 

@@ -8,6 +8,7 @@
 
 #include "client/base/interrupt.h"
 #include "client/csv/ahead.h"
+#include "client/import/interpret/claims.h"
 #include "client/import/interpret/reading.h"
 #include "client/import/interpret/row_status.h"
 #include "client/import/interpret/sections.h"
@@ -164,16 +165,24 @@ static void look_at_titles(struct import *import)
 static void label_column(struct import *import, size_t place)
 {
     struct import_column *column = &import->columns.column[place];
+    const struct survey *survey = values_reading(import->row_values)->survey;
+    const size_t from = values_source(import->row_values, place);
     const struct slice name =
         columns_cell(csv_reader_header(import->reader),
                      column->classes != NULL    ? values_reading(import->row_values)->class_at
                      : column->chapters != NULL ? column->chapters->chapters_at
-                                                : values_source(import->row_values, place));
+                                                : from);
 
     if ((column->rule == NULL && column->chapters == NULL) ||
         !slice_copy_text(name, column->label, sizeof column->label) ||
         strcasecmp(column->label, column->name) == 0)
         column->label[0] = '\0';
+    if (from != COLUMN_NONE && survey->column[from].lookalike &&
+        slice_copy_text(claims_exported_name(survey, from), column->name,
+                        sizeof column->name)) {
+        memcpy(column->header, column->name, sizeof column->header);
+        column->spelling = SPELLING_OF_BOTH;
+    }
 }
 
 enum exit_code rows_decide(struct import *import)
