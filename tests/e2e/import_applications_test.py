@@ -53,18 +53,18 @@ def check_adoption(hq, de):
     for name, _, _ in rows:
         de.add(name=name, email=name[:3] + "@example.org")
     wait_until(lambda: "Fay Hart" in str(hq.ask("members.list", chapter="de")), 30, "HQ's copy")
-    text = "Name,Email,Status,Grade,Chapter\n" + "".join(
+    text = "Name,Email,Status,Grade,Section\n" + "".join(
         "%s,%s@example.org,%s,%s,Germany\n" % (x[0], x[0][:3], *x[1:]) for x in rows)
     with page_of(hq) as page:
         page.enter()
         stop = page.send_list(text.encode())[1]
         check("which-chapters" in codes(stop), stop)
         equal([x["answer"] for x in stop["questions"][-1]["choices"]],
-              ["applies_to = Chapter", "applies_to = none"])
+              ["applies_to = Section", "applies_to = none"])
         check("which-class" not in codes(stop), stop)
     check("applies_to" not in give(hq, text, options=())["preview"]["rows"][0]["fields"],
           "a script's list has changed its meaning")
-    result = give(hq, text.replace("Fay@", "other@"), "applies_to = Chapter",
+    result = give(hq, text.replace("Fay@", "other@"), "applies_to = Section",
                   "member_class = Grade", options=())
     equal([x["text"].split(": ")[1] for x in result["notices"] if x["code"].startswith("links-")],
           ["2, such as Dee Fox, Eva Gil", "1, such as Eva Gil", "1, such as Dee Fox"])

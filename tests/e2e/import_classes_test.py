@@ -1,17 +1,17 @@
 # SPDX-License-Identifier: MPL-2.0
-"""An import gives members their classes, and asks for the column only if a person is there."""
+"""An import gives members their classes, and stops to ask only if a person is there."""
 
 import json
 import os
 
 from dry_run_test import check_outcome
-from federation import Federation, check, main
-from list_server import ListServer, runs, stops
+from federation import BIN, Federation, check, main
+from list_server import ListServer, runs
 from page_server import page_of
 from terminal_test import Terminal
 
 NAMES = ["Ann Abel", "Bob Ito", "Cid Roy"]
-GRADES = ["member_class = Member class", "class student = Schüler", "class none = Voll"]
+GRADES = ["member_class = Tariff", "class student = Schüler", "class none = Voll"]
 
 
 def listed(header, *values):
@@ -21,7 +21,7 @@ def listed(header, *values):
 
 
 def graded(*values):
-    return listed("Status,Member class", *("active," + value for value in values))
+    return listed("Status,Tariff", *("active," + value for value in values))
 
 
 def give(node, text, *answers, options=("--apply",)):
@@ -31,7 +31,7 @@ def give(node, text, *answers, options=("--apply",)):
     _, out, err = node.ctl("--json", "import", path, *options, *("--answer=" + x for x in answers),
                            check=False)
     result = json.loads(out or err)
-    if result.get("applied"):
+    if result.get("applied") and node.bin == BIN:
         check_outcome(node, result)
     return result
 
@@ -59,7 +59,7 @@ def check_map(node, page):
     check(codes(result) == ["unknown-class"] * 2 and result["rejected"] == 2, result)
     check(not codes(give(node, text, *GRADES[1:])), "every word is known")
     check(stored(node) == ["student", None, "senior"], stored(node))
-    check(stored(node, "Member class") == ["Schüler", "Voll", "Senior"], "the column is kept")
+    check(stored(node, "Tariff") == ["Schüler", "Voll", "Senior"], "the column is kept")
 
     later = graded("Voll", "Schüler", "")
     give(node, later, options=("--apply", "--mode=fill"))
@@ -110,7 +110,7 @@ def check_source(node):
         runs(node, changed=2)
         check(stored(node) == [None, "student", "senior"], "a mirror copies an empty cell")
         serve("Gold", "Schüler", "Senior")
-        stops(node, "question")
+        check(codes(runs(node, status=4, rejected=1)) == ["unknown-class"], "the others go on")
 
 
 def check_consent_copy(node):
@@ -134,14 +134,18 @@ def test_classes():
         check_consent_copy(f.hq)
 
 
-def test_a_source_is_not_asked():
+def test_a_source_does_not_wait_for_classes():
     with Federation() as f, ListServer() as server:
         f.hq.ctl("classes", "set", "student=no-vote")
         server.serve(graded("Schüler", "Voll", "Student").encode())
         f.hq.ctl("source", "set", server.link)
-        check("no-class-column" not in str(runs(f.hq, added=3)), "nobody would read it")
+        check(codes(runs(f.hq, added=3)) == ["which-class"], "the question waits")
         check(stored(f.hq) == [None] * 3, stored(f.hq))
+        server.serve(graded("Schüler", "Voll", "Student").replace("Tariff", "Member Class")
+                     .encode())
+        check(codes(runs(f.hq, "--accept=header")) == ["unknown-class"] * 2, "these wait too")
+        check(stored(f.hq) == [None, None, "student"], "the heading is recognized")
 
 
 if __name__ == "__main__":
-    main(test_classes, test_a_source_is_not_asked)
+    main(test_classes, test_a_source_does_not_wait_for_classes)

@@ -37,8 +37,8 @@ def places(entries):
     return [(entry["name"], entry["row"], entry["line"]) for entry in entries]
 
 
-def rejects_of(page, text):
-    _, body = page.send_list(text.encode(), rejects=True)
+def rejects_of(page, text, **choices):
+    _, body = page.send_list(text.encode(), rejects=True, **choices)
     return list(csv.DictReader(io.StringIO(body.decode("utf-8-sig"))))
 
 
@@ -87,11 +87,12 @@ def check_words(f, page):
             "Ann One,other@example.org,2024-05-06,,,\nGus Gone,gus@example.org,,,,\n"
             "Bob Two,,,,8,555 0101\nCy Fox,both@example.org,,,,\nDi Fox,both@example.org,,,,\n"
             "Ed Late,ed@example.org,,Deceased,,\nHal Iver,hal@example.org,,zork,,\n")
-    _, preview = page.send_list(text.encode())
+    answers = ["active = empty cells in Status"]
+    _, preview = page.send_list(text.encode(), answers=answers)
     told = {x["code"]: (x["name"], x["row"]) for x in preview["notices"]}
     check(told["same-name"] == ("Ann One", 2) and told["deceased"] == ("Ed Late", 7), told)
     check(places(preview["refused"]) == [("Gus Gone", 3, 3)], preview["refused"])
-    reasons = [x["reason"] for x in rejects_of(page, text)]
+    reasons = [x["reason"] for x in rejects_of(page, text, answers=answers)]
     check(len(reasons) == 5 and not any(map(TERMINAL_WORDS.search, reasons)), reasons)
 
     path = save(f, "words.csv", text)

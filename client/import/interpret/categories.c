@@ -97,8 +97,8 @@ bool categories_judge_kinds(const struct reading *reading, struct status_column 
 
         if (meaning_kind(&column->kind, value) != KIND_NONE ||
             column->meanings[i].status > MEMBER_ACTIVE ||
-            !(vocabulary_within("kind.organization", value) ||
-              vocabulary_within("kind.affiliate", value)))
+            !((vocabulary_begins("kind.organization", value) && !seems_no_member(value)) ||
+              vocabulary_begins("kind.affiliate", value)))
             continue;
         questions_add(questions, "which-kind", column->kind.name,
                       "Column \"%.*s\" has the value \"%.*s\". What kind of members are these?",

@@ -28,17 +28,17 @@ static const char *class_of(const struct reading *reading, struct slice word)
     return given == NULL && claims_is_named(word, MAP_NONE) ? MAP_NONE : given;
 }
 
-/* A heading such as "Member Class" must not start to cost rows of a list after an upgrade. */
 static bool is_recognized(const struct reading *reading, size_t at)
 {
-    if (!claims_is_named(columns_cell(reading->header, at), CLASS_FIELD) || reading->exported ||
-        reading->survey->column[at].chosen || is_declined(reading))
-        return false;
-    for (size_t i = 0; i < reading->values[at].count; i++)
-        if (reading->questions->upgraded && (reading->map->topics & MAP_CLASS) == 0 &&
-            class_of(reading, distinct_text(&reading->values[at], i)) == NULL)
-            return false;
-    return true;
+    return claims_is_named(columns_cell(reading->header, at), CLASS_FIELD) &&
+           !reading->exported && !reading->survey->column[at].chosen &&
+           map_setting(reading->map, CLASS_FIELD).size == 0;
+}
+
+bool class_column_skips_unknown(const struct reading *reading)
+{
+    return reading->questions->unattended && is_recognized(reading, reading->class_at) &&
+           !slice_is_text(columns_cell(reading->header, reading->class_at), CLASS_FIELD);
 }
 
 size_t class_column_find(const struct reading *reading, const struct layout *layout)
@@ -121,6 +121,15 @@ bool class_column_ask(const struct reading *reading, bool by_person)
     bool any = false;
     bool likely = by_person;
 
+    for (size_t i = 0;
+         class_column_skips_unknown(reading) && i < reading->values[reading->class_at].count;
+         i++) {
+        const struct slice word = distinct_text(&reading->values[reading->class_at], i);
+
+        if (class_of(reading, word) == NULL)
+            class_column_ask_word(reading, word, &(struct distinct){ 0 });
+    }
+
     for (size_t i = 0; i < reading->survey->count; i++) {
         any |= is_candidate(reading, i);
         likely |= reading->survey->column[i].holds == HOLDS_CATEGORY;
@@ -154,11 +163,10 @@ bool class_column_ask(const struct reading *reading, bool by_person)
     return by_person;
 }
 
-void class_column_ask_word(const struct reading *reading, const struct csv_row *row,
+void class_column_ask_word(const struct reading *reading, struct slice word,
                            struct distinct *asked)
 {
     const struct slice heading = columns_cell(reading->header, reading->class_at);
-    const struct slice word = columns_cell(row, reading->class_at);
     struct questions *questions = reading->questions;
     char key[sizeof MAP_CLASS_PREFIX + CLASS_NAME_SIZE];
 
@@ -175,5 +183,5 @@ void class_column_ask_word(const struct reading *reading, const struct csv_row *
     }
     questions_choice(questions, MAP_CLASS_PREFIX MAP_NONE, word, "No class");
     questions_only_rejects(questions);
-    questions_wait_if(questions, questions->established);
+    questions_wait_if(questions, questions->established || class_column_skips_unknown(reading));
 }

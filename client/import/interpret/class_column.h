@@ -12,6 +12,9 @@
 
 /* Return the file's column, or COLUMN_NONE. */
 size_t class_column_find(const struct reading *reading, const struct layout *layout);
+/* Check whether a row is imported although its class is unknown.  A heading such as "Member
+ * Class" alone must not cost an unattended list any rows. */
+bool class_column_skips_unknown(const struct reading *reading);
 /* Return the class for a cell, MAP_NONE if it means no class, or else the cell itself. */
 struct slice class_column_read(const struct reading *reading, struct slice cell);
 
@@ -21,8 +24,8 @@ void class_column_offer(const struct reading *reading, size_t at);
 /* Ask which column has the classes, if that is open.  Without a person, the question waits.
  * Return whether it stops the import. */
 bool class_column_ask(const struct reading *reading, bool by_person);
-/* Ask about the word in a row of the file, unless `asked` has it.  The row is rejected. */
-void class_column_ask_word(const struct reading *reading, const struct csv_row *row,
+/* Ask about a word of the column, unless `asked` has it. */
+void class_column_ask_word(const struct reading *reading, struct slice word,
                            struct distinct *asked);
 
 #endif

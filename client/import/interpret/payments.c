@@ -15,19 +15,13 @@ static struct date_year year_of(const struct survey *survey, size_t at)
     return date_find_year(columns_cell(survey->header, at));
 }
 
-static bool has_terms(const struct survey *survey, size_t at)
-{
-    return year_of(survey, at).last == 0 &&
-           profile_mostly(&survey->column[at].profile, SHAPE_TERM);
-}
-
 bool payments_are_in(const struct survey *survey, size_t at)
 {
     const enum column_holds holds = survey->column[at].holds;
 
     return survey->column[at].chosen &&
-           (holds == HOLDS_PAID_ON || holds == HOLDS_YEAR ||
-            (holds == HOLDS_PAID && (year_of(survey, at).last != 0 || has_terms(survey, at))));
+           (holds == HOLDS_PAID_ON || survey->column[at].paid_years ||
+            (holds == HOLDS_PAID && year_of(survey, at).last != 0));
 }
 
 /* --- asking ------------------------------------------------------------------------------- */
@@ -62,7 +56,8 @@ static enum column_holds guess(const struct survey *survey, size_t at)
 
     if ((column->holds != HOLDS_OWN && column->holds != HOLDS_YEAR &&
          column->holds != HOLDS_PAID) ||
-        column->spare != HOLDS_OWN || column->chosen || column->asked || column->filled == 0 ||
+        column->spare != HOLDS_OWN || (column->chosen && column->holds != HOLDS_YEAR) ||
+        claims_mention(survey, at, "arrears") || column->asked || column->filled == 0 ||
         claims_mention(survey, at, "column.opt_in") ||
         claims_mention(survey, at, "own_states") ||
         map_names(survey->map, "no_payments", columns_cell(survey->header, at)))
@@ -71,17 +66,21 @@ static enum column_holds guess(const struct survey *survey, size_t at)
         return of_dues || (is_unexplained && (has_marks || has_dates || has_amounts))
                    ? HOLDS_PAID
                    : HOLDS_OWN;
-    if (has_terms(survey, at) && (of_dues || column->holds == HOLDS_YEAR))
+    if (profile->shapes[SHAPE_TERM] > 0 && (of_dues || column->holds == HOLDS_YEAR))
         return HOLDS_YEAR;
     if (has_dates)
-        return !of_dues                            ? HOLDS_OWN
-               : profile->shapes[SHAPE_FUTURE] > 0 ? HOLDS_EXPIRES
-                                                   : HOLDS_PAID_ON;
-    /* Without a year, a column says nothing unless it tells the rows apart. */
+        return !of_dues                                              ? HOLDS_OWN
+               : profile->shapes[SHAPE_FUTURE] * 4 > profile->values ? HOLDS_EXPIRES
+                                                                     : HOLDS_PAID_ON;
+    /* Without a year, a column says nothing unless it tells the rows apart.  A fee of 0 is no
+     * debt. */
     if (survey_find(survey, HOLDS_PAID) != COLUMN_NONE ||
-        (has_amounts && profile->values == 1 && column->filled == survey->rows))
+        (profile_only(profile, SHAPE_NO_LETTERS) && column->filled == survey->rows &&
+         (profile->values == 1 ||
+          !(profile_only(profile, SHAPE_ANSWER) || claims_mention(survey, at, "column.paid")))))
         return HOLDS_OWN;
-    return (of_dues && (has_marks || (has_amounts && column->filled < survey->rows))) ||
+    return (of_dues && (has_marks || (has_amounts && column->filled + survey->sections.singles <
+                                                         survey->rows))) ||
                    (is_unexplained && claims_mention(survey, at, "column.status") &&
                     profile_has_few(profile) && profile->values > 1 &&
                     (of_dues || claims_mention(survey, at, "other_person")))
@@ -95,6 +94,14 @@ void payments_ask(struct survey *survey)
     char label[CLAIMS_LABEL_SIZE];
     bool asked = false;
 
+    for (size_t at = 0; at < survey->count; at++) {
+        struct survey_column *column = &survey->column[at];
+
+        column->paid_years = column->chosen && column->holds == HOLDS_PAID &&
+                             year_of(survey, at).last == 0 &&
+                             column->profile.shapes[SHAPE_TERM] > 0;
+        column->holds = column->paid_years ? HOLDS_YEAR : column->holds;
+    }
     for (size_t at = is_settled(survey) ? 0 : survey->count; at-- > 0;) {
         const enum column_holds holds = guess(survey, at);
 
@@ -109,7 +116,8 @@ void payments_ask(struct survey *survey)
                           "Which column says who has paid?");
         asked = true;
         questions_choice(
-            questions, header_holds_name(holds), claims_label(survey, at, label),
+            questions, header_holds_name(holds == HOLDS_YEAR ? HOLDS_PAID : holds),
+            claims_label(survey, at, label),
             yearly != 0 ? N_("\"%s\" and the same columns for other years. A membership ends "
                              "with the last year that is paid")
             : holds == HOLDS_YEAR ? N_("\"%s\" is the year that is paid")

@@ -623,7 +623,8 @@ static void read_undated(struct status_columns *columns, const struct csv_row *r
         status = MEMBER_LAPSED;
     } else if (stated || columns->empty_at == COLUMN_NONE || result->leaves)
         return;
-    if (result->status > MEMBER_ACTIVE || row_status_never_ends(columns, row))
+    if (result->status > MEMBER_ACTIVE || row_status_never_ends(columns, row) ||
+        (end.size > 0 && cell_loss(end) == CELL_ERROR))
         return;
     if (vocabulary_within("no_end", columns_cell(row, survey_find(survey, HOLDS_CATEGORY))))
         result->paid_until = DATE_MAX; /* as in "Life member" */

@@ -69,6 +69,7 @@ struct survey_column {
     bool weak;               /* stands in for a missing column, and only fills empty fields */
     bool reasons;            /* says why a row of a rejects file was rejected */
     bool lookalike;          /* an export's custom field with a name such as "Status" */
+    bool paid_years;         /* membership years that the map names as the payments */
     bool secret;             /* see secrets.h */
     bool asked;              /* a question about it is open */
     struct profile profile;

@@ -508,8 +508,10 @@ static void count_row(struct import *import, struct checks *checks, const struct
     new_links_note(checks->applicants, import, member);
     row_notes_count(&checks->notes, import, row, verdict, member);
     if (action == PLAN_REJECT && import->plan.unknown_class)
-        class_column_ask_word(values_reading(import->row_values), import->file_row,
-                              &checks->class_words);
+        class_column_ask_word(
+            values_reading(import->row_values),
+            columns_cell(import->file_row, values_reading(import->row_values)->class_at),
+            &checks->class_words);
     if (action == PLAN_REJECT && import->plan.unknown_chapter)
         chapter_column_ask(values_reading(import->row_values), import->file_row,
                            &checks->chapter_words);

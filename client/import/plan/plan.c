@@ -198,6 +198,8 @@ static bool plan_cell(const struct import_columns *columns, enum plan_mode mode,
     if (old.size > 0 && (slice_equal(text, old) || (!copies && number_was_cut(old, text))))
         return true;
     if (text.size > 0 && (objection = plan_objection(column, text)) != NULL) {
+        if (column->skips_unknown)
+            return true;
         reject(plan, column->label[0] == '\0' ? column->name : column->label, objection);
         plan->unknown_class = column->classes != NULL;
         plan->unknown_chapter = check_chapters(column, text) == NOT_FOUND;

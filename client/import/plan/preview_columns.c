@@ -14,6 +14,7 @@
 #include "client/import/interpret/row_status.h"
 #include "client/import/state.h"
 #include "client/import/text.h"
+#include "proto/base/date.h"
 #include "proto/base/text_add.h"
 #include "proto/base/words.h"
 #include "proto/members/application.h"
@@ -58,6 +59,7 @@ static const struct {
     [HOLDS_ENROLLED] = { N_("is a member"), true },
     [HOLDS_PAUSED] = { N_("is suspended"), true },
     [HOLDS_PAID] = { N_("has paid"), true },
+    [HOLDS_PAID_ON] = { N_("date of payment"), true },
     [HOLDS_LEFT_ON] = { N_("date of leaving"), true },
     [HOLDS_CATEGORY] = { N_("category"), true },
     [HOLDS_TERM_START] = { N_("start of a term, or sign-up date"), false },
@@ -135,7 +137,8 @@ struct preview_columns *preview_columns_new(const struct import *import, size_t 
                             : COLUMN_NONE;
         if (column->gives == column->place)
             column->gives = COLUMN_NONE;
-        if (!meanings[column->holds].counted && column->gives == COLUMN_NONE)
+        if (!meanings[column->holds].counted && !payments_are_in(reading->survey, i) &&
+            column->gives == COLUMN_NONE)
             continue;
         columns->any_counted = true;
         if ((column->values = calloc(VALUES_MAX + 1, sizeof *column->values)) == NULL) {
@@ -362,6 +365,16 @@ static void explain_value(const struct preview_columns *columns, const struct im
     if (says.status != MEMBER_NONE)
         append_effect(out, is_status ? "" : "status=", member_status_name(says.status),
                       value->effects & 1U << says.status);
+    if (says.paid_until == DATE_MAX)
+        append(out, ", ", _("A member without an end date"));
+    else if (says.paid_until != 0 && value != &column->values[VALUES_MAX])
+        text_add(out, MEANING_SIZE, _("paid until %s"),
+                 date_format(says.paid_until, (char[DATE_TEXT_SIZE]){ 0 }));
+    else if (payments_are_in(values_reading(import->row_values)->survey, at) &&
+             value != &column->values[VALUES_MAX])
+        append(out, ", ", _("Not paid"));
+    if (says.kind > KIND_INDIVIDUAL)
+        append_effect(out, "kind=", member_kind_name(says.kind), true);
     if (says.leaves)
         append(out, ", ", _("ends the membership on that date"));
     if (no_mail)

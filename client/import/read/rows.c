@@ -9,6 +9,7 @@
 #include "client/base/interrupt.h"
 #include "client/csv/ahead.h"
 #include "client/import/interpret/claims.h"
+#include "client/import/interpret/class_column.h"
 #include "client/import/interpret/reading.h"
 #include "client/import/interpret/row_status.h"
 #include "client/import/interpret/sections.h"
@@ -240,6 +241,9 @@ enum exit_code rows_decide(struct import *import)
             layout->column[i].of_class ? &import->classes : NULL;
         import->columns.column[i].chapters =
             layout->column[i].of_chapters ? values_reading(import->row_values) : NULL;
+        import->columns.column[i].skips_unknown =
+            layout->column[i].of_class &&
+            class_column_skips_unknown(values_reading(import->row_values));
         label_column(import, i);
     }
     return EXIT_OK;

@@ -20,7 +20,7 @@ const groups = [
     [_("Membership"), { ...standard("external_id", "kind", "status", "joined", "expires"),
                         term_start: _("Start of the current term"), year: _("Membership year"),
                         left_on: _("Date of resignation"), enrolled: _("Is a member (yes or no)"),
-                        paid: _("Has paid (yes or no)"), paused: _("Is suspended (yes or no)"),
+                        paid: _("Has paid"), paid_on: _("Payment date"), paused: _("Is suspended (yes or no)"),
                         gone: _("Has resigned (yes or no)"), category: _("Category"), chapter: _("Chapter") }],
     [_("Mailings"), { ...standard("mail"), opt_in: _("Subscribed (yes or no)"), opt_out: _("Unsubscribed (yes or no)"),
                       unsubscribed: _("Unsubscribed, if filled in"), cleaned: _("E-mail bounces, if filled in") }],
@@ -54,7 +54,8 @@ function storedText({ field }, stored) {
     /* The importer lists a value's effects as "status=left, mail=no". */
     const effects = stored.replace("mail=no", _("Unsubscribed")).replace(
         field === "status" ? /^(\w+)/ : /\bstatus=(\w+)/, (all, word) => Object.hasOwn(statuses, word) ? statuses[word] : all)
-        .replace(/member_class=none$/, _("No class")).replace(/applies_to=none$/, _("No chapter")).replace(/(member_class|applies_to)=/, "");
+        .replace(/member_class=none$/, _("No class")).replace(/applies_to=none$/, _("No chapter")).replace(/(member_class|applies_to)=/, "")
+        .replace(/\bkind=(\w+)/, (all, kind) => fieldValue("kind", kind));
 
     return effects === stored ? fieldValue(field, stored) : effects;
 }

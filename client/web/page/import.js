@@ -16,11 +16,11 @@ import { sendList } from "./server.js";
 import { drawAdded, drawChanged, drawDoubtful, drawOutcome, drawRejected, drawSums, drawTotals, drawWaiting, waitingCount }
     from "./understood.js";
 
-function importLabel({ added, changed, read }, waits) {
+function importLabel({ added, changed, doubtful, read }, waits) {
     const count = added + changed;
 
     if (count === 0) {
-        return _("Answer the questions");
+        return doubtful > 0 ? _("Answer the questions") : _("Save the answers");
     }
     if (waits) {
         return fill(_("Import only {count} of {total} rows"), { count: number(count), total: number(read) });
@@ -103,7 +103,7 @@ class Preview {
     }
 
     draw(picture) {
-        const hasWork = picture.added + picture.changed + picture.doubtful > 0;
+        const hasWork = picture.added + picture.changed + picture.doubtful + this.choices.answers.length > 0;
         const waits = waitingCount(picture) > 0;
         const problems = el("div", {});
         const onclick = (event) => busy(event.currentTarget, () => this.apply(picture))

@@ -391,8 +391,7 @@ static void test_dates(void **state)
                      "A|-|life|" },
           .canonical = "name|joined|expires|status/A|2018-01-01|2025-12-31|/"
                        "A|2018-06-01|2024-02-29|/A|||/",
-          .notices = "date-completed date-completed date-completed date-completed no-value "
-                     "no-value " },
+          .notices = "date-completed date-completed date-completed date-completed no-value " },
         /* none of these is a date, and the import will say so */
         { .lines = { "name|joined", "A|2023-02-29", "A|18", "A|soon", "A|31/31/2020",
                      "A|1/2/3/4", "A|3 March" },
