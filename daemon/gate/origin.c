@@ -10,7 +10,7 @@
 #include <sodium.h>
 #include <string.h>
 
-/* A note can outlive a member whose erasure a recovery brings back, so it lacks the id. */
+/* A note can outlive its member, who may be erased later, so it lacks the id. */
 static void name_of(const uint8_t id[ID_SIZE], char out[META_NAME_SIZE])
 {
     uint8_t hash[crypto_generichash_BYTES_MIN];
@@ -42,11 +42,14 @@ enum status origin_put(struct store_txn *txn, const uint8_t id[ID_SIZE],
 
 enum status origin_note(struct node *node, const struct write_op *op, const uint8_t id[ID_SIZE])
 {
-    if (!op->remove &&
-        (fields_is_present(&node->batch->scratch) || op->source == FROM_LIST ||
-         op->source == FROM_MIRROR || op->source == FROM_REVIEW || op->source == FROM_RECOVERY))
+    if (op->remove) /* a restore needs the note again */
+        return op->source == FROM_ERASURE ? origin_put(&node->turn->txn, id, ORIGIN_UNNOTED)
+                                          : OK;
+    if (fields_is_present(&node->batch->scratch) || op->source == FROM_LIST ||
+        op->source == FROM_MIRROR || op->source == FROM_REVIEW || op->source == FROM_RECOVERY ||
+        op->source == FROM_UNDO)
         return OK;
-    return origin_put(&node->turn->txn, id, op->remove ? ORIGIN_UNNOTED : ORIGIN_OUTSIDE);
+    return origin_put(&node->turn->txn, id, ORIGIN_OUTSIDE);
 }
 
 /* An addition is an import's if a mark follows it. */

@@ -263,7 +263,9 @@ def test_a_second_record_from_a_join_form_changes_nothing():
 def check_only_the_listed_lapse(node, rows):
     rows = [{"name": x["name"], "email": x["email"]} for x in rows]
     zoe = {"name": "Zoe Quist", "email": "zoe@example.org"}
-    node.add(**zoe)
+    added = node.add(**zoe)["id"]
+    for command in "remove", "restore":
+        node.ctl("members", command, added)
     load(node, rows + [zoe])
     result = load(node, rows, "--absent=lapse", "--apply")
     check(result["lapsed"] == 0 and "not-in-list" in codes(result), result)
