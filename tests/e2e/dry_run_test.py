@@ -64,11 +64,14 @@ def compare(node, path, *options):
             SEED, key, dry[key], real[key]))
     after = members(node)
     check(len(after) == len(before[0]) + dry["added"], "the number of members")
-    check_outcome(node, dry)
     stored = [{k: v for k, v in m.items() if k not in ("id", "chapter", "seq", "updated")}
               for m in after.values()]
     for row in dry["preview"]["rows"]:
         check(row["fields"] in stored, "seed %d: not stored as shown: %.600s" % (SEED, row))
+    if "fill" in options:  # It can leave members overdue, whom the daemon lapses at any moment.
+        node.ctl("members", "lapse", "--confirm")
+    else:
+        check_outcome(node, dry)
     return dry
 
 
