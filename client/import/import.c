@@ -280,6 +280,7 @@ static enum exit_code attempt(struct session *session, const struct import_setti
     conclude(import, exit_code, attempt);
     json_decref(import->remembered);
     json_decref(import->stored);
+    json_decref(import->open_lists);
     rejects_done(&import->rejects);
     preview_free(&import->preview);
     values_free(&import->row_values);

@@ -52,8 +52,6 @@ struct import_rejects {
 struct earlier_match {
     char keys[EARLIER_KEYS_SIZE]; /* of the columns that are read; "" if they have no names */
     bool fits;                    /* every column of the source's last list is still there */
-    bool was_open;                /* the last import of this list has left a question open */
-    bool has_reports;             /* the daemon can report that */
     bool on_trial; /* this attempt only finds the questions about a source's new columns */
     bool is_new[EARLIER_COLUMNS_MAX];
     bool unwanted[EARLIER_COLUMNS_MAX]; /* new in a source, and nobody has accepted it */
@@ -87,6 +85,8 @@ struct import {
     struct column_map own_map;    /* see remember.h */
     json_t *remembered;           /* the lines stored for these columns, or NULL */
     json_t *stored;               /* all that is stored under this very header */
+    json_t
+        *open_lists; /* earlier forms of this list that left a question open: kind -> lines */
     struct recall *recall;
 
     struct csv_input input;

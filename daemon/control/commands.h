@@ -213,8 +213,7 @@
     X("keys.rotate", control_keys_rotate, TAKES(recovery), 0, WRITES)                          \
     X("keys.show", control_keys_show, 0, 0, READS)                                             \
     X("map.get", control_map_get, TAKES(header), TAKES(header), READS)                         \
-    X("map.put", control_map_put, TAKES(count) | TAKES(header) | TAKES(map), TAKES(header),    \
-      WRITES)                                                                                  \
+    X("map.put", control_map_put, TAKES(header) | TAKES(map), TAKES(header), WRITES)           \
     X("report", control_report, 0, 0, READS)                                                   \
     X("review.add", control_review_add, TAKES(import) | TAKES(ops), TAKES(ops), WRITES)        \
     X("review.answer", control_review_answer, TAKES(answer) | TAKES(id),                       \

@@ -10,6 +10,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
+#include "proto/members/mirrored.h"
 
 #include <stdio.h>
 #include <sys/param.h>
@@ -61,6 +62,8 @@ enum status maps_list(struct store_txn *txn, struct maps_entry out_entries[MAPS_
 
         (void)snprintf(entry.kind, sizeof entry.kind, "%.*s", MAP_KIND_SIZE_MAX,
                        name + strlen(META_MAP));
+        entry.is_open =
+            memmem(value.data, value.size, LIST_OPEN_NOTE, strlen(LIST_OPEN_NOTE)) != NULL;
         for (; at > 0 && out_entries[at - 1].time_s < entry.time_s; at--)
             out_entries[at] = out_entries[at - 1];
         out_entries[at] = entry;
@@ -69,24 +72,19 @@ enum status maps_list(struct store_txn *txn, struct maps_entry out_entries[MAPS_
     return status == NOT_FOUND ? OK : status;
 }
 
-enum status maps_note_question(struct node *node, bool open)
-{
-    struct store_txn *txn = turn_write(node);
-
-    return txn == NULL ? node->turn->error
-                       : turn_check(node, store_put_meta_uint(txn, META_OPEN_QUESTION,
-                                                              open ? clock_wall_s() : 0));
-}
-
 /* A list that has not been imported for a year is out of use, and nobody could answer. */
 bool maps_have_question(struct node *node)
 {
     struct store_txn *txn = turn_read(node);
-    uint64_t asked_s = 0;
+    struct maps_entry entries[MAPS_MAX];
+    size_t count = 0;
 
-    return list_source_count(node, "questions") != 0 ||
-           (txn != NULL && store_get_meta_uint(txn, META_OPEN_QUESTION, &asked_s) == OK &&
-            asked_s != 0 && asked_s + 366ull * DATE_SECONDS > clock_wall_s());
+    if (txn != NULL && maps_list(txn, entries, &count) == OK)
+        for (size_t i = 0; i < count; i++)
+            if (entries[i].is_open &&
+                entries[i].time_s + 366ull * DATE_SECONDS > clock_wall_s())
+                return true;
+    return list_source_count(node, "questions") != 0;
 }
 
 enum status maps_put(struct node *node, struct slice kind, struct slice map)

@@ -21,13 +21,12 @@ enum status maps_get(struct store_txn *txn, struct slice kind,
 struct maps_entry {
     char kind[MAP_KIND_SIZE_MAX + 1];
     uint64_t time_s;
+    bool is_open; /* see LIST_OPEN_NOTE */
 };
 /* List the mappings, with the newest first. */
 enum status maps_list(struct store_txn *txn, struct maps_entry out_entries[MAPS_MAX],
                       size_t *out_count) MUST_CHECK;
-/* Record whether a list that is not the source's was imported despite an open question. */
-enum status maps_note_question(struct node *node, bool open) MUST_CHECK;
-/* Check for such a question, or one of the source. */
+/* Check whether the source or another list was imported despite an open question. */
 bool maps_have_question(struct node *node);
 /* Store a mapping, which may be any MessagePack value.  nil deletes the mapping. */
 enum status maps_put(struct node *node, struct slice kind, struct slice map) MUST_CHECK;

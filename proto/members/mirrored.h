@@ -20,6 +20,9 @@
 #define ORIGIN_KEY FIELD_INTERNAL_PREFIX "origin"
 enum member_origin { ORIGIN_UNNOTED, ORIGIN_OUTSIDE, ORIGIN_LISTED };
 
+/* The last of the remembered lines of a list that was imported despite an open question. */
+#define LIST_OPEN_NOTE "# open question"
+
 static inline const char *mirrored_field(bool has_old_marks)
 {
     return has_old_marks ? MIRRORED_OLD_FIELD : MIRRORED_FIELD;

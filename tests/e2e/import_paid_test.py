@@ -38,11 +38,16 @@ def check_columns_of_payments(node):
             ("paid = Paid 2031", "Paid 2019,Paid 2031", "no,yes", "yes,no", "no,"),
             ("paid = 2019", "2031,2019", "30,30", "0,12.50", "-,"),
             ("paid = Beitrag 30/31", "Beitrag 18/19,Beitrag 30/31", ",3.9.2030", "x,", ","),
+            ("paid = Paid 2031", "Status,Paid 2019 (25 EUR),Paid 2031", "active,,5 euro",
+             "active,x,", "active,,"),
+            ("lapsed = empty cells in Paid to", "Status,Paid to", "Member,2031", "Member,2019",
+             "Member,"),
             ("paid = Season", "Season", "2030-2031", "2018/19", ""),
-            ("paid = Last paid", "Last paid", "2031", "2019", "never"),
+            ("paid = Last paid", "Last paid", '"2029, 2030, 2031"', "2019", "never"),
             ("lapsed = empty cells in Paid until", "Paid until", "2030/31", "2019", "n/a")):
-        result = give(node, listed(*cells))
-        check("error" in result and len(codes(result)) == 1 and answer in offered(result), result)
+        result = give(node, listed(*cells), options=())
+        check(len(codes(result)) == 1 and answer in offered(result), result)
+        check("error" in result or cells[0].startswith("Status,Paid 2"), "the import must stop")
         equal(previewed(node, listed(*cells), answer), wanted)
     equal(previewed(node, listed("2031", "x", ""), "no_payments = 2030"), ["active None"] * 2)
     equal(codes(give(node, listed("Order Status", "Completed", "Refunded"))), ["which-paid"])
@@ -52,9 +57,14 @@ def check_columns_of_payments(node):
     text = listed("Paid", "14/07/2020", "01/06/2019")
     check("paid_on = Paid" in offered(give(node, text)), "dates of payment")
     equal(previewed(node, text, "paid_on = Paid"), ["lapsed 2021-08-31", "lapsed 2019-08-31"])
-    text = listed("Paid 2031", "x", "waived")
+    equal(previewed(node, listed("Dues 25,Type", "x,", "life,", ",Honorary"), "paid = Dues 26"),
+          ["lapsed 2025-08-31", "active None", "active None"])
+    equal(offered(give(node, listed("Paid 2031,2032", "x,x"), "paid = Paid 2031"))[0],
+          "paid = 2032")
+    equal(give(node, listed("2031", "owes 25", "(25)"), "paid = 2031", options=())["rejected"], 2)
+    text = listed("Paid 2031", "x", "cash")
     equal(give(node, text, "paid = Paid 2031", options=())["rejected"], 1)
-    equal(previewed(node, text, "paid = Paid 2031", "active = waived"), wanted[:1] * 2)
+    equal(previewed(node, text, "paid = Paid 2031", "active = cash"), wanted[:1] * 2)
     node.ctl("members", "year", "ends=03-31")
     equal(previewed(node, listed("2031", "x"), "paid = 2031"), ["active 2032-03-31"])
 
@@ -157,10 +167,11 @@ def test_lists_go_on_after_an_upgrade():
         for _ in range(2):
             equal(codes(give(f.hq, text)), ["which-paid"])
             equal((terms(f.hq), stored(f.hq, "phone")), (["active None"] * 3, [None] * 3))
-        give(f.hq, text, "paid = Paid 2090")
-        equal(terms(f.hq), ["active 2090-12-31", "lapsed None", "active 2090-12-31"])
-        result = give(f.hq, "Name,Paid until\nDee Fox,2090-12-31\nEva Gil,\n")
+        result =  give(f.hq, "Name,Paid until\nDee Fox,2090-12-31\nEva Gil,\n")
         equal((result["added"], codes(result)), (2, ["empty-cells"]))
+        give(f.hq, text, "paid = Paid 2090")
+        equal(terms(f.hq)[:3], ["active 2090-12-31", "lapsed None", "active 2090-12-31"])
+        check(is_reported(f.hq, "notices"), "the other list's question is still open")
 
 
 if __name__ == "__main__":

@@ -96,7 +96,7 @@ def check_words(f, page):
     check(len(reasons) == 5 and not any(map(TERMINAL_WORDS.search, reasons)), reasons)
 
     path = save(f, "words.csv", text)
-    _, out, err = f.hq.ctl("import", path, "--apply", check=False)
+    _, out, err = f.hq.ctl("import", path, "--apply", "--answer", *answers, check=False)
     check("members add --again" in out and "import review" in err, out + err)
     late, = [x for x in f.hq.json("members", "list") if x["name"] == "Ed Late"]
     late = f.hq.ask("members.get", id=late["id"])["member"]

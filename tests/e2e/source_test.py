@@ -242,7 +242,7 @@ def test_the_schedule_and_what_hq_sees():
                    "explain names the stopped import")
         check("stopped, " in f.hq.ctl("status")[1], "the column")
         check("import of fr has stopped" in f.hq.ctl("check", check=False)[1], "check")
-        check("import is not up to date: fr" in f.hq.ctl("counts")[1], "counts")
+        check("import is late or incomplete: fr" in f.hq.ctl("counts")[1], "counts")
         hq_remembers("stopped")
         fr.ctl("source", "remove")
         hq_sees(None)

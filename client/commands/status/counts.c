@@ -140,7 +140,7 @@ static void print_totals(const json_t *counts)
                    : json_plural(counts, "chapters_current", "is current", "are current"));
     print_stale(json_object_get(counts, "stale_chapters"), "changes may not have arrived");
     print_stale(json_object_get(counts, "stale_lists"),
-                "the scheduled import is not up to date");
+                "the scheduled import is late or incomplete");
 }
 
 static bool has_code(const json_t *codes, const json_t *row)

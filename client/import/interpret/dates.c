@@ -3,7 +3,9 @@
 #include "client/import/interpret/dates.h"
 
 #include <string.h>
+#include <time.h>
 
+#include "client/import/languages/vocabulary.h"
 #include "client/import/text.h"
 #include "proto/base/date.h"
 #include "proto/record.h"
@@ -141,20 +143,38 @@ static struct date_number take_number(struct slice text, size_t *at)
     return number;
 }
 
+static size_t next_digit(struct slice text, size_t at)
+{
+    while (at < text.size && !text_is_digit(text.data[at]))
+        at++;
+    return at;
+}
+
+/* "Dues 27" is a year, unless that year is so far off that the number must be the amount. */
+static bool is_short_year(struct date_year year)
+{
+    const int ahead = year.last - date_month((int32_t)(time(NULL) / DATE_SECONDS)) / 12;
+
+    return year.after.size == 0 && year.last > 2020 && ahead <= 1 &&
+           (vocabulary_has("dues", year.before) || vocabulary_has("column.paid", year.before) ||
+            slice_is_text(text_trim(year.before), "FY"));
+}
+
 struct date_year date_find_year(struct slice text)
 {
-    size_t at = 0;
-
-    while (at < text.size && !text_is_digit(text.data[at]))
-        at++;
-    const size_t begin = at;
-    const struct date_number first = take_number(text, &at);
-    const int year =
+    const size_t begin = next_digit(text, 0);
+    size_t end = begin;
+    const struct date_number first = take_number(text, &end);
+    const int named =
         first.digits == 2 ? 2000 + first.value : first.value - (first.value > 2550 ? 543 : 0);
-    size_t end = at;
 
-    while (at < text.size && !text_is_digit(text.data[at]))
-        at++;
+    if (named < 1970 || named > 2099)
+        return (struct date_year){ .last = 0 };
+    const uint8_t *remark = memchr(text.data + end, '(', text.size - end);
+
+    if (remark != NULL && next_digit(text, (size_t)(remark - text.data)) < text.size)
+        text.size = (size_t)(remark - text.data); /* as in "Paid 2028 (30 EUR)" */
+    size_t at = next_digit(text, end);
     const bool is_near = at - end <= strlen(" – ");
     const struct date_number second = take_number(text, &at);
     /* 2011/12 may be a month, and 11/12 a day. */
@@ -163,12 +183,14 @@ struct date_year date_find_year(struct slice text)
         second.value == (first.value + 1) % (second.digits == 2 ? 100 : 10000);
 
     end = is_season ? at : end;
-    for (at = end; at < text.size && !text_is_digit(text.data[at]);)
-        at++;
-    if (at < text.size || year < 1970 || year > 2099 || (first.digits != 4 && !is_season))
-        return (struct date_year){ .last = 0 };
-    return (struct date_year){ year + is_season, is_season, slice_of(text.data, begin),
-                               slice_of(text.data + end, text.size - end) };
+    const struct date_year year = { named + is_season, is_season, slice_of(text.data, begin),
+                                    text_trim(slice_of(text.data + end, text.size - end)) };
+    const bool is_date =
+        next_digit(text, end) < text.size && (begin == 0 || text.data[end] != ' ');
+
+    return !is_date && (first.digits == 4 || is_season || is_short_year(year))
+               ? year
+               : (struct date_year){ .last = 0 };
 }
 
 static int32_t end_in(int year, int32_t year_ends)

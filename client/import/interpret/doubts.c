@@ -30,6 +30,7 @@ static const char *const labels[HOLDS_COUNT] = {
     [HOLDS_OPT_OUT] = N_("Whether the member refuses e-mail"),
     [HOLDS_JOINED] = N_("When the member joined"),
     [HOLDS_EXPIRES] = N_("When the membership expires"),
+    [HOLDS_PAID_ON] = N_("When the member last paid"),
     [HOLDS_LEFT_ON] = N_("When the member left"),
     [HOLDS_UNSUBSCRIBED] = N_("When the member unsubscribed from e-mail"),
 };
@@ -330,8 +331,8 @@ static const enum column_holds *suspect(const struct survey *survey, size_t at, 
     static const enum column_holds answers[] = { HOLDS_OPT_IN, HOLDS_OPT_OUT, HOLDS_ENROLLED,
                                                  HOLDS_GONE,   HOLDS_PAUSED,  HOLDS_STATUS,
                                                  HOLDS_OWN };
-    static const enum column_holds dates[] = { HOLDS_JOINED, HOLDS_EXPIRES, HOLDS_LEFT_ON,
-                                               HOLDS_UNSUBSCRIBED, HOLDS_OWN };
+    static const enum column_holds dates[] = { HOLDS_JOINED,       HOLDS_EXPIRES, HOLDS_LEFT_ON,
+                                               HOLDS_UNSUBSCRIBED, HOLDS_PAID_ON, HOLDS_OWN };
     static const enum column_holds numbers[] = { HOLDS_EXTERNAL_ID, HOLDS_OWN };
     const struct survey_column *column = &survey->column[at];
     const struct profile *profile = &column->profile;

@@ -8,7 +8,10 @@
 #include "client/base/language.h"
 #include "client/import/interpret/claims.h"
 #include "client/import/interpret/columns.h"
+#include "client/import/text.h"
 #include "proto/base/date.h"
+
+#define FOR_LIFE 0x80 /* added to a remembered answer */
 
 static struct date_year year_of(const struct survey *survey, size_t at)
 {
@@ -26,18 +29,22 @@ bool payments_are_in(const struct survey *survey, size_t at)
 
 /* --- asking ------------------------------------------------------------------------------- */
 
-static bool is_settled(const struct survey *survey)
+/* Check whether the column may say more than the others do.  A year's payments add the end to a
+ * status, and a later year may have a heading that the earlier answer does not cover. */
+static bool may_add(const struct survey *survey, size_t at)
 {
-    for (size_t i = 0; i < survey->count; i++) {
-        const struct survey_column *column = &survey->column[i];
+    const int year = year_of(survey, at).last;
 
-        if (payments_are_in(survey, i) ||
-            (column->filled > 0 &&
-             (column->holds == HOLDS_STATUS || column->holds == HOLDS_EXPIRES ||
-              column->holds == HOLDS_ENROLLED)))
-            return true;
+    for (size_t i = 0; i < survey->count; i++) {
+        const enum column_holds holds =
+            survey->column[i].filled > 0 ? survey->column[i].holds : HOLDS_OWN;
+
+        if (holds == HOLDS_EXPIRES ||
+            (payments_are_in(survey, i) && year_of(survey, i).last >= year) ||
+            (year == 0 && (holds == HOLDS_STATUS || holds == HOLDS_ENROLLED)))
+            return false;
     }
-    return false;
+    return true;
 }
 
 /* Return what a column holds if it is about payments, or HOLDS_OWN if it cannot be. */
@@ -63,7 +70,9 @@ static enum column_holds guess(const struct survey *survey, size_t at)
         map_names(survey->map, "no_payments", columns_cell(survey->header, at)))
         return HOLDS_OWN;
     if (year_of(survey, at).last != 0)
-        return of_dues || (is_unexplained && (has_marks || has_dates || has_amounts))
+        return of_dues || (is_unexplained && (has_marks || has_dates || has_amounts ||
+                                              (profile_has_few(profile) &&
+                                               !claims_mention(survey, at, "other_subject"))))
                    ? HOLDS_PAID
                    : HOLDS_OWN;
     if (profile->shapes[SHAPE_TERM] > 0 && (of_dues || column->holds == HOLDS_YEAR))
@@ -102,18 +111,18 @@ void payments_ask(struct survey *survey)
                              column->profile.shapes[SHAPE_TERM] > 0;
         column->holds = column->paid_years ? HOLDS_YEAR : column->holds;
     }
-    for (size_t at = is_settled(survey) ? 0 : survey->count; at-- > 0;) {
+    for (size_t at = survey->count; at-- > 0;) {
         const enum column_holds holds = guess(survey, at);
 
-        if (holds == HOLDS_OWN)
+        if (holds == HOLDS_OWN || !may_add(survey, at))
             continue;
         const struct slice heading = columns_cell(survey->header, at);
         const uint64_t yearly = spelling_keys_of(heading).yearly;
 
         if (!asked)
             questions_add(questions, "which-paid", heading,
-                          "The list has no end dates, so its memberships would never end. "
-                          "Which column says who has paid?");
+                          "The list may say who has paid, which decides when memberships end. "
+                          "Which column says so?");
         asked = true;
         questions_choice(
             questions, header_holds_name(holds == HOLDS_YEAR ? HOLDS_PAID : holds),
@@ -133,7 +142,9 @@ void payments_ask(struct survey *survey)
                 i == at || (yearly != 0 &&
                             spelling_keys_of(columns_cell(survey->header, i)).yearly == yearly);
     }
-    questions_wait_if(questions, asked && questions->established);
+    questions_wait_if(questions, asked && (questions->established ||
+                                           (questions->unattended &&
+                                            survey_find(survey, HOLDS_STATUS) != COLUMN_NONE)));
 }
 
 /* --- reading ------------------------------------------------------------------------------ */
@@ -159,6 +170,32 @@ void payments_begin(struct payments *payments, const struct date_columns *dates)
     }
 }
 
+bool payments_exempts(struct slice text)
+{
+    return text.size > 0 &&
+           (vocabulary_within("exempt", text) ||
+            (vocabulary_has("no_end", text) && !vocabulary_has("never", text)));
+}
+
+/* Recognize an amount with more than a currency, such as "owes 25" or "(25)". */
+static bool is_qualified_amount(struct slice text)
+{
+    size_t letters = 0;
+    bool digits = false;
+
+    for (size_t i = 0; i < text.size; i++) {
+        letters += text.data[i] >= 'a' && text.data[i] <= 'z';
+        digits |= text_is_digit(text.data[i]);
+    }
+    return digits && date_look(text) == DATE_NONE &&
+           (text.data[0] == '(' || (letters > 1 && !vocabulary_within("currency", text)));
+}
+
+static int32_t paid_end(const struct payment_column *column, struct slice text)
+{
+    return vocabulary_has("no_end", text) ? DATE_MAX : column->end;
+}
+
 /* Without a year in the heading, a yes would be for life, so the cell or the map must say
  * that. */
 static enum choice_answer answer_of(const struct payment_column *column, struct slice text)
@@ -168,11 +205,12 @@ static enum choice_answer answer_of(const struct payment_column *column, struct 
     if (meaning.understood || text.size == 0)
         return meaning.status == MEMBER_ACTIVE || meaning.answer == ANSWER_YES ? ANSWER_YES
                                                                                : ANSWER_NO;
-    if (vocabulary_has("no_end", text) && !vocabulary_has("never", text))
+    if (payments_exempts(text))
         return ANSWER_YES;
     meaning = meaning_of(&column->kind, text);
     if (meaning.answer == ANSWER_YES)
-        return column->end == DATE_MAX ? ANSWER_UNKNOWN : ANSWER_YES;
+        return column->end == DATE_MAX || is_qualified_amount(text) ? ANSWER_UNKNOWN
+                                                                    : ANSWER_YES;
     return meaning.understood || meaning.answer == ANSWER_NO ||
                    choice_status(text) > MEMBER_ACTIVE || date_is_null(text) ||
                    slice_is_text(text, "-") || vocabulary_has("never", text)
@@ -191,10 +229,12 @@ static int32_t term_of(const struct payments *payments, const struct payment_col
         vocabulary_within("arrears", text))
         return 0;
     const struct date_rules rules = date_columns_rules(payments->dates, column->at);
-    const struct date_year year = date_find_year(text);
+    const uint8_t *comma = memrchr(text.data, ',', text.size); /* as in "2025, 2026, 2027" */
+    const struct date_year year = date_find_year(
+        comma == NULL ? text : slice_of(comma, text.size - (size_t)(comma - text.data)));
 
     if (date_days(text, &rules, &day) ||
-        (!year.is_season && text.size > 4 && date_period(text, &rules, &day)))
+        (!year.is_season && comma == NULL && text.size > 4 && date_period(text, &rules, &day)))
         return year_term_end(day, 12, year_ends);
     return year.last == 0 ? 0 : date_year_end(year, year_ends);
 }
@@ -204,7 +244,7 @@ int32_t payments_of_cell(const struct payments *payments, size_t at, struct slic
     for (const struct payment_column *column = payments->column;
          column < payments->column + payments->count; column++)
         if (column->at == at)
-            return answer_of(column, text) == ANSWER_YES ? column->end
+            return answer_of(column, text) == ANSWER_YES ? paid_end(column, text)
                                                          : term_of(payments, column, text);
     return 0;
 }
@@ -244,8 +284,12 @@ int32_t payments_read(struct payments *payments, const struct csv_row *row,
         uint8_t *answer = memo_of(&payments->answers, column->at, text);
 
         if (*answer == 0 && term == 0)
-            *answer = (uint8_t)(1 + answer_of(column, text));
-        end = MAX(end, *answer == 1 + ANSWER_YES ? column->end : term);
+            *answer =
+                (uint8_t)(1 + answer_of(column, text)) |
+                (paid_end(column, text) == DATE_MAX && payments_exempts(text) ? FOR_LIFE : 0);
+        end = MAX(end, *answer == (FOR_LIFE | (1 + ANSWER_YES)) ? DATE_MAX
+                       : *answer == 1 + ANSWER_YES              ? column->end
+                                                                : term);
         if (*answer == 1 + ANSWER_UNKNOWN && (unknown == NULL || column->end > unknown->end))
             unknown = column;
     }

@@ -10,10 +10,13 @@
 #include "client/import/interpret/meaning.h"
 #include "client/import/memo.h"
 
-/* Ask which column says who has paid, if one might and the list has no status or end date. */
+/* Ask which column says who has paid, if one might and no other column settles that. */
 void payments_ask(struct survey *survey);
 /* Check whether a column gives end dates in one of these ways. */
 bool payments_are_in(const struct survey *survey, size_t at);
+
+/* Check for a word such as "Honorary" or "lifetime". */
+bool payments_exempts(struct slice text);
 
 struct payments {
     const struct date_columns *dates;

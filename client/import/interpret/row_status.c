@@ -134,8 +134,8 @@ void row_status_ask_empty(const struct status_columns *columns)
     const struct slice phrase = meaning_phrase(&kind, SLICE_NONE, buffer);
 
     questions_add(questions, "empty-cells", kind.name,
-                  "Column \"%.*s\" is empty in some rows, so those people have no status and "
-                  "no end date. What does an empty cell mean?",
+                  "Column \"%.*s\" is empty in some rows, so it is not known whether those "
+                  "people have paid. What does an empty cell mean?",
                   READING_TEXT(kind.name));
     questions_choice(questions, "lapsed", phrase, "Not paid: not counted until they pay");
     questions_choice(questions, "pending", phrase, "Pending: not a member yet");
@@ -384,9 +384,14 @@ static void note_stating(struct status_columns *columns, size_t at)
 
     if (at == COLUMN_NONE || reading->exported || columns->of_empty.understood)
         return;
+    const struct survey_column *column = &reading->survey->column[at];
+
     if (columns->empty_at == COLUMN_NONE ||
-        reading->survey->column[columns->empty_at].filled == 0)
+        (column->filled > 0 && column->filled < reading->survey->rows))
         columns->empty_at = at;
+    else if (column->holds == HOLDS_STATUS &&
+             !reading->survey->column[columns->empty_at].canonical)
+        columns->needs_date = reading->values[at].count == 1; /* it tells nobody apart */
     columns->of_empty =
         meaning_in_map(&(struct meaning_column){ .holds = HOLDS_ENROLLED,
                                                  .name = columns_cell(reading->header, at),
@@ -410,6 +415,7 @@ void row_status_decide(struct status_columns *columns, const struct reading *rea
     columns->dates = dates;
     columns->empty_at = COLUMN_NONE;
     note_stating(columns, survey_find(reading->survey, HOLDS_EXPIRES));
+    columns->needs_date = columns->of_empty.understood;
     payments_begin(&columns->payments, dates);
     states_status = columns->sets_expires = columns->payments.count > 0;
     for (size_t at = 0; at < reading->survey->count; at++) {
@@ -608,12 +614,12 @@ static void read_undated(struct status_columns *columns, const struct csv_row *r
 {
     const struct survey *survey = columns->reading->survey;
     const struct slice end = columns_cell(row, survey_find(survey, HOLDS_EXPIRES));
-    enum member_status status = stated ? MEMBER_NONE : columns->of_empty.status;
+    enum member_status status = columns->of_empty.status;
 
     if (end.size > 0 && !date_is_null(end) && !choice_is_nothing(end) &&
         cell_loss(end) != CELL_NOTHING) {
         /* An end date renews only a lapsed member by itself. */
-        if (result->status == MEMBER_NONE &&
+        if (!stated && result->status == MEMBER_NONE &&
             (status == MEMBER_PENDING || status == MEMBER_LEFT))
             result->status = MEMBER_ACTIVE;
         return;
@@ -621,12 +627,14 @@ static void read_undated(struct status_columns *columns, const struct csv_row *r
     if (columns->payments.count > 0) {
         result->paid_until = payments_read(&columns->payments, row, &result->open_category);
         status = MEMBER_LAPSED;
-    } else if (stated || columns->empty_at == COLUMN_NONE || result->leaves)
+    } else if ((stated && !columns->needs_date) || columns->empty_at == COLUMN_NONE ||
+               result->leaves)
         return;
     if (result->status > MEMBER_ACTIVE || row_status_never_ends(columns, row) ||
         (end.size > 0 && cell_loss(end) == CELL_ERROR))
         return;
-    if (vocabulary_within("no_end", columns_cell(row, survey_find(survey, HOLDS_CATEGORY))))
+    if (payments_exempts(columns_cell(row, survey_find(survey, HOLDS_CATEGORY))) ||
+        payments_exempts(columns_cell(row, survey_find(survey, HOLDS_STATUS))))
         result->paid_until = DATE_MAX; /* as in "Life member" */
     if (result->paid_until != 0)
         return;

@@ -20,6 +20,7 @@ struct status_columns {
     size_t
         empty_at; /* the column to ask about if a row has no status and no end date, or COLUMN_NONE */
     struct meaning of_empty; /* the answer */
+    bool needs_date;         /* a status alone does not settle a row */
     /* The fields that the rows can set. */
     bool sets_mail;
     bool sets_status;

@@ -586,7 +586,7 @@ static enum exit_code check_row(struct import *import, const struct csv_row *row
         notices_add(
             &import->notices, row->line, NULL, "gone",
             "this person was transferred, or erased by the retention rule, so the row is "
-            "skipped. If they have rejoined or this is someone else, add the person by hand");
+            "skipped. A new term brings an erased person back. Add anyone else by hand");
         return EXIT_OK;
     }
     if (!checks->lapses_accepted)

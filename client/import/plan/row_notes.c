@@ -7,6 +7,7 @@
 #include "client/base/language.h"
 #include "client/import/interpret/chapter_column.h"
 #include "client/import/interpret/reading.h"
+#include "client/import/interpret/row_status.h"
 #include "proto/members/person.h"
 
 static void count_if(struct row_notes *notes, enum row_note note, bool holds,
@@ -64,7 +65,10 @@ void row_notes_count(struct row_notes *notes, const struct import *import,
 
     count_if(notes, ROW_PENDING, status == MEMBER_PENDING, import);
     count_if(notes, ROW_LAPSED,
-             status == MEMBER_LAPSED && plan_change_of(plan, columns->expires) == NULL, import);
+             status == MEMBER_LAPSED && plan_change_of(plan, columns->expires) == NULL &&
+                 values_status_columns(import->row_values)->payments.count == 0 &&
+                 !values_row_status(import->row_values)->unpaid,
+             import);
 }
 
 void row_notes_tell(const struct row_notes *notes, struct import *import)

@@ -64,8 +64,8 @@ void unpaid_check(struct unpaid *unpaid, struct import *import,
     if ((member != NULL && status == NULL && !loses_end) || is_relied_on(import))
         return;
     unpaid->any_new = true;
-    plan_reject(plan, N_("the row has no status and no end date. Answer the question about "
-                         "empty cells, or complete the row"));
+    plan_reject(plan, N_("the row does not say whether the member has paid. Answer the "
+                         "question about empty cells, or complete the row"));
     plan->unknown_word = true;
 }
 

@@ -17,7 +17,6 @@
 #include "proto/base/words.h"
 
 #define COLUMNS_NOTE "# columns "
-#define OPEN_NOTE "# open question"
 #define NO_KEY "-------- " /* holds the place of a column that was left out */
 #define BY_POSITION " = Column "
 
@@ -124,9 +123,11 @@ static bool overrules(const struct file_columns *file, const char *line, size_t 
 }
 
 /* Put a list's lines before those of the more similar lists, which therefore win. */
-static void inherit(struct import *import, struct file_columns *file, const json_t *lines,
-                    const char *keys, bool is_same)
+static void inherit(struct import *import, struct file_columns *file, const json_t *list)
 {
+    json_t *lines = json_object_get(list, "map");
+    const char *keys = json_text(list, "keys");
+    const bool is_same = json_flag(list, "same");
     size_t count = 0;
 
     for (size_t at = 0, size = strlen(keys); at < size; at += EARLIER_KEY_SIZE)
@@ -141,14 +142,16 @@ static void inherit(struct import *import, struct file_columns *file, const json
         const size_t at = json_is_string(line) ? follow(file, keys, &line) : 0;
         const char *text = json_string_value(line);
 
-        if (text == NULL || (i == 0 && keys_of(lines)[0] != '\0') ||
-            map_listed(import->remembered, text))
+        if (text == NULL || strcmp(text, LIST_OPEN_NOTE) == 0 ||
+            (i == 0 && keys_of(lines)[0] != '\0') || map_listed(import->remembered, text))
             continue;
         if (at < file->count
                 ? !file->settled[at] && (is_related || !overrules(file, text, at))
                 : is_same || (at == MAP_NO_COLUMN && is_related && !file->has_settings))
             (void)json_array_insert(import->remembered, added++, line);
     }
+    if (is_related && map_listed(lines, LIST_OPEN_NOTE))
+        (void)json_object_set(import->open_lists, json_text(list, "kind"), lines);
     file->has_settings |= is_related;
     import->questions.established |= is_same || (is_within && shared * 2 > file->count);
     for (size_t i = 0; i < file->count && is_related; i++)
@@ -203,7 +206,7 @@ static enum exit_code rank(struct import *import, const struct file_columns *fil
                json_count(json_array_get(lists, at), "shared") >= shared)
             at++;
         if (json_array_insert_new(lists, at,
-                                  json_pack("{s:O, s:s, s:b, s:I}", "map",
+                                  json_pack("{s:s, s:O, s:s, s:b, s:I}", "kind", kind, "map",
                                             json_object_get(list, "map"), "keys", keys, "same",
                                             is_same, "shared", shared)) != 0)
             return state_no_memory(import);
@@ -233,18 +236,14 @@ enum exit_code known_lists_find(struct import *import, const char *kind,
                           kinds == NULL || file.count == 0 || is_export(header) ? own : kinds,
                           lists)) != EXIT_OK)
         return exit_code;
+    json_decref(import->open_lists);
+    import->open_lists = json_object();
     json_decref(import->stored);
     json_decref(import->remembered);
     import->stored = json_incref(json_object_get(reply, "map"));
     import->remembered = json_array();
-    for (size_t i = 0; i < json_array_size(lists); i++) {
-        const json_t *list = json_array_get(lists, i);
-
-        inherit(import, &file, json_object_get(list, "map"), json_text(list, "keys"),
-                json_flag(list, "same"));
-    }
-    match->has_reports = kinds != NULL;
-    match->was_open = map_listed(import->remembered, OPEN_NOTE);
+    for (size_t i = 0; i < json_array_size(lists); i++)
+        inherit(import, &file, json_array_get(lists, i));
     match->fits = last->keys != NULL && last->keys[0] != '\0' &&
                   count_shared(&file, last->keys) * EARLIER_KEY_SIZE == strlen(last->keys);
     questions->unattended = !import->settings->by_person;
@@ -277,7 +276,7 @@ void known_lists_describe(const struct import *import, bool open, json_t *lines)
     if (file.count > 0 && !is_export(header))
         (void)json_array_insert_new(lines, 0, json_string(note));
     if (open)
-        (void)json_array_append_new(lines, json_string(OPEN_NOTE));
+        (void)json_array_append_new(lines, json_string(LIST_OPEN_NOTE));
 }
 
 /* --- new columns -------------------------------------------------------------------------- */

@@ -294,7 +294,8 @@ static enum exit_code store(struct import *import, struct session *session,
                             ? 0
                             : questions_count(import->questions.list, "waits");
 
-    known_lists_describe(import, import->apply ? open > 0 : import->earlier.was_open, lines);
+    known_lists_describe(
+        import, import->apply ? open > 0 : map_listed(import->stored, LIST_OPEN_NOTE), lines);
     if (lines == NULL ||
         (json_array_size(lines) > 0 && json_object_set(args, "map", lines) != 0)) {
         report_warning(session_options(session),
@@ -302,12 +303,10 @@ static enum exit_code store(struct import *import, struct session *session,
         return import->apply ? EXIT_OK : EXIT_FAILED;
     }
 
-    if (import->apply && import->earlier.has_reports && (open > 0 || import->earlier.was_open))
-        (void)json_object_set_new(args, "count", json_integer((json_int_t)open));
-    else if (import->settings->map == NULL &&
-             json_array_size(answers) + json_array_size(import->settings->typed) == 0 &&
-             (json_equal(lines, import->stored) ||
-              json_array_size(lines) + json_array_size(import->stored) == 0))
+    if (open == 0 && import->settings->map == NULL &&
+        json_array_size(answers) + json_array_size(import->settings->typed) == 0 &&
+        (json_equal(lines, import->stored) ||
+         json_array_size(lines) + json_array_size(import->stored) == 0))
         return EXIT_OK;
     return session_request(session, "map.put", args, &result);
 }
@@ -316,7 +315,19 @@ enum exit_code remember_keep(struct import *import)
 {
     const struct import_settings *settings = import->settings;
     json_auto_t *answers = json_array();
+    const char *kind;
+    json_t *lines;
 
+    /* This import says anew whether the list has an open question. */
+    json_object_foreach(import->open_lists, kind, lines)
+    {
+        json_auto_t *args = json_pack("{s:s, s:O}", "header", kind, "map", lines);
+        json_auto_t *result = NULL;
+
+        (void)json_array_remove(lines, json_array_size(lines) - 1);
+        if (session_request(import->session, "map.put", args, &result) != EXIT_OK)
+            return EXIT_FAILED;
+    }
     (void)json_array_extend(answers, (json_t *)settings->answers);
     if (import->dates != DATES_UNDECIDED)
         (void)json_array_append_new(

@@ -90,8 +90,6 @@ enum status control_map_put(struct request *request, struct mp_writer *writer)
     if ((status = server_may_write_for(request, SIGNING_UNSUBSCRIPTION)) != OK)
         return status;
     status = maps_put(request->node, kind, map->given ? map->text : slice_of(nil, sizeof nil));
-    if (status == OK && ARGUMENT(request, count)->given)
-        status = maps_note_question(request->node, ARGUMENT(request, count)->number != 0);
     mp_write_map(writer, 0);
     return status;
 }
