@@ -14,7 +14,7 @@
 /* What is known of a source's last list (questions/known_lists.h).  It may be zeroed. */
 struct earlier_list {
     const char *keys;   /* see struct earlier_match */
-    const char *header; /* see remember_kind() */
+    const char *header; /* see known_lists_kind() */
     bool ended_line;    /* it ended with a line break */
     bool takes_new;     /* import new columns too */
 };

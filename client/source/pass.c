@@ -8,7 +8,7 @@
 
 #include "client/csv/reader.h"
 #include "client/import/plan/preview.h"
-#include "client/import/questions/remember.h"
+#include "client/import/questions/known_lists.h"
 #include "client/import/read/row_place.h"
 #include "client/import/text.h"
 #include "client/output/json.h"
@@ -43,7 +43,7 @@ static void note_header(void *context, struct import *import)
     if (import->sheet.kind[0] != '\0')
         memcpy(pass->header, import->sheet.kind, sizeof pass->header);
     else if (import->reader != NULL)
-        remember_kind(csv_reader_header(import->reader), COLUMN_NONE, pass->header);
+        known_lists_kind(csv_reader_header(import->reader), COLUMN_NONE, pass->header);
     pass->earlier = import->earlier;
     pass->ended_line = !import->ending.mid_line;
     pass->remembered = json_incref(import->remembered);

@@ -167,7 +167,7 @@ def test_lists_go_on_after_an_upgrade():
         for _ in range(2):
             equal(codes(give(f.hq, text)), ["which-paid"])
             equal((terms(f.hq), stored(f.hq, "phone")), (["active None"] * 3, [None] * 3))
-        result =  give(f.hq, "Name,Paid until\nDee Fox,2090-12-31\nEva Gil,\n")
+        result = give(f.hq, "Name,Paid until\nDee Fox,2090-12-31\nEva Gil,\n")
         equal((result["added"], codes(result)), (2, ["empty-cells"]))
         give(f.hq, text, "paid = Paid 2090")
         equal(terms(f.hq)[:3], ["active 2090-12-31", "lapsed None", "active 2090-12-31"])

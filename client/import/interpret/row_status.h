@@ -17,8 +17,7 @@ struct status_columns {
     const struct date_columns *dates;
     bool no_mail_for_all;
     struct payments payments;
-    size_t
-        empty_at; /* the column to ask about if a row has no status and no end date, or COLUMN_NONE */
+    size_t empty_at;         /* whose empty cells to ask about, or COLUMN_NONE */
     struct meaning of_empty; /* the answer */
     bool needs_date;         /* a status alone does not settle a row */
     /* The fields that the rows can set. */
@@ -45,10 +44,9 @@ struct row_status {
     bool no_mail;
     enum member_kind kind; /* that the category gives */
     int32_t paid_until;    /* see payments_read() */
-    bool unpaid; /* the status follows only from the lack of a payment or an end date */
-    bool
-        unstated; /* the row has no status and no end date, and nobody has said what that means */
-    bool leaves; /* on a day that is still to come */
+    bool unpaid;   /* the status follows only from the lack of a payment or an end date */
+    bool unstated; /* nobody has said what such a lack means */
+    bool leaves;   /* on a day that is still to come */
     int32_t last_day;
     size_t
         invalid_date; /* the column of a date of leaving that does not exist, or COLUMN_NONE */

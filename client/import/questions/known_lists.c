@@ -3,19 +3,20 @@
 #include "client/import/questions/known_lists.h"
 
 #include <inttypes.h>
+#include <sodium.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
 #include "client/import/interpret/claims.h"
 #include "client/import/languages/page_headings.h"
 #include "client/import/questions/recall.h"
-#include "client/import/questions/remember.h"
 #include "client/import/settings.h"
 #include "client/output/json.h"
 #include "proto/base/fold.h"
 #include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
+#define KIND_SIZE 16
 #define COLUMNS_NOTE "# columns "
 #define NO_KEY "-------- " /* holds the place of a column that was left out */
 #define BY_POSITION " = Column "
@@ -29,6 +30,24 @@ struct file_columns {
     bool settled[EARLIER_COLUMNS_MAX]; /* by a more similar list */
     bool has_settings;                 /* such a list has given the lines that name no column */
 };
+
+void known_lists_kind(const struct csv_row *header, size_t without,
+                      char out_kind[SHEET_KIND_SIZE])
+{
+    crypto_generichash_state hash;
+    uint8_t kind[KIND_SIZE];
+    char folded[FOLD_SIZE];
+
+    (void)crypto_generichash_init(&hash, NULL, 0, sizeof kind);
+    for (size_t i = 0; i < header->count; i++) {
+        if (i == without)
+            continue;
+        fold_text(columns_cell(header, i), folded);
+        (void)crypto_generichash_update(&hash, (const uint8_t *)folded, strlen(folded) + 1);
+    }
+    (void)crypto_generichash_final(&hash, kind, sizeof kind);
+    (void)sodium_bin2hex(out_kind, SHEET_KIND_SIZE, kind, sizeof kind);
+}
 
 /* Keys are hashes, so they may be stored anywhere.  A column without a name of its own is known
  * only by its position, and so cannot move. */
@@ -230,7 +249,7 @@ enum exit_code known_lists_find(struct import *import, const char *kind,
 
     read_columns(import, header, &file);
     for (size_t at = 0; at < file.count; at++)
-        remember_kind(header, at, file.kind_without[at]);
+        known_lists_kind(header, at, file.kind_without[at]);
     if (exit_code != EXIT_OK ||
         (exit_code = rank(import, &file, kind,
                           kinds == NULL || file.count == 0 || is_export(header) ? own : kinds,

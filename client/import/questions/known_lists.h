@@ -12,7 +12,11 @@
 
 #include "client/import/state.h"
 
-/* Set import->remembered, and note which columns are new.  kind is from remember_kind(). */
+/* Name the kind of file by a hash of its header, ignoring case, accents and the column
+ * `without`. */
+void known_lists_kind(const struct csv_row *header, size_t without,
+                      char out_kind[SHEET_KIND_SIZE]);
+/* Set import->remembered, and note which columns are new.  kind is from known_lists_kind(). */
 enum exit_code known_lists_find(struct import *import, const char *kind,
                                 const struct csv_row *header) MUST_CHECK;
 /* Take the new columns that must wait out of the finished map, and fill in import->earlier. */

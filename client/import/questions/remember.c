@@ -2,7 +2,6 @@
 /* remember.c - Store and fetch the lines of a map with map.put and map.get. */
 #include "client/import/questions/remember.h"
 
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,10 +13,8 @@
 #include "client/import/state.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
-#include "proto/base/fold.h"
 #include "proto/base/text_add.h"
 
-#define KIND_SIZE 16
 #define SUMMARY_SIZE 600 /* per notice */
 #define SHEETS_NOTE_SIZE 40
 
@@ -28,23 +25,6 @@ static const char *line_at(const json_t *lines, size_t at)
     const char *line = json_string_value(json_array_get(lines, at));
 
     return line == NULL ? "" : line;
-}
-
-void remember_kind(const struct csv_row *header, size_t without, char out_kind[SHEET_KIND_SIZE])
-{
-    crypto_generichash_state hash;
-    uint8_t kind[KIND_SIZE];
-    char folded[FOLD_SIZE];
-
-    (void)crypto_generichash_init(&hash, NULL, 0, sizeof kind);
-    for (size_t i = 0; i < header->count; i++) {
-        if (i == without)
-            continue;
-        fold_text(columns_cell(header, i), folded);
-        (void)crypto_generichash_update(&hash, (const uint8_t *)folded, strlen(folded) + 1);
-    }
-    (void)crypto_generichash_final(&hash, kind, sizeof kind);
-    (void)sodium_bin2hex(out_kind, SHEET_KIND_SIZE, kind, sizeof kind);
 }
 
 static bool lacks_header(const struct import *import)
@@ -61,7 +41,7 @@ static json_t *arguments_of(struct import *import)
         return json_pack("{s:s}", "header", questions_fingerprint(&import->questions));
     if (import->sheet.kind[0] != '\0')
         return json_pack("{s:s}", "header", import->sheet.kind);
-    remember_kind(csv_reader_header(import->reader), COLUMN_NONE, kind);
+    known_lists_kind(csv_reader_header(import->reader), COLUMN_NONE, kind);
     return json_pack("{s:s}", "header", kind);
 }
 

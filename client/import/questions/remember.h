@@ -2,7 +2,7 @@
 /* remember.h - Put together an import's map, and remember it for later imports.
  *
  * The map is the given or the remembered one, followed by the answers.  The daemon stores it
- * under the file's column names, so it applies to every user of this node.  recall.h covers the
+ * (known_lists.h), so it applies to every user of this node.  recall.h covers the
  * answers that are needed before those names are known. */
 #ifndef CHAPTERCTL_REMEMBER_H
 #define CHAPTERCTL_REMEMBER_H
@@ -11,10 +11,6 @@
 
 /* Set import->map to what the user gave.  Call this before the file is opened. */
 enum exit_code remember_begin(struct import *import) MUST_CHECK;
-/* Name the kind of file by a hash of its header, ignoring case, accents and the column
- * `without`. */
-void remember_kind(const struct csv_row *header, size_t without,
-                   char out_kind[SHEET_KIND_SIZE]);
 /* Add the remembered map for import->sheet.kind, before the sheet is converted. */
 enum exit_code remember_find_for_sheet(struct import *import,
                                        const struct csv_row *header) MUST_CHECK;

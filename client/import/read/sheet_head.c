@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "client/csv/write.h"
-#include "client/import/questions/remember.h"
+#include "client/import/questions/known_lists.h"
 #include "client/import/read/input.h"
 #include "client/import/read/rows.h"
 #include "client/import/text.h"
@@ -277,7 +277,7 @@ static enum status take_header(const struct import *import, struct slice text,
     if (status != OK)
         return status == NO_MEMORY ? status : OK;
     header = csv_reader_header(reader);
-    remember_kind(header, COLUMN_NONE, head->kind);
+    known_lists_kind(header, COLUMN_NONE, head->kind);
     if (rows_set_header(import->map, reader) == NO_MEMORY)
         return NO_MEMORY;
     head->line = csv_reader_has_header(reader) ? header->line : 0;

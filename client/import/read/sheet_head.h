@@ -17,7 +17,7 @@ struct sheet_label {
 };
 
 struct sheet_head {
-    char kind[SHEET_KIND_SIZE]; /* see remember_kind(); empty if the header is broken */
+    char kind[SHEET_KIND_SIZE]; /* see known_lists_kind(); empty if the header is broken */
     uint64_t line;              /* the header's row; 0 if the sheet has none */
     size_t count;               /* its columns */
     size_t known;               /* columns with a known name */
