@@ -129,6 +129,17 @@ def test_answers_follow_their_columns():
         equal(terms(node), ["active 2091-12-31", "active 2090-12-31"])
 
 
+def test_a_short_list_claims_nobody():
+    with Federation() as f:
+        whole = listed("City", "Lyon", "Nice", "Metz")
+        give(f.hq, whole)
+        f.hq.add(name="Dee Fox", email="dee@example.org")
+        give(f.hq, "Name,Email,Newsletter\nDee Fox,dee@example.org,no\n")
+        for options in MIRROR, ("--apply", "--absent=lapse"):
+            give(f.hq, whole, options=options)
+            equal(stored(f.hq, "status"), ["active"] * 4)
+
+
 def test_a_source_across_new_year():
     def serve(*cells):
         server.serve((listed(*cells) + ",,0,0\n" * 5).encode())
@@ -176,4 +187,4 @@ def test_lists_go_on_after_an_upgrade():
 
 if __name__ == "__main__":
     main(test_who_has_paid, test_answers_follow_their_columns, test_a_source_across_new_year,
-         test_lists_go_on_after_an_upgrade)
+         test_a_short_list_claims_nobody, test_lists_go_on_after_an_upgrade)

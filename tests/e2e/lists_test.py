@@ -152,7 +152,7 @@ def test_what_was_said_is_remembered():
         check(found["joined"] == "2024-06-05" and "Gruppe" not in found, found)
         code, _, err = f.hq.ctl("import", write(f, "c.csv", "Wer,Seit", "Bob,2024-01-01"),
                                 check=False)
-        check(code == 0 and "name = Wer" in err and "dmy" not in err,
+        check(code != FAILED and "name = Wer" in err and "dmy" not in err,
               "another list gets only the answers about its columns: " + err)
         # an empty map makes it forget, once something is imported with it
         plain = write(f, "d.csv", "name,Seit", "Cid,2024-01-01")

@@ -93,6 +93,8 @@ LISTS = {
     "cut-off": [listed("City", "Lyon")[:-10]],
     "error-text": [listed("City", "Lyon") + "Fatal error: out of memory\n"],
     "most-lapse": [listed("Status", "lapsed", names=KNOWN)],
+    "which-paid": [listed("Paid 2089,Paid 2090", "yes,no", "yes,yes")],
+    "which-kind": [listed("Membership type", "Regular", "Corporate")],
     "most-expired": [listed("Expires", "2020-12-31")],
     "most-renamed": ["Name,Email,Member number\n" + "".join(
         "%s Zed,%s,%d\n" % (name.split()[0], address(name), 101 + i)
@@ -101,9 +103,10 @@ LISTS = {
         "@", "2@")],
     "second-copy": [listed("Member number", *range(201, 207), names=KNOWN).replace("@", "2@")],
 }
-# See questions_test.py, source_broken_test.py, import_classes_test.py and
+# See questions_test.py, source_broken_test.py, import_classes_test.py, import_paid_test.py and
 # import_applications_test.py.
-ELSEWHERE = {"unreadable-map", "same-value", "which-class", "which-chapters", "many-leave"}
+ELSEWHERE = {"unreadable-map", "same-value", "which-class", "which-chapters", "many-leave",
+             "new-column"}
 
 
 def save(federation, code):

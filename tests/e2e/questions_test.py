@@ -226,7 +226,7 @@ def test_an_unreadable_map_is_accepted_for_one_file():
     check(ctl("import", path, "--apply", "--answer", answer, "--answer", "accept = other")[0] == OK
           and member("Ann Old")["phone"] == "555", "the readable line")
     kept = shared[0].hq.ask("map.get", header=kind)["map"]
-    check(kept == ["phone = Ruf", answer], kept)
+    check(kept[0].startswith("# columns ") and kept[1:] == ["phone = Ruf", answer], kept)
 
 
 def people(name, header, *cells):
@@ -244,9 +244,10 @@ def applies(path, start):
 
 def test_an_answer_stays_with_its_column():
     for name, start in (("blank", "empty"), ("bounce", "no_mail")):
-        applies(people(name, "status,newsletter", "zork,yes", "zork,no"), start)
-        check(ctl("import", people(name, "status,newsletter", "zork,no"))[0] == OK, "next month")
-        question, = questions("import", people(name, "status,newsletter", "zork,zork"))
+        word = "zork" + name
+        applies(people(name, "status,newsletter", word + ",yes", word + ",no"), start)
+        check(ctl("import", people(name, "status,newsletter", word + ",no"))[0] == OK, "next month")
+        question, = questions("import", people(name, "status,newsletter", word + "," + word))
         check(question["column"] == "newsletter", question)
     applies(people("gone", "newsletter,deceased", "zork,no"), "no =")
     check(questions("import", people("gone", "newsletter,deceased", "zork,zork")), "deceased")
@@ -314,7 +315,7 @@ def test_the_web_server_asks():
         answer = answer_of(picture["questions"][0], "left")
         check(page.send_list(text, answers=[answer], apply=True)[0] == 200, "applied")
         check(member("Ann web")["status"] == "left", member("Ann web"))
-        check(page.send_list(text)[1]["map"] == [answer], "remembered")
+        check(page.send_list(text)[1]["map"][-1] == answer, "remembered")
 
 
 if __name__ == "__main__":

@@ -195,6 +195,7 @@ def check_classes(node, browser):
     node.ctl("classes", "set", "student=no-vote", "senior=vote")
     browser.drop("kinds.csv", b"Name,Category\nAl Oak,Pupils\nBo Oak,Adults\nCy Oak,Friends\n")
     browser.choose(".category select", "student")
+    browser.choose("[aria-label*='Type of'][aria-label*='Friends']", "affiliate")
     browser.fits("import-classes")
     browser.press("The ticked values are members")
     browser.sees(".answers", "student")
@@ -203,6 +204,7 @@ def check_classes(node, browser):
     browser.press("Import 3 members")
     browser.sees(".receipt h2", "kinds.csv was imported")
     check(classes() == ["student", None, None], classes())
+    check(node.json("members", "list", "--search", "Cy Oak")[0]["kind"] == "affiliate", "the kind")
 
     browser.drop("list.csv", LIST.encode("cp1252"))
     browser.sees(".answers", "Dates → \u2068Day first")

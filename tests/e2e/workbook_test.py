@@ -188,7 +188,7 @@ def test_merged_cells():
             row("Luc", None, "left over", 11, 21),
             row("Around the world in eighty days"),
             row("Ana", "Silva", "Brazil"),
-            merged="A7:E7 C5:C6 B5:B6 A1:E2 A3:B3 C3:C4 D3:E3")))
+            merged="A7:E7 C5:C6 B5:B6 A1:E2 A3:B3 C3:C4 D3:E3")), "no_payments = Fee 2024")
         f.has("Nora Petit", country="FR", **{"Fee 2024": "20"})
         f.has("Luc Petit", country="FR")
         f.has("Ana Silva", country="BR")

@@ -3,6 +3,7 @@
 #include "client/import/match/load.h"
 
 #include "client/import/apply/precheck.h"
+#include "client/import/interpret/class_column.h"
 #include "client/import/match/own.h"
 #include "client/import/match/wanted.h"
 #include "client/import/plan/row_dates.h"
@@ -137,7 +138,8 @@ static void drop_copies(struct import_columns *columns, const struct values *val
             (holds == HOLDS_OWN &&
              map_find(reading->map, columns_cell(reading->header, at), &holds)))
             continue;
-        if (holds == HOLDS_OPT_IN || holds == HOLDS_OPT_OUT || at == reading->class_at ||
+        if (holds == HOLDS_OPT_IN || holds == HOLDS_OPT_OUT ||
+            (at == reading->class_at && !class_column_skips_unknown(reading)) ||
             at == reading->chapters_at)
             column->role = COLUMN_COPY;
     }

@@ -160,7 +160,7 @@ static enum status settle(struct walk *walk, const struct import_member *member,
 }
 
 /* A member without a note was imported, or is older than this node's records.  That is enough
- * for a lapse, but a removal needs proof from the history. */
+ * for a lapse, but a removal needs proof that a list has added or mirrored the member. */
 static enum status visit(struct walk *walk, const struct import_member *member, uint64_t number)
 {
     struct import *import = walk->import;
@@ -174,7 +174,7 @@ static enum status visit(struct walk *walk, const struct import_member *member, 
         return settle(walk, member, true);
     return mirrors && member->origin == ORIGIN_UNNOTED
                ? sorter_add_id(walk->unmarked, member->id, number)
-               : settle(walk, member, member->origin != ORIGIN_OUTSIDE);
+               : settle(walk, member, !mirrors && member->origin != ORIGIN_OUTSIDE);
 }
 
 static enum status visit_all(struct walk *walk)
@@ -255,8 +255,8 @@ enum exit_code absent_plan(struct import *import, const struct reverts *reverts)
     return EXIT_OK;
 }
 
-/* A source only checks an unchanged list, but unlike a dry run it holds the lock.  An export
- * has everyone, so it counts as the list only if absence from it matters. */
+/* A source only checks an unchanged list, but unlike a dry run it holds the lock.  An export,
+ * or a list that lacks most members, counts as the list only if absence from it matters. */
 enum exit_code absent_note_listed(struct import *import)
 {
     json_auto_t *args = json_pack("{s:[]}", "ids");
@@ -266,7 +266,8 @@ enum exit_code absent_note_listed(struct import *import)
     enum status status = OK;
 
     if (!import->lists_outsiders || import->lock->plan == 0 || import->suspended ||
-        (values_exported(import->row_values) && !import->lapse))
+        (!import->lapse &&
+         (values_exported(import->row_values) || import->counts.absent > import->counts.rows)))
         return EXIT_OK;
     for (uint64_t number = 0; status == OK && exit_code == EXIT_OK;) {
         json_auto_t *reply = NULL;

@@ -580,7 +580,14 @@ static enum exit_code check_row(struct import *import, const struct csv_row *row
         stray_tell(import->file_row, &import->notices);
         return EXIT_OK;
     }
-    if (is_gone(import, row->line, &verdict)) {
+    const bool gone = is_gone(import, row->line, &verdict);
+    const enum exit_code exit_code =
+        gone && import->mode == PLAN_MIRROR ? removed_fetch(import, &checks->removed) : EXIT_OK;
+
+    if (exit_code != EXIT_OK)
+        return exit_code;
+    /* Someone who has rejoined and was then removed gets that record back. */
+    if (gone && removed_match(&checks->removed, import, row) == NULL) {
         import->counts.rows++;
         import->counts.same++;
         notices_add(

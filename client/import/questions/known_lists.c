@@ -337,7 +337,7 @@ void known_lists_leave_out(struct import *import)
         if (match->left_out[at])
             import->questions.failed |=
                 map_add(&import->own_map, slice_of_text(line), reason) != OK;
-        else
+        else if (!map_names(import->map, "nothing", columns_cell(header, at)))
             text_add(match->keys, sizeof match->keys, "%s", file.key[at]);
     }
     if (json_array_size(waiting) > 0 && json_array_extend(import->questions.list, waiting) != 0)

@@ -59,7 +59,7 @@ function drawValues(list, values, classes) {
         [classes && el("p", { class: "hint" }, _("If a value stands for one of headquarters' classes, choose it too.")),
          values.map(({ value, rows }, at) => el("div", { class: "category" },
              el("label", { class: "choice" }, boxes[at],
-                el("span", {}, el("bdi", {}, value || _("(empty)")), drawRowCount(rows))), kindSelects[at], selects[at]))],
+                el("span", {}, el("bdi", {}, value || _("(empty)")), drawRowCount(rows))), selects[at], kindSelects[at]))],
         button(_("The ticked values are members"), (event) =>
             busy(event.currentTarget, () => list.choose({ answers: [...list.choices.answers, ...lines()] }))),
     ];
