@@ -46,9 +46,11 @@ static void note_header(void *context, struct import *import)
         known_lists_kind(csv_reader_header(import->reader), COLUMN_NONE, pass->header);
     pass->earlier = import->earlier;
     pass->ended_line = !import->ending.mid_line;
-    pass->remembered = json_incref(import->remembered);
-    if (import->reader != NULL)
-        note_columns(pass, csv_reader_header(import->reader));
+    pass->remembered = json_copy(import->remembered);
+    if (import->reader == NULL)
+        return;
+    known_lists_describe(import, false, pass->remembered);
+    note_columns(pass, csv_reader_header(import->reader));
 }
 
 static void note_reject(void *context, struct import *import, const struct csv_row *row,

@@ -18,6 +18,15 @@ static struct date_year year_of(const struct survey *survey, size_t at)
     return date_find_year(columns_cell(survey->header, at));
 }
 
+/* One remark with a year must not change the meaning of a column of yes and no. */
+static bool has_terms(const struct profile *profile)
+{
+    const uint32_t *shapes = profile->shapes;
+
+    return shapes[SHAPE_TERM] > shapes[SHAPE_ANSWER] - shapes[SHAPE_NO] &&
+           shapes[SHAPE_TERM] * 4 > profile->values;
+}
+
 bool payments_are_in(const struct survey *survey, size_t at)
 {
     const enum column_holds holds = survey->column[at].holds;
@@ -67,6 +76,8 @@ static enum column_holds guess(const struct survey *survey, size_t at)
         claims_mention(survey, at, "arrears") || column->asked || column->filled == 0 ||
         claims_mention(survey, at, "column.opt_in") ||
         claims_mention(survey, at, "own_states") ||
+        (column->holds == HOLDS_OWN &&
+         map_explains(survey->map, columns_cell(survey->header, at), MAP_STATUS)) ||
         map_names(survey->map, "no_payments", columns_cell(survey->header, at)))
         return HOLDS_OWN;
     if (year_of(survey, at).last != 0)
@@ -75,7 +86,7 @@ static enum column_holds guess(const struct survey *survey, size_t at)
                                                !claims_mention(survey, at, "other_subject"))))
                    ? HOLDS_PAID
                    : HOLDS_OWN;
-    if (profile->shapes[SHAPE_TERM] > 0 && (of_dues || column->holds == HOLDS_YEAR))
+    if (has_terms(profile) && (of_dues || column->holds == HOLDS_YEAR))
         return HOLDS_YEAR;
     if (has_dates)
         return !of_dues                                              ? HOLDS_OWN
@@ -107,8 +118,7 @@ void payments_ask(struct survey *survey)
         struct survey_column *column = &survey->column[at];
 
         column->paid_years = column->chosen && column->holds == HOLDS_PAID &&
-                             year_of(survey, at).last == 0 &&
-                             column->profile.shapes[SHAPE_TERM] > 0;
+                             year_of(survey, at).last == 0 && has_terms(&column->profile);
         column->holds = column->paid_years ? HOLDS_YEAR : column->holds;
     }
     for (size_t at = survey->count; at-- > 0;) {

@@ -103,8 +103,8 @@ class Preview {
     }
 
     draw(picture) {
-        const hasWork = picture.added + picture.changed + picture.doubtful + this.choices.answers.length > 0;
         const waits = waitingCount(picture) > 0;
+        const hasWork = picture.added + picture.changed + picture.doubtful > 0 || (!waits && this.choices.answers.length > 0);
         const problems = el("div", {});
         const onclick = (event) => busy(event.currentTarget, () => this.apply(picture))
             .catch((error) => replace(problems, trouble(error)));
