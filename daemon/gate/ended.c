@@ -101,7 +101,8 @@ static int32_t last_day(struct node *node, const struct write_op *op,
 {
     const struct slice *before = node->batch->scratch.old;
     const struct slice was = history_text(before, "status");
-    int32_t day = history_date(before, "expires", today);
+    int32_t day =
+        slice_is_text(was, "suspended") ? today : history_date(before, "expires", today);
     uint8_t hq_id[ID_SIZE];
 
     if (policy_of(op)->link == LINK_SET &&
@@ -112,7 +113,7 @@ static int32_t last_day(struct node *node, const struct write_op *op,
         day = MAX(day, history_date(after, "expires", day));
         return MIN(day, ended_is_former(at_hq) ? changed_of(at_hq, today) : today);
     }
-    return slice_is_text(was, "suspended") ? today : MIN(day, today);
+    return MIN(day, today);
 }
 
 enum status ended_note(struct node *node, const struct write_op *op,
