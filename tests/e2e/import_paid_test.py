@@ -78,10 +78,6 @@ def check_several_rows(node):
         for rows in itertools.permutations((current, other, "Expired,2030-12-31")):
             equal(previewed(node, header + "".join("Ann Abel,ann@example.org,%s\n" % x
                                                    for x in rows)), [wanted])
-    give(node, listed("Status,Expires", current))
-    give(node, listed("Status,Expires", "Pending,2032-12-31"))
-    give(node, listed("Paid 2032", "no"), "paid = Paid 2032")
-    equal(terms(node), ["active 2031-12-31"])
 
 
 def check_kinds(node):
@@ -127,6 +123,14 @@ def test_answers_follow_their_columns():
         result = give(node, listed("Paid until", "2091-12-31", "", ""), options=MIRROR)
         equal((codes(result), result["rejected"]), (["empty-cells"], 2))
         equal(terms(node), ["active 2091-12-31", "active 2090-12-31"])
+
+
+def test_an_unpaid_renewal_ends_no_term():
+    with Federation() as f:
+        give(f.hq, listed("Status,Expires", "Current,2040-12-31"))
+        give(f.hq, listed("Status,Expires", "Pending,2041-12-31"))
+        give(f.hq, listed("Paid 2041", "no"), "paid = Paid 2041")
+        equal(terms(f.hq), ["active 2040-12-31"])
 
 
 def test_a_short_list_claims_nobody():
@@ -187,4 +191,5 @@ def test_lists_go_on_after_an_upgrade():
 
 if __name__ == "__main__":
     main(test_who_has_paid, test_answers_follow_their_columns, test_a_source_across_new_year,
-         test_a_short_list_claims_nobody, test_lists_go_on_after_an_upgrade)
+         test_a_short_list_claims_nobody, test_an_unpaid_renewal_ends_no_term,
+         test_lists_go_on_after_an_upgrade)
