@@ -192,7 +192,7 @@ def check_entering(hq, fr, api, tool):
     equal((result["added"], result["removed"]), (1, 2))  # Dee and Fay came from a list.
     until(lambda: sorted(x["id"] for x in fr.json("import", "review")),
           sorted(linked(fr, person, status="pending")["id"] for person in people[3:]), "questions")
-    load(fr, [eva], "--apply")
+    load(fr, rows + [dict.fromkeys(tool[0], "") | eva], "--apply")
     for lapsed in 1, 0:  # HQ charges Eva, so only the chapter's layer lapses.
         result = load(fr, rows, "--absent=lapse", "--apply")
         equal(result["lapsed"], lapsed)

@@ -172,9 +172,10 @@ static enum status visit(struct walk *walk, const struct import_member *member, 
         return keep(import, member);
     if (existing_is_mirrored(member))
         return settle(walk, member, true);
-    return mirrors && member->origin == ORIGIN_UNNOTED
+    /* The history also shows whether a list has entered an applicant from HQ. */
+    return mirrors || (import->lapse && member->layered && member->origin == ORIGIN_OUTSIDE)
                ? sorter_add_id(walk->unmarked, member->id, number)
-               : settle(walk, member, !mirrors && member->origin != ORIGIN_OUTSIDE);
+               : settle(walk, member, member->origin != ORIGIN_OUTSIDE);
 }
 
 static enum status visit_all(struct walk *walk)
