@@ -298,7 +298,7 @@ enum exit_code remember_keep(struct import *import)
     const char *kind;
     json_t *lines;
 
-    /* This import says anew whether the list has an open question. */
+    /* Clear the earlier marks.  store() marks the list again if a question is still open. */
     json_object_foreach(import->open_lists, kind, lines)
     {
         json_auto_t *args = json_pack("{s:s, s:O}", "header", kind, "map", lines);
