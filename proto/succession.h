@@ -15,7 +15,8 @@
 #include "proto/head.h"
 
 #define SUCCESSION_SIZE_MAX 320
-#define SUCCESSIONS_MAX 32 /* the longest chain of HQ's key changes */
+#define SUCCESSIONS_MAX 32         /* the longest chain of HQ's key changes */
+#define SUCCESSIONS_ROUTINE_MAX 24 /* the rest of the chain is for the recovery key */
 
 struct succession {
     uint8_t federation[HASH_SIZE];

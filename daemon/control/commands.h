@@ -210,7 +210,7 @@
     X("hq", control_hq, TAKES(address) | TAKES(key_line), 0, ACTS)                             \
     X("keys.backup", control_keys_backup, TAKES(confirm) | TAKES(recipient), TAKES(recipient), \
       ACTS)                                                                                    \
-    X("keys.rotate", control_keys_rotate, TAKES(recovery), 0, WRITES)                          \
+    X("keys.rotate", control_keys_rotate, TAKES(confirm) | TAKES(recovery), 0, WRITES)         \
     X("keys.show", control_keys_show, 0, 0, READS)                                             \
     X("map.get", control_map_get, TAKES(header), TAKES(header), READS)                         \
     X("map.put", control_map_put, TAKES(header) | TAKES(map), TAKES(header), WRITES)           \

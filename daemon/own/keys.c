@@ -291,6 +291,12 @@ enum status keys_rotate(struct node *node, const struct sign_key *recovery,
     /* A recovering HQ cannot sign the head that completes an earlier change. */
     if (signing->changing || (rotation->must_show && !signing->recovering))
         return objection(AGAIN, "a key change is already in progress", out_error);
+    if (node->self->is_hq && recovery == NULL &&
+        node->hq_keys->count >= SUCCESSIONS_ROUTINE_MAX)
+        return objection(REFUSED,
+                         "HQ has used up its routine key changes. The present key stays valid, "
+                         "and the recovery key can still replace it after a theft",
+                         out_error);
     /* A thief may have the key that an interrupted change left behind. */
     if (!signing->has_next || recovery != NULL) {
         identity_make_sign_key(&signing->next);

@@ -80,23 +80,23 @@ static bool place_of(const struct node *node, struct slice bytes,
     return recovered || succession_verify(bytes, hq_keys_newest(node)) == OK;
 }
 
-/* R4.13: HQ never overfills its chain, so a thief has added to a chapter's chain that is full.
- * Drop what a succession by the recovery key has superseded. Return the new length. */
+/* R4.12: Drop one succession from a full chain, and return the new length. The next one must be
+ * by the recovery key, which needs no predecessor. `recovered` describes the one to be added. */
 static size_t make_room(struct hq_keys *hq_keys, bool recovered)
 {
-    size_t superseded = SUCCESSIONS_MAX;
-    size_t count = 0;
+    const size_t last = SUCCESSIONS_MAX - 1;
+    size_t at = 0;
 
-    while (!recovered && superseded > 0 && !hq_keys->recovered[superseded - 1])
-        superseded--;
-    for (size_t i = 0; i < SUCCESSIONS_MAX; i++) {
-        if (i < superseded && !hq_keys->recovered[i])
-            continue;
-        hq_keys->chain[count] = hq_keys->chain[i];
-        hq_keys->read[count] = hq_keys->read[i];
-        hq_keys->recovered[count++] = hq_keys->recovered[i];
+    while (at < last && (hq_keys->recovered[at] || !hq_keys->recovered[at + 1]))
+        at++;
+    if (at == last && (hq_keys->recovered[last] || !recovered))
+        return SUCCESSIONS_MAX;
+    for (; at < last; at++) {
+        hq_keys->chain[at] = hq_keys->chain[at + 1];
+        hq_keys->read[at] = hq_keys->read[at + 1];
+        hq_keys->recovered[at] = hq_keys->recovered[at + 1];
     }
-    return count;
+    return last;
 }
 
 static void put_in_chain(struct hq_keys *hq_keys, size_t place, struct slice bytes,
@@ -140,7 +140,7 @@ bool hq_keys_extend(struct node *node, struct slice bytes, const struct successi
 
     if (!place_of(node, bytes, succession, &place, &recovered))
         return false;
-    if (place == SUCCESSIONS_MAX && !node->self->is_hq)
+    if (place == SUCCESSIONS_MAX)
         place = make_room(node->hq_keys, recovered);
     if (place == SUCCESSIONS_MAX)
         return false;

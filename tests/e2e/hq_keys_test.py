@@ -20,8 +20,8 @@ def steal(f):
     return thief
 
 
-def replace_keys(f):
-    return f.hq.json("keys", "rotate", "--recovery", stdin=f.recovery_key + "\n")
+def replace_keys(f, *flags):
+    return f.hq.json("keys", "rotate", "--recovery", *flags, stdin=f.recovery_key + "\n")
 
 
 def not_followed(f):
@@ -132,8 +132,11 @@ def test_a_deceived_chapter_follows_by_the_line():
         f.hq.stop()
         thief.start()
         thief.add(name="Forged")
-        for _ in range(32):  # fills the chain of keys
+        for _ in range(23):
             thief.ask("keys.rotate")
+        check("used 24 of its 32" in thief.ctl("keys", "rotate")[2], "no warning")
+        check("used up" in thief.ctl("keys", "rotate", check=False)[2], "no reserve")
+        check(thief.ask("keys.show")["next_key"] is None, "the refusal left a key behind")
         thief.add(name="Forged too")
         wait_until(lambda: fr.feeds()["hq"] == thief.feeds()["hq"], MENDED, "fr is deceived")
         fr.stop()

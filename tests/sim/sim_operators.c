@@ -189,9 +189,10 @@ static void rotate(int index, uint32_t draw)
 
     if (sim->node == NULL || sim->node->signing->has_next || asks_already(index, ASKED_OTHER))
         return;
-    sim_begin_request(&writer, "keys.rotate", recovery);
+    sim_begin_request(&writer, "keys.rotate", recovery ? 2 : 0);
     if (recovery) {
         identity_format_recovery(&world.recovery, text);
+        mp_write_key_bool(&writer, "confirm", true);
         mp_write_key_text(&writer, "recovery", text);
     }
     if (ask(index, ASKED_OTHER, &writer) == NULL)

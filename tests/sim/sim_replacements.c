@@ -101,7 +101,8 @@ static void replace(void)
     char text[128];
 
     identity_format_recovery(&world.recovery, text);
-    sim_begin_request(&writer, "keys.rotate", 1);
+    sim_begin_request(&writer, "keys.rotate", 2);
+    mp_write_key_bool(&writer, "confirm", true);
     mp_write_key_text(&writer, "recovery", text);
     (void)ask(0, &writer);
 }

@@ -109,6 +109,31 @@ static void test_the_chain_of_hq(void **state)
     hq->node->self->is_hq = true;
 }
 
+/* A thief or an older version has filled the chain.  HQ and a chapter both make room. */
+static void test_a_full_chain(void **state)
+{
+    struct hq *hq = *state;
+    const struct sign_key recovery = fresh();
+    struct sign_key keys[2 * SUCCESSIONS_MAX + 1] = { hq->node->self->identity.sign };
+    struct store_txn txn;
+
+    memcpy(hq->node->self->genesis.recovery_key, recovery.public_key, KEY_SIZE);
+    for (size_t i = 1; i < COUNT_OF(keys); i++) {
+        const bool full = i > SUCCESSIONS_MAX;
+        const bool routine = !full || i == SUCCESSIONS_MAX + 2;
+
+        keys[i] = fresh();
+        hq->node->self->is_hq = full && i % 2 == 1;
+        say_from(hq, "fr", "hq", 10 * i, routine ? &keys[i - 1] : &recovery, &keys[i]);
+        assert_ok(store_begin_read(hq->node->turn->store, &txn));
+        assert_ok(keys_load(hq->node, &txn));
+        store_abort(&txn);
+        assert_key_at(hq, 10 * i + 1, &keys[i]);
+        assert_int_equal(hq->node->hq_keys->count, full ? SUCCESSIONS_MAX : i);
+    }
+    hq->node->self->is_hq = true;
+}
+
 /* Of another federation, or to HQ itself: even the right key's word is nothing. */
 static void test_not_for_this_node(void **state)
 {
@@ -357,6 +382,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_the_chain_of_hq, hq_new, hq_free),
+        cmocka_unit_test_setup_teardown(test_a_full_chain, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_not_for_this_node, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_who_may_rotate, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_a_chapter_at_hq, hq_new, hq_free),

@@ -9,6 +9,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "proto/succession.h"
 
 #define POLL_MS 200
 #define POLLS_MAX 50        /* 10 s */
@@ -128,17 +129,33 @@ static enum exit_code follow(struct session *session, bool (*condition)(const js
     return code;
 }
 
-COMMAND(keys_rotate, "keys", "rotate", "[--recovery]",
+static void warn_of_limit(const struct session *session, long long changes)
+{
+    if (changes < SUCCESSIONS_ROUTINE_MAX / 2)
+        return;
+    json_auto_t *status = session_look_up(session, "status", "chapter", "hq");
+
+    if (strcmp(json_text(json_object_get(status, "node"), "chapter"), "hq") == 0)
+        report_warning(session_options(session),
+                       "HQ has used %lld of its %d key changes. After %d, only the recovery "
+                       "key can replace its keys.",
+                       changes, SUCCESSIONS_MAX, SUCCESSIONS_ROUTINE_MAX);
+}
+
+COMMAND(keys_rotate, "keys", "rotate", "[--recovery [--confirm]]",
         "replace the key with which this node signs its changes", WORDS(0, 0),
         "A chapter's new key takes effect once HQ has accepted it. If that has not\n"
         "happened yet, the exit code is 4. Make a new backup afterward, because older\n"
-        "backups contain the old key.\n"
+        "backups contain the old key. After 24 key changes, HQ needs --recovery.\n"
         "\n"
         "  --recovery  replace HQ's signing key and its connection key after a theft.\n"
         "              Run this at HQ, and supply the recovery key on standard input.\n"
         "              Open invitations end. Chapters that are online follow by\n"
-        "              themselves, and `keys show` lists the others.\n",
-        RULES({ "--recovery", "recovery", ARGUMENT_FLAG }));
+        "              themselves, and `keys show` lists the others.\n"
+        "  --confirm   do so although chapters hold changes of HQ that HQ lacks. Those\n"
+        "              changes are lost.\n",
+        RULES({ "--recovery", "recovery", ARGUMENT_FLAG },
+              { "--confirm", "confirm", ARGUMENT_FLAG }));
 
 static enum exit_code run_keys_rotate(struct session *session, struct arguments arguments)
 {
@@ -164,5 +181,6 @@ static enum exit_code run_keys_rotate(struct session *session, struct arguments 
     }
     if (keys != NULL && code != EXIT_FAILED && code != EXIT_UNREACHABLE)
         (void)print_keys(options, keys);
+    warn_of_limit(session, json_count(keys, "changes_of_hq"));
     return code;
 }

@@ -10,6 +10,7 @@
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/backup.h"
+#include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -70,6 +71,18 @@ enum status control_keys_show(struct request *request, struct mp_writer *writer)
     return answer_keys(request, writer);
 }
 
+/* A claim counts too, because a restored HQ cannot verify what a forgotten key has signed. */
+static bool peers_hold_more(const struct node *node)
+{
+    const struct signing *signing = node->signing;
+    const struct feed_mark *mine = feeds_own_mark(node);
+
+    return feed_compare(signing->proven_epoch, signing->proven_seq, mine->epoch, mine->seq) >
+               0 ||
+           feed_compare(signing->claimed_epoch, signing->claimed_seq, mine->epoch, mine->seq) >
+               0;
+}
+
 enum status control_keys_rotate(struct request *request, struct mp_writer *writer)
 {
     const struct argument *recovery = ARGUMENT(request, recovery);
@@ -83,6 +96,13 @@ enum status control_keys_rotate(struct request *request, struct mp_writer *write
     if (!(recovery->given && node->signing->recovering) &&
         (status = server_may_write(request)) != OK)
         return status;
+    if (recovery->given && node->self->is_hq && !ARGUMENT(request, confirm)->flag &&
+        peers_hold_more(node))
+        return request_error(request, REFUSED,
+                             "wait until HQ has fetched them. If a thief made them, or they do "
+                             "not arrive, add --confirm",
+                             "chapters hold changes of HQ that this node lacks, and new keys "
+                             "would discard them. Nothing was changed");
     if (recovery->given && !slice_copy_text(recovery->text, text, sizeof text))
         return request_error(
             request, USAGE, "compare what you typed with your written copy of the recovery key",
