@@ -11,6 +11,7 @@
 #include "daemon/members/reviews.h"
 #include "daemon/own/horizon.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/restored.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/jobs.h"
@@ -73,7 +74,8 @@ void daily_turn(struct node *node)
     if (purge_daily(node, today) != OK || !history_expiry_prune(node, today_trusted_s(node)) ||
         signing_ready(node, &error, &remedy) != OK)
         return;
-    if (day_start_uncounted(node) != 0 && days_await_surplus(node))
+    if ((day_start_uncounted(node) != 0 || restored_get(node).forked) &&
+        days_await_surplus(node))
         return;
     if (day_start_holds_lapses(node, day_start_lapse_date(node, today))) {
         node->daily->at_ms = now + DAY_START_RETRY_MS;

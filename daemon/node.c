@@ -65,6 +65,7 @@
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/last_backup.h"
 #include "daemon/recovery/retained_offers.h"
+#include "daemon/recovery/settings.h"
 #include "daemon/recovery/void_feeds.h"
 #include "daemon/sync/beat_poll.h"
 #include "daemon/sync/beats.h"
@@ -655,6 +656,9 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         void_feeds_turn(node);
         chapters_turn(node);
         retained_offers_turn(node);
+        applications_read_back(node);
+        if (feeds_own_mark(node)->seq == 0 && full_has_paused(node))
+            settings_turn(node); /* the first record of a chapter */
         batch_begin_feed(node);
         hints_turn(node);
         quiet_turn(node);
@@ -681,6 +685,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             node->turn->more |= staging_merge_slice(node);
             node->turn->more |= persons_slice(node);
             keys_turn(node);
+            settings_turn(node);
             year_publish_turn(node);
             address_turn(node);
             transfers_turn(node);

@@ -38,7 +38,7 @@
     X(STOP_UNDONE, "undone", "an import from the source was undone",                           \
       "chapterctl source run --accept undone   (after you have corrected the list)")           \
     X(STOP_RESTORED, "restored",                                                               \
-      "this node was restored, and new rows may be people who were erased",                    \
+      "this node was restored, and the list may be outdated or have erased people",            \
       "chapterctl source run --dry-run   (if all is right: source run --accept restored)")     \
     X(STOP_FAILED, "failed", "the list could not be imported",                                 \
       "chapterctl source run   (shows the reason)")                                            \

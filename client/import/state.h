@@ -131,13 +131,14 @@ struct import {
     bool rejects_may_be_absent; /* a rejected row may belong to one of those members */
     uint64_t unknown_rejects;   /* rejected rows that could belong to any member */
     struct import_rejects rejects;
-    struct progress progress; /* of the current pass */
-    bool has_chapter_view;    /* the daemon takes the argument "own" */
-    bool decided;             /* the columns have been identified */
-    bool checked;             /* every row has been checked */
-    bool erased_unknown;      /* see struct own_chapter */
-    bool suspended;           /* HQ has suspended this chapter */
-    uint64_t suspended_rows;  /* rows of which nothing is imported for that reason */
+    struct progress progress;         /* of the current pass */
+    bool has_chapter_view;            /* the daemon takes the argument "own" */
+    bool decided;                     /* the columns have been identified */
+    bool checked;                     /* every row has been checked */
+    bool erased_unknown, doubts_list; /* see struct own_chapter */
+    uint64_t nameless;
+    bool suspended;          /* HQ has suspended this chapter */
+    uint64_t suspended_rows; /* rows of which nothing is imported for that reason */
 };
 
 /* Return EXIT_FAILED if a question stops the import.  The caller of import_run() shows it. */

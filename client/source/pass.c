@@ -118,6 +118,7 @@ static void note_result(void *context, struct import *import)
     pass->number = import->number;
     pass->many_absent = import->many_absent;
     pass->rejects_may_be_absent = import->rejects_may_be_absent;
+    pass->doubts_list = import->doubts_list;
     pass->erased_unknown = import->erased_unknown;
     while (notices_next(&import->notices, &offset, &notice) == OK)
         list(pass, "notices",

@@ -28,7 +28,7 @@ struct pass {
     uint64_t active;  /* members before the import */
     bool many_absent; /* see struct import for these three */
     bool rejects_may_be_absent;
-    bool erased_unknown;
+    bool erased_unknown, doubts_list;
     struct import_counts counts;
     uint64_t number; /* of the import; 0 if there is none */
     /* {rejects: [{line, reason}], missing_members: [{id, name}], notices: [{line, code,

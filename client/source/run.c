@@ -134,6 +134,8 @@ static enum source_stop judge(const struct source_run *run, bool lapse)
         return STOP_HEADER;
     if (!pass->finished)
         return pass->asks ? STOP_QUESTION : STOP_FAILED;
+    if (pass->doubts_list && has_changes(&pass->counts) && !run->accepts[STOP_RESTORED])
+        return STOP_RESTORED;
     if (is_unchanged(run))
         return STOP_NONE;
     if (pass->asks && !run->accepts[STOP_QUESTION])
@@ -323,8 +325,9 @@ static bool may_skip_download(const struct source_run *run)
 {
     return strcmp(json_text(run->source, "cause"), "") == 0 &&
            json_text(run->source, "last_run")[0] != '\0' && !run->dry && !run->again &&
-           !run->accepts[STOP_HEADER] && !json_is_object(reply_of(run)) &&
-           run->answers == NULL && noted(run, "rejected") == 0 &&
+           !json_flag(run->exchange, "doubts_list") && !run->accepts[STOP_HEADER] &&
+           !json_is_object(reply_of(run)) && run->answers == NULL &&
+           noted(run, "rejected") == 0 &&
            (noted(run, "questions") == 0 ||
             (run->unattended && json_is_object(json_object_get(run->exchange, "report")))) &&
            noted(run, "missing") <= (run->unattended ? noted(run, "missing_accepted") : 0);

@@ -23,6 +23,11 @@ static bool ask_daemon(struct reply *reply, const char *secret, struct visitor *
         args == NULL ? EXIT_FAILED : session_request(reply->session, "web.list", args, &result);
     const json_t *link = json_array_get(json_object_get(result, "links"), 0);
 
+    if (exit_code == EXIT_FAILED) {
+        reply_error(out, 503, "links do not work until this computer has caught up",
+                    "try again later, or contact the administrator of this computer");
+        return false;
+    }
     /* do not reveal the socket's path before the user is signed in */
     if (exit_code != EXIT_OK) {
         reply_error(out, 502, "the chapterd service is not responding",

@@ -3,6 +3,7 @@
 #include "daemon/applications/answers.h"
 #include "daemon/applications/hq_links.h"
 #include "daemon/applications/link_write.h"
+#include "daemon/applications/read_back.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/today.h"
@@ -120,8 +121,9 @@ static enum status derive(struct node *node, const uint8_t hq_id[ID_SIZE])
     char answers[ANSWERS_SIZE] = "";
     const char *home = "";
 
-    if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, hq_id, &record))
-        return OK;
+    if ((survey.status = read_back_person(node, hq_id)) != OK ||
+        !typed_records_get(node, node->feeds->own, RECORD_MEMBER, hq_id, &record))
+        return survey.status;
     collect(node, &survey);
     if (survey.status != OK)
         return survey.status;

@@ -6,9 +6,11 @@
 #include "daemon/applications/hq_links.h"
 #include "daemon/applications/intake.h"
 #include "daemon/applications/link_write.h"
+#include "daemon/applications/read_back.h"
 #include "daemon/applications/routing.h"
 #include "daemon/gate/linked.h"
 #include "daemon/gate/member_class.h"
+#include "daemon/gate/uncertain.h"
 #include "daemon/own/batch.h"
 #include "daemon/records/classes.h"
 #include "daemon/trust/roster.h"
@@ -106,6 +108,23 @@ static enum status run(struct node *node)
     if ((status = answers_slice(node)) != OK)
         return status;
     return routing_serve(node);
+}
+
+void applications_read_back(struct node *node)
+{
+    uint8_t id[ID_SIZE] = { 0 };
+
+    if (!node->pending_work->read_back || !node->self->is_hq || node->turn->failed ||
+        !link_may_repair(node))
+        return;
+    enum status status = batch_seal(node);
+
+    node->pending_work->read_back = false;
+    for (bool more = status == OK; more; more = status == AGAIN)
+        status = hq_links_update(node, answers_queue);
+    while (status == OK && uncertain_next(node, id))
+        status = read_back_person(node, id);
+    (void)turn_check(node, status);
 }
 
 void applications_turn(struct node *node)

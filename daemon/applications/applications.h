@@ -26,6 +26,8 @@ struct applications {
 /* At HQ, tell the chapters to ask once a record names one.  Call this before each turn's
  * changes are signed, so that no crash can come between the two. */
 enum status applications_announce(struct node *node) MUST_CHECK;
+/* At HQ, repair the records that a recovery has just written, before anything uses them. */
+void applications_read_back(struct node *node);
 void applications_turn(struct node *node);
 int64_t applications_next_ms(const struct node *node);
 /* Free what was derived from the store, because a turn was dropped or the node closes. */

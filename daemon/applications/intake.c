@@ -76,6 +76,7 @@ static struct link_state state_after(struct node *node, const struct arrival *ar
     const bool was_named = state.known ? !state.dropped : hq_link_is_linked(member->link);
 
     state.dropped = arrival->state.dropped;
+    state.rank = arrival->state.rank;
     /* R29.13: an upgrade by itself changes no member. */
     state.held = (!state.known || state.held) && member->status != MEMBER_NONE &&
                  member->status != MEMBER_LEFT &&

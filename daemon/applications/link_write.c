@@ -15,6 +15,15 @@
 #include "proto/bug.h"
 #include "proto/members/applicants.h"
 
+bool link_may_repair(struct node *node)
+{
+    const char *error;
+    const char *remedy;
+
+    return signing_ready(node, &error, &remedy) == OK && !node->day_start->counting &&
+           !lapse_is_running(node);
+}
+
 bool link_may_write(struct node *node)
 {
     const char *error;
@@ -74,15 +83,18 @@ enum status link_write(struct node *node, const uint8_t id[ID_SIZE], struct writ
     struct write_result result;
     enum status status;
 
-    if (!link_may_write(node))
+    if (op.source != FROM_REFILL && !link_may_write(node))
         return REFUSED;
-    if ((status = link_fields(fields, SLICE_NONE, &writer)) != OK)
+    if ((status = link_fields(fields, op.fields, &writer)) != OK)
         return status;
     op.fields = mp_writer_bytes(&writer);
     op.has_id = true;
     memcpy(op.id, id, ID_SIZE);
-    status =
-        gate_apply(node, &op, node->self->is_hq ? HISTORY_BY_ANSWER : HISTORY_BY_HQ, &result);
+    status = gate_apply(node, &op,
+                        op.source == FROM_REFILL ? HISTORY_BY_RECOVERY
+                        : node->self->is_hq      ? HISTORY_BY_ANSWER
+                                                 : HISTORY_BY_HQ,
+                        &result);
     if (status == OK && result.status == OK)
         return yield_to_surplus(node, id, node->batch->scratch.old_seq, result.seq);
     if (status == OK)

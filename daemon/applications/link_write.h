@@ -15,10 +15,12 @@ struct link_field {
 
 /* Check whether members may change now.  They may not during a recovery or a count. */
 bool link_may_write(struct node *node);
+/* Do the same for lost values (FROM_REFILL), which must be back before a count that is due. */
+bool link_may_repair(struct node *node);
 /* Write a map of `fields`, and of those in the map `others` that they do not replace. */
 enum status link_fields(const struct link_field *fields, struct slice others,
                         struct mp_writer *writer) MUST_CHECK;
-/* Put `fields` into a member.  Return REFUSED if members may not change now.  A
+/* Put `fields` and op.fields into a member.  Return REFUSED if members may not change now.  A
  * refusal by the gate is only logged, because a retry would be refused too. */
 enum status link_write(struct node *node, const uint8_t id[ID_SIZE], struct write_op op,
                        const struct link_field *fields) MUST_CHECK;

@@ -184,6 +184,8 @@ static enum status consider(struct node *node, struct reply *reply, const struct
 
     if (!has_applied && answer.size == 0)
         return OK;
+    while (named && state.rank < list.count && strcmp(list.codes[state.rank], code) != 0)
+        state.rank++;
     const enum member_status status = member_status_of(history_text(values, "status"));
     const bool applies = named && status == MEMBER_ACTIVE;
     const char *told = reply->layers ? link_state_format(state, text) : NULL;

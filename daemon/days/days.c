@@ -17,6 +17,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/restored.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -107,7 +108,7 @@ static enum status finish_count(struct node *node)
 
 bool days_await_surplus(struct node *node)
 {
-    const uint64_t recovered_s = draft_recovered_s(node);
+    const uint64_t recovered_s = restored_get(node).time_s;
 
     /* A time that is estimated from the peers' hellos can stand still for a while. */
     return recovered_s != 0 && today_stamp_s(node) - recovered_s < SURPLUS_WAIT_S &&

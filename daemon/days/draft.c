@@ -16,6 +16,7 @@
 #include "daemon/own/history.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/restored.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -141,17 +142,6 @@ static bool clock_is_before(int32_t date)
     return clock_wall_ms() / 1000 < date_midnight(date) - CLOCK_BEHIND_S;
 }
 
-uint64_t draft_recovered_s(struct node *node)
-{
-    struct slice report;
-    uint64_t time_s = 0;
-
-    if (turn_read(node) != NULL &&
-        store_get_meta(&node->turn->txn, META_RECOVERED, &report) == OK)
-        (void)mp_map_get_uint(report, "time", &time_s);
-    return time_s;
-}
-
 const char *draft_writer(int32_t date, char out[DRAFT_WRITER_SIZE])
 {
     char text[DATE_TEXT_SIZE];
@@ -205,7 +195,7 @@ static enum status note_change(void *context, uint64_t number, uint64_t time_s,
 static enum status find_moment(struct node *node, struct tally *tally)
 {
     const uint64_t day_start = (uint64_t)date_midnight(tally->date);
-    const uint64_t recovered = draft_recovered_s(node);
+    const uint64_t recovered = restored_get(node).time_s;
     struct moment_search search = { .tally = tally, .undone_from = INT32_MAX };
     const uint64_t edited = day_start_edited_s(node);
     uint64_t pruned = 0;

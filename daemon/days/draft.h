@@ -35,8 +35,5 @@ struct draft_swept {
 };
 /* Delete the drafts that are signed or will never be. */
 enum status draft_sweep(struct node *node, struct draft_swept *out) MUST_CHECK;
-/* Return when this directory last finished a recovery, by its own clock, or 0 if it never
- * has. */
-uint64_t draft_recovered_s(struct node *node);
 
 #endif

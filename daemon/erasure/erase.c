@@ -6,7 +6,6 @@
 #include "daemon/dissolution/dissolution.h"
 #include "daemon/erasure/files.h"
 #include "daemon/erasure/purge.h"
-#include "daemon/erasure/recovered.h"
 #include "daemon/gate/erased_trail.h"
 #include "daemon/gate/gate.h"
 #include "daemon/gate/membership.h"
@@ -21,6 +20,7 @@
 #include "daemon/records/gone.h"
 #include "daemon/records/reminders.h"
 #include "daemon/records/removals.h"
+#include "daemon/records/restored.h"
 #include "daemon/transfers/departures.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/transfers/transfers.h"
@@ -284,7 +284,8 @@ static enum status continue_pass(struct node *node)
     if (status != OK || (status = rolls_forget_erased(node, erased->pass.roll)) != OK ||
         (status = reviews_forget_erased(node, PURGE_ROWS, erased->pass.review)) != OK)
         return status;
-    return recovered_forget_erased(node);
+    /* Before version 1.5.0, the report listed ids. */
+    return restored_get(node).time_s == 0 ? OK : restored_put(node, restored_get(node));
 }
 
 static bool purge_slice(struct node *node, struct job *job)

@@ -7,18 +7,7 @@
 #define CHAPTERD_ERASURE_FORMER_H
 
 #include "daemon/gate/ended.h"
-
-#define FORMER_YEARS_MAX 100
-
-struct former_rule {
-    uint64_t years; /* 0: the rule is off */
-    uint64_t epoch;
-    uint64_t confirmed_seq; /* the operator saw a preview of the records up to here */
-    uint64_t applied;       /* the date on which the job last finished; 0: it has not */
-    uint64_t erased;        /* members erased since the rule was set */
-    uint64_t unconfirmed;   /* members that the last job left for the operator to confirm */
-    uint64_t agreed; /* 0: an older version set the rule, and counted from the last change */
-};
+#include "daemon/own/retention.h"
 
 /* Dates are in days since 1970. */
 struct former {

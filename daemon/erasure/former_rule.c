@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* former_rule.c - Store the rule, and run the job that surveys and erases former members. */
+/* former_rule.c - Run the job that surveys and erases former members. */
 #include "daemon/erasure/former_rule.h"
 #include "daemon/erasure/erase.h"
 #include "daemon/erasure/former.h"
@@ -7,19 +7,18 @@
 #include "daemon/own/horizon.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/restored.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"
-#include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <stdlib.h>
 
 #define ERASURES_PER_SLICE 256
-#define RULE_NUMBERS 6
 
 struct former_job {
     struct job job;
@@ -31,54 +30,12 @@ struct former_job {
     uint64_t erased_before; /* before the slice, in case its turn is dropped */
 };
 
-/* --- the rule ----------------------------------------------------------------------------- */
-
-/* Stored as [years, epoch, confirmed_seq, applied, erased, unconfirmed]. */
-enum status former_rule_get(struct node *node, struct former_rule *out_rule)
+bool former_rule_is_paused(struct node *node, const struct former_rule *rule)
 {
-    struct store_txn *txn = turn_read(node);
-    struct mp_reader reader;
-    struct slice value;
-    enum status status;
+    const struct restored report = restored_get(node);
 
-    *out_rule = (struct former_rule){ .years = 0 };
-    if (txn == NULL)
-        return node->turn->error;
-    if ((status = store_get_meta(txn, META_FORMER_RULE, &value)) != OK)
-        return status == NOT_FOUND ? OK : status;
-    mp_reader_init(&reader, value);
-    mp_read_array_exact(&reader, RULE_NUMBERS);
-    out_rule->years = mp_read_uint(&reader, FORMER_YEARS_MAX);
-    out_rule->epoch = mp_read_uint(&reader, UINT64_MAX);
-    out_rule->confirmed_seq = mp_read_uint(&reader, UINT64_MAX);
-    out_rule->applied = mp_read_uint(&reader, INT32_MAX);
-    out_rule->erased = mp_read_uint(&reader, UINT64_MAX);
-    out_rule->unconfirmed = mp_read_uint(&reader, UINT64_MAX);
-    return mp_reader_finish(&reader) == OK
-               ? store_get_meta_uint(txn, META_FORMER_AGREED, &out_rule->agreed)
-               : STORE_DAMAGED;
-}
-
-static enum status put_rule(struct node *node, const struct former_rule *rule)
-{
-    const uint64_t numbers[RULE_NUMBERS] = { rule->years,   rule->epoch,  rule->confirmed_seq,
-                                             rule->applied, rule->erased, rule->unconfirmed };
-    uint8_t bytes[1 + 9 * RULE_NUMBERS];
-    struct mp_writer writer;
-
-    if (turn_write(node) == NULL)
-        return node->turn->error;
-    mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, RULE_NUMBERS);
-    for (size_t i = 0; i < RULE_NUMBERS; i++)
-        mp_write_uint(&writer, numbers[i]);
-    return turn_check(
-        node, store_put_meta(&node->turn->txn, META_FORMER_RULE, mp_writer_bytes(&writer)));
-}
-
-bool former_rule_is_paused(const struct node *node, const struct former_rule *rule)
-{
-    return rule->years != 0 && rule->epoch != feeds_own_mark(node)->epoch;
+    return rule->years != 0 && rule->epoch != feeds_own_mark(node)->epoch &&
+           (!report.has_settings || restored_is_recent(node, report.time_s));
 }
 
 /* --- the job ------------------------------------------------------------------------------ */
@@ -122,7 +79,7 @@ static bool erase_some(struct node *node, struct former_job *job, struct former_
         rule->applied = (uint64_t)job->survey.today;
         rule->unconfirmed = job->unconfirmed;
     }
-    return put_rule(node, rule) == OK && ended;
+    return retention_put(node, rule) == OK && ended;
 }
 
 /* A job that has to stop leaves `applied` alone, so daily.c starts it again. */
@@ -136,7 +93,7 @@ static bool former_slice(struct node *node, struct job *base)
     enum status status;
 
     job->erased_before = job->erased;
-    if (turn_check(node, former_rule_get(node, &rule)) != OK)
+    if (turn_check(node, retention_get(node, &rule)) != OK)
         return false;
     if (rule.years == 0 || former_rule_is_paused(node, &rule) || today == 0 ||
         signing_ready(node, &error, &remedy) != OK)
@@ -192,11 +149,10 @@ enum status former_rule_set(struct node *node, unsigned years, uint64_t confirme
 {
     const struct former_rule rule = { .years = years,
                                       .epoch = feeds_own_mark(node)->epoch,
-                                      .confirmed_seq = confirmed_seq };
-    enum status status = put_rule(node, &rule);
+                                      .confirmed_seq = confirmed_seq,
+                                      .agreed = 1 };
+    const enum status status = retention_put(node, &rule);
 
-    if (status == OK)
-        status = turn_check(node, store_put_meta_uint(&node->turn->txn, META_FORMER_AGREED, 1));
     if (status != OK || years == 0)
         return status;
     for (struct job *job = node->jobs->first; job != NULL; job = job->next)
@@ -212,7 +168,7 @@ void former_rule_plan(struct node *node, int32_t today)
 {
     struct former_rule rule;
 
-    if (former_rule_get(node, &rule) == OK && rule.years != 0 &&
+    if (retention_get(node, &rule) == OK && rule.years != 0 &&
         !former_rule_is_paused(node, &rule) && rule.applied != (uint64_t)today)
         (void)jobs_once(node, &job_former, sizeof(struct former_job));
 }

@@ -17,6 +17,7 @@
 #include "daemon/gate/origin.h"
 #include "daemon/gate/policy.h"
 #include "daemon/gate/returns.h"
+#include "daemon/gate/uncertain.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/horizon.h"
@@ -41,6 +42,7 @@ static enum status store(struct node *node, const struct write_op *op, const cha
     enum status status = write_admitted(node, op, who, published, result);
 
     if (status != OK || (status = member_index_note(node, op, result->id)) != OK ||
+        (status = uncertain_note(node, op, result->id)) != OK ||
         (status = ended_note(node, op, result)) != OK)
         return status;
     node->linked->changed |= !node->self->is_hq;

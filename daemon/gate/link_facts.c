@@ -70,6 +70,8 @@ struct link_terms link_facts_terms(struct node *node, const struct linked_person
         hq_link_of(history_text(values, HQ_LINK_FIELD)) == HQ_LINK_ENDED &&
         history_text(values, LAYER_OWN "status").size == 0)
         terms.ended_before = 0;
+    if (year_of(node).unconfirmed)
+        terms.ended_before = 0;
     return terms;
 }
 

@@ -478,7 +478,8 @@ static bool needs_scan(const struct node *node, int32_t today)
     const struct year year = year_of(node);
 
     return today != survey->today || year.ends != survey->all.year.ends ||
-           year.grace_days != survey->all.year.grace_days || lapse_survey_is_outdated(node);
+           year.grace_days != survey->all.year.grace_days ||
+           year.unconfirmed != survey->all.year.unconfirmed || lapse_survey_is_outdated(node);
 }
 
 static enum status note_survey(struct node *node, int32_t ahead)

@@ -69,7 +69,8 @@ enum status tiers_preset_set(struct node *node, bool minimal)
     return status == OK ? turn_check(node, publish(node)) : status;
 }
 
-enum status tiers_preset_recall(struct node *node)
+/* R26.3 */
+static enum status recall(struct node *node)
 {
     if (node->tier_config->minimal || !tiers_preset_is_published(node, node->feeds->own))
         return OK;
@@ -88,7 +89,7 @@ void tiers_preset_turn(struct node *node)
         return;
     if (node->tier_config->minimal != tiers_preset_is_published(node, node->feeds->own) &&
         (signing_ready(node, &error, &remedy) != OK || day_start_holds(node) ||
-         tiers_preset_recall(node) != OK || turn_check(node, publish(node)) != OK))
+         recall(node) != OK || turn_check(node, publish(node)) != OK))
         return;
     node->tier_config->preset_checked = seq;
 }

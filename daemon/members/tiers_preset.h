@@ -18,8 +18,6 @@ struct node;
 /* Switch the preset on or off, and start rewriting the members.  The node must be able to
  * sign. */
 enum status tiers_preset_set(struct node *node, bool minimal) MUST_CHECK;
-/* Apply the preset if this node's feed has it and the directory does not (R26.3). */
-enum status tiers_preset_recall(struct node *node) MUST_CHECK;
 void tiers_preset_turn(struct node *node);
 bool tiers_preset_is_published(struct node *node, uint32_t feed);
 /* Write the key "withholding" with the codes of the chapters that have the preset, unless there

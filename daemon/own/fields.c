@@ -281,9 +281,17 @@ static void give_tiers(struct write_scratch *scratch)
 
     organization =
         field_is(scratch, "kind", &kind) && member_kind_of(kind) == KIND_ORGANIZATION;
-    for (size_t i = 0; i < scratch->field_count; i++)
-        scratch->fields[i].tier = tiers_of_value(scratch->tier_config, scratch->fields[i].name,
-                                                 scratch->fields[i].raw, organization);
+    for (size_t i = 0; i < scratch->field_count; i++) {
+        struct write_field *field = &scratch->fields[i];
+        const enum tier before = field->old_raw.size != 0 ? field->old_tier : TIER_CHAPTER;
+
+        field->tier =
+            tiers_of_value(scratch->tier_config, field->name, field->raw, organization);
+        /* R26.8 */
+        if (scratch->tier_config->unconfirmed && field->tier < before &&
+            !tiers_is_fixed(field->name))
+            field->tier = before;
+    }
 }
 
 bool fields_merge(struct write_scratch *scratch, struct slice fields,

@@ -11,6 +11,7 @@
 #include "proto/record.h"
 
 #define HISTORY_BY_TRANSFER "transfer" /* the author of changes made by a transfer */
+#define HISTORY_BY_RECOVERY "recovery"
 #define HISTORY_BY_HQ "headquarters" /* the same for a linked member who follows HQ's record */
 #define HISTORY_BY_ANSWER "chapters" /* the same for the answers in HQ's record */
 #define HISTORY_OP_MARK "import" /* an entry that marks the one before it (members/imports.h) */

@@ -193,6 +193,8 @@ enum lapse_verdict lapse_rule_judge(const struct lapse_rule *rule, struct lapse_
 {
     if (!ends_before(rule, member, rule->date))
         return member.expires < rule->date ? LAPSE_IN_GRACE : LAPSE_VALID;
-    return expired_with_many(rule, member) || changed_with_many(rule, member) ? LAPSE_WAITS
-                                                                              : LAPSE_DUE;
+    return rule->year.unconfirmed || expired_with_many(rule, member) ||
+                   changed_with_many(rule, member)
+               ? LAPSE_WAITS
+               : LAPSE_DUE;
 }

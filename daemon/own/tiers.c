@@ -87,42 +87,22 @@ enum tier tiers_of_value(const struct tier_config *tier_config, struct slice fie
                           organization);
 }
 
-bool tiers_is_followed(const struct tier_config *tier_config, struct slice field)
-{
-    for (size_t i = 0; i < tier_config->count; i++)
-        if (slice_is_text(field, tier_config->choices[i].field))
-            return tier_config->choices[i].followed;
-    return false;
-}
-
 static int compare_choices(const void *a, const void *b)
 {
     return strcmp(((const struct tier_choice *)a)->field,
                   ((const struct tier_choice *)b)->field);
 }
 
-static enum status store_followed(struct node *node)
+void tiers_write(const struct tier_config *tier_config, struct mp_writer *writer)
 {
-    const struct tier_config *tier_config = node->tier_config;
-    uint8_t bytes[TIERS_SIZE_MAX];
-    struct mp_writer writer;
-    size_t count = 0;
-
+    mp_write_map(writer, tier_config->count);
     for (size_t i = 0; i < tier_config->count; i++)
-        count += tier_config->choices[i].followed;
-    mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, count);
-    for (size_t i = 0; i < tier_config->count; i++)
-        if (tier_config->choices[i].followed)
-            mp_write_text(&writer, tier_config->choices[i].field);
-    return writer.status == OK
-               ? store_put_meta(&node->turn->txn, META_TIERS_FOLLOWED, mp_writer_bytes(&writer))
-               : writer.status;
+        mp_write_key_uint(writer, tier_config->choices[i].field,
+                          (uint64_t)tier_config->choices[i].tier);
 }
 
-static enum status store_choices(struct node *node)
+enum status tiers_store(struct node *node)
 {
-    const struct tier_config *tier_config = node->tier_config;
     uint8_t bytes[TIERS_SIZE_MAX];
     struct mp_writer writer;
     enum status status;
@@ -130,18 +110,16 @@ static enum status store_choices(struct node *node)
     if (turn_write(node) == NULL)
         return node->turn->error;
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_map(&writer, tier_config->count);
-    for (size_t i = 0; i < tier_config->count; i++)
-        mp_write_key_uint(&writer, tier_config->choices[i].field,
-                          (uint64_t)tier_config->choices[i].tier);
-    if (writer.status != OK)
-        return writer.status;
-    status = store_put_meta(&node->turn->txn, META_TIERS, mp_writer_bytes(&writer));
-    return status == OK ? store_followed(node) : status;
+    tiers_write(node->tier_config, &writer);
+    if ((status = writer.status) == OK)
+        status = store_put_meta(&node->turn->txn, META_TIERS, mp_writer_bytes(&writer));
+    return status == OK ? store_put_meta_uint(&node->turn->txn, META_UNCONFIRMED,
+                                              node->tier_config->unconfirmed)
+                        : status;
 }
 
-static enum status choose(struct node *node, struct slice field, bool tier_given,
-                          enum tier tier, bool followed, const char **out_error)
+enum status tiers_choose(struct node *node, struct slice field, bool tier_given, enum tier tier,
+                         const char **out_error)
 {
     struct tier_config *tier_config = node->tier_config;
     const enum tier of_persons = tiers_of_field(tier_config, field, false);
@@ -165,28 +143,15 @@ static enum status choose(struct node *node, struct slice field, bool tier_given
             (void)slice_copy_text(field, choice->field, sizeof choice->field);
         }
         choice->tier = tier;
-        choice->followed = followed;
     }
     qsort(tier_config->choices, tier_config->count, sizeof tier_config->choices[0],
           compare_choices);
     if (tiers_of_field(tier_config, field, false) > of_persons ||
         tiers_of_field(tier_config, field, true) > of_organizations)
         tier_config->narrows = true;
-    if ((status = store_choices(node)) != OK)
+    if ((status = tiers_store(node)) != OK)
         return objection(turn_check(node, status), "cannot write to the database", out_error);
     return OK;
-}
-
-enum status tiers_choose(struct node *node, struct slice field, bool tier_given, enum tier tier,
-                         const char **out_error)
-{
-    return choose(node, field, tier_given, tier, false, out_error);
-}
-
-enum status tiers_choose_followed(struct node *node, struct slice field, enum tier tier,
-                                  const char **out_error)
-{
-    return choose(node, field, true, tier, true, out_error);
 }
 
 enum status tiers_begin_classes(struct node *node)
@@ -201,7 +166,7 @@ enum status tiers_begin_classes(struct node *node)
     return status;
 }
 
-static enum status read_choices(struct slice value, struct tier_config *tier_config)
+enum status tiers_read(struct slice value, struct tier_config *tier_config)
 {
     struct slice last = SLICE_NONE;
     struct mp_reader reader;
@@ -216,7 +181,6 @@ static enum status read_choices(struct slice value, struct tier_config *tier_con
         if (!slice_copy_text(mp_read_key(&reader, &last), choice->field, sizeof choice->field))
             return STORE_DAMAGED;
         choice->tier = (enum tier)mp_read_uint(&reader, TIER_CHAPTER);
-        choice->followed = false;
         /* The field may have been a custom one when its tier was chosen. */
         kept += tiers_may_choose(tier_config, slice_of_text(choice->field));
     }
@@ -226,46 +190,29 @@ static enum status read_choices(struct slice value, struct tier_config *tier_con
     return OK;
 }
 
-static enum status read_followed(struct slice value, struct tier_config *tier_config)
-{
-    struct mp_reader reader;
-    size_t count;
-
-    mp_reader_init(&reader, value);
-    count = mp_read_array(&reader, TIER_CHOICES_MAX);
-    for (size_t i = 0; i < count && reader.status == OK; i++) {
-        struct tier_choice *choice = find(tier_config, mp_read_str(&reader, FIELD_NAME_MAX));
-
-        if (choice != NULL)
-            choice->followed = true;
-    }
-    return mp_reader_finish(&reader) == OK ? OK : STORE_DAMAGED;
-}
-
 enum status tiers_load(struct node *node, struct store_txn *txn)
 {
     struct tier_config *tier_config = node->tier_config;
     uint64_t minimal = 0;
     uint64_t narrow = 0;
+    uint64_t unconfirmed = 0;
     struct slice value;
     enum status status;
 
     tier_config->count = 0;
     if ((status = store_get_meta_uint(txn, META_TIERS_NARROW, &narrow)) != OK ||
+        (status = store_get_meta_uint(txn, META_UNCONFIRMED, &unconfirmed)) != OK ||
         (status = store_get_meta_uint(txn, META_TIERS_MINIMAL, &minimal)) != OK)
         return status;
     tier_config->minimal = minimal != 0;
+    tier_config->unconfirmed = unconfirmed != 0;
     tier_config->preset_checked = 0;
     tier_config->classes_checked = 0;
     tier_config->narrows = narrow != 0;
     tier_config->has_classes = store_get_meta(txn, META_TIERS_CLASSES, &value) == OK;
     status = store_get_meta(txn, META_TIERS, &value);
     if (status == OK)
-        status = read_choices(value, tier_config);
-    if (status == OK)
-        status = store_get_meta(txn, META_TIERS_FOLLOWED, &value);
-    if (status == OK)
-        status = read_followed(value, tier_config);
+        status = tiers_read(value, tier_config);
     if (status != OK && status != NOT_FOUND)
         return status;
     if ((status = store_get_meta_uint(txn, META_TIERS_REACHED,

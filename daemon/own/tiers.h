@@ -17,7 +17,6 @@ struct store_txn;
 struct tier_choice {
     char field[FIELD_NAME_MAX + 1];
     enum tier tier;
-    bool followed; /* chosen by a recovery, and not yet confirmed by the chapter */
 };
 
 struct tier_config {
@@ -25,6 +24,8 @@ struct tier_config {
     size_t count;
     /* the preset "minimal" applies, so only the fixed fields are in tier federation */
     bool minimal;
+    /* A recovery found no record of the settings, and the operator has not confirmed them. */
+    bool unconfirmed;
     bool has_classes; /* HQ has declared classes, so member_class is not a custom field */
     uint64_t preset_checked;  /* the feed's sequence number when it last matched `minimal` */
     uint64_t classes_checked; /* the sequence number of HQ's feed when its classes were read */
@@ -53,14 +54,14 @@ bool tiers_is_fixed(struct slice field);
 bool tiers_may_choose(const struct tier_config *tier_config, struct slice field);
 /* Put member_class into tier hq, because HQ has declared classes. */
 enum status tiers_begin_classes(struct node *node) MUST_CHECK;
-/* Return true if a recovery chose the field's tier and the chapter has not set it since. */
-bool tiers_is_followed(const struct tier_config *tier_config, struct slice field);
 /* Set a field's tier, or reset it to the default if `tier_given` is false.  On failure,
  * `*out_error` is a message for the user. */
 enum status tiers_choose(struct node *node, struct slice field, bool tier_given, enum tier tier,
                          const char **out_error) MUST_CHECK;
-/* Set a field's tier on behalf of a recovery.  The operator is reminded until they set it. */
-enum status tiers_choose_followed(struct node *node, struct slice field, enum tier tier,
-                                  const char **out_error) MUST_CHECK;
+/* Write the choices as the map {field: tier}, or read such a map. */
+void tiers_write(const struct tier_config *tier_config, struct mp_writer *writer);
+enum status tiers_read(struct slice value, struct tier_config *tier_config) MUST_CHECK;
+/* Store this node's choices, and whether they are confirmed. */
+enum status tiers_store(struct node *node) MUST_CHECK;
 
 #endif

@@ -362,7 +362,7 @@ static enum status put_again(struct node *node, struct change change, uint64_t *
         status = append_history(node, change.id,
                                 value_is_removal(change.value[TIER_FEDERATION]) ? "remove again"
                                                                                 : "put again",
-                                "recovery", node->batch->seq + 1);
+                                HISTORY_BY_RECOVERY, node->batch->seq + 1);
     if (status == OK && (status = put_row(node, &change)) == OK)
         *out_seq = change.seq;
     return status;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* year.c - Read the membership year, and compute with days of the year. */
 #include "daemon/own/year.h"
+#include "daemon/own/tiers.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
@@ -102,6 +103,7 @@ void year_load(struct node *node, struct store_txn *txn)
     if ((read_own(node, txn, &settings) == OK && (status == OK || status == NOT_FOUND)) ||
         node->turn->number == 0)
         *node->year = resolve(settings, node->self->is_hq ? NULL : &hq);
+    node->year->unconfirmed = node->tier_config->unconfirmed;
 }
 
 enum status year_settings(struct node *node, struct year_settings *out_own)

@@ -517,15 +517,6 @@ enum status erased_not_presumed(struct node *node, const uint8_t id[ID_SIZE])
     return store_delete_erased(&node->turn->txn, ERASED_ID, hash);
 }
 
-static enum status count_presumed(struct node *node)
-{
-    uint64_t count = 0;
-    enum status status = store_get_meta_uint(&node->turn->txn, META_PRESUMED, &count);
-
-    return status == OK ? store_put_meta_uint(&node->turn->txn, META_PRESUMED, count + 1)
-                        : status;
-}
-
 /* A running pass goes on, because it would never end if every erasure restarted it. */
 enum status erased_ask_pass(struct node *node, uint64_t seq)
 {
@@ -586,8 +577,7 @@ static enum status presume(struct node *node, const uint8_t id[ID_SIZE],
         (!erased_is_by_rule(node, id) &&
          (status = erased_note_traits(node, id, values, ERASED_BY_RECOVERY)) != OK) ||
         (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
-        (status = erased_note_id(node, id, ERASED_BY_RECOVERY, purge_seq(node, id))) != OK ||
-        (status = count_presumed(node)) != OK)
+        (status = erased_note_id(node, id, ERASED_BY_RECOVERY, purge_seq(node, id))) != OK)
         return status;
     node->erased->any = true;
     return erased_ask_pass(node, 0);

@@ -3,6 +3,7 @@
  *
  *   "source" -> [location, every, set, tried, begun, read, stop, undone, options, notes] */
 #include "daemon/records/list_source.h"
+#include "daemon/records/restored.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
@@ -138,6 +139,8 @@ enum status list_source_end(struct node *node, struct slice notes, enum source_s
     source->stop = stop;
     if (stop == STOP_NONE)
         source->read_s = source->tried_s;
+    if (stop == STOP_NONE && restored_trust_list(node) != OK)
+        return node->turn->error;
     copy_map(&source->notes, notes);
     return save(node);
 }

@@ -221,7 +221,8 @@ bool retained_outlasts_horizon(const char *origin, const struct change *row)
     return !BUG(DECISION_BEHIND_HORIZON) &&
            (row->type == RECORD_ERASURE || row->type == RECORD_REMINDER ||
             row->type == RECORD_ARRIVAL || row->type == RECORD_DEPARTURE ||
-            row->type == RECORD_SHARE ||
+            row->type == RECORD_SHARE || row->type == RECORD_REVOCATION ||
+            row->type == RECORD_LOCAL_SETTINGS ||
             (row->type == RECORD_CHAPTER && strcmp(origin, "hq") == 0 &&
              custody_rank(row->value[TIER_FEDERATION]) != 0));
 }

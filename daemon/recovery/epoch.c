@@ -32,6 +32,19 @@
 
 /* --- what is durable ---------------------------------------------------------------------- */
 
+/* A backup has a date.  For any other copy, take the last time that the node had stored. */
+static enum status find_copy_time(struct node *node, struct store_txn *txn)
+{
+    uint64_t *time_s = &node->recovery->copy_s;
+    enum status status = store_get_meta_uint(txn, META_RESTORED, time_s);
+
+    if (status == OK && *time_s == 0)
+        status = store_get_meta_uint(
+            txn, node->signing->own_epoch.wanted != 0 ? META_COPY_TIME : META_CLOCK_TRUSTED,
+            time_s);
+    return status;
+}
+
 enum status epoch_load(struct node *node, struct store_txn *txn)
 {
     struct epoch_own own = { .instance = 0 };
@@ -54,9 +67,10 @@ enum status epoch_load(struct node *node, struct store_txn *txn)
     own.reason = (enum epoch_reason)reason;
     node->signing->own_epoch = own;
     node->signing->epoch_first = first;
-    if (node->signing->began_ms == 0)
-        node->signing->began_ms = clock_boot_ms();
-    return OK;
+    if (node->signing->began_ms != 0)
+        return OK;
+    node->signing->began_ms = clock_boot_ms();
+    return find_copy_time(node, txn);
 }
 
 /* R21.5 */
@@ -77,9 +91,10 @@ static enum status recover(struct node *node, enum epoch_reason reason)
     own.from_seq = mine->seq;
     if ((status = signing_put(node, &own)) != OK)
         return status;
-    status = store_put_meta_uint(&node->turn->txn, META_PRESUMED, 0);
-    if (status == OK && is_first)
+    if (is_first)
         status = store_put_meta_uint(&node->turn->txn, META_RECOVERY_HORIZON, mine->horizon);
+    if (status == OK)
+        status = store_put_meta_uint(&node->turn->txn, META_COPY_TIME, node->recovery->copy_s);
     if (status != OK)
         return turn_check(node, status);
     node->recovery->ask_at_ms = turn_now(node);
@@ -332,7 +347,7 @@ static void begin(struct node *node)
 {
     const enum epoch_reason reason = node->signing->own_epoch.reason;
 
-    if (turn_check(node, rejoin_begin(node)) != OK)
+    if (turn_check(node, rejoin_begin(node, node->recovery->copy_s)) != OK)
         return;
     node->signing->phase = EPOCH_SIGNING;
     node->signing->locked_out = false;

@@ -7,19 +7,23 @@
 #include "daemon/recovery/reissue.h"
 #include "daemon/gate/gate.h"
 #include "daemon/gate/trail.h"
+#include "daemon/gate/uncertain.h"
 #include "daemon/members/lapse.h"
 #include "daemon/members/merge.h"
-#include "daemon/members/tiers_follow.h"
+#include "daemon/members/tiers_narrow.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
+#include "daemon/own/revocations.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/gone.h"
 #include "daemon/records/presumption.h"
+#include "daemon/records/restored.h"
 #include "daemon/records/retained.h"
 #include "daemon/records/rows.h"
 #include "daemon/recovery/rescue.h"
+#include "daemon/recovery/settings.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -68,7 +72,7 @@ static enum status reissue_narrowed(struct node *node, struct change *change, ui
         before[TIER_CHAPTER] = slice_of(own, stored.size);
     }
     if ((status != OK && status != NOT_FOUND) ||
-        (status = tiers_follow_narrow(node->tier_config, before, values, narrowed)) != OK ||
+        (status = tiers_narrow(node->tier_config, before, values, narrowed)) != OK ||
         (status = store_put_private(&node->turn->txn, change->id, narrowed[TIER_CHAPTER])) !=
             OK)
         return status;
@@ -287,7 +291,7 @@ static enum status judge_surplus(struct node *node, const struct change *row,
     out->presumed = erased == ERASED_PRESUMED;
     out->with_hq = state->tiers & row->tiers & TIERS_HQ;
     out->verdict = SURPLUS_NONE;
-    if (is_by_another_key(node, row))
+    if (is_by_another_key(node, row) || row->type == RECORD_LOCAL_SETTINGS)
         return OK;
     /* R21.24 a */
     if ((out->erased && !value_is_removal(row->value[TIER_FEDERATION])) ||
@@ -302,7 +306,9 @@ static enum status judge_surplus(struct node *node, const struct change *row,
         return OK;
     const int rank = out->held ? retained_compare_rank(row, &out->row) : 0;
 
-    if (row->type == RECORD_TALLY || row->type == RECORD_SHARE) /* never removed or replaced */
+    if (row->type == RECORD_TALLY || row->type == RECORD_SHARE ||
+        row->type == RECORD_REVOCATION) /* never removed or replaced */
+
         out->verdict = out->held ? SURPLUS_NONE : SURPLUS_REISSUE;
     else if (!out->held && out->former.epoch == 0 && outlasts_horizon(node, row, state))
         out->verdict = SURPLUS_REISSUE;
@@ -345,6 +351,14 @@ static enum status remove_departed(struct node *node, const struct change *row,
     return gate_apply(node, &op, HISTORY_BY_TRANSFER, &result);
 }
 
+/* An offer without tier hq leaves the record with older values there. */
+static enum status note_uncertain(struct node *node, const struct change *row,
+                                  const struct outlook *outlook)
+{
+    return outlook->with_hq ? uncertain_end(node, row->id)
+                            : uncertain_begin(node, row->id, row->seq);
+}
+
 static enum status reissue_row(struct node *node, const struct change *row,
                                const struct store_retained *state,
                                const struct outlook *outlook)
@@ -356,6 +370,7 @@ static enum status reissue_row(struct node *node, const struct change *row,
     if (status == OK && outlook->presumed && !value_is_removal(row->value[TIER_FEDERATION]))
         status = erased_not_presumed(node, row->id);
     if (status != OK || (status = lapse_recover(node, row)) != OK ||
+        (status = note_uncertain(node, row, outlook)) != OK ||
         (status = remove_departed(node, row, state)) != OK)
         return status;
     node->turn->counters.reissued++;
@@ -369,6 +384,8 @@ static enum status look_at(struct node *node, const struct change *row,
     struct outlook outlook;
     enum status status;
 
+    if (row->type == RECORD_LOCAL_SETTINGS)
+        return settings_merge(node, row);
     if ((state->flags & RETAINED_OWN) &&
         ((status = note_gone(node, row)) != OK || (status = erased_recall(node, row)) != OK ||
          (status = drop_private(node, row)) != OK))
@@ -386,6 +403,9 @@ static enum status look_at(struct node *node, const struct change *row,
         *out_manual = true;
         return OK;
     case SURPLUS_NOTED:
+        if ((status = note_uncertain(node, row, &outlook)) != OK)
+            return status;
+
         return remember(node, row, state->epoch, &outlook, outlook.former.put_seq);
     case SURPLUS_REISSUE:
         return reissue_row(node, row, state, &outlook);
@@ -404,6 +424,19 @@ static enum status merge_arrivals(struct node *node, const struct store_retained
         if (row.type == RECORD_MEMBER)
             status = merge_second_arrival(node, row.id);
     return status;
+}
+
+static enum status after_surplus(struct node *node, const struct store_retained *state)
+{
+    struct restored report = restored_get(node);
+    enum status status = revocations_apply(node);
+
+    if (status == OK && report.went_back_s != 0 && !report.missed &&
+        !(state->flags & RETAINED_OWN)) {
+        report.missed = report.doubts_list = true;
+        status = restored_put(node, report);
+    }
+    return status == OK ? merge_arrivals(node, state) : status;
 }
 
 static enum status look_through(struct node *node, const struct store_retained *state,
@@ -433,7 +466,7 @@ static enum status look_through(struct node *node, const struct store_retained *
         status = rows_status(rows);
     rows_close(&rows);
     if (status == OK && node->turn->counters.reissued != before)
-        status = merge_arrivals(node, state);
+        status = after_surplus(node, state);
     /* R23.7: if HQ's tally came back, a heartbeat that named the previous head would deny that
      * count date. */
     if (status == OK && node->self->is_hq)

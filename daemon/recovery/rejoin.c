@@ -7,14 +7,17 @@
 #include "daemon/recovery/rejoin.h"
 #include "daemon/core/census.h"
 #include "daemon/gate/gate.h"
+#include "daemon/gate/origin.h"
+#include "daemon/gate/uncertain.h"
 #include "daemon/members/lapse.h"
-#include "daemon/members/tiers_follow.h"
 #include "daemon/own/batch.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
+#include "daemon/records/restored.h"
 #include "daemon/records/retained.h"
 #include "daemon/records/rows.h"
 #include "daemon/records/today.h"
+#include "daemon/recovery/settings.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -33,15 +36,6 @@ static const uint8_t empty_map[] = { 0x80 };
 
 static const uint8_t nil[] = { 0xc0 };
 
-/* What the operator needs to know about a recovery.  Stored under META_RECOVERED. */
-struct report {
-    uint64_t refilled; /* members whose current tier hq value was lost */
-    uint8_t refilled_ids[RECOVERED_IDS_MAX][ID_SIZE]; /* the first few of those */
-    uint64_t maybe_older; /* members changed since the copy; tier chapter may be stale */
-    uint8_t ids[RECOVERED_IDS_MAX][ID_SIZE]; /* the first few of those */
-    bool forgotten; /* someone may have joined and been erased since the copy */
-};
-
 struct rejoin {
     struct node *node;
     struct node_feed *feed;
@@ -52,7 +46,6 @@ struct rejoin {
     uint64_t known;      /* last sequence number that this directory had itself */
     uint64_t closed_seq;
     struct digest_sum hq_sum;
-    struct report report;
     /* the records to write again */
     uint8_t (*ids)[ID_SIZE];
     size_t count, capacity;
@@ -85,16 +78,21 @@ static enum status find_hq(struct rejoin *rejoin, const struct change *federatio
     return status == NOT_FOUND ? OK : status;
 }
 
-static void note_maybe_older(struct rejoin *rejoin, const struct change *change)
+/* Rebuild the local notes about a record that has changed since the copy.  A member who is new
+ * here may have been entered by hand, so no list may lapse or remove them before it has had
+ * them. */
+static enum status note_missed(struct node *node, const struct change *change)
 {
-    struct report *report = &rejoin->report;
+    struct store_txn *txn = &node->turn->txn;
+    const enum status status = lapse_recover(node, change);
+    struct slice local;
 
-    if (change->type != RECORD_MEMBER || value_is_removal(change->value[TIER_FEDERATION]) ||
-        change->seq <= rejoin->known)
-        return;
-    if (report->maybe_older < RECOVERED_IDS_MAX)
-        memcpy(report->ids[report->maybe_older], change->id, ID_SIZE);
-    report->maybe_older++;
+    if (status != OK || change->type != RECORD_MEMBER ||
+        value_is_removal(change->value[TIER_FEDERATION]) ||
+        origin_get(txn, change->id) != ORIGIN_UNNOTED ||
+        store_get_private(txn, change->id, &local) == OK)
+        return status;
+    return origin_put(txn, change->id, ORIGIN_OUTSIDE);
 }
 
 /* Copy a record into the new generation.  If its tier hq is missing, it is written again
@@ -139,9 +137,8 @@ static enum status look_at_rows(struct rejoin *rejoin)
     if (rows == NULL)
         return NO_MEMORY;
     while (status == OK && rows_next(rows, &change)) {
-        note_maybe_older(rejoin, &change);
         if (change.seq > rejoin->known)
-            status = lapse_recover(rejoin->node, &change);
+            status = note_missed(rejoin->node, &change);
         if (status == OK && rejoin->fresh != 0)
             status = take_over(rejoin, &change);
     }
@@ -212,17 +209,6 @@ static enum status unite(struct rejoin *rejoin)
     return store_put_sum(&node->turn->txn, rejoin->fresh, TIER_HQ, &rejoin->hq_sum);
 }
 
-/* Offices and income are not reported, because their values in tier hq never change.  Any value
- * that is found is current, and a missing one shows in the record itself. */
-static void note_refilled(struct report *report, const struct change *change)
-{
-    if (change->type != RECORD_MEMBER || value_is_removal(change->value[TIER_FEDERATION]))
-        return;
-    if (report->refilled < RECOVERED_IDS_MAX)
-        memcpy(report->refilled_ids[report->refilled], change->id, ID_SIZE);
-    report->refilled++;
-}
-
 static bool has_hq_value(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
                          struct store_row *out_row)
 {
@@ -266,44 +252,41 @@ static enum status put_once_more(struct rejoin *rejoin, const uint8_t id[ID_SIZE
     memcpy(values[1], last.data, last.size);
     change.value[TIER_FEDERATION] = slice_of(values[0], row.value[TIER_FEDERATION].size);
     change.value[TIER_HQ] = slice_of(values[1], last.size);
-    note_refilled(&rejoin->report, &change);
-    if ((status = gate_reissue(node, &change, &put.put_seq)) != OK)
+    if ((status = gate_reissue(node, &change, &put.put_seq)) != OK ||
+        (status = uncertain_begin(node, id, put.seq)) != OK)
         return status;
     /* R21.24: this rewrite is not an edit, so a later version that a peer offers still
      * applies. */
     return store_put_offered(&node->turn->txn, id, &put);
 }
 
-static void write_ids(struct mp_writer *writer, const char *key, const uint8_t ids[][ID_SIZE],
-                      uint64_t count)
+/* An epoch that has lost nothing, such as one for new keys, keeps the earlier report. */
+static enum status store_report(struct rejoin *rejoin, uint64_t copy_s)
 {
-    if (count > RECOVERED_IDS_MAX)
-        count = RECOVERED_IDS_MAX;
-    mp_write_text(writer, key);
-    mp_write_array(writer, (size_t)count);
-    for (size_t i = 0; i < count; i++)
-        mp_write_bin(writer, ids[i], ID_SIZE);
-}
+    struct node *node = rejoin->node;
+    const struct epoch_own *own = &node->signing->own_epoch;
+    const bool is_copy = own->wanted != 0 || own->instance == 0;
+    struct restored report = restored_get(node);
+    uint64_t horizon = 0;
+    enum status status = OK;
 
-/* Store {forgotten, ids, refilled, refilled_ids, time, unsure}.  It is shown as alarms for a
- * week. */
-static enum status store_report(struct rejoin *rejoin)
-{
-    uint8_t bytes[RECOVERED_SIZE_MAX];
-    const struct report *report = &rejoin->report;
-    struct mp_writer writer;
+    report.time_s = today_stamp_s(node);
+    report.forked = node->self->is_hq && own->wanted != 0 &&
+                    rejoin->feed->replica.feed.freeze != FREEZE_NONE;
+    const bool missed = report.forked ||
+                        (rejoin->closed_seq > rejoin->known && (is_copy || rejoin->known != 0));
 
-    mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_map(&writer, 6);
-    mp_write_key_uint(&writer, "forgotten", report->forgotten);
-    write_ids(&writer, "ids", report->ids, report->maybe_older);
-    mp_write_key_uint(&writer, "refilled", report->refilled);
-    write_ids(&writer, "refilled_ids", report->refilled_ids, report->refilled);
-    mp_write_key_uint(&writer, "time", today_stamp_s(rejoin->node));
-    mp_write_key_uint(&writer, "unsure", report->maybe_older);
-    if (writer.status != OK)
-        return writer.status;
-    return store_put_meta(&rejoin->node->turn->txn, META_RECOVERED, mp_writer_bytes(&writer));
+    if (missed || own->reason == EPOCH_COPIED) {
+        report = (struct restored){ .time_s = report.time_s,
+                                    .went_back_s = report.time_s,
+                                    .copy_s = own->instance == 0 ? 0 : copy_s,
+                                    .missed = missed,
+                                    .forked = report.forked,
+                                    .doubts_list = missed || report.doubts_list };
+        status = store_get_meta_uint(&node->turn->txn, META_RECOVERY_HORIZON, &horizon);
+        report.forgotten = is_copy && feeds_own_mark(node)->horizon > horizon;
+    }
+    return status == OK ? restored_put(node, report) : status;
 }
 
 /* R21.26 */
@@ -352,22 +335,7 @@ static enum status put_own_entry(struct node *node)
     return write_roster(node, &entry);
 }
 
-/* Check whether someone may have joined after the copy was made and been erased since.  No
- * state on this node would have a trace of that person. */
-static enum status see_forgotten(struct rejoin *rejoin)
-{
-    const struct epoch_own *own = &rejoin->node->signing->own_epoch;
-    uint64_t horizon = 0;
-    const enum status status =
-        store_get_meta_uint(&rejoin->node->turn->txn, META_RECOVERY_HORIZON, &horizon);
-
-    rejoin->report.forgotten =
-        (own->wanted != 0 || own->instance == 0) &&
-        rejoin->feed->replica.feed.tier[TIER_FEDERATION].horizon > horizon;
-    return status;
-}
-
-enum status rejoin_begin(struct node *node)
+enum status rejoin_begin(struct node *node, uint64_t copy_s)
 {
     struct rejoin rejoin = { .node = node, .feed = feeds_own(node) };
     enum status status;
@@ -378,16 +346,17 @@ enum status rejoin_begin(struct node *node)
     rejoin.hq = rejoin.feed->stored.tier[TIER_HQ].generation;
     rejoin.closed_seq = rejoin.feed->replica.feed.tier[TIER_FEDERATION].seq;
     digest_sum_clear(&rejoin.hq_sum);
-    if ((status = see_forgotten(&rejoin)) == OK)
-        status = forget_offered(node);
+    status = forget_offered(node);
     if (status == OK)
         status = retained_known(node, rejoin.federation, &rejoin.known);
     if (status == OK)
+        status = store_report(&rejoin, copy_s);
+    if (status == OK)
         status = rejoin.federation != 0 ? rejoin_rows(&rejoin) : leave_hq(&rejoin);
     if (status == OK)
-        status = tiers_follow(node, rejoin.known, rejoin.closed_seq);
+        status = uncertain_forget_gone(node);
     if (status == OK)
-        status = store_report(&rejoin);
+        status = settings_recover(node);
     if (status == OK && node->self->is_hq)
         status = put_own_entry(node);
     if (status == OK)

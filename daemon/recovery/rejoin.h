@@ -9,13 +9,13 @@
 
 #include "chapterd/status.h"
 
-/* The most bytes that the report of a recovery takes in the store. */
-#define RECOVERED_SIZE_MAX (128 + 2 * RECOVERED_IDS_MAX * (ID_SIZE + 2))
+#include <stdint.h>
 
 struct node;
 
 /* Put both tiers under one generation, rewrite the records whose tier hq was lost, and sign the
- * epoch's first head.  This node's feed must be at the closed head. */
-enum status rejoin_begin(struct node *node) MUST_CHECK;
+ * epoch's first head.  This node's feed must be at the closed head.  `copy_s` is for the
+ * report. */
+enum status rejoin_begin(struct node *node, uint64_t copy_s) MUST_CHECK;
 
 #endif

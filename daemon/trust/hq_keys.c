@@ -81,7 +81,8 @@ static bool place_of(const struct node *node, struct slice bytes,
 }
 
 /* R4.12: Drop one succession from a full chain, and return the new length. The next one must be
- * by the recovery key, which needs no predecessor. `recovered` describes the one to be added. */
+ * by the recovery key, which needs no predecessor. `recovered` describes the one to be
+ * added. */
 static size_t make_room(struct hq_keys *hq_keys, bool recovered)
 {
     const size_t last = SUCCESSIONS_MAX - 1;

@@ -14,12 +14,14 @@
 
 #include <string.h>
 
+#define RECOVER_HQ "stop the daemon and run chapterd recover --dir DIR with the recovery key"
+
 static bool has_others(const struct node *node)
 {
     return node->roster->count > 1;
 }
 
-static bool signing_sound(const struct node *node)
+bool signing_sound(const struct node *node)
 {
     const struct feed_term term = signing_term(node);
 
@@ -245,6 +247,21 @@ bool signing_roster_missing(const struct node *node)
                         node->self->floor_seq) < 0;
 }
 
+/* A frozen feed is not fetched.  Its lost changes come as surplus after the recovery. */
+static bool is_catching_up(const struct node *node)
+{
+    bool waits = has_others(node) && !node->signing->hello_done;
+
+    for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        const struct replica_feed *feed = &node->feeds->list[i]->replica;
+
+        waits |= feed->feed.freeze == FREEZE_NONE &&
+                 (feed->pull[TIER_FEDERATION].active || feed->pull[TIER_HQ].active ||
+                  (feed->own && node->signing->proven_seq > feeds_own_mark(node)->seq));
+    }
+    return waits;
+}
+
 void signing_explain(const struct node *node, const char **out_error, const char **out_remedy)
 {
     static const char *const errors[EPOCH_REASON_COUNT] = {
@@ -267,8 +284,10 @@ void signing_explain(const struct node *node, const char **out_error, const char
     if (node->self->is_hq) {
         *out_error = "HQ's data directory was copied or restored, so HQ is read-only until you "
                      "recover it";
-        *out_remedy = "wait until HQ has fetched its data back from the chapters, then stop "
-                      "the daemon and run chapterd recover --dir DIR with the recovery key";
+        *out_remedy =
+            is_catching_up(node)
+                ? "wait until HQ has fetched its data back from the chapters, then " RECOVER_HQ
+                : RECOVER_HQ;
         return;
     }
     *out_error = errors[node->signing->own_epoch.reason];

@@ -61,6 +61,8 @@ int64_t signing_wait_end_ms(const struct node *node);
 /* Check whether the node has just started and may be an old copy: it has had no hello, or some
  * peer has claimed a newer head.  The wait ends after SIGN_WAIT_MS, because a peer can lie. */
 bool signing_awaits_peers(const struct node *node);
+/* Check that this node is not recovering, and has seen no reason to. */
+bool signing_sound(const struct node *node);
 /* Check whether this node may sign now. Return OK, AGAIN if it may sign soon, or REFUSED.
  * Unless the result is OK, set an error and a remedy for the user. */
 enum status signing_ready(struct node *node, const char **out_error, const char **out_remedy);

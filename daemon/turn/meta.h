@@ -10,7 +10,6 @@
 #define META_ERASE_KEY "erase_key"      /* 32-byte key for the hashes of erased data */
 #define META_PURGE_FROM "purge_from"    /* next history entry to check; 0: none */
 #define META_WITHDRAWN "withdrawn"      /* sequence number up to which fields were withdrawn */
-#define META_PRESUMED "erased_presumed" /* members that a recovery presumed erased */
 #define META_ERASED "erased."           /* + id of the erasure record: records/erased.c */
 #define META_OFFICE_GONE "office_gone." /* + hash of the holder: records/erased.c */
 #define META_RECHECK "erased_recheck"   /* 1: erased members may be in the feed */
@@ -105,7 +104,11 @@
 #define META_EPOCH_FIRST "epoch_first"   /* first sequence number of the current epoch */
 #define META_PROVEN_EPOCH "proven_epoch" /* HQ: its newest epoch that a verified head named */
 #define META_CLOSURE "closure"           /* the closure of HQ's epoch: trust/closure.h */
-#define META_RECOVERED "recovered"       /* report for the operator: recovery/rejoin.c */
+#define META_RECOVERED "recovered"       /* records/restored.c */
+#define META_COPY_TIME "copy_time"       /* when the copy was made that is being recovered */
+#define META_UNCERTAIN "uncertain."      /* + id: gate/uncertain.c */
+#define META_SETTINGS "settings"         /* recovery/settings.c */
+#define META_REVOKED "revoked."          /* + id of an unpublished record: own/revocations.c */
 /* The position of HQ's roster when this chapter joined. An older roster is out of date. */
 #define META_FLOOR_EPOCH "floor_epoch"
 #define META_FLOOR_SEQ "floor_seq"
@@ -124,10 +127,10 @@
 
 #define META_VERSION "version." /* HQ: + code: that chapter's version when HQ last stopped */
 
-#define META_TIERS "tiers"                   /* {field: tier}, as the chapter configured */
-#define META_TIERS_CLASSES "tiers_classes"   /* the classes for which members were converted */
-#define META_TIERS_MINIMAL "tiers_minimal"   /* 1: the preset "minimal" applies */
-#define META_TIERS_FOLLOWED "tiers_followed" /* [field]: those whose tier a recovery set */
+#define META_TIERS "tiers"                 /* {field: tier}, as the chapter configured */
+#define META_TIERS_CLASSES "tiers_classes" /* the classes for which members were converted */
+#define META_TIERS_MINIMAL "tiers_minimal" /* 1: the preset "minimal" applies */
+#define META_UNCONFIRMED "unconfirmed"     /* 1: a recovery found no record of the settings */
 /* 1 + the sequence number up to which records use the new tiers; 0: all do */
 #define META_TIERS_REACHED "tiers_reached"
 #define META_TIERS_LAST "tiers_last"     /* the last sequence number to convert */

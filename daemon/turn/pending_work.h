@@ -36,6 +36,7 @@ struct pending_work {
     uint64_t member_rows[ORIGINS_MAX]; /* by feed: members stored since its last head */
     bool reminders_known;              /* nothing is new for erasure/remind.h */
     bool lapses_recovered;             /* days/settle.h has new lapses to look at */
+    bool read_back; /* a recovery has made members uncertain (gate/uncertain.h) */
     bool sweep_more;
     int64_t compact_at_ms; /* when a compaction is due; 0: none is */
     int64_t compact_not_before_ms;

@@ -145,7 +145,9 @@ void layers_write(const struct layers *layers, struct mp_writer *writer)
             entries[count++] = entry_of("", field->name, field->shown);
         if (field->is_hqs && field->own.size + field->shown.size != 0)
             entries[count++] = entry_of(LAYER_OWN, field->name, field->own);
-        if (field->hq.size != 0 && !(field->is_hqs && slice_equal(field->hq, field->shown)))
+        /* The chapter's value of "mail" may be private, so HQ could not tell whose is shown. */
+        if (field->hq.size != 0 && (!(field->is_hqs && slice_equal(field->hq, field->shown)) ||
+                                    slice_is_text(field->name, "mail")))
             entries[count++] = entry_of(LAYER_HQ, field->name, field->hq);
     }
     qsort(entries, count, sizeof *entries, compare_entries);

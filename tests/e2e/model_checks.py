@@ -87,6 +87,7 @@ def compare_list(w, code, wanted, reader):
               [{field: row.get(field) for field in fields} for row in found.get(name, [])],
               [wanted[name]] if name in wanted else [], [name])
     w.ids[code] = {name: row["id"] for name, (row,) in found.items()}
+    w.results["members of " + code] = {name: row["status"] for name, (row,) in found.items()}
 
 
 def expected_list(w, code):
@@ -211,6 +212,7 @@ def compare_dues(w, count, terms):
                   (row["lapses_waiting"], row["not_billed"]),
                   (0, expired) if terms.paid_up else (expired, 0), names)
         equal("total dues for " + date, dues["total"], sum(wanted.values()))
+        w.results["dues for " + date] = {row["chapter"]: row["amount"] for row in dues["rows"]}
     expired = any(row["lapses_waiting"] or row["not_billed"] for row in dues["rows"])
     equal("warning about expired members for " + date,
           "expired" in "".join(w.f.nodes[reader].ctl("dues", date)[1:]), expired)
@@ -220,6 +222,8 @@ def compare_dues(w, count, terms):
 def compare_election(w, count, terms):
     date = str(count.date)
     for code, ids in count.ids.items():
+        if (code, date) in w.lost_rolls:
+            continue
         names = {key: name for name, key in ids.items()}
         wanted = {ids[m.person.name] for m in count.at(code) if terms.votes(m)}
         roll = w.f.nodes[code].json("roll", "export", date)
@@ -233,6 +237,7 @@ def compare_election(w, count, terms):
     found = w.f.nodes[w.random.choice(w.online())].json("roll", "quorum", date, share)
     equal("voters and quorum of %s for %s" % (share, date), (found["voters"], found["quorum"]),
           (voters, math.ceil(voters * Fraction(share))))
+    w.results["voters for " + date] = found["voters"]
     w.seen["roll"] += 1
     w.seen["class without a vote"] += any(m.member_class in terms.no_vote for m in count.members)
     w.seen["expired members without a vote"] += terms.paid_up and any(

@@ -5,10 +5,12 @@
     model_actions.py      what the secretaries do
     model_calendar.py     what HQ's treasurer does
     model_checks.py       the comparisons
+    model_loss.py         the restore or rollback of one node
     model_world.py        the state that these share, and each person's story
 
 HQ and three chapters see two New Years.  A chapter may be switched off for weeks, and one
-is dissolved.  At last, each office sets a retention rule.
+is dissolved.  At last, each office sets a retention rule.  Each history is played twice, once
+with the loss of a disk.
 CHAPTERD_MODEL_SEEDS=FIRST-LAST runs other seeds."""
 
 import collections
@@ -16,11 +18,13 @@ import datetime
 import os
 
 import model_checks as checks
+import restores
 from dated import Dated
 from federation import main
 from membership_model import DAY, HQ
 from model_actions import Actions
 from model_calendar import CLASSES, Calendar
+from model_loss import Loss
 from model_world import FEATURES, PAIRS, World, words
 
 START = datetime.date(2031, 8, 20)
@@ -35,8 +39,8 @@ SITUATIONS = ("lapse", "confirmed lapse", "renewal of a lapsed member", "expired
 
 
 class History:
-    def __init__(self, world):
-        self.w = world
+    def __init__(self, world, loss):
+        self.w, self.loss = world, loss
         self.model, self.random = world.model, world.random
         self.actions = Actions(world)
         self.calendar = Calendar(world)
@@ -98,6 +102,7 @@ class History:
             if code not in w.online() and (w.chance(0.5) or self.model.today >= END):
                 self.switch(code, on=True)
         checks.compare_people(w)
+        self.loss.consider()
         if w.all_online():
             self.calendar.work()
             if "lyon" in w.chapters() and self.model.today >= self.dissolution:
@@ -108,6 +113,7 @@ class History:
             self.play([lambda: self.switch(HQ, on=False), *self.actions.without_hq(6),
                        lambda: self.switch(HQ, on=True)])
         checks.compare_endings(w)
+        self.loss.consider()
         if w.all_online():
             checks.eventually(w, checks.compare_total)
             for person in self.random.sample(self.actions.cast, 2):
@@ -131,6 +137,8 @@ class History:
                    lambda: self.actions.recruit(HQ, 15)])
         for days in GAPS[0], *self.random.sample(GAPS[1:], len(GAPS) - 1):
             self.step(days)
+        checks.equal("steps of the loss that never came", self.loss.moments, {})
+        self.w.results["settings"] = restores.settings(self.loss.node)
         for code in self.random.sample(self.w.online(), len(self.w.online())):
             self.play([lambda: self.actions.set_retention(code)])
         checks.compare_people(self.w, reader=HQ)
@@ -141,11 +149,11 @@ class History:
         self.w.f.check_logs()
 
 
-def run_seed(seed):
-    print("seed", seed, flush=True)
+def play(seed, with_loss):
+    print("seed", seed, "with a loss" * with_loss, flush=True)
     with Dated(begins="%s 12:00" % START) as federation, World(federation, seed, START) as world:
         try:
-            History(world).run()
+            History(world, Loss(world, seed, with_loss)).run()
         except Exception as error:
             for name in getattr(error, "names", [who for who, _ in world.events[-1:] if who]):
                 print(world.story(name))
@@ -154,6 +162,13 @@ def run_seed(seed):
             print("Failed on %s. To repeat this, set CHAPTERD_MODEL_SEEDS=%d-%d."
                   % (world.model.today, seed, seed))
             raise
+    return world
+
+
+def run_seed(seed):
+    restored, world = play(seed, True), play(seed, False)
+    for name in {**world.results, **restored.results}:
+        checks.equal(name + " after the loss", restored.results.get(name), world.results.get(name))
     return world
 
 

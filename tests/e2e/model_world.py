@@ -45,6 +45,8 @@ class World(contextlib.ExitStack):
         self.features = collections.defaultdict(set)  # by name
         self.names = itertools.product(FAMILY_NAMES, GIVEN_NAMES)
         self.apis = {}
+        self.results = {}  # what a lost disk must not change
+        self.lost_rolls = set()  # (office, date), as an alarm has named them
 
     def found_chapter(self, code, lapse_after_days=None):
         node = self.f.join(code, start=False)

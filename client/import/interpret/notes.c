@@ -63,13 +63,10 @@ enum exit_code note_followed(struct import *import)
         const char *name = json_text(field, "field");
 
         if (json_flag(field, "followed") && has_column(&import->columns, name))
-            notices_add(
-                &import->notices, 0, name, "tier-followed",
-                "since the recovery, column %s is shared no further than %s, because no "
-                "member's value was shared more widely at that time",
-                name,
-                strcmp(json_text(field, "tier"), "hq") == 0 ? _("headquarters")
-                                                            : _("this chapter"));
+            notices_add(&import->notices, 0, name, "tier-followed",
+                        "new values of column %s are not shared until the settings are "
+                        "confirmed after the recovery",
+                        name);
     }
     json_decref(result);
     json_decref(args);

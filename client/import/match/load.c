@@ -162,6 +162,8 @@ enum exit_code load_members(struct import *import, bool all)
     if (columns_finish(&import->columns, reason) != OK)
         return rows_report_columns(import, reason);
     import->erased_unknown = own.erased_unknown;
+    import->doubts_list = own.doubts_list;
+    import->nameless = own.nameless;
     import->suspended = own.suspended;
     return row_dates_ask(import);
 }

@@ -75,6 +75,8 @@ enum exit_code own_chapter(struct session *session, const char *code,
     if (!code_valid(own_code) || !slice_copy_text(own_code, own.code, sizeof own.code))
         return own_malformed(session);
     own.erased_unknown = json_flag(node, "erased_unknown");
+    own.doubts_list = json_flag(json_object_get(node, "restored"), "doubts_list");
+    own.nameless = (uint64_t)json_count(json_object_get(node, "restored"), "nameless");
     own.suspended = strcmp(json_text(node, "state_detail"), "suspended") == 0;
     own.revoked = strcmp(json_text(node, "state_detail"), "revoked") == 0;
     if (code != NULL && strcmp(code, own.code) != 0 &&

@@ -15,6 +15,8 @@ struct own_chapter {
     uint64_t members;    /* the number of members at the time of the request */
     uint64_t seq;        /* the sequence number of the chapter's newest change at that time */
     bool erased_unknown; /* after a restore, this node may not know about every erasure */
+    bool doubts_list;    /* a list may have gone back together with this node */
+    uint64_t nameless;   /* members whose name a restore has lost */
     bool suspended;      /* HQ has suspended this node's chapter */
     bool revoked;        /* HQ has revoked the chapter `code` */
     bool lacks_names;    /* HQ lacks some changes in tier hq of the chapter `code` */

@@ -270,6 +270,30 @@ static void ask_leaving(const struct symptoms *symptoms, struct import *import)
     questions_choice_accept(&import->questions, N_("Yes, import the file as it is"));
 }
 
+/* A source stops for an outdated list by itself (client/source/run.c). */
+static void ask_restored(struct import *import)
+{
+    const struct import_counts *counts = &import->counts;
+
+    if (import->nameless != 0 && counts->added != 0 && is_open(import, "restored-nameless")) {
+        questions_add(&import->questions, "restored-nameless", SLICE_NONE,
+                      "A restore has left members without a name, and the file may add the "
+                      "same people again. Enter their names first, or remove them if the file "
+                      "has them. Members without a name: %" PRIu64
+                      ". Are the new people in the file different people?",
+                      import->nameless);
+        questions_choice_accept(&import->questions, N_("Yes, import the file as it is"));
+    } else if (import->doubts_list && import->mode == PLAN_MIRROR &&
+               import->settings->lock == NULL &&
+               counts->added + counts->changed + counts->absent != 0 &&
+               is_open(import, "restored")) {
+        questions_add(&import->questions, "restored", SLICE_NONE,
+                      "This computer was restored from an older copy. If the file went back "
+                      "too, it would undo newer changes. Is the file up to date?");
+        questions_choice_accept(&import->questions, N_("Yes, import the file as it is"));
+    }
+}
+
 void implausible_ask(const struct symptoms *symptoms, struct import *import)
 {
     const struct import_counts *counts = &import->counts;
@@ -293,6 +317,7 @@ void implausible_ask(const struct symptoms *symptoms, struct import *import)
 
     if (symptoms->cut)
         ending_ask_cut(import);
+    ask_restored(import);
     ask_shared(symptoms, import);
     /* The other symptoms may follow from wrong numbers. */
     if (ask_numbers(symptoms, import))

@@ -234,7 +234,8 @@ bool questions_accepts_file(struct questions *questions, const char *line)
 bool questions_accepts_once(const char *line)
 {
     static const char *const starts[] = { "accept = most-", "accept = many-leave",
-                                          "accept = second-copy", "accept = numbers-differ" };
+                                          "accept = restored", "accept = second-copy",
+                                          "accept = numbers-differ" };
 
     for (size_t i = 0; i < COUNT_OF(starts); i++)
         if (strncmp(line, starts[i], strlen(starts[i])) == 0)

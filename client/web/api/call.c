@@ -33,8 +33,14 @@ static bool find_token(struct api_call *call, const char *token)
 
     guard_exchange(token, secret);
     args = json_pack("{s:s}", "secret", secret);
-    if (args == NULL ||
-        session_request(call->reply.session, "web.token_list", args, &result) != EXIT_OK)
+    const enum exit_code exit_code =
+        args == NULL ? EXIT_UNREACHABLE
+                     : session_request(call->reply.session, "web.token_list", args, &result);
+
+    if (exit_code == EXIT_FAILED)
+        return problem_say(call->out, 503, "recovering",
+                           "tokens do not work until this node has caught up with the others");
+    if (exit_code != EXIT_OK)
         return problem_say(call->out, 503, "unavailable",
                            "the chapterd service is not responding, or needs a restart after "
                            "an upgrade. Nothing was changed");

@@ -58,13 +58,10 @@ const reminders = {
     "recovery-waits": _("The recovery cannot continue yet. If this lasts, tell your administrator."),
     "erased-only-here": _("People whom you erased are erased only on this computer so far. Ask headquarters to erase them too."),
     "surplus": _("Some changes were left out of a recovery and have been set aside. Your administrator must keep or discard them."),
-    "names-lost": (count) => n_("After the recovery, the name or e-mail address of {count} member may be out of date. Compare it with your own records.",
-                                "After the recovery, the names or e-mail addresses of {count} members may be out of date. Compare them with your own records.", count),
-    "fields-lost": (count) => n_("After the recovery, the phone number, city, notes or custom fields of {count} member may be out of date. Compare them with your own records.",
-                                 "After the recovery, the phone numbers, cities, notes or custom fields of {count} members may be out of date. Compare them with your own records.", count),
-    "erased-unknown": _("After the recovery, an import could add erased people again. Delete them from your spreadsheet before you import it."),
-    "sharing-restored": _("The recovery restored older settings for who can see each field. Ask your administrator to check them."),
-    "sharing-limited": _("As a precaution, the recovery stopped sharing some fields. No data was lost by this. Ask your administrator to confirm the settings."),
+    "fields-lost": (count, day) => day
+        ? _("This computer went back to its state of {date}. Later changes to private details, such as phone numbers and notes, are lost. Delete erased people from your latest spreadsheet, and import it.")
+        : _("This computer has lost the private details of its members, such as phone numbers and notes. Delete erased people from your latest spreadsheet, and import it."),
+    "sharing-limited": _("The recovery may have lost some settings. Until your administrator confirms them, nobody lapses and new values are not shared."),
     "roll-lost": _("The voter roll of {date} is lost, but the count remains valid. Ask your administrator to restore a later backup, or tell the organizers of the election."),
     "amounts-lost": _("Some funding entries lost their amounts in a recovery, so the totals are wrong. Enter them again."),
     "officers-lost": _("The names of some officers were lost in a recovery. Enter them again."),
@@ -139,7 +136,6 @@ const information = {
                               "{count} expired memberships are still active during the grace period. Renew those that have been paid.", count),
     "year-offered": _("Headquarters has set a membership year. Choose whether your chapter follows it."),
     "year-suggested": _("Most of your memberships end on the same day. If you set that day, new and renewed memberships end on it too."),
-    "erased-again": _("Members who were erased, removed or transferred after the restored backup have been deleted again. You do not need to do anything."),
     "source-columns": _("The scheduled import leaves out columns that are new in your list."),
     "log-dropped": _("Some lines of the technical log were not written. No member data is affected."),
 };

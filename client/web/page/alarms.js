@@ -37,7 +37,7 @@ const drawMemberLink = (id) => id !== undefined && [" ", el("a", { href: `#/memb
 function sayAlarm(text, { code, values: { chapter, name, count = 0, date: day } = {} }) {
     const shown = code?.startsWith("term-") ? officerTitle(name) : name || chapter;
 
-    return fill(typeof text === "function" ? text(count) : text, { name: shown, count: number(count), date: date(day) });
+    return fill(typeof text === "function" ? text(count, day) : text, { name: shown, count: number(count), date: date(day) });
 }
 
 /* Group alarms by code, the most important first, as {code, kind, tone, lines, details}.

@@ -22,7 +22,7 @@ const causes = {
     "missing": _("Many members are not in the list."),
     "rejects": _("Some rows have errors, and may belong to members who would no longer be counted."),
     "undone": _("An import of this list was undone. Correct the list before you go on."),
-    "restored": _("A backup was restored. Check that the list has nobody who was erased."),
+    "restored": _("A backup was restored. Check that the list is up to date, and has nobody who was erased."),
 };
 
 const drawWhoConnects = () => [_("Only your administrator, or your host, can set or change the link to your list."), " ",

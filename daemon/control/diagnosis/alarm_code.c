@@ -6,7 +6,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#define TEXT_SIZE (2 * CONTROL_TEXT_SIZE + RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1))
+#define TEXT_SIZE (4 * CONTROL_TEXT_SIZE + RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1))
 
 /* The severity, for monitoring systems. */
 #define LEVEL_CRITICAL "critical" /* this node cannot do its work */
@@ -42,12 +42,10 @@ static const struct {
     { "counted-twice", .level = LEVEL_WARNING },
     { "database-behind", .level = LEVEL_WARNING },
     { "endings-waiting", .level = LEVEL_WARNING },
-    { "erased-again", .level = LEVEL_WARNING },
     { "erased-at-hq", .level = LEVEL_WARNING },
     { "erased-only-here", .level = LEVEL_WARNING },
     { "erased-present", .level = LEVEL_WARNING },
-    { "erased-unknown", .level = LEVEL_WARNING },
-    { "fields-lost", .level = LEVEL_WARNING },
+    { "fields-lost", .level = LEVEL_WARNING, .mild = LEVEL_NOTICE },
     { "hq-frozen", .level = LEVEL_WARNING },
     { "hq-recovering", .level = LEVEL_WARNING },
     { "invitation-reused", .level = LEVEL_WARNING },
@@ -58,7 +56,6 @@ static const struct {
     { "member-lost", .level = LEVEL_WARNING },
     { "member-nameless", .level = LEVEL_WARNING },
     { "member-twice", .level = LEVEL_WARNING },
-    { "names-lost", .level = LEVEL_WARNING },
     { "not-compacted", .level = LEVEL_WARNING },
     { "number-twice", .level = LEVEL_WARNING },
     { "officers-lost", .level = LEVEL_WARNING },
@@ -69,7 +66,6 @@ static const struct {
     { "removals-refused", .level = LEVEL_WARNING },
     { "roll-lost", .level = LEVEL_WARNING, .mild = LEVEL_NOTICE },
     { "sharing-limited", .level = LEVEL_WARNING },
-    { "sharing-restored", .level = LEVEL_WARNING },
     { "source-header", .level = LEVEL_WARNING },
     { "source-missing", .level = LEVEL_WARNING, .mild = LEVEL_NOTICE },
     { "source-overdue", .level = LEVEL_WARNING },

@@ -46,7 +46,6 @@
 
 #define STORE_FULL_PERCENT 85 /* a small store is full at 87.5 % (io/store/space.c) */
 #define HQ_AWAY_TOLD_MS 5000  /* longer than a restart of HQ takes */
-#define RECOVERED_TOLD_S (7 * 24 * 3600)
 
 static struct alarm_code of_chapter(const struct node *node, const char *chapter,
                                     struct alarm_code code)
@@ -72,7 +71,8 @@ static void about_recovery(struct node *node, struct listing *alarms)
     if (!node->signing->recovering)
         return;
     signing_explain(node, &error, &remedy);
-    if (node->signing->phase == EPOCH_ASKING && node->signing->proven_seq > mine->seq)
+    if (node->signing->phase == EPOCH_ASKING && node->signing->proven_seq > mine->seq &&
+        !(node->self->is_hq && feeds_own(node)->replica.feed.freeze != FREEZE_NONE))
         alarm_add(
             alarms, code, remedy,
             "%s. This node has changes up to number %llu of %llu. You can still view members.",
@@ -91,149 +91,6 @@ static void about_recovery(struct node *node, struct listing *alarms)
     if (epoch_waits(node, &error, &remedy))
         alarm_add(alarms, ALARM("recovery-waits"), remedy,
                   "the recovery of %s cannot continue yet: %s", node->self->code, error);
-}
-
-/* Get the report of what the last recovery could not restore.  It is shown for a week. */
-static bool recovery_report(struct node *node, struct slice *out_report)
-{
-    struct store_txn *txn = turn_read(node);
-    uint64_t time = 0;
-
-    return txn != NULL && store_get_meta(txn, META_RECOVERED, out_report) == OK &&
-           mp_map_get_uint(*out_report, "time", &time) &&
-           today_stamp_s(node) <= time + RECOVERED_TOLD_S;
-}
-
-static bool erased_unknown(struct slice report)
-{
-    uint64_t forgotten = 0;
-
-    return mp_map_get_uint(report, "forgotten", &forgotten) && forgotten != 0;
-}
-
-bool alarms_erased_unknown(struct node *node)
-{
-    struct slice report;
-
-    return recovery_report(node, &report) && erased_unknown(report);
-}
-
-/* Format the ids that the report lists under `key`.  Returns their number. */
-static size_t list_ids(struct slice report, const char *key,
-                       char out[RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1)])
-{
-    struct mp_reader reader;
-    size_t count;
-
-    out[0] = '\0';
-    mp_reader_init(&reader, mp_map_get(report, key));
-    count = mp_read_array(&reader, RECOVERED_IDS_MAX);
-    for (size_t i = 0; i < count; i++) {
-        uint8_t id[ID_SIZE];
-        char text[UUID_TEXT_SIZE];
-
-        mp_read_bin_exact(&reader, id, ID_SIZE);
-        uuid_format(id, text);
-        text_add_item(out, RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1), " ", text);
-    }
-    return count;
-}
-
-/* Warn that local-only fields may be outdated for members that changed after the backup. */
-static void about_own_fields(struct slice report, uint64_t unsure, struct listing *alarms)
-{
-    char ids[RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1)];
-    const size_t count = list_ids(report, "ids", ids);
-
-    alarm_add(
-        alarms, ALARM("sharing-restored"),
-        "chapterctl tiers list   (check who can see each field, and correct it with tiers set)",
-        "the settings for who can see each member field are those of the restored backup, or "
-        "the defaults if there was no backup. Later choices were recovered only for fields "
-        "that only HQ holds or that no recovered member has.");
-    alarm_add(
-        alarms, ALARM("fields-lost", .count = unsure),
-        "compare these members with your own records, or import your latest spreadsheet with "
-        "--mode fill. Newer tier settings were also lost, so check them: chapterctl tiers list",
-        "%llu %s may have an outdated or missing city, phone, notes or custom fields. These "
-        "fields never leave this node, so changes after the restored backup are lost (all "
-        "values, if there was no backup). Affected: %s%s",
-        (unsigned long long)unsure, words_plural(unsure, "member", "members"), ids,
-        unsure > count ? " ..." : "");
-}
-
-static void about_recovered(struct request *request, struct listing *alarms)
-{
-    struct store_txn *txn = turn_read(request->node);
-    struct slice report;
-    uint64_t refilled = 0;
-    uint64_t unsure = 0;
-    uint64_t presumed = 0;
-
-    if (!recovery_report(request->node, &report) ||
-        !mp_map_get_uint(report, "refilled", &refilled) ||
-        !mp_map_get_uint(report, "unsure", &unsure))
-        return;
-    if (refilled != 0) {
-        char ids[RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1)];
-        const size_t count = list_ids(report, "refilled_ids", ids);
-
-        alarm_add(alarms, ALARM("names-lost", .count = refilled),
-                  "chapterctl members show ID   (check each member, and enter any missing "
-                  "details again)",
-                  "the recovery could not find the latest name, e-mail and language (the "
-                  "fields shared only with HQ) of %llu %s. The last known values, if any, were "
-                  "restored. Affected: %s%s",
-                  (unsigned long long)refilled, words_plural(refilled, "member", "members"),
-                  ids, refilled > count ? " ..." : "");
-    }
-    if (store_get_meta_uint(txn, META_PRESUMED, &presumed) == OK && presumed != 0)
-        alarm_add(alarms, ALARM("erased-again", .count = presumed),
-                  "no action is needed. To add a person who has rejoined: chapterctl members "
-                  "add --again",
-                  "%llu %s erased, removed or transferred after the restored backup was made. "
-                  "Their restored data has been deleted again.",
-                  (unsigned long long)presumed,
-                  words_plural(presumed, "member was", "members were"));
-    if (erased_unknown(report))
-        alarm_add(alarms, ALARM("erased-unknown"),
-                  "delete erased people from your spreadsheet before you import it, or export "
-                  "the current members and work from that file",
-                  "an import could add erased people again. This node no longer recognizes "
-                  "people who joined after the restored backup was made and were then erased. "
-                  "Without a backup, it recognizes no erased person.");
-    if (unsure != 0)
-        about_own_fields(report, unsure, alarms);
-}
-
-/* Report the fields whose tier was inferred from recovered data and is not confirmed yet. */
-static void about_followed(const struct node *node, struct listing *alarms)
-{
-    const struct tier_config *tier_config = node->tier_config;
-    char names[2 * CONTROL_TEXT_SIZE] = "";
-    size_t count = 0;
-
-    for (size_t i = 0; i < tier_config->count; i++) {
-        const struct tier_choice *choice = &tier_config->choices[i];
-        char quote[CONTROL_QUOTE_SIZE];
-
-        if (!choice->followed)
-            continue;
-        if (strlen(names) + sizeof quote + 32 < sizeof names)
-            text_add(names, sizeof names, "%s%s (%s)", count == 0 ? "" : ", ",
-                     request_quote(slice_of_text(choice->field), quote),
-                     tier_name(choice->tier));
-        count++;
-    }
-    if (count != 0)
-        alarm_add(alarms, ALARM("sharing-limited"),
-                  "chapterctl tiers set FIELD=TIER   (confirm or change each field. FIELD= "
-                  "selects the default, and tiers list shows the current settings.)",
-                  "the recovery limited who can see %zu %s, because you may have stopped "
-                  "sharing %s earlier: %s. Tier hq means that only HQ had the field. Tier "
-                  "chapter means that no recovered member has it.",
-                  count, words_plural(count, "field", "fields"),
-                  words_plural(count, "it", "them"), names);
 }
 
 static void about_surplus(struct node *node, struct listing *alarms)
@@ -274,7 +131,7 @@ static void about_lapses(const struct node *node, struct listing *alarms)
 {
     const uint64_t asked = node->lapse->asked;
 
-    if (asked == 0)
+    if (asked == 0 || node->tier_config->unconfirmed)
         return;
     alarm_add(
         alarms, ALARM("lapses-waiting", .count = asked),
@@ -621,9 +478,7 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
     listing_init(&alarms);
     about_own_feed(request->node, &alarms);
     about_tokens(request->node, &alarms);
-    about_recovered(request, &alarms);
     losses_add_alarms(request->node, &alarms);
-    about_followed(node, &alarms);
     about_surplus(request->node, &alarms);
     about_days(request->node, &alarms);
     audit_report_add_alarms(request->node, AUDIT_SHOW_ALL, &alarms);

@@ -12,13 +12,8 @@
 
 struct request;
 struct mp_writer;
-struct node;
 
 /* Write the alarms as a list of {code, level, remedy, text, values}. */
 enum status alarms_write(struct request *request, struct mp_writer *writer);
-/* Return whether this node may have lost track of an erased person.  That can happen if the
- * person joined after the restored backup was made and was then erased.  The warning lasts for
- * a week after the recovery. */
-bool alarms_erased_unknown(struct node *node);
 
 #endif

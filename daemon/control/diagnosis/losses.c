@@ -1,27 +1,128 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* losses.c - Look for missing rolls, amounts and names, and say how to get them back. */
+/* losses.c - Describe a restore, and look for missing rolls, amounts and names. */
 #include "daemon/control/diagnosis/losses.h"
 #include "daemon/control/diagnosis/alarm_code.h"
-#include "daemon/days/draft.h"
 #include "daemon/days/roll_custody.h"
+#include "daemon/gate/ended.h"
+#include "daemon/gate/uncertain.h"
+#include "daemon/own/history.h"
+#include "daemon/own/tiers.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/calendar.h"
-#include "daemon/records/today.h"
+#include "daemon/records/list_source.h"
+#include "daemon/records/restored.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 #include "proto/members/governance.h"
+#include "proto/record.h"
 
-/* A lost roll may be beyond repair, so it is an alarm for this long and then a notice. */
-#define ROLL_ALARM_S (7 * DATE_SECONDS)
+/* --- the restore -------------------------------------------------------------------------- */
+
+/* The members whose tier hq no chapter could confirm. */
+struct doubts {
+    uint64_t count;
+    uint64_t nameless; /* without former members */
+    char ids[RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1)];
+};
+
+static struct doubts find_doubts(struct node *node)
+{
+    struct doubts doubts = { .count = 0 };
+    struct slice values[TIERS_ALL];
+    uint8_t id[ID_SIZE] = { 0 };
+    char text[UUID_TEXT_SIZE];
+    struct uncertain note;
+
+    while (uncertain_next(node, id)) {
+        if (!uncertain_get(node, id, &note) || !typed_records_get_member(node, id, values))
+            continue;
+        const bool is_nameless = history_text(values, "name").size == 0;
+
+        doubts.nameless += is_nameless && !ended_is_former(values[TIER_FEDERATION]);
+        uuid_format(id, text);
+        if ((note.read == 0 || is_nameless) && doubts.count++ < RECOVERED_IDS_MAX)
+            text_add_item(doubts.ids, sizeof doubts.ids, " ", text);
+    }
+    return doubts;
+}
+
+void losses_write_doubts(struct node *node, struct mp_writer *writer)
+{
+    const bool doubts_list = restored_get(node).doubts_list != 0;
+    const uint64_t nameless = find_doubts(node).nameless;
+
+    if (!doubts_list && nameless == 0)
+        return;
+    mp_write_text(writer, "restored");
+    mp_write_map(writer, 2);
+    mp_write_key_bool(writer, "doubts_list", doubts_list);
+    mp_write_key_uint(writer, "nameless", nameless);
+}
+
+/* A copy that lacked no shared change may only have been moved, so it gets a notice. */
+static void add_restore(struct node *node, bool is_alarm, struct listing *list)
+{
+    const struct restored report = restored_get(node);
+    char date[DATE_TEXT_SIZE] = "";
+    char members[sizeof(struct doubts) + 256] = "";
+
+    if (!restored_is_recent(node, report.went_back_s) || is_alarm != (report.missed != 0))
+        return;
+    const struct doubts doubts = find_doubts(node);
+
+    if (report.copy_s != 0)
+        (void)date_format((int32_t)(report.copy_s / DATE_SECONDS), date);
+    if (doubts.count != 0)
+        text_add(members, sizeof members,
+                 " The name, e-mail address, language, class, unsubscription%s may be outdated "
+                 "or missing for at least %llu %s: %s%s",
+                 node->self->is_hq ? " or choice of chapters" : " or link to HQ",
+                 (unsigned long long)doubts.count,
+                 words_plural(doubts.count, "member", "members"), doubts.ids,
+                 doubts.count > RECOVERED_IDS_MAX ? " ..." : "");
+    alarm_add(list,
+              ALARM("fields-lost", .count = doubts.count, .date = date[0] != '\0' ? date : NULL,
+                    .mild = !is_alarm),
+              "chapterctl import FILE   (with your latest spreadsheet, then make a backup)",
+              "this node %s%s. Shared data has come back, but later changes that only this "
+              "node held are lost. That concerns the private fields of any member (usually "
+              "member number, city, phone, notes and custom fields), the history, answers to "
+              "imports, %spersonal links and API tokens.%s%s%s",
+              date[0] != '\0' ? "went back to its state of "
+                              : "has lost its former data directory",
+              date, node->self->is_hq ? "invitations, " : "",
+              report.lost_source && node->list_source->every_s == 0
+                  ? " The scheduled import is lost too, so run chapterctl source set again."
+                  : "",
+              report.forgotten ? " An import could add erased people again, so delete them "
+                                 "from the spreadsheet first."
+                               : "",
+              members);
+}
+
+static void add_unconfirmed(const struct node *node, struct listing *alarms)
+{
+    if (node->tier_config->unconfirmed)
+        alarm_add(alarms, ALARM("sharing-limited"),
+                  node->tier_config->minimal
+                      ? "chapterctl tiers preset minimal   (confirms them)"
+                      : "chapterctl tiers preset default   (confirms them)",
+                  "the settings may be outdated, because versions before 1.5.0 kept no copy of "
+                  "them. Until you confirm them, nobody lapses, new values are not shared, and "
+                  "links and tokens do not work. Check chapterctl members year, tiers list, "
+                  "web list and web token list.");
+}
 
 /* --- rolls -------------------------------------------------------------------------------- */
 
+/* A lost roll may be beyond repair, so its alarm becomes a notice after a week. */
 static bool has_just_recovered(struct node *node)
 {
-    return node->signing->recovering ||
-           today_stamp_s(node) <= draft_recovered_s(node) + ROLL_ALARM_S;
+    return node->signing->recovering || restored_is_recent(node, restored_get(node).time_s);
 }
 
 static void add_lost_rolls(struct node *node, bool is_alarm, struct listing *list)
@@ -48,6 +149,7 @@ void losses_add_notices(struct node *node, struct listing *notices)
     const int32_t unsaved = roll_custody_unsaved(node);
     char date[DATE_TEXT_SIZE];
 
+    add_restore(node, false, notices);
     if (!has_just_recovered(node))
         add_lost_rolls(node, false, notices);
     if (unsaved == 0)
@@ -109,6 +211,8 @@ static void add_loss(struct node *node, const struct loss *loss, struct listing 
 
 void losses_add_alarms(struct node *node, struct listing *alarms)
 {
+    add_restore(node, true, alarms);
+    add_unconfirmed(node, alarms);
     if (has_just_recovered(node))
         add_lost_rolls(node, true, alarms);
     /* Until a recovery has finished, the missing fields may still arrive. */

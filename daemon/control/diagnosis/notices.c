@@ -15,6 +15,7 @@
 #include "daemon/hq/key_change.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/lapse.h"
+#include "daemon/records/restored.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -197,13 +198,14 @@ static void about_retention(struct node *node, struct listing *notices)
     struct former_rule rule;
     char remedy[64];
 
-    if (former_rule_get(node, &rule) != OK)
+    if (retention_get(node, &rule) != OK)
         return;
     (void)snprintf(remedy, sizeof remedy, "chapterctl retention set %u", (unsigned)rule.years);
     if (former_rule_is_paused(node, &rule))
         alarm_add(notices, ALARM("retention-paused"), remedy,
-                  "the rule that erases former members is paused, because this node was "
-                  "recovered. Check that no renewal is missing, then set the rule again.");
+                  "the rule that erases former members is paused%s, because this node was "
+                  "recovered. Check that no renewal is missing, then set the rule again.",
+                  restored_get(node).has_settings ? " for a week" : "");
     else if (rule.unconfirmed != 0)
         alarm_add(
             notices, ALARM("retention-unconfirmed"), remedy,

@@ -7,6 +7,7 @@
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/fetch_report.h"
 #include "daemon/control/diagnosis/in_sync.h"
+#include "daemon/control/diagnosis/losses.h"
 #include "daemon/control/diagnosis/notices.h"
 #include "daemon/control/diagnosis/sources.h"
 #include "daemon/control/request.h"
@@ -14,6 +15,7 @@
 #include "daemon/core/freshness.h"
 #include "daemon/dissolution/moved.h"
 #include "daemon/records/census.h"
+#include "daemon/records/restored.h"
 #include "daemon/sync/fetch_progress.h"
 #include "daemon/trust/counted.h"
 #include "daemon/trust/roster.h"
@@ -104,6 +106,7 @@ static uint64_t federation_members(struct node *node)
 static void write_node(struct mp_writer *writer, struct node *node)
 {
     const struct fetch_report fetches = fetch_report_of_all(node);
+    const struct restored report = restored_get(node);
 
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "at_hq");
@@ -111,12 +114,14 @@ static void write_node(struct mp_writer *writer, struct node *node)
     mp_write_text(writer, "backup");
     backups_write(node, writer);
     mp_write_key_text(writer, "chapter", node->self->code);
-    mp_write_key_bool(writer, "erased_unknown", alarms_erased_unknown(node));
+    mp_write_key_bool(writer, "erased_unknown",
+                      report.forgotten && restored_is_recent(node, report.went_back_s));
     value_write_key_hex(writer, "federation", node->self->federation, HASH_SIZE);
     mp_write_key_text(writer, "federation_name", node->self->genesis.name);
     write_heard(writer, node);
     mp_write_key_text(writer, "name", roster_name_of(node, node->self->code));
     fetch_report_write(writer, node, &fetches);
+    losses_write_doubts(node, writer);
     mp_write_key_text(writer, "role", node->self->is_hq ? "hq" : "chapter");
     mp_write_key_text(writer, "sandbox",
                       node->self->config.sandbox != NULL ? node->self->config.sandbox : "off");

@@ -6,6 +6,7 @@
 #include "daemon/control/values.h"
 #include "daemon/gate/mirror_mark.h"
 #include "daemon/records/list_source.h"
+#include "daemon/records/restored.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
@@ -37,6 +38,8 @@ enum status control_mirror_put(struct request *request, struct mp_writer *writer
         OK)
         status = store_put_meta_uint(txn, META_MIRROR_TIME,
                                      source_mirrors(node) ? 0 : today_stamp_s(node));
+    if (status == OK && node->list_source->every_s == 0)
+        status = restored_trust_list(node);
     mp_write_map(writer, 0);
     return turn_check(node, status);
 }

@@ -5,6 +5,7 @@
 #include "daemon/control/diagnosis/sources.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
+#include "daemon/records/restored.h"
 #include "daemon/sync/list_reports.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/state.h"
@@ -171,6 +172,8 @@ enum status control_source_report(struct request *request, struct mp_writer *wri
     const size_t map = mp_map_begin(writer);
     value_write_key_text(writer, "cause",
                          slice_of_text(stop == STOP_NONE ? "" : source_stop_words(stop)->name));
+    if (restored_get(node).doubts_list)
+        mp_write_key_bool(writer, "doubts_list", true);
     value_write_key_time(writer, "last_read", node->list_source->read_s);
     mp_write_key_uint(writer, "replies", exchange->replies);
     write_message(writer, "reply", &exchange->reply);

@@ -3,12 +3,20 @@
  *
  * The web server has no files of its own, so the daemon stores these credentials.  For each
  * name, the meta table holds {created, hash, read_only} of a link, or {created, hash, scope} of
- * a token.  Only the hash of a secret is stored. */
+ * a token.  Only the hash of a secret is stored.  Both also have a random `serial`, which
+ * during a recovery is the instance that the node has asked for. */
 #include "daemon/control/commands.h"
 #include "daemon/control/values.h"
+#include "daemon/days/days.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/authors.h"
+#include "daemon/own/revocations.h"
+#include "daemon/own/tiers.h"
 #include "daemon/records/list_source.h"
+#include "daemon/records/restored.h"
+#include "daemon/records/today.h"
+#include "daemon/trust/roster.h"
+#include "daemon/trust/signing.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
@@ -127,7 +135,7 @@ static enum status add_credential(struct request *request, const struct kind *ki
     struct store_txn *txn = &request->node->turn->txn;
     struct credential credential = { .kind = kind };
     struct slice address = slice_of_text("");
-    uint8_t bytes[HASH_TEXT_SIZE + 64];
+    uint8_t bytes[HASH_TEXT_SIZE + 96];
     char hash[HASH_TEXT_SIZE];
     struct mp_writer value;
     enum status status;
@@ -156,13 +164,16 @@ static enum status add_credential(struct request *request, const struct kind *ki
     mp_write_str(writer, address);
     mp_map_end(writer, map);
     mp_writer_init(&value, bytes, sizeof bytes);
-    mp_write_map(&value, 3);
+    mp_write_map(&value, 4);
     mp_write_key_uint(&value, "created", clock_wall_s());
     mp_write_key_text(&value, "hash", hash_secret(request, hash));
     if (kind == &tokens)
         value_write_key_text(&value, "scope", ARGUMENT(request, scope)->text);
     else
         mp_write_key_uint(&value, "read_only", ARGUMENT(request, read_only)->flag);
+    const uint64_t wanted = request->node->signing->own_epoch.wanted;
+
+    mp_write_key_uint(&value, "serial", wanted != 0 ? wanted : randombytes_random());
     return log_change(request, kind, "created",
                       store_put_meta(txn, credential.key, mp_writer_bytes(&value)));
 }
@@ -171,7 +182,7 @@ static enum status revoke_credential(struct request *request, const struct kind 
                                      struct mp_writer *writer)
 {
     struct credential credential = { .kind = kind };
-    const enum status status = find_named(request, &credential);
+    enum status status = find_named(request, &credential);
 
     if (status == NOT_FOUND)
         return request_refuse(request, REFUSAL("gone"), status, kind->list_command,
@@ -179,8 +190,9 @@ static enum status revoke_credential(struct request *request, const struct kind 
     if (status != OK)
         return status;
     write_credential(writer, &credential);
-    return log_change(request, kind, "revoked",
-                      store_delete_meta(&request->node->turn->txn, credential.key));
+    if ((status = revocations_add(request->node, credential.value)) == OK)
+        status = store_delete_meta(&request->node->turn->txn, credential.key);
+    return log_change(request, kind, "revoked", status);
 }
 
 /* If the request has a secret, list only the credential with that secret. */
@@ -192,6 +204,31 @@ static bool is_listed(const struct request *request, const struct credential *cr
     return !ARGUMENT(request, secret)->given ||
            (mp_map_get_text(credential->value, "hash", &kept) &&
             slice_is_text(kept, hash_secret(request, hash)));
+}
+
+/* R26.7: an old copy of this node may hold a credential that was revoked later. */
+static enum status check_current(struct request *request, const struct credential *credential)
+{
+    struct node *node = request->node;
+    uint64_t serial = 0;
+
+    if (node->roster->count <= 1 && !node->signing->recovering)
+        return OK;
+    if (signing_awaits_peers(node)) {
+        request->due_ms = signing_wait_end_ms(node);
+        return AGAIN;
+    }
+    if (mp_map_get_uint(credential->value, "serial", &serial) &&
+        serial == node->signing->own_epoch.wanted)
+        return OK;
+    if (signing_sound(node) && !node->tier_config->unconfirmed &&
+        (node->signing->hello_done || today_doubt(node) != TODAY_UNCONFIRMED ||
+         !today_is_pending(node)) &&
+        !(restored_get(node).forked && days_await_surplus(node)))
+        return OK;
+    return request_refuse(
+        request, REFUSAL("recovering"), REFUSED, "chapterctl status",
+        "links and tokens do not work until this node has caught up with the others");
 }
 
 static enum status list_credentials(struct request *request, const struct kind *kind,
@@ -208,6 +245,9 @@ static enum status list_credentials(struct request *request, const struct kind *
     mp_writer_init_heap(&rows, CONTROL_SIZE_MAX);
     while ((status = next_credential(txn, &credential)) == OK)
         if (is_listed(request, &credential)) {
+            if (ARGUMENT(request, secret)->given &&
+                (status = check_current(request, &credential)) != OK)
+                return status;
             write_credential(&rows, &credential);
             count++;
         }

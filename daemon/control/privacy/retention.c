@@ -303,7 +303,7 @@ enum status control_retention_show(struct request *request, struct mp_writer *wr
 
     if ((status = check_years(request, 1)) != OK)
         return status;
-    if ((status = former_rule_get(request->node, &rule)) != OK)
+    if ((status = retention_get(request->node, &rule)) != OK)
         return request_store_error(request, status);
     if (!ARGUMENT(request, brief)->flag && (rule.years != 0 || ARGUMENT(request, years)->given))
         return answer_preview(request, writer, &rule);
@@ -328,7 +328,7 @@ enum status control_retention_set(struct request *request, struct mp_writer *wri
                         (status = need_date(request, &today)) != OK)))
         return status;
     if ((status = former_rule_set(node, years, seen < newest ? seen : newest)) != OK ||
-        (status = former_rule_get(node, &rule)) != OK)
+        (status = retention_get(node, &rule)) != OK)
         return request_store_error(request, status);
     log_event(LOG_NOTICE, "event=retention_set years=%u uid=%lld", years,
               (long long)request->uid);

@@ -14,6 +14,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
 #include "proto/base/mp_fields.h"
 
 #include <stdlib.h>
@@ -34,7 +35,9 @@ static void write_field(struct mp_writer *writer, const struct tier_config *tier
                                     : TIER_CHAPTER));
     mp_write_key_text(writer, "field", field);
     mp_write_key_bool(writer, "fixed", fixed);
-    mp_write_key_bool(writer, "followed", tiers_is_followed(tier_config, name));
+    mp_write_key_bool(writer, "followed",
+                      tier_config->unconfirmed && !fixed &&
+                          tiers_of_field(tier_config, name, false) != TIER_CHAPTER);
     mp_write_key_text(writer, "organizations",
                       tier_name(tiers_of_field(tier_config, name, true)));
     mp_write_key_text(writer, "tier", tier_name(tiers_of_field(tier_config, name, false)));
@@ -152,6 +155,7 @@ static enum status choose_all(struct request *request, bool check_only)
                                  request_quote(field, quote));
         if (check_only)
             continue;
+        request->node->tier_config->unconfirmed = false;
         status = tiers_choose(request->node, field, given, tier, &error);
         if (status != OK)
             return request_error(request, status, "chapterctl tiers list", "%s: %s",
@@ -191,7 +195,9 @@ enum status control_tiers_preset(struct request *request, struct mp_writer *writ
         return answer_tiers(&preview, writer);
     if ((status = server_may_write(request)) != OK)
         return status;
-    if ((status = tiers_preset_set(request->node, preview.minimal)) != OK)
+    request->node->tier_config->unconfirmed = false;
+    if ((status = turn_check(request->node, tiers_store(request->node))) != OK ||
+        (status = tiers_preset_set(request->node, preview.minimal)) != OK)
         return request_store_error(request, status);
     log_event(LOG_NOTICE, "event=tiers_preset preset=%s uid=%lld", request_quote(name, quote),
               (long long)request->uid);

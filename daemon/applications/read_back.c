@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* read_back.c - Collect HQ's layer and the choice of chapters from the linked members. */
+#include "daemon/applications/read_back.h"
+#include "daemon/applications/hq_links.h"
+#include "daemon/applications/link_write.h"
+#include "daemon/gate/link_facts.h"
+#include "daemon/gate/uncertain.h"
+#include "daemon/own/batch.h"
+#include "daemon/own/history.h"
+#include "daemon/own/tiers.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/recovery/settings.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/base/mp_fields.h"
+#include "proto/base/text_add.h"
+#include "proto/members/applicants.h"
+#include "proto/members/application.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+struct reading {
+    struct change record;
+    struct uncertain note;
+    bool is_behind; /* a chapter has a later version than the record */
+    size_t count;
+    struct choice {
+        const char *code;
+        unsigned order; /* of preference, or DROPPED */
+    } choices[3 * APPLIES_TO_MAX];
+    char applied[3 * APPLIES_TO_TEXT_SIZE];
+    uint32_t feed; /* of the best layer, or NO_PEER */
+    struct linked_member best;
+};
+
+#define DROPPED UINT_MAX
+
+static void choose(struct reading *reading, const char *code, unsigned order)
+{
+    size_t i = 0;
+
+    while (i < reading->count && strcmp(reading->choices[i].code, code) != 0)
+        i++;
+    if (i == COUNT_OF(reading->choices))
+        return;
+    reading->count += i == reading->count;
+    reading->choices[i] = (struct choice){ code, order };
+}
+
+/* A chapter that was dropped has kept an earlier layer than its version says. */
+static void look_at(struct node *node, const char *code, struct reading *reading)
+{
+    const uint32_t feed = feeds_find(node, code);
+    struct uncertain *note = &reading->note;
+    struct linked_member member;
+
+    if (strcmp(link_facts_receiver(node, code), code) != 0 ||
+        !hq_links_find(node, feed, reading->record.id, &member) ||
+        member.version < MAX(note->kept, 1) || member.version > note->lost)
+        return;
+    const bool dropped =
+        member.state.known ? member.state.dropped : member.link == HQ_LINK_ENDED;
+
+    if (member.version > note->kept) {
+        /* Versions before 1.5.0 keep no rank, so the home comes first. */
+        choose(reading, code,
+               dropped ? DROPPED : 3 * member.state.rank + (member.link != HQ_LINK_HOME));
+        text_add(reading->applied, sizeof reading->applied, "%s:%" PRIu64 " ", code,
+                 member.state.applied_s);
+        reading->is_behind |=
+            member.version > application_version(reading->record.value[TIER_HQ]);
+        if (dropped ? note->kept + note->read == 0 && member.version > reading->best.version
+                    : member.version > note->read) {
+            reading->feed = feed;
+            reading->best = member;
+        }
+    }
+    if (!dropped)
+        note->read = MAX(note->read, member.version);
+}
+
+/* Return the new "applies_to", or NULL to keep it. */
+static const char *list_choices(const struct reading *reading, const struct applies_to *named,
+                                char out[APPLIES_TO_TEXT_SIZE])
+{
+    struct applies_to list = { .count = 0 };
+    char before[APPLIES_TO_TEXT_SIZE];
+
+    for (unsigned order = 0; order < 3 * APPLIES_TO_MAX; order++)
+        for (size_t i = 0; i < reading->count; i++)
+            if (reading->choices[i].order == order)
+                (void)applies_to_add(&list, reading->choices[i].code);
+    const bool is_same =
+        strcmp(applies_to_format(&list, out), applies_to_format(named, before)) == 0;
+
+    return (is_same && application_version(reading->record.value[TIER_HQ]) != 0) ||
+                   uncertain_is_edited(&reading->note, slice_of_text(APPLIES_TO_FIELD))
+               ? NULL
+               : out;
+}
+
+static int compare_names(const void *a, const void *b)
+{
+    return slice_compare(((const struct layer_field *)a)->name,
+                         ((const struct layer_field *)b)->name);
+}
+
+/* Write the fields of tier hq that the layer decides.  A missing one was deleted at HQ, unless
+ * the chapter keeps it to itself. */
+static void write_layer(struct node *node, const struct reading *reading,
+                        struct mp_writer *writer)
+{
+    const struct slice *stored = reading->record.value;
+    struct mp_fields old = mp_fields_of(stored[TIER_HQ], RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
+    struct tier_config theirs;
+    struct layers layers;
+    struct change row;
+
+    if (!typed_records_get(node, reading->feed, RECORD_MEMBER, reading->best.id, &row))
+        return;
+    const bool knows_tiers = settings_tiers_of(node, reading->feed, &theirs);
+    const size_t map = mp_map_begin(writer);
+
+    layers_read((struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] },
+                &layers);
+    while (mp_fields_next(&old))
+        (void)layers_at(&layers, old.name);
+    qsort(layers.fields, layers.count, sizeof *layers.fields, compare_names);
+    for (size_t i = 0; i < layers.count; i++) {
+        const struct slice name = layers.fields[i].name;
+        const bool has_owner =
+            knows_tiers || (reading->best.state.known && !slice_is_text(name, "mail"));
+        const struct slice text = has_owner ? layers.fields[i].hq : layers.fields[i].shown;
+        const struct slice no = slice_of_text("\xa2no"); /* the only shared value of "mail" */
+
+        if (!applicant_is_shared(name) || uncertain_is_edited(&reading->note, name) ||
+            tiers_of_value(node->tier_config, name, no, false) != TIER_HQ ||
+            history_field((struct slice[TIERS_ALL]){ stored[TIER_FEDERATION] }, name).size !=
+                0 ||
+            (text.size == 0 &&
+             (!(knows_tiers || tiers_is_fixed(name)) || slice_is_text(name, "name") ||
+              tiers_of_value(&theirs, name, no, false) == TIER_CHAPTER)))
+            continue;
+        mp_write_str(writer, name);
+        if (text.size == 0)
+            mp_write_nil(writer);
+        else
+            mp_write_str(writer, text);
+    }
+    mp_map_end(writer, map);
+}
+
+enum status read_back_person(struct node *node, const uint8_t hq_id[ID_SIZE])
+{
+    CLEANUP(mp_writer_done) struct mp_writer layer = { 0 };
+    struct reading reading = { .feed = NO_PEER };
+    struct write_op op = { .source = FROM_REFILL, .again = true };
+    char chapters[APPLIES_TO_TEXT_SIZE];
+    struct applies_to named;
+    char version[24];
+    enum status status;
+
+    if (feeds_own_mark(node)->epoch <= 1 || turn_read(node) == NULL ||
+        !uncertain_get(node, hq_id, &reading.note))
+        return OK;
+    if (!link_may_repair(node))
+        return REFUSED;
+    if ((status = batch_open(node)) != OK ||
+        !typed_records_get(node, node->feeds->own, RECORD_MEMBER, hq_id, &reading.record))
+        return status;
+    (void)link_facts_named(node, reading.record.value[TIER_HQ], &named);
+    for (size_t i = 0; i < named.count; i++)
+        choose(&reading, named.codes[i], 3 * (unsigned)i + 2);
+    for (const struct id_entry *entry = NULL;
+         (entry = id_table_next(&node->hq_links->chapters, hq_id, entry)) != NULL;)
+        look_at(node, (const char *)entry->id, &reading);
+    mp_writer_init_heap(&layer, APPLICANT_SIZE_MAX);
+    write_layer(node, &reading, &layer);
+    op.fields = mp_writer_bytes(&layer);
+    (void)mp_map_get_uint(reading.record.value[TIER_FEDERATION], "updated", &op.updated_s);
+    (void)snprintf(version, sizeof version, "%" PRIu64, node->batch->seq + 1);
+    if ((status = layer.status) == OK && reading.applied[0] != '\0')
+        status = link_write(node, hq_id, op,
+                            (struct link_field[]){
+                                { APPLIES_TO_FIELD, list_choices(&reading, &named, chapters) },
+                                { APPLIED_FIELD, reading.applied },
+                                { HQ_VERSION_FIELD, reading.is_behind ? version : NULL },
+                                { 0 } });
+    return status == OK ? uncertain_put(node, hq_id, reading.note) : status;
+}

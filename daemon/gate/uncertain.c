@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* uncertain.c - Store "uncertain.<id>" -> [epoch, kept, lost, read, edited...]. */
+#include "daemon/gate/uncertain.h"
+#include "daemon/own/batch.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/own/write.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/members/application.h"
+#include "proto/record.h"
+
+#include <endian.h>
+#include <sodium.h>
+
+static const char *key_of(const uint8_t id[ID_SIZE], char out[META_NAME_SIZE])
+{
+    uuid_format(id, stpcpy(out, META_UNCERTAIN));
+    return out;
+}
+
+bool uncertain_get(struct node *node, const uint8_t id[ID_SIZE], struct uncertain *out)
+{
+    uint64_t numbers[sizeof *out / sizeof(uint64_t)];
+    char key[META_NAME_SIZE];
+    struct mp_reader reader;
+    struct slice value;
+
+    if (store_get_meta(&node->turn->txn, key_of(id, key), &value) != OK)
+        return false;
+    mp_reader_init(&reader, value);
+    mp_read_array_exact(&reader, COUNT_OF(numbers));
+    for (size_t i = 0; i < COUNT_OF(numbers); i++)
+        numbers[i] = mp_read_uint(&reader, UINT64_MAX);
+    memcpy(out, numbers, sizeof numbers);
+    return true;
+}
+
+enum status uncertain_put(struct node *node, const uint8_t id[ID_SIZE], struct uncertain note)
+{
+    uint64_t numbers[sizeof note / sizeof(uint64_t)];
+    uint8_t bytes[2 * sizeof note];
+    char key[META_NAME_SIZE];
+    struct mp_writer writer;
+
+    memcpy(numbers, &note, sizeof note);
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_array(&writer, COUNT_OF(numbers));
+    for (size_t i = 0; i < COUNT_OF(numbers); i++)
+        mp_write_uint(&writer, numbers[i]);
+    return store_put_meta(&node->turn->txn, key_of(id, key), mp_writer_bytes(&writer));
+}
+
+enum status uncertain_begin(struct node *node, const uint8_t id[ID_SIZE], uint64_t seq)
+{
+    const uint64_t epoch = signing_term(node).epoch;
+    struct uncertain note;
+    struct change row;
+
+    if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, id, &row))
+        return OK;
+    if (!uncertain_get(node, id, &note) || note.epoch != epoch)
+        note = (struct uncertain){ .epoch = epoch,
+                                   .kept = application_version(row.value[TIER_HQ]) };
+    note.lost = seq;
+    node->pending_work->read_back = true;
+    return uncertain_put(node, id, note);
+}
+
+enum status uncertain_end(struct node *node, const uint8_t id[ID_SIZE])
+{
+    char key[META_NAME_SIZE];
+
+    return store_delete_meta(&node->turn->txn, key_of(id, key));
+}
+
+bool uncertain_next(struct node *node, uint8_t id[ID_SIZE])
+{
+    char key[META_NAME_SIZE];
+    struct slice value;
+
+    return turn_read(node) != NULL &&
+           store_next_meta(&node->turn->txn, META_UNCERTAIN, key_of(id, key), key, &value) ==
+               OK &&
+           uuid_parse(slice_of_text(key + strlen(META_UNCERTAIN)), id);
+}
+
+/* Return the field's place in the list, or the first free one.  A full list has every field. */
+static size_t find_edit(const struct uncertain *note, struct slice field, uint64_t *out_hash)
+{
+    uint64_t hash[2];
+    size_t i = 0;
+
+    (void)crypto_generichash((uint8_t *)hash, sizeof hash, field.data, field.size, NULL, 0);
+    *out_hash = le64toh(hash[0]);
+    while (i < UNCERTAIN_EDITS_MAX - 1 && note->edited[i] != 0 && note->edited[i] != *out_hash)
+        i++;
+    return i;
+}
+
+bool uncertain_is_edited(const struct uncertain *note, struct slice field)
+{
+    uint64_t hash;
+
+    return note->edited[find_edit(note, field, &hash)] != 0;
+}
+
+enum status uncertain_note(struct node *node, const struct write_op *op,
+                           const uint8_t id[ID_SIZE])
+{
+    const struct write_scratch *scratch = &node->batch->scratch;
+    struct uncertain note;
+    uint64_t hash;
+
+    if (feeds_own_mark(node)->epoch <= 1 || !uncertain_get(node, id, &note))
+        return OK;
+    if (op->remove)
+        return uncertain_end(node, id);
+    for (size_t i = 0; i < scratch->field_count && op->source != FROM_REFILL; i++) {
+        const struct write_field *field = &scratch->fields[i];
+        const size_t at = find_edit(&note, field->name, &hash);
+
+        if (field->given &&
+            !slice_equal(field->dropped ? SLICE_NONE : field->raw, field->old_raw))
+            note.edited[at] = hash;
+    }
+    return uncertain_put(node, id, note);
+}
+
+enum status uncertain_forget_gone(struct node *node)
+{
+    uint8_t id[ID_SIZE] = { 0 };
+    struct change row;
+    enum status status = OK;
+
+    while (status == OK && uncertain_next(node, id))
+        if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, id, &row))
+            status = uncertain_end(node, id);
+    return status;
+}

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* uncertain.h - Note the members whose newest values in tier hq a recovery has lost.
+ *
+ * Such a member has the values of the restored copy, or none.  Headquarters reads the newer
+ * ones back from the chapters (applications/read_back.h), except for fields that were edited
+ * meanwhile.  The alarm about the restore lists the members that remain. */
+#ifndef CHAPTERD_GATE_UNCERTAIN_H
+#define CHAPTERD_GATE_UNCERTAIN_H
+
+#include "proto/record.h"
+
+struct node;
+struct write_op;
+
+#define UNCERTAIN_EDITS_MAX 32
+
+/* The numbers are values of "hq_version". */
+struct uncertain {
+    uint64_t epoch;
+    uint64_t kept; /* the version that the restored copy had */
+    uint64_t lost; /* no lost version is later */
+    uint64_t read; /* the latest version that was found at a chapter; 0: none */
+    uint64_t edited[UNCERTAIN_EDITS_MAX]; /* hashes of field names, followed by zeros */
+};
+
+/* Note that a record, if it is a member, lacks tier hq of its change `seq`. */
+enum status uncertain_begin(struct node *node, const uint8_t id[ID_SIZE],
+                            uint64_t seq) MUST_CHECK;
+enum status uncertain_end(struct node *node, const uint8_t id[ID_SIZE]) MUST_CHECK;
+bool uncertain_get(struct node *node, const uint8_t id[ID_SIZE], struct uncertain *out);
+enum status uncertain_put(struct node *node, const uint8_t id[ID_SIZE],
+                          struct uncertain note) MUST_CHECK;
+/* Advance `id` to the next member with a note.  Start with zeros. */
+bool uncertain_next(struct node *node, uint8_t id[ID_SIZE]);
+bool uncertain_is_edited(const struct uncertain *note, struct slice field);
+/* Follow the change that the gate has just stored. */
+enum status uncertain_note(struct node *node, const struct write_op *op,
+                           const uint8_t id[ID_SIZE]) MUST_CHECK;
+/* Delete the notes of members whom a recovery has not brought back. */
+enum status uncertain_forget_gone(struct node *node) MUST_CHECK;
+
+#endif

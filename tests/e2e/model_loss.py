@@ -1,0 +1,84 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The one lost disk of model_test.py.  The model is never told about it.
+
+A history with the loss and one without it make the same choices and change the same settings.
+Afterward, the operator may enter again only what the alarms name."""
+
+import random
+
+import model_checks as checks
+import restores
+from membership_model import HQ
+from model_world import text
+
+BACKUP_KEY = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"
+
+
+class Loss:
+    def __init__(self, world, seed, happens):
+        chance = random.Random(seed)
+        self.w, self.happens = world, happens
+        self.code = HQ if seed % 2 else chance.choice(["fr", "lu"])
+        self.how, self.writes_early = [
+            ("restore", False), ("rollback", False), ("rollback", True)][seed % 3]
+        saved = chance.randint(2, 14)
+        self.moments = {saved: self.save, saved + chance.randint(1, 3): self.strike}
+        self.moment = 0
+
+    @property
+    def node(self):
+        return self.w.f.nodes[self.code]
+
+    def consider(self):
+        """Call this whenever the daemons agree with the model."""
+        if self.w.all_online():
+            self.moment += 1
+            self.moments.pop(self.moment, lambda: None)()
+
+    def save(self):
+        self.w.api(self.code)  # a later token would be lost
+        self.node.ctl("web", "invite", "Former treasurer")
+        self.w.tell(None, "%s is saved for a %s" % (self.code, self.how))
+        restores.save(self.node, self.how)
+        self.node.ctl("web", "revoke", "Former treasurer")
+        self.node.ctl("tiers", "set", "city=hq")
+        self.node.ctl("retention", "set", "50")
+        self.node.ask("keys.backup", recipient=BACKUP_KEY)
+
+    def strike(self):
+        f = self.w.f
+        others = [node for node in f.running() if node is not self.node and self.writes_early]
+        checks.wait_for_copies(self.w)
+        for node in others:
+            node.stop()
+        if self.happens:
+            self.w.tell(None, self.code + " goes back")
+            restores.go_back(self.node, self.how)
+        if self.writes_early:
+            f.hurry_to(f.now() + 4)
+            self.node.ctl("offices", "add", "seat=secretary", "holder=Ida Graf")
+        for node in others:
+            node.start()
+        if self.happens:
+            restores.recover(self.node)
+            f.hurry_to(f.now() + 61)  # counts wait this long for changes that peers offer
+            self.put_back()
+        checks.compare_people(self.w)
+
+    def put_back(self):
+        w = self.w
+        status = self.node.status()
+        w.lost_rolls = {(self.code, alarm["values"]["date"]) for alarm in status["alarms"]
+                        if alarm["code"] == "roll-lost"}
+        told = restores.alarm(self.node, "fields-lost")["text"]
+        for person in w.model.people:
+            key = w.ids[self.code].get(person.name)
+            if key and (key in told or told.endswith("...")):
+                own = person.at[HQ]
+                fields = {"name": person.name, "email": person.email, "mail": own.mail,
+                          "member_class": own.member_class if own.member_class in w.classes else None,
+                          "applies_to": text(person.applies_to)}
+                w.tell(person, "hq enters the lost values again")
+                result, = self.node.ask("members.apply", ops=[
+                    {"op": "put", "id": key, "fields": fields, "again": True}])["results"]
+                checks.equal("result of entering %s" % result, result["ok"], True, [person.name])
