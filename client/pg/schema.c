@@ -100,8 +100,9 @@ static bool is_usable(struct pg *pg, const struct about *about)
                "it, %s.",
                pg->name, about->version,
                about->version < SCHEMA_WITH_CLASSES ? "lacks the member classes and " : "",
-               about->version < SCHEMA_WITH_LINKS ? "counts linked members twice"
-                                                  : "lacks the view closed_counts",
+               about->version < SCHEMA_WITH_LINKS     ? "counts linked members twice"
+               : about->version < SCHEMA_WITH_MEMBERS ? "lacks the view closed_counts"
+                                                      : "can count too many persons",
                init);
     else if (about->version < VERSION && about->version != pg->schema)
         pg_log(

@@ -71,6 +71,9 @@ def fill(f):
 def tables_and_views(db):
     same(equal_to_node(db)["ok"], 3)
     counts_as_node(db)
+    same(db.psql("BEGIN; UPDATE member SET name = CASE name WHEN 'Ann' THEN 'Zoé' ELSE 'ZOÉ' END"
+                 " WHERE email = 'home@example.fr'; SELECT persons + 1 FROM counts; ROLLBACK"
+                 ).stdout.strip(), str(db.node.ask("counts")["persons"]))
     same(db.column("SELECT other FROM member WHERE other <> '{}' OR phone IS NOT NULL"), [{"shoe": '4"\t\n\\.'}])
     same(db.column("SELECT bool_and(updated BETWEEN now() - interval '1 hour' AND now()) FROM member"), [True])
     same(db.rows("TABLE sympa ORDER BY 1"), [{"email": "home@example.fr", "gecos": "Ann"},
