@@ -121,6 +121,9 @@ def test_what_servers_send():
                      Last_Modified="Mon, 01 Jan 2024 00:00:00 GMT")
         server.serve(LIST, path=PATH + "/a%20b%2Fc.csv?d=e+f&g=%2B", Last_Modified=LONG_AGO)
         check(fetch(server.link)["saved"] == 1640995200, "the date is the list's")
+        server.serve(status=302, Location=server.link + "/signed?s=a%2fb")
+        server.serve(LIST, path=PATH + "/signed?s=a%2fb", Last_Modified=LONG_AGO)
+        check(fetch(server.link)["saved"] == 1640995200, "a signed link was respelled")
 
 
 def test_no_proxy_applies_to_each_redirect():

@@ -418,6 +418,7 @@ void link_fetch(struct job *job, const char *link)
     for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
         const bool was_encrypted = is_encrypted(address.origin);
         char *next = NULL;
+        unsigned flags = 0;
         long status;
 
         /* libcurl would read the list differently from the daemon. */
@@ -431,7 +432,10 @@ void link_fetch(struct job *job, const char *link)
             take_response(&transfer, status, job->result);
             return;
         }
-        if (!parse_link(next, CURLU_ALLOW_SPACE | CURLU_URLENCODE, &address))
+        /* Encode only if necessary, because that may respell the escapes of a signed link. */
+        for (const char *at = next; *at != '\0'; at++)
+            flags |= *at == ' ' || (*at & 0x80) != 0 ? CURLU_ALLOW_SPACE | CURLU_URLENCODE : 0;
+        if (!parse_link(next, flags, &address))
             job_fail("the server redirects to an address that is not a plain HTTP link");
         if (was_encrypted && !is_encrypted(address.origin))
             job_fail("the server redirects from HTTPS to unencrypted HTTP");
