@@ -157,6 +157,8 @@ static int found(void *context)
     code = status == OK ? report(options, membership, &recovery)
                         : explain_failure(options->dir, status);
     sodium_memzero(&recovery, sizeof recovery);
+    if (code == COMMAND_OK)
+        membership_offer_backup_key(options->dir);
     return code;
 }
 

@@ -403,6 +403,8 @@ static int report_joined(const struct join *join)
                       "only. The federation's counts by country and by month of joining show "
                       "this chapter's members as unknown, also at HQ. To undo this: chapterctl "
                       "tiers preset default");
+    if (!join->hosted) /* that key is for the secretary, not for the host */
+        membership_offer_backup_key(join->dir);
     if (!join->service) {
         command_print("Next: chapterd run --dir %s", join->quoted);
         command_print(

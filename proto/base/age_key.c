@@ -8,6 +8,8 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#define PAPER_PREFIX 16 /* "AGE-SECRET-KEY-1" */
+#define PAPER_ROW 25    /* five groups */
 #define RECIPIENT_PREFIX "age"
 #define IDENTITY_PREFIX "age-secret-key-"
 #define KEY_DIGITS 52
@@ -103,6 +105,16 @@ bool age_recipient_parse(struct slice text, uint8_t out_key[AGE_KEY_SIZE])
         return false;
     memcpy(out_key, key, AGE_KEY_SIZE);
     return true;
+}
+
+void age_key_print(FILE *file, const struct age_key_pair *key)
+{
+    fprintf(file,
+            "# Secret key for chapterd backups. Keep it apart from the backups.\n"
+            "# public key: %s\n%s\n#\n# The same key, for copying by hand:\n#   %.*s\n",
+            key->recipient, key->identity, PAPER_PREFIX, key->paper);
+    for (size_t at = PAPER_PREFIX; at < AGE_PAPER_SIZE - 1; at += PAPER_ROW)
+        fprintf(file, "#  %.*s\n", PAPER_ROW, key->paper + at);
 }
 
 void age_key_make(struct age_key_pair *out)

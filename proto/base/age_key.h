@@ -7,6 +7,8 @@
 #ifndef CHAPTERD_PROTO_AGE_KEY_H
 #define CHAPTERD_PROTO_AGE_KEY_H
 
+#include <stdio.h>
+
 #include "proto/base/mp.h"
 
 #define AGE_KEY_SIZE 32
@@ -24,6 +26,8 @@ struct age_key_pair {
 
 /* Generate a key pair.  The caller wipes it. */
 void age_key_make(struct age_key_pair *out);
+/* Print the key as a file that both `age` and `chapterd restore` read. */
+void age_key_print(FILE *file, const struct age_key_pair *key);
 
 void age_recipient_format(const uint8_t key[AGE_KEY_SIZE], char out[AGE_RECIPIENT_SIZE]);
 /* Accept only the text that age_recipient_format() writes, and only a key of large order. */

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """Encrypted backups: creating the key, restoring with it, and exchanging files with `age`."""
 
+import contextlib
 import json
 import os
 import pty
@@ -11,7 +12,7 @@ import time
 from pathlib import Path
 
 from control import Refused
-from federation import BIN, SLOW, Federation, check, main
+from federation import BIN, SLOW, Federation, Node, check, free_port_pair, main
 
 CHAPTERD, CHAPTERCTL = os.path.join(BIN, "chapterd"), os.path.join(BIN, "chapterctl")
 AGE = b"age-encryption.org/v1\n"
@@ -209,6 +210,31 @@ def test_encryption_needs_constant_memory():
                   (before, writing, reading, limit))
 
 
+def at_terminal(typed, *words):
+    keyboard, terminal = pty.openpty()
+    os.write(keyboard, typed)
+    subprocess.run(["setsid", "-cw", CHAPTERD, *words], stdin=terminal, stdout=terminal, check=True,
+                   timeout=60)
+    os.close(terminal)
+    shown = b""
+    with open(keyboard, "rb", 0) as screen, contextlib.suppress(OSError):
+        while piece := screen.read(4096):
+            shown += piece
+    return shown.decode()
+
+
+def test_init_and_join_offer_the_key():
+    with Federation() as f:
+        for code, typed in (("fr", b"\ny\n"), ("be", b"y\n\n"), ("lu", b"n\n"), ("new", b"y\ny\n")):
+            node = f.nodes[code] = Node(f, code, free_port_pair())
+            words = ["init", "--hq"] if code == "new" else ["join", f.invite(code)]
+            shown = at_terminal(typed, *words, "--dir", node.dir, *f.place(node))
+            check(bool(key_of(node.start())) == typed.endswith(b"y\n"), shown)
+            if key_of(node):
+                restore(f, back_up(node, code + ".backup"), shown)
+
+
 if __name__ == "__main__":
     main(test_the_file_and_the_paper_are_enough, test_no_key_without_its_secret,
-         test_files_and_keys, test_encryption_needs_constant_memory)
+         test_files_and_keys, test_encryption_needs_constant_memory,
+         test_init_and_join_offer_the_key)

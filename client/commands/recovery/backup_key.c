@@ -18,20 +18,8 @@
 #include "client/output/table.h"
 #include "proto/base/age_key.h"
 
-#define PAPER_PREFIX 16 /* "AGE-SECRET-KEY-1" */
-#define PAPER_ROW 25    /* five groups */
 #define POLL_MS 10
 #define POLLS_MAX 200
-
-/* Print the key as a file that both `age` and `chapterd restore` read. */
-static void print_sheet(const struct age_key_pair *key)
-{
-    printf("# Secret key for chapterd backups. Keep it apart from the backups.\n"
-           "# public key: %s\n%s\n#\n# The same key, for copying by hand:\n#   %.*s\n",
-           key->recipient, key->identity, PAPER_PREFIX, key->paper);
-    for (size_t at = PAPER_PREFIX; at < AGE_PAPER_SIZE - 1; at += PAPER_ROW)
-        printf("#  %.*s\n", PAPER_ROW, key->paper + at);
-}
 
 /* Check that the output has reached a terminal, a disk or the reader of a pipe.  A reader that
  * is merely slow passes, because it may be waiting for this process to end. */
@@ -76,7 +64,7 @@ static bool show(const struct options *options, const struct stat *output,
     if (S_ISREG(output->st_mode) && (output->st_mode & S_IROTH) != 0)
         report_warning(options, "other users can read the file that receives the secret key");
     if (options->form == OUTPUT_TEXT)
-        print_sheet(key);
+        age_key_print(stdout, key);
     else if (options->form == OUTPUT_JSON)
         print_json(stdout, fields);
     else if (table_print_object(options, order, fields) != EXIT_OK)
