@@ -80,7 +80,7 @@ if(NOT CHAPTERD_PROGRAMS)
 endif()
 
 pkg_check_modules(CZMQ REQUIRED IMPORTED_TARGET libczmq>=4.2.1)
-pkg_check_modules(LMDB REQUIRED IMPORTED_TARGET lmdb>=0.9.24)
+pkg_check_modules(LMDB REQUIRED IMPORTED_TARGET lmdb>=0.9.24 lmdb<1.0) # 1.0 has other pages
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd>=1.4)
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson>=2.13)
 pkg_check_modules(SECCOMP IMPORTED_TARGET libseccomp>=2.5) # optional: it strengthens the sandbox

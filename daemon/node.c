@@ -496,6 +496,8 @@ static enum status turn_dropped(struct node *node, enum status status)
     node->turn->failed = false;
     node->pending_work->roster_changed = false;
     node->turn->counters.commits_failed++;
+    if (status == UNSUPPORTED && store_has_page_bug(node->turn->store))
+        return status; /* fatal: the same write would fail again */
     if (status == NO_SPACE || status == STORE_DAMAGED) {
         full_note(node, status);
     } else if (status == REFUSED) {

@@ -83,6 +83,7 @@ enum argument_form {
     X(id, FORM_ID)                                                                             \
     X(idempotency_key, FORM_TEXT)                                                              \
     X(ids, FORM_LIST)                                                                          \
+    X(if_due, FORM_BOOL)                                                                       \
     X(import, FORM_UINT)                                                                       \
     X(invitation, FORM_TEXT)                                                                   \
     X(key_line, FORM_KEY_LINE)                                                                 \
@@ -191,7 +192,7 @@ struct request {
     uint64_t hellos;            /* the hello counter at that time */
     uint64_t asked;             /* identifies the compaction or audit that it waits for */
     uint64_t backup_bytes;      /* the size of the finished backup; 0: not finished */
-    int32_t backup_date;        /* the date in its name, if the daemon chose the name */
+    uint64_t backup_time_s;     /* the time in its name, if the daemon chose the name */
     bool backup_encrypted;
 };
 

@@ -9,7 +9,6 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/base/date.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -75,17 +74,21 @@ enum status files_next_backup(struct store_txn *txn, char key[META_NAME_SIZE],
                : STORE_DAMAGED;
 }
 
-int32_t files_outdated_backup(const struct node *node, struct store_txn *txn)
+uint64_t files_outdated_backup(const struct node *node, struct store_txn *txn,
+                               const struct backup_series *series)
 {
     const uint64_t purged = purged_seq(node, txn);
     char key[META_NAME_SIZE] = "";
     struct made_backup backup;
-    int32_t date = 0;
+    uint64_t time_s, newest_s = 0;
 
-    while (files_next_backup(txn, key, &backup) == OK)
-        if (backup.purged < purged)
-            date = (int32_t)(backup.time_ms / 1000 / DATE_SECONDS);
-    return date;
+    while (files_next_backup(txn, key, &backup) == OK) {
+        if (!backup_series_has(series, backup.path, &time_s))
+            time_s = backup.time_ms / 1000 <= series->time_s ? backup.time_ms / 1000 : 0;
+        if (backup.purged < purged && time_s > newest_s)
+            newest_s = time_s;
+    }
+    return newest_s;
 }
 
 static enum status forget_dropped(struct store_txn *txn, const struct new_backup *latest)

@@ -27,9 +27,10 @@ struct new_backup {
 
 /* Report a finished backup.  files_turn() stores it, and forgets those that it has replaced. */
 void files_note_backup(struct node *node, const struct backup_job *job);
-/* Return the date of the newest backup that may hold a person whose erasure has since been
+/* Return the time of the newest backup that may hold a person whose erasure has since been
  * completed here, or 0 if there is none. */
-int32_t files_outdated_backup(const struct node *node, struct store_txn *txn);
+uint64_t files_outdated_backup(const struct node *node, struct store_txn *txn,
+                               const struct backup_series *series);
 void files_turn(struct node *node);
 int64_t files_next_ms(const struct node *node);
 /* Read the backup after `key`, oldest first, and advance `key`.  Start with "".  Returns

@@ -402,7 +402,9 @@ static enum status find_backups(const struct remains_search *search)
     const struct remain remain = {
         .kind = "backup",
         .chapter = search->here.chapter,
-        .remedy = "When the erasure is done, make a new backup and delete the older one."
+        .remedy =
+            "When the erasure is done, make a new backup and delete the older one. chapterd "
+            "deletes its own auto-* files with its next automatic backup, within a day."
     };
     char key[META_NAME_SIZE] = "";
     char date[DATE_TEXT_SIZE];
@@ -439,7 +441,8 @@ static enum status find_untracked(const struct remains_search *search)
                          .remedy = "Delete the person from your files, and replace older "
                                    "backups. Ask the other nodes to do the same." },
         "Spreadsheets, rejects files, exports, database dumps and backups, here and at other "
-        "nodes, may hold this person. chapterd cannot change them.");
+        "nodes, may hold this person. chapterd cannot change them. Other nodes keep their "
+        "automatic backups for three days of operation.");
     return OK;
 }
 

@@ -268,16 +268,18 @@ static enum status fill(struct sink *sink, struct store *store, const struct ide
     return fsync(sink->fd) == 0 ? OK : status_of_errno(errno);
 }
 
-/* Give the finished file its final name, unless that name exists. */
-static enum status give_name(const char *part, const char *path)
+enum status backup_give_name(const char *part, const char *path)
 {
     if (renameat2(AT_FDCWD, part, AT_FDCWD, path, RENAME_NOREPLACE) == 0)
         return OK;
     if (errno != EINVAL && errno != ENOSYS)
         return status_of_errno(errno);
-    if (link(part, path) != 0) /* the file system lacks RENAME_NOREPLACE */
-        return status_of_errno(errno);
-    return unlink(part) == 0 ? OK : status_of_errno(errno);
+    if (link(part, path) == 0) /* the file system lacks RENAME_NOREPLACE */
+        return unlink(part) == 0 ? OK : status_of_errno(errno);
+    /* It may lack links too. Claim the name, so that rename() replaces only this empty file. */
+    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+
+    return fd >= 0 && close(fd) == 0 && rename(part, path) == 0 ? OK : status_of_errno(errno);
 }
 
 static enum status write_file(struct sink *sink, struct store *store,
@@ -291,7 +293,7 @@ static enum status write_file(struct sink *sink, struct store *store,
 
     if (sink == NULL)
         return NO_MEMORY;
-    if (snprintf(part, sizeof part, "%s.part", path) >= (int)sizeof part)
+    if (snprintf(part, sizeof part, "%s" BACKUP_PART, path) >= (int)sizeof part)
         return TOO_LARGE;
     if (lstat(path, &there) == 0)
         return EXISTS;
@@ -301,11 +303,10 @@ static enum status write_file(struct sink *sink, struct store *store,
     if (fd < 0)
         return status_of_errno(errno);
     sink->fd = fd;
-    status = fchmod(fd, 0600) == 0 ? OK : status_of_errno(errno);
+    (void)fchmod(fd, 0600); /* undo the umask, if the file system has modes */
+    status = fill(sink, store, identity, header);
     if (status == OK)
-        status = fill(sink, store, identity, header);
-    if (status == OK)
-        status = give_name(part, path);
+        status = backup_give_name(part, path);
     if (status != OK) {
         (void)unlink(part);
         return status;

@@ -29,8 +29,12 @@ struct backup_header {
     char key[AGE_RECIPIENT_SIZE]; /* for writing: encrypt to this public key; "": do not */
 };
 
-/* Write a backup to `path`. Return EXISTS if the path exists. The file is named path.part until
- * it is complete. If a killed daemon left such a file, the next backup to that path removes it.
+#define BACKUP_PART ".chapterd-part" /* no user gives a backup such a name */
+
+/* Rename a finished backup. Return EXISTS if `path` exists. */
+enum status backup_give_name(const char *part, const char *path) MUST_CHECK;
+/* Write a backup to `path`. Return EXISTS if it exists. The name ends in BACKUP_PART until
+ * the file is complete. The next backup to that path removes such a file of a killed daemon.
  *
  * This may run in its own thread while the store is in use, and then sees the last checkpoint.
  * A failure leaves no file, unless only the final sync of the directory failed. */

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* backup_series.c - Keep the newest few daily backups in a directory. */
+/* backup_series.c - Keep the newest backups, and one of each recent day, in a directory. */
 #include "daemon/io/backup_series.h"
 
 #include "daemon/io/file.h"
+#include "daemon/io/place.h"
 #include "proto/base/date.h"
 
 #include <dirent.h>
@@ -10,10 +11,13 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
-#define SUFFIX ".backup"
-#define OLDER_MAX (BACKUP_SERIES_KEPT - 1)
+#define NAME_FORMAT "%Y-%m-%dT%H%M%S.backup"
+#define FORMER_FORMAT "%Y-%m-%d.backup"
+#define STAMP_SIZE 32
+#define AHEAD_MAX_S 60 /* several backups in one second take the names of the next seconds */
 
 void backup_series_name(struct backup_series *series, const char *code,
                         const uint8_t federation[HASH_SIZE])
@@ -22,65 +26,100 @@ void backup_series_name(struct backup_series *series, const char *code,
                    federation[0], federation[1], federation[2], federation[3]);
 }
 
-bool backup_series_path(const struct backup_series *series, int32_t date,
-                        char out[BACKUP_PATH_SIZE])
+bool backup_series_path(const struct backup_series *series, char out[BACKUP_PATH_SIZE])
 {
-    char text[DATE_TEXT_SIZE];
+    const time_t time = (time_t)series->time_s;
+    char stamp[STAMP_SIZE];
+    struct tm utc;
 
-    return snprintf(out, BACKUP_PATH_SIZE, "%s/%s%s" SUFFIX, series->directory, series->prefix,
-                    date_format(date, text)) < BACKUP_PATH_SIZE;
+    return gmtime_r(&time, &utc) != NULL &&
+           strftime(stamp, sizeof stamp, NAME_FORMAT, &utc) != 0 &&
+           snprintf(out, BACKUP_PATH_SIZE, "%s/%s%s", series->directory, series->prefix,
+                    stamp) < BACKUP_PATH_SIZE;
 }
 
-/* Return false if the file name does not belong to the series. */
-static bool date_of(const struct backup_series *series, const char *name, int32_t *out_date)
+/* Return false unless the daemon would write exactly this name. */
+static bool time_of(const struct backup_series *series, const char *name, uint64_t *out_time_s)
 {
     const size_t start = strlen(series->prefix);
-    const size_t size = DATE_TEXT_SIZE - 1;
+    const bool timed = strchr(name, 'T') != NULL;
+    char stamp[STAMP_SIZE];
+    struct tm utc = { 0 };
 
-    return strncmp(name, series->prefix, start) == 0 && strlen(name) > start + size &&
-           strcmp(name + start + size, SUFFIX) == 0 &&
-           date_parse(slice_of(name + start, size), out_date);
-}
-
-static bool is_kept(const struct backup_series *series, int32_t date)
-{
-    for (size_t i = 0; i < OLDER_MAX; i++)
-        if (series->kept[i] == date)
-            return true;
-    return false;
-}
-
-static void keep_if_newer(struct backup_series *series, int32_t date)
-{
-    for (size_t i = 0; i < OLDER_MAX; i++)
-        if (date > series->kept[i]) {
-            const int32_t displaced = series->kept[i];
-
-            series->kept[i] = date;
-            date = displaced;
-        }
-}
-
-/* Return false if a file that should go may still be there. */
-static bool rotate(struct backup_series *series)
-{
-    DIR *directory = opendir(series->directory);
-    const struct dirent *entry;
-    bool complete = true;
-    int32_t date;
-
-    if (directory == NULL)
+    if (strncmp(name, series->prefix, start) != 0 ||
+        strptime(name + start, timed ? NAME_FORMAT : FORMER_FORMAT, &utc) == NULL)
         return false;
-    while ((entry = readdir(directory)) != NULL)
-        if (date_of(series, entry->d_name, &date) && date != series->today &&
-            date > series->outdated)
-            keep_if_newer(series, date);
+    *out_time_s = (uint64_t)timegm(&utc);
+    return strftime(stamp, sizeof stamp, timed ? NAME_FORMAT : FORMER_FORMAT, &utc) != 0 &&
+           strcmp(stamp, name + start) == 0;
+}
+
+bool backup_series_has(const struct backup_series *series, const char *path,
+                       uint64_t *out_time_s)
+{
+    const size_t size = strlen(series->directory);
+
+    return strncmp(path, series->directory, size) == 0 && path[size] == '/' &&
+           time_of(series, path + size + 1, out_time_s);
+}
+
+/* Find the newest file before a time.  Return its time, or 0 if there is none. */
+static uint64_t find_before(const struct backup_series *series, DIR *directory, uint64_t end_s)
+{
+    const struct dirent *entry;
+    uint64_t time_s, found_s = 0;
+
     rewinddir(directory);
     while ((entry = readdir(directory)) != NULL)
-        if (date_of(series, entry->d_name, &date) && date != series->today &&
-            !is_kept(series, date) && unlinkat(dirfd(directory), entry->d_name, 0) != 0)
+        if (time_of(series, entry->d_name, &time_s) && time_s < end_s && time_s > found_s)
+            found_s = time_s;
+    return found_s;
+}
+
+/* Keep the newest files between two times, and the first file of each of their last days. */
+static void keep_between(struct backup_series *series, DIR *directory, uint64_t start_s,
+                         uint64_t end_s, size_t newest)
+{
+    uint64_t time_s = find_before(series, directory, end_s);
+
+    for (size_t files = 0, days = 0; time_s > start_s && days < BACKUP_SERIES_KEPT; files++) {
+        const uint64_t older_s = find_before(series, directory, time_s);
+        const bool first =
+            older_s <= start_s || older_s / DATE_SECONDS != time_s / DATE_SECONDS;
+
+        if (first || files < newest)
+            series->kept_s[series->kept_count++] = time_s;
+        days += first;
+        time_s = older_s;
+    }
+}
+
+static bool is_kept(const struct backup_series *series, uint64_t time_s)
+{
+    for (size_t i = 0; i < series->kept_count; i++)
+        if (series->kept_s[i] == time_s)
+            return true;
+    return time_s == series->time_s;
+}
+
+/* Files from the future count separately, because their date or today's is wrong.  Return
+ * false if a file that should go may still be there. */
+static bool rotate(struct backup_series *series, DIR *directory, size_t newest,
+                   uint64_t outdated_s)
+{
+    const struct dirent *entry;
+    uint64_t time_s = series->time_s;
+    bool complete = true;
+
+    series->kept_count = 0;
+    keep_between(series, directory, outdated_s, time_s + 1, newest);
+    keep_between(series, directory, outdated_s > time_s ? outdated_s : time_s, UINT64_MAX,
+                 newest);
+    rewinddir(directory);
+    while ((entry = readdir(directory)) != NULL)
+        if (time_of(series, entry->d_name, &time_s) && !is_kept(series, time_s) &&
+            unlinkat(dirfd(directory), entry->d_name, 0) != 0)
             complete = false;
-    (void)closedir(directory);
     return complete;
 }
 
@@ -90,32 +129,36 @@ enum status backup_series_write(struct backup_series *series, struct store *stor
 {
     char path[BACKUP_PATH_SIZE];
     char fresh[PATH_MAX]; /* has no date, so that crashes leave one such file at most */
-    enum status status;
+    enum status status = NO_SPACE;
+    DIR *directory;
 
-    if (!backup_series_path(series, series->today, path))
-        return TOO_LARGE;
-    if (series->creates_directory && mkdir(series->directory, 0700) != 0 && errno != EEXIST)
+    if ((series->creates_directory && mkdir(series->directory, 0700) != 0 && errno != EEXIST) ||
+        (directory = opendir(series->directory)) == NULL)
         return status_of_errno(errno);
+    const uint64_t last_s = find_before(series, directory, series->time_s + AHEAD_MAX_S);
+
+    if (last_s >= series->time_s)
+        series->time_s = last_s + 1;
     (void)snprintf(fresh, sizeof fresh, "%s/%snew", series->directory, series->prefix);
     (void)unlink(fresh);
-    if ((status = backup_write(store, identity, header, fresh, out_size)) != OK)
-        return status;
-    if (rename(fresh, path) != 0) {
-        status = status_of_errno(errno);
-        (void)unlink(fresh);
-        return status;
-    }
-    if ((status = file_sync_parent(path)) == OK)
-        series->rotated = rotate(series);
+    if (place_free_bytes(series->directory) < series->room_bytes)
+        (void)rotate(series, directory, 1, 0);
+    if (!backup_series_path(series, path))
+        status = TOO_LARGE;
+    else if (place_free_bytes(series->directory) >= series->room_bytes &&
+             (status = backup_write(store, identity, header, fresh, out_size)) == OK &&
+             (status = backup_give_name(fresh, path)) == OK &&
+             (status = file_sync_parent(path)) == OK && series->newest != 0)
+        series->rotated = rotate(series, directory, series->newest, series->outdated_s);
+    (void)unlink(fresh);
+    (void)closedir(directory);
     return status;
 }
 
 bool backup_series_dropped(const struct backup_series *series, const char *path)
 {
-    const size_t size = strlen(series->directory);
-    int32_t date;
+    uint64_t time_s;
 
-    return strncmp(path, series->directory, size) == 0 && path[size] == '/' &&
-           date_of(series, path + size + 1, &date) &&
-           (date == series->today || (series->rotated && !is_kept(series, date)));
+    return series->rotated && backup_series_has(series, path, &time_s) &&
+           !is_kept(series, time_s);
 }

@@ -117,6 +117,18 @@ static void allow_all_but_systems(const struct ruleset *ruleset)
     (void)closedir(root);
 }
 
+/* A rule does not cover a disk that is mounted later at its path or above it. So also allow the
+ * top directory, such as /mnt for /mnt/disk/backups. */
+static void allow_backups(const struct ruleset *ruleset, const char *path)
+{
+    char top[PATH_MAX];
+
+    (void)snprintf(top, sizeof top, "%.*s", 1 + (int)strcspn(path + 1, "/"), path);
+    if (!is_systems(top) && top[1] != '\0')
+        allow(ruleset, top, READS | FILES);
+    allow(ruleset, path, READS | FILES);
+}
+
 /* Landlock judges where a link leads. Allow the target's whole directory, because a network
  * manager replaces the file with a new one, but never the root directory. */
 static void allow_target(const struct ruleset *ruleset, const char *link)
@@ -141,8 +153,9 @@ static bool limit_files(const struct sandbox_places *places)
         allow_target(&ruleset, resolver_files[i]);
     allow(&ruleset, "/dev/null", ON_FILES);
     allow(&ruleset, places->dir, READS | CHANGES);
+    allow(&ruleset, "/run/media", READS | FILES); /* where desktops mount USB sticks */
     if (places->backup_dir[0] != '\0')
-        allow(&ruleset, places->backup_dir, READS | FILES);
+        allow_backups(&ruleset, places->backup_dir);
     else
         allow_all_but_systems(&ruleset);
     /* Allow the file's whole directory, because an editor may replace the file with a new

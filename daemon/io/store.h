@@ -46,6 +46,10 @@ enum status store_install(const char *dir, const struct byte_range *bytes) MUST_
  * process, because the call cannot be resumed. */
 typedef void store_broken(const char *what);
 void store_on_broken(store_broken *broken);
+/* Check whether LMDB can fail to split this store's pages (its ITS#9806), with UNSUPPORTED. */
+bool store_has_page_bug(const struct store *store);
+#define STORE_PAGE_BUG "LMDB before 0.9.30 can fail on pages of 16 KiB or more (MDB_PAGE_FULL)"
+#define STORE_PAGE_BUG_REMEDY "install LMDB 0.9.30 or later, which Debian 13 has"
 /* Return why the last write failed with NO_SPACE. */
 enum full_cause store_full_cause(const struct store *store);
 /* Check whether there is space for new data after a write failed with NO_SPACE. A successful

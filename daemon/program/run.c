@@ -317,6 +317,13 @@ static int turn_until_stopped(struct run *run, struct node *node)
             reload_asked = 0;
             (void)reload_again(&run->source, &run->settings, NULL);
         }
+        if (status == UNSUPPORTED && store_has_page_bug(node->turn->store)) {
+            log_event(LOG_ERROR,
+                      "event=failed status=UNSUPPORTED error=\"%s\" remedy=\"%s. No "
+                      "acknowledged change has been lost.\"",
+                      STORE_PAGE_BUG, STORE_PAGE_BUG_REMEDY);
+            return COMMAND_FAILED;
+        }
         if (status != OK) {
             log_event(LOG_ERROR,
                       "event=failed status=%s error=\"%s\" remedy=\"check the disk that holds "
@@ -414,6 +421,8 @@ static int run_node(struct run *run)
                                                                  : service_backup_dir(run->dir);
     store_on_broken(end_broken);
     config.advertise = run->settings.advertise_text;
+    if (run->sandbox.files && run->settings.backup_dir_text[0] != '\0')
+        config.backups_only_in = config.backup_dir;
     if (run->settings.sandbox)
         config.sandbox = sandbox_text(&run->sandbox);
     if ((status = live_copy_check(

@@ -68,6 +68,6 @@ void downloads_clean(const char *dir)
 
     if (file_path(path, dir, DOWNLOADS_FILE) == OK)
         (void)unlink(path);
-    if (file_path(path, dir, DOWNLOADS_FILE ".part") == OK)
+    if (file_path(path, dir, DOWNLOADS_FILE BACKUP_PART) == OK)
         (void)unlink(path);
 }

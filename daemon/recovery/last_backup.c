@@ -2,6 +2,7 @@
 /* last_backup.c - Store the records in the meta table:
  *
  *   "last_backups" -> [away, if there is one; any]
+ *   "attended_backup" -> [away; attended], each if there is one; missing before 1.5.0
  *   record         =  [seconds, public signing key, edits, has chapters, backup key, place]
  *   "last_backup"  -> the first four elements of a record, as older versions store it */
 #include "daemon/recovery/last_backup.h"
@@ -29,11 +30,11 @@ enum status last_backup_describe(const struct node *node, struct store_txn *txn,
 
 static void keep(struct last_backup *last, const struct backup_facts *facts, uint64_t now_s)
 {
-    struct backup_record *const records[] = { &last->any, &last->away };
+    struct backup_record *const records[] = { &last->any, &last->attended, &last->away };
     const bool is_away = facts->place == PLACE_ELSEWHERE || facts->place == PLACE_DOWNLOADED;
 
     /* A slow download can end after a newer backup.  A record from the future is not newer. */
-    for (size_t i = 0; i < (is_away ? 2 : 1); i++)
+    for (size_t i = 0; i < (is_away ? 3 : facts->unattended ? 1 : 2); i++)
         if (records[i]->facts.time_s <= facts->time_s || records[i]->facts.time_s > now_s)
             *records[i] = (struct backup_record){ true, *facts };
     last->unstored = true;
@@ -42,7 +43,7 @@ static void keep(struct last_backup *last, const struct backup_facts *facts, uin
 void last_backup_note(struct node *node, const struct backup_facts *facts)
 {
     keep(node->last_backup, facts, today_stamp_s(node));
-    node->last_backup->of_this_run = true;
+    node->last_backup->of_this_run |= !facts->unattended;
 }
 
 /* After a move, the old origin is the former host's, and new links would go there.  So it
@@ -104,6 +105,16 @@ static enum status load_records(struct store_txn *txn, const char *name,
     return mp_reader_finish(&reader) == OK ? OK : STORE_DAMAGED;
 }
 
+static enum status load_attended(struct store_txn *txn, struct last_backup *last)
+{
+    struct last_backup stored = { .unstored = true };
+    const enum status status = load_records(txn, META_ATTENDED, &stored);
+
+    if (!stored.unstored)
+        last->attended = stored.any;
+    return status;
+}
+
 /* Storing the records deletes their other sources, so any that exists is newer. */
 enum status last_backup_load(struct node *node)
 {
@@ -114,6 +125,7 @@ enum status last_backup_load(struct node *node)
 
     if ((status = store_begin_read(node->turn->store, &txn)) != OK ||
         (status = load_records(&txn, META_LAST_BACKUPS, node->last_backup)) != OK ||
+        (status = load_attended(&txn, node->last_backup)) != OK ||
         (status = load_records(&txn, META_LAST_BACKUP, node->last_backup)) != OK ||
         (status = store_get_meta_uint(&txn, META_RESTORED, &restored_s)) != OK ||
         restored_s == 0 ||
@@ -136,11 +148,25 @@ static void write_facts(struct mp_writer *writer, const struct backup_facts *fac
     mp_write_uint(writer, facts->place);
 }
 
+static struct slice write_records(struct mp_writer *writer, const struct backup_record *older,
+                                  const struct backup_record *newer)
+{
+    const size_t start = writer->size;
+
+    mp_write_array(writer, (size_t)older->exists + newer->exists);
+    if (older->exists)
+        write_facts(writer, &older->facts);
+    if (newer->exists)
+        write_facts(writer, &newer->facts);
+    ASSERT(writer->status == OK);
+    return slice_of(mp_writer_bytes(writer).data + start, writer->size - start);
+}
+
 /* A turn can fail after this, so the records count as stored only once they are read back. */
 void last_backup_turn(struct node *node)
 {
     struct last_backup *last = node->last_backup;
-    uint8_t bytes[2 * sizeof(struct backup_facts) + 32];
+    uint8_t bytes[4 * sizeof(struct backup_facts) + 64];
     struct store_txn *txn;
     struct mp_writer writer;
     struct slice stored;
@@ -148,18 +174,16 @@ void last_backup_turn(struct node *node)
     if (!last->unstored || full_effect(node) != NULL || (txn = turn_read(node)) == NULL)
         return;
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, last->away.exists ? 2 : 1);
-    if (last->away.exists)
-        write_facts(&writer, &last->away.facts);
-    write_facts(&writer, &last->any.facts);
-    ASSERT(writer.status == OK);
-    if (store_get_meta(txn, META_LAST_BACKUPS, &stored) == OK &&
-        slice_equal(stored, mp_writer_bytes(&writer)) &&
+    const struct slice any = write_records(&writer, &last->away, &last->any);
+    const struct slice attended = write_records(&writer, &last->away, &last->attended);
+
+    if (store_get_meta(txn, META_LAST_BACKUPS, &stored) == OK && slice_equal(stored, any) &&
+        store_get_meta(txn, META_ATTENDED, &stored) == OK && slice_equal(stored, attended) &&
         store_get_meta(txn, META_RESTORED, &stored) == NOT_FOUND)
         last->unstored = false;
     else if ((txn = turn_write(node)) != NULL &&
              turn_check(node, store_delete_meta(txn, META_RESTORED)) == OK &&
-             turn_check(node, store_delete_meta(txn, META_LAST_BACKUP)) == OK)
-        (void)turn_check(node,
-                         store_put_meta(txn, META_LAST_BACKUPS, mp_writer_bytes(&writer)));
+             turn_check(node, store_delete_meta(txn, META_LAST_BACKUP)) == OK &&
+             turn_check(node, store_put_meta(txn, META_ATTENDED, attended)) == OK)
+        (void)turn_check(node, store_put_meta(txn, META_LAST_BACKUPS, any));
 }

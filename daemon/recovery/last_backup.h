@@ -16,9 +16,11 @@ struct backup_record {
 
 struct last_backup {
     bool unstored;    /* the store is not known to have the records */
-    bool of_this_run; /* a backup was made since the daemon started */
+    bool of_this_run; /* an attended backup was made since the daemon started */
     struct backup_record any;
-    struct backup_record away; /* downloaded, or written to another disk */
+    struct backup_record away;     /* downloaded, or written to another disk */
+    struct backup_record attended; /* away, or asked for by someone who may have copied it */
+    enum status timer_status;      /* of the last automatic backup since the daemon started */
 };
 
 /* Describe a backup of the state that `txn` sees. */

@@ -12,6 +12,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -34,12 +36,37 @@ enum status backup_key_read(struct store_txn *txn, char out[AGE_RECIPIENT_SIZE])
     return OK;
 }
 
+bool backup_find_series(const struct node *node, struct backup_series *out)
+{
+    const char *given = node->self->config.backup_dir;
+    char own[PATH_MAX];
+
+    *out =
+        (struct backup_series){ .creates_directory = given == NULL, .time_s = clock_wall_s() };
+    backup_series_name(out, node->self->code, node->self->federation);
+    if (given == NULL)
+        given = realpath(node->self->dir, own) != NULL ? own : node->self->dir;
+    return snprintf(out->directory, BACKUP_PATH_SIZE, "%s%s", given,
+                    out->creates_directory ? "/backups" : "") < BACKUP_PATH_SIZE;
+}
+
+static bool is_in(const char *directory, const char file[BACKUP_PATH_SIZE])
+{
+    char copy[BACKUP_PATH_SIZE], outer[PATH_MAX], inner[PATH_MAX];
+
+    if (realpath(dirname(memcpy(copy, file, sizeof copy)), inner) == NULL)
+        return true; /* the write fails, with a better reason */
+    return realpath(directory, outer) != NULL && strncmp(inner, outer, strlen(outer)) == 0 &&
+           (inner[strlen(outer)] == '/' || inner[strlen(outer)] == '\0');
+}
+
 static void place_file(struct backup_job *job)
 {
     const int fd = open(job->path, O_RDONLY | O_CLOEXEC);
 
     if (!job->is_download) {
         job->facts.place = disks_place_of(fd, job->dir);
+        job->facts.unattended &= job->facts.place != PLACE_ELSEWHERE;
         file_close(&fd);
         return;
     }
@@ -56,10 +83,13 @@ static void *write_backup(void *context)
     if (job->in_series)
         job->status = backup_series_write(&job->series, job->store, job->identity, &job->header,
                                           &job->size);
+    else if (job->only_in != NULL && !is_in(job->only_in, job->path) &&
+             !is_in(job->dir, job->path))
+        job->status = DENIED;
     else
         job->status =
             backup_write(job->store, job->identity, &job->header, job->path, &job->size);
-    if (job->status == OK)
+    if (job->status == OK && (!job->in_series || backup_series_path(&job->series, job->path)))
         place_file(job);
     atomic_store(&job->done, true);
     return NULL;

@@ -24,6 +24,7 @@ struct backup_facts {
     bool has_chapters;
     char key[AGE_RECIPIENT_SIZE]; /* the backup key to which it is encrypted; "": none */
     enum backup_place place;
+    bool unattended; /* a timer made it, and it is not known to be on another disk */
 };
 
 struct backup_job {
@@ -36,7 +37,8 @@ struct backup_job {
     bool in_series;   /* the daemon has chosen the path */
     bool is_download; /* the file is deleted at once, and stays open as `fd` */
     int fd;
-    const char *dir; /* of the node */
+    const char *dir;     /* of the node */
+    const char *only_in; /* a named file must be here or in `dir`; NULL: anywhere */
     struct backup_series series;
     const void *asker; /* the request that started the backup */
     int32_t roll;      /* the date of the newest roll that no earlier backup has; 0: none */
@@ -49,6 +51,8 @@ struct backup_job {
 
 /* Get the public key to which this node's backups are encrypted, or "" if it has none. */
 enum status backup_key_read(struct store_txn *txn, char out[AGE_RECIPIENT_SIZE]) MUST_CHECK;
+/* Describe this node's series as of now.  Return false if its directory's path is too long. */
+bool backup_find_series(const struct node *node, struct backup_series *out);
 /* Start a backup and take ownership of the job, which must be on the heap with `path`,
  * `facts` and `asker` set. Return NO_MEMORY if no thread can be created, or AGAIN if the caller
  * must retry in the next turn. In both cases the job is freed. */

@@ -62,6 +62,7 @@ struct node_config {
     uint32_t log_size;           /* size of the redo log in bytes; 0: no log */
     bool packs;                  /* compress changes for peers that support it */
     bool live_copy;              /* the directory was copied while its daemon ran */
+    const char *backups_only_in; /* the setting backup_dir in a sandbox; NULL: anywhere */
     const char *sandbox;         /* description of the active sandbox; NULL: none */
     settings_function *settings; /* NULL if there is no configuration file */
     /* Return a setting's current value as text, or the file's path for "config_file". May be

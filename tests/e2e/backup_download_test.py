@@ -117,7 +117,7 @@ def test_slow_and_repeated_downloads():
         wait_until(lambda: hq.ask("version") and held() == 0, MENDED, "the files are freed")
         check(os.stat(daily).st_mtime_ns == stamp, "a download has replaced the daily backup")
 
-        leftover = os.path.join(hq.dir, "download.part")
+        leftover = os.path.join(hq.dir, "download.chapterd-part")
         check(not [x for x in os.listdir(hq.dir) if x.startswith("download")], "a file is left")
         hq.kill()
         with open(leftover, "w"):

@@ -20,6 +20,10 @@ def backup(node, name):
     return path
 
 
+def automatic(node):
+    return node.json("backup", "--due")["file"]
+
+
 def last(node):
     return node.ask("status")["node"]["backup"]
 
@@ -76,6 +80,14 @@ def test_when_a_backup_is_due():
         check(hq.ctl("backup", os.path.join(f.dir, "no", "such"), check=False)[0] == 1, "it fails")
         check(days(hq) == (None, "none"), "a failed backup counts")
         for node in (hq, fr):
+            check(automatic(node) and not automatic(node), "one automatic backup is due")
+            node.stop()
+            node.start()
+        check(days(hq) == (0, "copy") and checked(hq)[0] == 1, "HQ seems safe: %s" % last(hq))
+        check("backup-not-away" in str(fr.status()["notices"]), "fr seems safe")
+        pass_to(f, "2031-06-10 13:10")
+        check(automatic(hq) and not automatic(fr), "every hour at HQ, and every day elsewhere")
+        for node in (hq, fr):
             backup(node, node.code + ".backup")
             node.kill()
             node.start()
@@ -92,9 +104,11 @@ def test_when_a_backup_is_due():
         wait_until(lambda: fr.add(name="Bob", city="Metz")["ok"], MENDED, "a member")
         check(days(fr) == (36, "old"), last(fr))
 
+        check(automatic(fr), "a new day")
         backup(fr, "fr.second")
         fr.ctl("keys", "rotate")
         wait_until(lambda: days(fr) == (0, "keys"), MENDED, "new keys outdate the backup")
+        check(automatic(fr), "the new key waits for tomorrow's backup")
 
 
 def test_a_restore_and_a_wrong_clock():
@@ -114,10 +128,12 @@ def test_a_restore_and_a_wrong_clock():
         fr.stop()
         shutil.rmtree(fr.dir)
         f.daemon("restore", second, "--dir", fr.dir)
+        hq.stop()
         for _ in range(2):
-            fr.start()
+            check(not automatic(fr.start()), "a recovering node makes an automatic backup")
             check(days(fr) == (3, None), "the restored backup is the last: %s" % last(fr))
             fr.stop()
+        hq.start()
         fr.start()
         wait_until(lambda: fr.status()["node"]["state"] == "ok", MENDED, "fr has recovered")
 
@@ -245,7 +261,10 @@ def test_file_copies():
         stopped = copy_of(fr, "stopped")
         shutil.rmtree(fr.dir)
         os.rename(stopped, fr.dir)
+        f.hq.stop()
         check(not told(fr.start(), "notices"), "a copy of a stopped node is sound")
+        files = [fr.json("backup")["file"] for _ in range(5)]
+        check(all(map(os.path.exists, files)), "a recovering node has deleted a backup")
 
 
 def test_backups_without_a_file_name():
@@ -258,34 +277,39 @@ def test_backups_without_a_file_name():
         def back_up():
             path = hq.json("backup")["file"]
             check(os.path.dirname(path) == folder and hq.ask("backup.place")["file"] == path, path)
-            return sorted(x[-12:-7] for x in os.listdir(folder) if x.startswith("auto-"))
+            return sorted(x[22:27] for x in os.listdir(folder) if x.startswith("auto-"))
 
         def reported():
             remains = hq.ask("members.erase", id=member)["remains"]
             return [x["text"] for x in remains if x["kind"] == "backup"]
 
-        check(back_up() == back_up() == ["06-02"], "one file per day")
+        check([len(back_up()) for _ in range(3)] == [1, 2, 3], "a backup has replaced another")
+        first = os.path.join(folder, min(os.listdir(folder)))
+        os.rename(first, first[:-14] + ".backup")  # as older versions name it
         check(os.stat(folder).st_mode & 0o777 == 0o700, "the folder is private")
         named = os.path.join(folder, "hq-2031-06-02.backup")
+        hq.ctl("backup", named + ".part")
         hq.ctl("backup", named)
+        check(os.path.exists(named + ".part"), "a backup was taken for an unfinished one")
         for day in (3, 4, 5):
             pass_to(f, "2031-06-%02d 12:00" % day)
             kept = back_up()
         check(kept == ["06-03", "06-04", "06-05"], kept)
 
-        check(len(reported()) == 4, "an erasure lists the files that exist: %s" % reported())
+        check(len(reported()) == 5, "an erasure lists the files that exist: %s" % reported())
         wait_until(lambda: hq.ask("members.erase", id=member)["done"], MENDED, "the erasure")
-        check(back_up() == ["06-05"] and os.path.exists(named), os.listdir(folder))
-        wait_until(lambda: len(reported()) == 1, MENDED, "only the named backup is listed")
+        check(automatic(hq) and len(os.listdir(folder)) == 3 and os.path.exists(named), os.listdir(folder))
+        wait_until(lambda: len(reported()) == 2, MENDED, "only the named backups are listed")
 
         place = os.path.join(f.dir, "disk")
         hq.stop()
         with open(os.path.join(hq.dir, "chapterd.conf"), "w") as file:
             file.write("backup_dir = %s\n" % place)
-        check(hq.start().ctl("backup", check=False)[0] == 1, "a missing backup_dir is not created")
-        hq.stop()
+        check(hq.start().ctl("backup", "--due", check=False)[0] == 1, "backup_dir was created")
+        check("backup-failed" in str(hq.status()["notices"]), "the failure is not reported")
         os.mkdir(place)
-        check(os.path.dirname(hq.start().json("backup")["file"]) == place, "backup_dir is used")
+        check(os.path.dirname(automatic(hq)) == place, "a disk that comes later is not used")
+        check("backup-failed" not in str(hq.status()["notices"]), "the notice stays")
 
 
 if __name__ == "__main__":

@@ -211,10 +211,10 @@ def back_up():
 
     person = ctl("de", "members", "add", "name=Soon Erased")["id"]
     for day in "123":
-        older = re.sub(r".{10}\.backup", f"2020-01-0{day}.backup", files()[-1])
+        older = re.sub(r".{17}\.backup", f"2020-01-0{day}.backup", files()[-1])
         run("cp", "-p", files()[-1], older)
-    run("systemctl", "start", "chapterd-backup@de")
-    assert len(files()) == 3 and b"Soon Erased" in Path(files()[-1]).read_bytes(), files()
+    ctl("de", "backup")
+    assert len(files()) == 4 and b"Soon Erased" in Path(files()[-1]).read_bytes(), files()
     wait_until(lambda: json.loads(report())["done"])
     assert files()[-1] in report()
     run("systemctl", "start", "chapterd-backup@de")

@@ -301,14 +301,12 @@ def test_move_in_and_back_up():
         check("Lyon" in c.members() and "Late" in c.members(), c.members())
 
         c.skip_five_minutes()
-        stamp, backups = c.volume / "backup-date", c.volume / "node/backups"
-        date = stamp.read_text()
-        shutil.rmtree(backups)
-        c.skip_five_minutes()
-        check(not backups.exists() or stamp.read_text() != date, "two backups on one day")
-        stamp.write_text("2020-01-01\n")
-        c.skip_five_minutes()
-        check(list(backups.glob("auto-fr-*.backup")), "no backup on a new day")
+        backups = c.volume / "node/backups"
+        wait_until(lambda: c.json("status")["node"]["state"] == "ok", HEARD, "fr has recovered")
+        for _ in range(2):
+            c.skip_five_minutes()
+        dates = [path.name.partition("T")[0] for path in backups.glob("auto-fr-*.backup")]
+        check(dates and len(dates) == len(set(dates)), "not one backup a day: %s" % dates)
         backup = c.json("status")["node"]["backup"]
         check(backup["place"] == "same-disk" and backup["away"]["time"] is None, backup)
 

@@ -22,6 +22,7 @@ def check_backup(node, browser):
     os.unlink(folder)
     browser.press("Back up now")
     browser.sees("#backup h3", "Last backup: ")
+    check("No backup is due" not in browser.all("#backup")[0].text, "the same disk seems safe")
     name, = os.listdir(folder)
     browser.sees("#backup code", os.path.join(folder, name))
     check(not browser.all("#backup .trouble"), "the failure is no longer shown")

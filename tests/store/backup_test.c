@@ -4,14 +4,17 @@
 #include "restore_file.h"
 #include "store_fixture.h"
 
-#include "daemon/io/backup.h"
+#include "daemon/io/backup_series.h"
 #include "daemon/io/store/pack.h"
 #include "daemon/io/store/state.h"
 
+#include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <signal.h>
 #include <sodium.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #define FILE_SIZE_MAX 65536
@@ -197,7 +200,7 @@ static void nobody_reads_along(void **state)
     memset(&identity, 0, sizeof identity);
     identity_make_sign_key(&identity.sign);
     (void)snprintf(elsewhere, sizeof elsewhere, "%s/backup", place->dir);
-    (void)snprintf(part, sizeof part, "%s.part", elsewhere);
+    (void)snprintf(part, sizeof part, "%s" BACKUP_PART, elsewhere);
     assert_true((fd = open(part, O_RDWR | O_CREAT | O_EXCL, 0666)) >= 0);
     assert_int_equal(write(fd, "waiting", 7), 7);
     assert_ok(backup_write(place->store, &identity, &other, elsewhere, &size));
@@ -249,7 +252,7 @@ static void has_its_name_once_it_is_whole(void **state)
     memset(&identity, 0, sizeof identity);
     identity_make_sign_key(&identity.sign);
     (void)snprintf(next, sizeof next, "%s/next", place->dir);
-    (void)snprintf(part, sizeof part, "%s.part", next);
+    (void)snprintf(part, sizeof part, "%s" BACKUP_PART, next);
     store_abort(&place->txn);
     store_close(&place->store);
     assert_true((child = fork()) >= 0);
@@ -266,6 +269,66 @@ static void has_its_name_once_it_is_whole(void **state)
     assert_int_equal(access(part, F_OK), -1);
 }
 
+static bool like_exfat; /* which has neither RENAME_NOREPLACE nor hard links under FUSE */
+
+int renameat2(int from_fd, const char *from, int to_fd, const char *to, unsigned flags)
+{
+    errno = EINVAL;
+    return like_exfat ? -1 : (int)syscall(SYS_renameat2, from_fd, from, to_fd, to, flags);
+}
+
+int link(const char *from, const char *to)
+{
+    errno = EPERM;
+    return like_exfat ? -1 : linkat(AT_FDCWD, from, AT_FDCWD, to, 0);
+}
+
+static void without_links(void **state)
+{
+    struct backup_header header;
+
+    (void)state;
+    like_exfat = true;
+    assert_ok(backup_give_name(path, restored));
+    close(creat(path, 0600));
+    assert_status(backup_give_name(path, restored), EXISTS);
+    like_exfat = false;
+    assert_ok(check_file(restored, &header));
+}
+
+/* Add to HQ's series at an hour counted from 2027-01-01, and return the number of its files. */
+static size_t add_at(const struct place *place, uint64_t hour, bool has_room)
+{
+    const struct backup_header header = { .code = "hq" };
+    const struct identity identity = { 0 };
+    struct backup_series series = { .prefix = "auto-",
+                                    .time_s = 1798761600 + 3600 * hour,
+                                    .newest = BACKUP_SERIES_KEPT_AT_HQ,
+                                    .room_bytes = has_room ? 0 : UINT64_MAX };
+    CLEANUP(globfree) glob_t found = { 0 };
+    uint64_t size;
+
+    (void)snprintf(series.directory, sizeof series.directory, "%s", place->dir);
+    assert_status(backup_series_write(&series, place->store, &identity, &header, &size),
+                  has_room ? OK : NO_SPACE);
+    (void)snprintf(path, sizeof path, "%s/auto-*", place->dir);
+    assert_int_equal(glob(path, 0, NULL, &found), 0);
+    return found.gl_pathc;
+}
+
+static void a_series_is_bounded(void **state)
+{
+    struct place *place = *state;
+
+    assert_ok(store_commit_turn(&place->txn));
+    for (uint64_t hour = 24; hour < 119; hour++)
+        assert_in_range(add_at(place, hour, true), 1, 26);
+    assert_int_equal(add_at(place, 119, true), 26); /* today's, and one of each of two days */
+    assert_int_equal(add_at(place, 0, true), 27);   /* a clock that went back deletes none */
+    assert_int_equal(add_at(place, 120, false), 4); /* three days, and the newest */
+    assert_int_equal(add_at(place, 200, false), 4);
+}
+
 int main(void)
 {
 #define BACKUP(test) cmocka_unit_test_setup_teardown(test, make_backup, place_free)
@@ -278,6 +341,8 @@ int main(void)
         BACKUP(sizes_beyond_the_limits),
         BACKUP(keys_out_of_order),
         BACKUP(no_store),
+        BACKUP(without_links),
+        cmocka_unit_test_setup_teardown(a_series_is_bounded, place_make, place_free),
         BACKUP(has_its_name_once_it_is_whole),
         cmocka_unit_test_setup_teardown(nobody_reads_along, place_make, place_free),
     };

@@ -286,15 +286,19 @@ static void test_backups_in_one_place(void **state)
         { live, { 0, 0 } },
         { change_the_own, { 0, 0 } },
         { read_the_configuration, { 0, 0 } },
-        { back_up, { 0, 0 } },
         { write_elsewhere, { EACCES, EACCES } },
         { read_elsewhere, { EACCES, EACCES } },
+        { write_the_systems, { EACCES, EACCES } },
+    };
+    static const struct attempt inside[] = {
+        { back_up, { 0, 0 } },
         { write_the_systems, { EACCES, EACCES } },
     };
 
     if (!landlock_is_here())
         SKIP("this kernel lacks Landlock version 2");
-    CHECK(place->dir, in(place->dir, "backups"), true, attempts);
+    CHECK(place->dir, "/no-such-disk/backups", true, attempts);
+    CHECK(place->dir, in(place->dir, "backups"), true, inside);
 }
 
 static int make_places(void **state)

@@ -41,7 +41,7 @@ static enum exit_code ask(struct session *session, const char *command,
     return code;
 }
 
-COMMAND(backup, "backup", "", "[FILE]",
+COMMAND(backup, "backup", "", "[FILE | --due]",
         "save data and keys to a file, for \"chapterd restore\"", WORDS(0, 1),
         "FILE must not exist yet. The daemon writes the file and keeps working\n"
         "meanwhile. A backup contains every member and this node's secret keys. It is\n"
@@ -49,11 +49,15 @@ COMMAND(backup, "backup", "", "[FILE]",
         "one else can read it. To restore it, run chapterd restore FILE --dir DIR, and\n"
         "add --identity KEYFILE if it is encrypted.\n"
         "\n"
-        "Without FILE, the daemon chooses the directory and the name. It keeps one such\n"
-        "backup per day, and deletes all but the newest three.\n"
+        "Without FILE, the daemon chooses the directory and the name. Of those backups,\n"
+        "it keeps the first of each of three days, and the newest three (24 at HQ).\n"
+        "\n"
+        "  --due  do nothing if this day (at HQ, this hour) has its backup, or while the\n"
+        "         node is recovering. The package's timer runs this.\n"
         "\n"
         "Example:\n"
-        "  chapterctl backup /var/backups/chapterd/2027-07-01.backup\n");
+        "  chapterctl backup /var/backups/chapterd/2027-07-01.backup\n",
+        RULES({ "--due", "if_due", ARGUMENT_FLAG }));
 
 static enum exit_code run_backup(struct session *session, struct arguments arguments)
 {
@@ -71,7 +75,9 @@ static enum exit_code run_backup(struct session *session, struct arguments argum
     if (named)
         (void)json_object_set_new(arguments.args, "file", json_string(path));
     code = ask(session, "backup", &arguments, &result);
-    if (code == EXIT_OK && options->form == OUTPUT_TEXT) {
+    if (code == EXIT_OK && options->form == OUTPUT_TEXT && json_count(result, "bytes") == 0) {
+        report_notice(options, "No automatic backup is due.");
+    } else if (code == EXIT_OK && options->form == OUTPUT_TEXT) {
         print_line("%s: %lld bytes", named ? arguments.words[0] : json_text(result, "file"),
                    json_count(result, "bytes"));
         if (json_flag(result, "encrypted"))

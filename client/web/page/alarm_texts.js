@@ -87,6 +87,7 @@ const reminders = {
     "live-copy": _("This installation was copied while it was running, so phone numbers and notes may be wrong or missing. Check them, and make a backup."),
     "backup-stuck": _("A backup has been running for over an hour, and erasures are waiting for it. Ask your administrator to check the backup disk."),
     "backup-due": _("A backup is due. Some of your data exists only on this computer."),
+    "backup-failed": _("The last automatic backup failed. Ask your administrator to check the backup disk."),
     "backup-not-away": _("No current backup is known to be outside this computer. Download a backup, unless your administrator copies the backups elsewhere."),
     "roll-unsaved": _("The voter roll of {date} exists only on this computer. Make a backup."),
     "approval-waiting": (count) => n_("{count} chapter is waiting for your approval to join.",

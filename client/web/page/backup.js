@@ -15,6 +15,7 @@ const reasons = {
     "backup-key": _("The backup key was replaced after the last backup."),
     chapters: _("The last backup was made before any chapter had joined."),
     undated: _("The date was wrong when the last backup was made, or is wrong today."),
+    copy: _("Automatic backups on this computer are not enough."),
     roll: _("The newest voter roll is not in any backup."),
 };
 
@@ -75,7 +76,7 @@ function drawDownload(place, page, away, hasKey) {
             ? _("The file is encrypted. Only your backup key opens it, so keep that paper in a different place.")
             : _("To download a backup, you need a backup key, which you keep on paper. Ask the person who installed"
               + " or hosts chapterd to create one. For safety, these pages cannot do that."), " ",
-           guideLink(_("How backups work"), "guide", "make-a-backup")));
+           guideLink(_("How backups work"), hasKey ? "guide" : "terminal", "make-a-backup")));
 }
 
 function drawList(page) {
@@ -105,15 +106,15 @@ export async function drawBackup(place, page) {
 
     replace(place, el("div", { class: "card" },
         el("div", { class: "apart" }, el("h3", {}, drawAge(backup)),
-           !page.readOnly && button(_("Back up now"), onclick, where.encrypted ? "" : "main")),
+           !page.readOnly && button(_("Back up now"), onclick)),
         backup.due && el("p", { class: "due" }, mark("warn", _("A backup is due.")), " ", reasons[backup.reason]),
-        !backup.due && backup.time !== null && el("p", {}, mark("good", _("No backup is due."))),
+        !backup.due && backup.away?.time && !backup.away.due && el("p", {}, mark("good", _("No backup is due."))),
         problems,
         drawFacts(backup.age_seconds !== null && [_("Date"), time(backup.time)],
                   backup.place && [_("Place"), places[backup.place]],
                   backup.place !== "downloaded" && [where.file ? _("File") : _("Folder"),
                                                     el("code", {}, where.file ?? where.directory)]),
-        el("p", { class: "hint" }, fill(_("One backup per day is kept, and only the newest {count}. Once an erasure"
+        el("p", { class: "hint" }, fill(_("Backups of the last {count} days are kept. Once an erasure"
           + " is complete, the next backup deletes the earlier ones."), { count: number(where.kept) }))),
     drawDownload(place, page, backup.away ?? { time: null }, where.encrypted), drawList(page));
 }

@@ -51,6 +51,7 @@ function describe(remain, nameOf) {
 function drawList(title, remains, nameOf) {
     return remains.length > 0 && el("section", { class: "card" }, el("h2", {}, title),
         el("ul", {}, remains.map((remain) => el("li", {}, describe(remain, nameOf)))),
+        remains.some(({ kind }) => kind === "backup") && el("p", { class: "hint" }, _("chapterd deletes its automatic backups (auto-*) within a day after the erasure is done. Other computers keep theirs for three days of operation.")),
         technicalDetails(remains.map(({ text, remedy }) => `${text} ${remedy}`)));
 }
 

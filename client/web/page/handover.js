@@ -19,7 +19,7 @@ const sayWayOut = (page, isLocal) => [
       + " get a new link.")];
 
 async function drawHandover(place, page) {
-    const { local_only: isLocal } = await ask("page");
+    const [{ local_only: isLocal }, { encrypted }] = await Promise.all([ask("page"), ask("backup.place")]);
     const step = (title, ...text) => el("li", {}, el("strong", {}, title), el("p", {}, text));
 
     replace(place, el("div", { class: "card" }, el("ol", { class: "checklist" },
@@ -28,6 +28,7 @@ async function drawHandover(place, page) {
         step(_("Let your successor sign in"), _("Keep your own access until they can see the member list.")),
         step(_("Record the change"), _("Under \"Officers\", end your term and add your successor.")),
         step(_("Pass on the backups"),
+             !encrypted && [_("First have a backup key created, as \"Keep a copy somewhere else\" explains."), " "],
              _("Click \"Download backup\". Give your successor that file and the paper with the backup key, because"
                + " together they restore everything on any computer. Delete your own backups, exports and"
                + " spreadsheets."), " ",

@@ -13,6 +13,7 @@ export async function letterOf(language, federation, name, { token, expires }) {
         `${_("Install the package on a computer that stays on and runs Debian 12 or 13:")}\n`
           + "sudo apt install ./chapterd_*.deb",
         `${_("Join the federation:")}\nsudo chapterd join ${token}`,
+        _("Answer yes when that command offers a backup key, and keep the key on paper. You need it to restore a backup."),
         `${_("Open the web UI and import your list of members:")}\nsudo chapterctl web`,
     ];
 

@@ -92,6 +92,7 @@ static const struct {
     { "applicants-in-review", .level = LEVEL_NOTICE },
     { "applicants-need-upgrade", .level = LEVEL_NOTICE },
     { "dues-need-upgrade", .level = LEVEL_NOTICE },
+    { "backup-failed", .level = LEVEL_NOTICE },
     { "backup-not-away", .level = LEVEL_NOTICE },
     { "chapter-syncing", .level = LEVEL_NOTICE },
     { "dissolving", .level = LEVEL_NOTICE },

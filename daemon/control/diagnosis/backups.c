@@ -33,6 +33,7 @@ enum reason {
     DUE_UNDATED,
     DUE_CHAPTERS,
     DUE_OLD,
+    DUE_COPY,
     DUE_ROLL
 };
 
@@ -44,6 +45,7 @@ static const char *const reason_words[] = {
     [DUE_UNDATED] = "undated",
     [DUE_CHAPTERS] = "chapters",
     [DUE_OLD] = "old",
+    [DUE_COPY] = "copy",
     [DUE_ROLL] = "roll",
 };
 
@@ -143,12 +145,32 @@ static struct verdict judge(struct node *node, const struct backup_record *recor
     return verdict;
 }
 
+/* losses.c has the notice about a roll. */
+static bool is_urgent(enum reason reason)
+{
+    return reason != NOT_DUE && reason != DUE_ROLL;
+}
+
+/* A timer's file on HQ's own disk must not end the alarm, because it is lost with that disk. */
+static struct verdict judge_last(struct node *node)
+{
+    struct verdict verdict = judge(node, &node->last_backup->any);
+    const enum reason attended = judge(node, &node->last_backup->attended).reason;
+
+    if (holds_federation(node) && node->last_backup->any.exists && !is_urgent(verdict.reason) &&
+        is_urgent(attended))
+        verdict.reason = DUE_COPY;
+    return verdict;
+}
+
 static const char *flaw_of(const struct verdict *verdict)
 {
     if (verdict->reason == DUE_KEYS)
         return " It holds a signing key that has been replaced since.";
     if (verdict->reason == DUE_BACKUP_KEY)
         return " Only a backup key that has been replaced since can open it.";
+    if (verdict->reason == DUE_COPY)
+        return " It was made automatically, and no current copy is known to be elsewhere.";
     if (verdict->lacks_chapters)
         return " No chapter had joined yet, so it cannot restore the list of chapters.";
     return verdict->reason == DUE_ROLL ? " The newest voter roll has no backup." : "";
@@ -195,13 +217,13 @@ static void describe(const struct node *node, const struct verdict *verdict,
 /* This is never an alarm, because the daemon cannot see a job that copies the files away. */
 static bool needs_copy(struct node *node)
 {
-    return judge(node, &node->last_backup->any).reason == NOT_DUE &&
+    return judge_last(node).reason == NOT_DUE &&
            judge(node, &node->last_backup->away).reason != NOT_DUE;
 }
 
 bool backups_describe(struct node *node, char out_text[BACKUPS_TEXT_SIZE])
 {
-    const struct verdict verdict = judge(node, &node->last_backup->any);
+    const struct verdict verdict = judge_last(node);
 
     describe(node, &verdict, out_text);
     if (needs_copy(node))
@@ -212,7 +234,8 @@ bool backups_describe(struct node *node, char out_text[BACKUPS_TEXT_SIZE])
 static void write_verdict(struct node *node, const struct backup_record *record,
                           struct mp_writer *writer)
 {
-    const struct verdict verdict = judge(node, record);
+    const struct verdict verdict =
+        record == &node->last_backup->any ? judge_last(node) : judge(node, record);
 
     const size_t map = mp_map_begin(writer);
     value_write_key_uint_if(writer, "age_seconds", verdict.dated, verdict.age_s);
@@ -235,7 +258,6 @@ void backups_write(struct node *node, struct mp_writer *writer)
 
 /* --- alarms and notices ------------------------------------------------------------------- */
 
-/* losses.c has the notice about a roll. */
 static void add_due(struct node *node, bool is_alarm, struct listing *list)
 {
     char text[BACKUPS_TEXT_SIZE];
@@ -243,8 +265,8 @@ static void add_due(struct node *node, bool is_alarm, struct listing *list)
 
     if (is_alarm != holds_federation(node))
         return;
-    verdict = judge(node, &node->last_backup->any);
-    if (verdict.reason == NOT_DUE || verdict.reason == DUE_ROLL)
+    verdict = judge_last(node);
+    if (!is_urgent(verdict.reason))
         return;
     describe(node, &verdict, text);
     alarm_add(list, ALARM("backup-due", .mild = !is_alarm), BACKUPS_REMEDY, "%s", text);
@@ -264,6 +286,11 @@ void backups_add_alarms(struct node *node, struct listing *alarms)
 void backups_add_notices(struct node *node, struct listing *notices)
 {
     add_due(node, false, notices);
+    if (node->last_backup->timer_status != OK)
+        alarm_add(notices, ALARM("backup-failed"),
+                  "check the backup disk and its free space, then run chapterctl backup --due",
+                  "the last automatic backup failed: %s",
+                  status_text(node->last_backup->timer_status));
     if (needs_copy(node))
         alarm_add(
             notices, ALARM("backup-not-away"),

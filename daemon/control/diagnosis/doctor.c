@@ -404,6 +404,9 @@ static void look_versions(struct diagnosis *diagnosis)
     char version[VERSION_TEXT_SIZE];
     char remedy[128];
 
+    if (store_has_page_bug(node->turn->store))
+        tell(diagnosis, "versions", STORE_PAGE_BUG_REMEDY,
+             STORE_PAGE_BUG ", so an edit can stop this daemon");
     for (uint32_t i = 0; i < node->feeds->replica.peer_count; i++) {
         const uint32_t software = node->links->contacts[i].software;
 

@@ -9,10 +9,10 @@
 #include "daemon/days/roll_custody.h"
 #include "daemon/erasure/files.h"
 #include "daemon/erasure/purge.h"
-#include "daemon/io/clock.h"
 #include "daemon/records/today.h"
 #include "daemon/recovery/downloads.h"
 #include "daemon/recovery/last_backup.h"
+#include "daemon/trust/signing.h"
 #include "daemon/turn/full.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"
@@ -21,7 +21,6 @@
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
 
-#include <limits.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -31,18 +30,28 @@
 
 #define POLL_MS 100
 #define PIECE_SIZE_MAX ((size_t)1024 * 1024)
+#define HOUR_S 3600
+#define ROOM_SPARE ((uint64_t)32 * 1024 * 1024)
 
-/* Get the directory for backups without a file name.  Return false if its path is too long. */
-static bool find_directory(const struct node *node, char out[BACKUP_PATH_SIZE])
+/* Check whether the series lacks a file of this period, with the present keys and no erased
+ * people.  A recovering node waits, because its earlier backups may hold more than it does. */
+static bool is_due(const struct node *node, struct store_txn *txn, const struct backup_job *job)
 {
-    const char *given = node->self->config.backup_dir;
-    char own[PATH_MAX];
+    const struct backup_facts *last = &node->last_backup->any.facts;
+    const uint64_t period_s = node->self->is_hq ? HOUR_S : DATE_SECONDS;
+    char key[META_NAME_SIZE] = "";
+    struct made_backup listed;
+    uint64_t time_s;
 
-    if (given != NULL)
-        return snprintf(out, BACKUP_PATH_SIZE, "%s", given) < BACKUP_PATH_SIZE;
-    return snprintf(out, BACKUP_PATH_SIZE, "%s/backups",
-                    realpath(node->self->dir, own) != NULL ? own : node->self->dir) <
-           BACKUP_PATH_SIZE;
+    if (node->signing->recovering)
+        return false;
+    while (files_next_backup(txn, key, &listed) == OK)
+        if (backup_series_has(&job->series, listed.path, &time_s) &&
+            time_s > job->series.outdated_s &&
+            time_s / period_s == job->series.time_s / period_s)
+            return memcmp(last->sign_key, job->facts.sign_key, KEY_SIZE) != 0 ||
+                   strcmp(last->key, job->facts.key) != 0;
+    return true;
 }
 
 /* The job encrypts to the key in its facts, so no later change can make a download plain. */
@@ -72,9 +81,14 @@ static enum status choose_path(struct request *request, struct store_txn *txn,
     const struct node *node = request->node;
     struct backup_series *series = &job->series;
 
+    if (job->facts.unattended &&
+        (ARGUMENT(request, download)->flag || ARGUMENT(request, file)->given))
+        return request_error(request, USAGE, "omit either the file or --due",
+                             "the daemon chooses the file of an automatic backup");
     if (ARGUMENT(request, download)->flag)
         return prepare_download(request, job);
     if (ARGUMENT(request, file)->given) {
+        job->only_in = node->self->config.backups_only_in;
         if (slice_copy_text(ARGUMENT(request, file)->text, job->path, sizeof job->path) &&
             job->path[0] == '/')
             return OK;
@@ -82,17 +96,18 @@ static enum status choose_path(struct request *request, struct store_txn *txn,
                              "the backup file must be given as an absolute path");
     }
     job->in_series = true;
-    series->creates_directory = node->self->config.backup_dir == NULL;
-    series->today = (int32_t)(clock_wall_s() / DATE_SECONDS);
-    series->outdated = files_outdated_backup(node, txn);
-    backup_series_name(series, node->self->code, node->self->federation);
-    if (find_directory(node, series->directory) &&
-        backup_series_path(series, series->today, job->path))
-        return OK;
-    return request_error(request, TOO_LARGE, "set backup_dir to a shorter path",
-                         "the path of the backup directory is too long");
+    if (!backup_find_series(node, series) || !backup_series_path(series, job->path))
+        return request_error(request, TOO_LARGE, "set backup_dir to a shorter path",
+                             "the path of the backup directory is too long");
+    series->outdated_s = files_outdated_backup(node, txn, series);
+    if (!node->signing->recovering)
+        series->newest = node->self->is_hq ? BACKUP_SERIES_KEPT_AT_HQ : BACKUP_SERIES_KEPT;
+    if (job->facts.unattended) /* leave room for edits, and for the compaction of an erasure */
+        series->room_bytes = 2 * store_used_bytes(node->turn->store) + ROOM_SPARE;
+    return OK;
 }
 
+/* Return AGAIN once the backup runs, and OK if none is due. */
 static enum status begin(struct request *request)
 {
     struct node *node = request->node;
@@ -110,8 +125,10 @@ static enum status begin(struct request *request)
                              "the daemon is out of memory");
     job->asker = request;
     job->facts = facts;
+    job->facts.unattended = ARGUMENT(request, if_due)->flag;
     job->roll = roll_custody_unsaved(node);
-    if ((status = choose_path(request, txn, job)) != OK) {
+    if ((status = choose_path(request, txn, job)) != OK ||
+        (job->facts.unattended && !is_due(node, txn, job))) {
         free(job);
         return status;
     }
@@ -133,14 +150,16 @@ static enum status refuse(struct request *request, enum status status)
                              "there is not enough disk space for the backup");
     return request_error(request, status,
                          "choose a directory that the daemon's user can write to and that the "
-                         "settings backup_dir and sandbox allow",
+                         "settings backup_dir and sandbox allow. If its disk was mounted after "
+                         "the daemon started, restart the daemon",
                          "the daemon cannot write the backup file: %s", status_text(status));
 }
 
 static void count_backup(struct node *node, const struct backup_facts *facts, int32_t roll)
 {
     last_backup_note(node, facts);
-    if (roll != 0 && roll == roll_custody_unsaved(node) && full_effect(node) == NULL)
+    if (!facts->unattended && roll != 0 && roll == roll_custody_unsaved(node) &&
+        full_effect(node) == NULL)
         (void)turn_check(node, roll_custody_note_backup(node, roll));
 }
 
@@ -151,6 +170,8 @@ static enum status finish(struct request *request, struct backup_job *job)
     struct node *node = request->node;
     const enum status status = job->status;
 
+    if (job->in_series && (status == OK || ARGUMENT(request, if_due)->flag))
+        node->last_backup->timer_status = status;
     if (status == OK) {
         log_event(LOG_NOTICE, "event=backup_written bytes=%llu", (unsigned long long)job->size);
         if (job->is_download)
@@ -158,12 +179,12 @@ static enum status finish(struct request *request, struct backup_job *job)
         else
             count_backup(node, &job->facts, job->roll);
         files_note_backup(node, job);
-        if (job->in_series && !job->series.rotated)
+        if (job->series.newest != 0 && !job->series.rotated)
             log_event(LOG_WARNING,
                       "event=old_backups_left remedy=\"delete the older backups in %s\"",
                       job->series.directory);
         request->backup_bytes = job->size;
-        request->backup_date = job->series.today;
+        request->backup_time_s = job->series.time_s;
         request->backup_encrypted = job->facts.key[0] != '\0';
     }
     backup_end(node);
@@ -175,16 +196,16 @@ static void write_file(const struct request *request, struct mp_writer *writer)
 {
     const struct node *node = request->node;
     const struct download *download = downloads_find(request->node, request->link);
-    struct backup_series series = { .directory = "" };
+    struct backup_series series;
+    const bool has_file = backup_find_series(node, &series) && request->backup_bytes != 0;
     char path[BACKUP_PATH_SIZE];
 
-    backup_series_name(&series, node->self->code, node->self->federation);
+    series.time_s = request->backup_time_s;
     if (ARGUMENT(request, file)->given)
         mp_write_str(writer, ARGUMENT(request, file)->text);
     else if (ARGUMENT(request, download)->flag && download != NULL)
         mp_write_text(writer, download->name);
-    else if (find_directory(node, series.directory) &&
-             backup_series_path(&series, request->backup_date, path))
+    else if (has_file && backup_series_path(&series, path))
         mp_write_text(writer, path);
     else
         mp_write_nil(writer);
@@ -205,9 +226,9 @@ enum status control_backup(struct request *request, struct mp_writer *writer)
                                   "try again when it has finished",
                                   "another backup is in progress");
         backup_end(node);
-        return begin(request);
-    }
-    if (request->backup_bytes == 0) {
+        if ((status = begin(request)) != OK)
+            return status;
+    } else if (request->backup_bytes == 0) {
         if (job == NULL || job->asker != request)
             return request_error(request, REFUSED, "try again", "the backup was canceled");
         if (backup_runs(node)) {
@@ -277,7 +298,7 @@ enum status control_backup_place(struct request *request, struct mp_writer *writ
     const struct node *node = request->node;
     struct made_backup last = node->new_backup->made, listed;
     char backup_key[AGE_RECIPIENT_SIZE];
-    char directory[BACKUP_PATH_SIZE];
+    struct backup_series series;
     char key[META_NAME_SIZE] = "";
     struct store_txn *txn;
     enum status status;
@@ -292,10 +313,10 @@ enum status control_backup_place(struct request *request, struct mp_writer *writ
     /* A restored store lists only the backups before the one that it came from. */
     if (last.time_ms / 1000 < node->last_backup->any.facts.time_s || last.path[0] != '/')
         last.path[0] = '\0';
-    if (!find_directory(node, directory))
-        directory[0] = '\0';
+    if (!backup_find_series(node, &series))
+        series.directory[0] = '\0';
     const size_t map = mp_map_begin(writer);
-    value_write_key_text(writer, "directory", slice_of_text(directory));
+    value_write_key_text(writer, "directory", slice_of_text(series.directory));
     mp_write_key_bool(writer, "encrypted", backup_key[0] != '\0');
     value_write_key_text(writer, "file", slice_of_text(last.path));
     mp_write_key_uint(writer, "kept", BACKUP_SERIES_KEPT);

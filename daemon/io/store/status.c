@@ -49,6 +49,7 @@ enum status status_of_lmdb(int code)
     case MDB_INCOMPATIBLE:
         return STORE_DAMAGED;
     case MDB_VERSION_MISMATCH:
+    case MDB_PAGE_FULL: /* see store_has_page_bug() */
         return UNSUPPORTED;
     default: /* EIO, and MDB_PANIC after one */
         return IO;
@@ -107,6 +108,15 @@ enum status status_of_write(struct store *store, int code)
 bool status_file_can_grow(struct store *store)
 {
     return probe_growth(store->watch_fd) == 0;
+}
+
+bool store_has_page_bug(const struct store *store)
+{
+    MDB_stat stat;
+    int patch;
+
+    (void)mdb_version(NULL, NULL, &patch);
+    return patch < 30 && mdb_env_stat(store->env, &stat) == 0 && stat.ms_psize >= 16384;
 }
 
 enum full_cause store_full_cause(const struct store *store)

@@ -30,8 +30,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#define BACKUP_NAME "final.backup"                                     /* in the archive */
-#define NIGHTLY_FILES "auto-*-{[0-9]*-[0-9][0-9].backup,new,new.part}" /* see backup_series.h */
+#define BACKUP_NAME "final.backup" /* in the archive */
+/* see backup_series.h */
+#define NIGHTLY_FILES "auto-*-{[0-9]*-[0-9][0-9]{,T??????}.backup,new,new.*part}"
 
 struct removal {
     struct hosted chapter;
