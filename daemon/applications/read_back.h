@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* read_back.h - Give a restored headquarters (HQ) its people back from the chapters (R29.14).
+/* read_back.h - Give a restored headquarters (HQ) its people back from the chapters (R29.15).
  *
  * Each linked member holds the values that HQ last sent.  HQ reads them in its copy of a
  * chapter before it answers that chapter, so older values never replace them. */

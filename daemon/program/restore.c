@@ -158,9 +158,6 @@ static void say(const char *dir, const struct backup *backup)
                   "a new epoch.");
     command_print(
         "Until then, it also shows people who were erased after the backup, so do not export.");
-    if (backup->age.fault != AGE_OTHER_FORMAT)
-        command_print("If you have replaced the backup key since, run chapterctl keys backup "
-                      "--replace again.");
     if (strcmp(header->code, "hq") == 0)
         command_print("This node is HQ. After you start it, run chapterctl status to see the "
                       "remaining steps.");

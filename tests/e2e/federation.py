@@ -516,12 +516,13 @@ class Federation:
             check(result["ok"] == result["origins"] and not result["differences"],
                   "verify at %s: %s" % (node.code, result))
 
-    def check_logs(self):
+    def check_logs(self, expected=()):
         """No daemon logged what only a defect of its own explains."""
         for node in self.nodes.values():
             with open(node.log, errors="replace") as log:
                 for line in log:
-                    check(not any(sign in line for sign in SIGNS_OF_DEFECTS),
+                    check(not any(sign in line for sign in SIGNS_OF_DEFECTS
+                                  if sign not in expected),
                           "%s logged: %s" % (node.code, line))
 
     def files_contain(self, code, text):

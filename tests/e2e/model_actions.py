@@ -520,6 +520,7 @@ class Actions:
         eventually(self.w, dissolved)
         in_both = [p for p in self.model.people if {old, new} <= p.at.keys()]
         self.model.dissolve(old, new)
+        self.w.lapse(new)  # its grace period may be shorter
         yield
         for person in in_both:  # the two chapters may have disagreed
             self.change(person, new, kind=person.at[new].kind, member_class=self.some_class())

@@ -24,6 +24,7 @@ class Loss:
         saved = chance.randint(2, 14)
         self.moments = {saved: self.save, saved + chance.randint(1, 3): self.strike}
         self.moment = 0
+        self.log_events = ["event=recovering", *["event=fork "] * self.writes_early] * happens
 
     @property
     def node(self):

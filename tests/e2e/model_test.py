@@ -146,7 +146,7 @@ class History:
             checks.compare_closed_total(self.w, count)
         self.w.f.agree()
         self.w.f.verify_all()
-        self.w.f.check_logs()
+        self.w.f.check_logs(self.loss.log_events)
 
 
 def play(seed, with_loss):

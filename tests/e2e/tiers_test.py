@@ -6,6 +6,7 @@ import shutil
 
 from erase_test import files_hold
 from federation import Federation, check, main, wait_until
+from restores import alarm
 
 PERSON = {"name": "Zoé Durand", "email": "zoe@example.fr", "country": "FR", "joined": "2001-02-03",
           "city": "Lyon-la-Canari", "status": "active"}
@@ -126,21 +127,15 @@ def followed(node):
 
 
 def asks(node):
-    """The alarm that asks how far each of these goes."""
-    return next((a["text"] for a in node.status()["alarms"] if "tiers set FIELD" in a["remedy"]), None)
+    return alarm(node, "sharing-limited")
 
 
 def goes_no_further(f, record, epoch):
-    """Once fr signs again: what was withdrawn stays so, and what cannot be known is told."""
+    """Once fr signs again: what was withdrawn stays so, and nothing else is."""
     fr, lu = f.nodes["fr"], f.nodes["lu"]
     wait_until(lambda: all(n.feeds().get("fr", (0,))[0] == epoch for n in f.running()), 60,
                "a new epoch")
-    kept = followed(fr)  # no member ever had the last two
-    check(kept == {"country": "hq", "joined": "chapter", "email": "chapter", "language": "chapter",
-                   "expires": "chapter"}, kept)
-    check(all("%s (%s)" % x in asks(fr) for x in kept.items()), asks(fr))
-    told = [a["remedy"] for a in fr.status()["alarms"]]
-    check(any("tiers list" in remedy for remedy in told), told)
+    check(not followed(fr) and asks(fr) is None, asks(fr))
     check(fr.apply([{"op": "put", "id": record, "fields": dict(PERSON, status="lapsed")}])[0]["ok"],
           "changed")
     other = fr.add(**PERSON)["id"]
@@ -172,9 +167,6 @@ def test_after_a_restored_copy_and_a_lost_disk():
         fr.start()
         goes_no_further(f, record, 2)
         fr.stop()
-        fr.start()
-        check(len(followed(fr)) == 5, "it asks after a start, too")
-        fr.stop()
         shutil.rmtree(fr.dir)
         token = f.hq.json("chapters", "rekey", "fr")["token"]
         f.daemon("join", token, "--dir", fr.dir, *f.place(fr))
@@ -183,13 +175,8 @@ def test_after_a_restored_copy_and_a_lost_disk():
         papers = os.path.join(f.dir, "papers.csv")
         with open(papers, "w", encoding="utf-8") as file:
             file.write("name,city,expires\nZoé Imported,Nice,2031-05-06\n")
-        text = fr.ctl("import", papers, "--apply")[2]
-        check(text.count("since the recovery") == 1 and "column expires is shared" in text and
-              "tiers set FIELD=TIER" in text, text)
-        # the chapter says how far they go, and that is how far
-        fr.json("tiers", "set", "joined=", "email=hq", "country=hq", "language=chapter")
-        check(followed(fr) == {"expires": "chapter"} and "expires" in asks(fr), followed(fr))
-        fr.json("tiers", "set", "expires=")
+        fr.ctl("import", papers, "--apply")
+        fr.json("tiers", "set", "joined=", "email=hq")
         check(not followed(fr) and asks(fr) is None, asks(fr))
         in_step(f)
         check(lu.json("members", "show", other)["joined"] == PERSON["joined"], "to all nodes")

@@ -44,7 +44,10 @@ static struct doubts find_doubts(struct node *node)
 
         doubts.nameless += is_nameless && !ended_is_former(values[TIER_FEDERATION]);
         uuid_format(id, text);
-        if ((note.read == 0 || is_nameless) && doubts.count++ < RECOVERED_IDS_MAX)
+        /* No chapter hears of a new application until the person is active. */
+        if ((note.read == 0 || is_nameless ||
+             !slice_is_text(history_text(values, "status"), "active")) &&
+            doubts.count++ < RECOVERED_IDS_MAX)
             text_add_item(doubts.ids, sizeof doubts.ids, " ", text);
     }
     return doubts;

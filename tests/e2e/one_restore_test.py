@@ -1,0 +1,164 @@
+# SPDX-License-Identifier: MPL-2.0
+"""What one restore must not change.  model_loss.py tries the same within a random history."""
+
+import pathlib
+
+from api import Api, api_of, new_token
+from dated import Dated
+from federation import BIN, MENDED, check, main
+from former import former_programs
+from restores import alarm, go_back, recover, save, settings
+
+
+def until(f, question, text):
+    return f.hurry_until(question, MENDED, text)
+
+
+def members(node):
+    return {m.get("name"): m for m in node.ask("members.list", chapter=node.code)["members"]}
+
+
+def write_list(f, *rows):
+    path = pathlib.Path(f.dir, "list.csv")
+    path.write_text("name,email,expires\n" + "".join(
+        "%s,%s@example.org,%s\n" % (name, name.split()[0], end) for name, end in rows))
+    return str(path)
+
+
+def test_settings_and_revocations():
+    with Dated() as f, api_of(fr := f.join("fr")) as revoked:
+        kept = Api(revoked.page, new_token(fr, "shop", "read"))
+        fr.add(name="Old Member", status="left", expires="2030-06-23")
+        fr.ctl("tiers", "preset", "minimal")
+        save(fr)
+        fr.ctl("web", "token", "revoke", "crm")
+        fr.ctl("tiers", "preset", "default")
+        fr.ctl("retention", "set", "1")
+        fr.ctl("keys", "backup")
+        fr.ctl("source", "set", write_list(f, ("Ida Graf", "2033-01-31")))
+        before = settings(fr)
+        f.hq_has_all()
+        f.hq.stop()
+        f.pass_to("2031-06-22 12:00")
+        go_back(fr)
+        revoked.expect(503, "GET", "/members")
+        Api(revoked.page, new_token(fr, "meanwhile", "read")).expect(200, "GET", "/members")
+        fr.ctl("web", "token", "revoke", "meanwhile")
+        f.hq.start()
+        recover(fr)
+        revoked.expect(401, "GET", "/members")
+        kept.expect(200, "GET", "/members")
+        check(settings(fr) == before, settings(fr))
+        told, = fr.status()["alarms"]
+        check(told["values"]["date"] == "2031-06-20" and "source set" in told["text"], told)
+        f.pass_to("2031-06-25 12:00")
+        f.pass_a_day()
+        check(alarm(fr, "retention-paused") and "Old Member" in members(fr), "no pause")
+        f.pass_to("2031-06-29 12:00")
+        f.pass_a_day()
+        until(f, lambda: "Old Member" not in members(fr), "the retention rule resumes")
+
+
+def test_a_rolled_back_machine_has_an_old_list():
+    with Dated() as f, api_of(fr := f.join("fr")) as revoked:
+        old = ("Ida Graf", "2032-01-31"), ("Omar Noel", "2032-01-31")
+        fr.ctl("source", "set", write_list(f, *old), "--mode", "mirror")
+        fr.ctl("source", "run")
+        save(fr, "rollback")
+        write_list(f, old[0], ("Omar Noel", "2033-01-31"))
+        fr.ctl("source", "run")
+        fr.add(name="Zoe Hand")
+        fr.ctl("web", "token", "revoke", "crm")
+        f.hq_has_all()
+        f.hq.stop()
+        fr.stop()
+        f.ahead += 86400  # with both machines switched off
+        go_back(fr, "rollback")
+        revoked.expect(503, "GET", "/members")
+        f.hq.start()
+        recover(fr)
+        path = write_list(f, *old)
+        check(fr.ctl("source", "run", check=False)[0] == 1, "the source went on")
+        check(fr.ask("source.show")["source"]["cause"] == "restored", "another cause")
+        asked = fr.ctl("import", path, "--mode", "mirror", "--apply", check=False)
+        check(asked[0] == 1 and "accept = restored " in asked[1] + asked[2], asked)
+        check(members(fr)["Omar Noel"]["expires"] == "2033-01-31", "the renewal is undone")
+        for end, accept in ("2034-01-31", ["--accept", "restored"]), ("2035-01-31", []):
+            write_list(f, old[0], ("Omar Noel", end))
+            fr.ctl("source", "run", *accept, check=False)
+            check(members(fr)["Omar Noel"]["expires"] == end, "the source stays stopped")
+        fr.ctl("import", path, "--absent", "lapse", "--force", "--apply")
+        check(members(fr)["Zoe Hand"]["status"] == "active", "a list lapsed a member added by hand")
+
+
+def test_hq_reads_its_people_back():
+    with Dated() as f:
+        hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        hq.ctl("classes", "set", "student=no-vote")
+        hq.ctl("days", "declare", "2031-07-01", "--for", "election")
+        lu.ctl("tiers", "set", "language=chapter")
+        ida = hq.add(name="Ida Graf", email="ida@example.org", language="de", applies_to="lu")["id"]
+        until(f, lambda: members(lu), "Ida arrives")
+        save(hq)
+        hq.ctl("members", "edit", ida, "mail=no", "email=lost@example.org")
+        hq.add(name="Omar Noel", member_class="student", applies_to="lu fr")
+        alone = hq.add(name="Zoe Petit", email="Zoe@example.org")["id"]
+        until(f, lambda: all("Omar Noel" in members(node) for node in (fr, lu)), "Omar arrives")
+        fr.ctl("members", "applications", "approve", "all")
+        f.agree()
+        lu.stop()
+        hq.stop()
+        f.pass_to("2031-07-01 12:00")
+        go_back(hq)
+        recover(hq)
+        hq.ctl("members", "edit", ida, "email=newest@example.org")
+        f.hurry_to(f.now() + 61)  # HQ waits for offers before it opens the date
+        lu.start()
+        until(f, lambda: members(lu)["Ida Graf"]["email"] == "newest@example.org", "the edit wins")
+        found = members(hq)
+        check([found["Ida Graf"].get(name) for name in ("mail", "language")] == ["no", "de"], found)
+        check(found["Omar Noel"]["applies_to"] == "lu fr", found)
+        told = alarm(hq, "fields-lost")
+        check(told["values"]["count"] == 1 and alone in told["text"], told)
+        f.signed("2031-07-01")
+        hq.ask("days.close", date="2031-07-01")
+        check(hq.json("roll", "quorum", "2031-07-01", "1/2")["voters"] == 2, "the student votes")
+        path = write_list(f, ("Zoe Petit", "2033-01-31"))
+        asked = hq.ctl("import", path, "--apply", check=False)
+        check(asked[0] == 1 and "accept = restored-nameless " in asked[1] + asked[2], asked)
+        hq.ctl("members", "remove", alone)
+        hq.ctl("import", path, "--apply")
+        check(sorted(members(hq)) == ["Ida Graf", "Omar Noel", "Zoe Petit"], members(hq))
+
+
+def test_settings_of_a_former_version_wait_for_the_operator():
+    if not (former := former_programs()):
+        return
+    with Dated() as f:
+        f.bin = former
+        fr = f.join("fr")
+        ida = fr.add(name="Ida Graf", email="ida@example.org", expires="2031-06-21")["id"]
+        save(fr)
+        fr.ctl("members", "year", "grace_days=60")
+        fr.ctl("tiers", "set", "email=chapter")
+        f.hq_has_all()
+        f.pass_to("2031-06-25 12:00")
+        f.bin = fr.bin = BIN
+        go_back(fr)
+        recover(fr)
+        fr.ctl("members", "edit", ida, "email=new@example.org", "language=de")
+        fr.ask("members.lapse")
+        f.hq_has_all()
+        shared = f.hq.json("members", "show", ida)
+        check(shared["status"] == "active" and not {"email", "language"} & set(shared), shared)
+        check("not shared until" in fr.ctl("import", write_list(f, ("Omar Noel", "2033-01-31")))[2],
+              "an import does not say so")
+        fr.ctl("members", "year", "grace_days=60")
+        fr.ctl("tiers", "set", "email=chapter")
+        check(alarm(fr, "sharing-limited") is None, "the alarm stays")
+        until(f, lambda: "language" in f.hq.json("members", "show", ida), "new values are shared")
+
+
+if __name__ == "__main__":
+    main(test_settings_and_revocations, test_a_rolled_back_machine_has_an_old_list,
+         test_hq_reads_its_people_back, test_settings_of_a_former_version_wait_for_the_operator)
