@@ -58,6 +58,7 @@ static void look_at(struct node *node, const char *code, struct reading *reading
     const uint32_t feed = feeds_find(node, code);
     struct uncertain *note = &reading->note;
     struct linked_member member;
+    char mark[FIELD_NAME_MAX];
 
     if (strcmp(link_facts_receiver(node, code), code) != 0 ||
         !hq_links_find(node, feed, reading->record.id, &member) ||
@@ -66,6 +67,12 @@ static void look_at(struct node *node, const char *code, struct reading *reading
     const bool dropped =
         member.state.known ? member.state.dropped : member.link == HQ_LINK_ENDED;
 
+    /* Such a member gets no new version, and must not drop the chapter again later. */
+    (void)snprintf(mark, sizeof mark, FIELD_INTERNAL_PREFIX "dropped:%s", code);
+    if (dropped && uncertain_is_settled(note, slice_of_text(mark)))
+        return;
+    if (dropped && member.version > note->kept)
+        uncertain_settle(note, slice_of_text(mark));
     if (member.version > note->kept) {
         /* Versions before 1.5.0 keep no rank, so the home comes first. */
         choose(reading, code,
@@ -99,7 +106,7 @@ static const char *list_choices(const struct reading *reading, const struct appl
         strcmp(applies_to_format(&list, out), applies_to_format(named, before)) == 0;
 
     return (is_same && application_version(reading->record.value[TIER_HQ]) != 0) ||
-                   uncertain_is_edited(&reading->note, slice_of_text(APPLIES_TO_FIELD))
+                   uncertain_is_settled(&reading->note, slice_of_text(APPLIES_TO_FIELD))
                ? NULL
                : out;
 }
@@ -138,7 +145,7 @@ static void write_layer(struct node *node, const struct reading *reading,
         const struct slice text = has_owner ? layers.fields[i].hq : layers.fields[i].shown;
         const struct slice no = slice_of_text("\xa2no"); /* the only shared value of "mail" */
 
-        if (!applicant_is_shared(name) || uncertain_is_edited(&reading->note, name) ||
+        if (!applicant_is_shared(name) || uncertain_is_settled(&reading->note, name) ||
             tiers_of_value(node->tier_config, name, no, false) != TIER_HQ ||
             history_field((struct slice[TIERS_ALL]){ stored[TIER_FEDERATION] }, name).size !=
                 0 ||

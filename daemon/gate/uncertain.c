@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* uncertain.c - Store "uncertain.<id>" -> [epoch, kept, lost, read, edited...]. */
+/* uncertain.c - Store "uncertain.<id>" -> [epoch, kept, lost, read, settled...]. */
 #include "daemon/gate/uncertain.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/typed_records.h"
@@ -89,23 +89,32 @@ bool uncertain_next(struct node *node, uint8_t id[ID_SIZE])
 }
 
 /* Return the field's place in the list, or the first free one.  A full list has every field. */
-static size_t find_edit(const struct uncertain *note, struct slice field, uint64_t *out_hash)
+static size_t find_field(const struct uncertain *note, struct slice field, uint64_t *out_hash)
 {
     uint64_t hash[2];
     size_t i = 0;
 
     (void)crypto_generichash((uint8_t *)hash, sizeof hash, field.data, field.size, NULL, 0);
     *out_hash = le64toh(hash[0]);
-    while (i < UNCERTAIN_EDITS_MAX - 1 && note->edited[i] != 0 && note->edited[i] != *out_hash)
+    while (i < UNCERTAIN_SETTLED_MAX - 1 && note->settled[i] != 0 &&
+           note->settled[i] != *out_hash)
         i++;
     return i;
 }
 
-bool uncertain_is_edited(const struct uncertain *note, struct slice field)
+bool uncertain_is_settled(const struct uncertain *note, struct slice field)
 {
     uint64_t hash;
 
-    return note->edited[find_edit(note, field, &hash)] != 0;
+    return note->settled[find_field(note, field, &hash)] != 0;
+}
+
+void uncertain_settle(struct uncertain *note, struct slice field)
+{
+    uint64_t hash;
+    const size_t at = find_field(note, field, &hash);
+
+    note->settled[at] = hash;
 }
 
 enum status uncertain_note(struct node *node, const struct write_op *op,
@@ -113,7 +122,6 @@ enum status uncertain_note(struct node *node, const struct write_op *op,
 {
     const struct write_scratch *scratch = &node->batch->scratch;
     struct uncertain note;
-    uint64_t hash;
 
     if (feeds_own_mark(node)->epoch <= 1 || !uncertain_get(node, id, &note))
         return OK;
@@ -121,11 +129,10 @@ enum status uncertain_note(struct node *node, const struct write_op *op,
         return uncertain_end(node, id);
     for (size_t i = 0; i < scratch->field_count && op->source != FROM_REFILL; i++) {
         const struct write_field *field = &scratch->fields[i];
-        const size_t at = find_edit(&note, field->name, &hash);
 
         if (field->given &&
             !slice_equal(field->dropped ? SLICE_NONE : field->raw, field->old_raw))
-            note.edited[at] = hash;
+            uncertain_settle(&note, field->name);
     }
     return uncertain_put(node, id, note);
 }

@@ -12,7 +12,7 @@
 struct node;
 struct write_op;
 
-#define UNCERTAIN_EDITS_MAX 32
+#define UNCERTAIN_SETTLED_MAX 32
 
 /* The numbers are values of "hq_version". */
 struct uncertain {
@@ -20,7 +20,7 @@ struct uncertain {
     uint64_t kept; /* the version that the restored copy had */
     uint64_t lost; /* no lost version is later */
     uint64_t read; /* the latest version that was found at a chapter; 0: none */
-    uint64_t edited[UNCERTAIN_EDITS_MAX]; /* hashes of field names, followed by zeros */
+    uint64_t settled[UNCERTAIN_SETTLED_MAX]; /* hashes of field names, followed by zeros */
 };
 
 /* Note that a record, if it is a member, lacks tier hq of its change `seq`. */
@@ -32,7 +32,9 @@ enum status uncertain_put(struct node *node, const uint8_t id[ID_SIZE],
                           struct uncertain note) MUST_CHECK;
 /* Advance `id` to the next member with a note.  Start with zeros. */
 bool uncertain_next(struct node *node, uint8_t id[ID_SIZE]);
-bool uncertain_is_edited(const struct uncertain *note, struct slice field);
+/* A settled field is not read back. */
+void uncertain_settle(struct uncertain *note, struct slice field);
+bool uncertain_is_settled(const struct uncertain *note, struct slice field);
 /* Follow the change that the gate has just stored. */
 enum status uncertain_note(struct node *node, const struct write_op *op,
                            const uint8_t id[ID_SIZE]) MUST_CHECK;

@@ -99,6 +99,7 @@ class Society:
         self.offices = {HQ: Office(None, None)}
         self.people = []
         self.redated = set()  # the people with a new end date or record since the last comparison
+        self.ended_meanwhile = {}  # (person, chapter that is switched off) -> the end at HQ
         self.standings = {}  # (person, office) -> the status and end date that were last shown
         self.moments = itertools.count(1)  # put applications and answers in order
         self.seen = collections.Counter()  # which situations have occurred
@@ -256,6 +257,8 @@ class Society:
                             last = max(last, until or self.today)  # another office's term held
                         own.ended = latest(min(self.today, last), own.joined)
                     was, until = shown["status"], expires
+                elif own.linked and not own.ended and HQ in person.at:
+                    self.ended_meanwhile[person, code] = person.at[HQ].ended
                 self.standings[person, code] = was, until
 
     def apply_retention(self, code):

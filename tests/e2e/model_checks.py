@@ -110,12 +110,16 @@ def compare_people(w, reader=None):
 
 
 def compare_endings(w):
-    """A new end date or a merge may move the end, but not before the term or the former end."""
+    """A new end date or a merge may move the end, but not before the term or the former end.
+    A chapter that was switched off dates it by HQ's record, between HQ's end and its own return."""
     for code in w.online():
         former = w.f.nodes[code].ask("retention.show", years=1, all=True)["members"]
         found = {row["name"]: row["ended"] for row in former}
         for person in w.model.people:
             if own := person.at.get(code):
+                at_hq = w.model.ended_meanwhile.pop((person, code), None)
+                if at_hq and own.ended and text(at_hq) <= found.get(person.name, "") < text(own.ended):
+                    own.ended = datetime.date.fromisoformat(found[person.name])
                 if own.ended and person in w.model.redated and person.name in found:
                     terms = (other.expires for other in person.at.values() if other.expires)
                     own.ended = max(min([own.ended, *terms]),

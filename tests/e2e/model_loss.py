@@ -8,6 +8,7 @@ import random
 
 import model_checks as checks
 import restores
+from control import rows
 from membership_model import HQ
 from model_world import text
 
@@ -65,6 +66,12 @@ class Loss:
             f.hurry_to(f.now() + 61)  # counts wait this long for changes that peers offer
             self.put_back()
         checks.compare_people(self.w)
+        found = {row["name"]: (row.get("email"), row.get("applies_to", "none"))
+                 for row in rows(f.hq.control, chapter=HQ)}
+        for person in self.w.model.people:
+            if HQ in person.at and "lyon" in self.w.chapters():  # a dissolved one stays named
+                checks.equal("address and chapters of " + person.name, found[person.name],
+                             (person.email, text(person.applies_to)), [person.name])
 
     def put_back(self):
         w = self.w
@@ -77,8 +84,9 @@ class Loss:
             if key and (key in told or told.endswith("...")):
                 own = person.at[HQ]
                 fields = {"name": person.name, "email": person.email, "mail": own.mail,
-                          "member_class": own.member_class if own.member_class in w.classes else None,
                           "applies_to": text(person.applies_to)}
+                if own.member_class in (None, *w.classes):  # a dropped class cannot be entered
+                    fields["member_class"] = own.member_class
                 w.tell(person, "hq enters the lost values again")
                 result, = self.node.ask("members.apply", ops=[
                     {"op": "put", "id": key, "fields": fields, "again": True}])["results"]
