@@ -28,9 +28,5 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/chapterd.service DESTINATION lib/syste
 include(package/host/units.cmake)
 chapterd_host_units(${CMAKE_CURRENT_BINARY_DIR}/host-units)
 install(DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/host-units/ DESTINATION lib/systemd/system)
-chapterd_shared_settings(WEB_SETTINGS client/chapterd-web.service)
-configure_file(package/chapterd-backup.service.in chapterd-backup.service @ONLY)
-install(FILES ${CMAKE_CURRENT_BINARY_DIR}/chapterd-backup.service package/chapterd-backup.timer
-    DESTINATION lib/systemd/system)
 install(FILES package/chapterd.sysusers DESTINATION lib/sysusers.d RENAME chapterd.conf)
 install(FILES package/chapterd.tmpfiles DESTINATION lib/tmpfiles.d RENAME chapterd.conf)

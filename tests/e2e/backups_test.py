@@ -298,7 +298,8 @@ def test_backups_without_a_file_name():
 
         check(len(reported()) == 5, "an erasure lists the files that exist: %s" % reported())
         wait_until(lambda: hq.ask("members.erase", id=member)["done"], MENDED, "the erasure")
-        check(automatic(hq) and len(os.listdir(folder)) == 3 and os.path.exists(named), os.listdir(folder))
+        check(automatic(hq) and len(os.listdir(folder)) == 3 and os.path.exists(named),
+              os.listdir(folder))
         wait_until(lambda: len(reported()) == 2, MENDED, "only the named backups are listed")
 
         place = os.path.join(f.dir, "disk")

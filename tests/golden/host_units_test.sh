@@ -17,7 +17,7 @@ has() {
     [ "$(sed -n "s/^$2=//p" "$1")" = "$3" ] || fail "$1 must have $2=$3"
 }
 
-for unit in *.service; do
+for unit in *@.service; do
     has "$unit" User chapterd-host-%i
     has "$unit" Group ""
     ! grep -E '^[^#].*/(lib|run|backups)/chapterd([/ ]|$)' "$unit" || fail "$unit names a path of the plain node"
@@ -37,7 +37,7 @@ fi
 copy=$(mktemp -d) || exit 1
 trap 'rm -rf "$copy"' EXIT
 for unit in *; do
-    sed "s,^ExecStart=[^ ]*/bin/,ExecStart=$bin/," "$unit" >"$copy/${unit%@*}@fr${unit#*@}"
+    sed "s,^ExecStart=[^ ]*/bin/,ExecStart=$bin/," "$unit" >"$copy/$(echo "$unit" | sed s/@/@fr/)"
 done
 ! systemd-analyze verify --man=no "$copy"/* 2>&1 | grep -F chapterd || fail "systemd rejects a unit"
 # The threshold is systemd's exposure score, in tenths.

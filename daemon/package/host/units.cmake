@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-# Generates the template units for hosted chapters.  They take their sandbox and their other general
+# Generates the units for hosted chapters and for backups.  They take their sandbox and other general
 # settings from the plain units, so that each setting is written only once.
 
 # chapterd_shared_settings(VARIABLE UNIT): get the [Service] settings of a plain unit.  Those that
@@ -19,7 +19,7 @@ function(chapterd_host_units directory)
     chapterd_shared_settings(DAEMON_SETTINGS daemon/chapterd.service)
     chapterd_shared_settings(WEB_SETTINGS client/chapterd-web.service)
     chapterd_shared_settings(SOURCE_SETTINGS client/chapterd-source.service)
-    file(GLOB units ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/*.in)
+    file(GLOB units ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/*.in ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/../*.in)
     foreach(unit IN LISTS units)
         cmake_path(GET unit STEM LAST_ONLY name)
         configure_file(${unit} ${directory}/${name} @ONLY)
