@@ -163,7 +163,7 @@ enum epoch_verdict epoch_surplus(const struct epoch_surplus *surplus)
     const bool in_epoch = surplus->held && surplus->held_seq >= surplus->first_seq;
     const uint64_t closed_version = seq_in_closed_state(surplus);
 
-    if (surplus->seq <= surplus->horizon)
+    if (surplus->seq <= surplus->horizon && surplus->seq <= surplus->closed_seq)
         return SURPLUS_NONE; /* b: its tombstone may have expired */
     if (surplus->held && surplus->seq <= closed_version &&
         closed_version <= surplus->closed_seq)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* dissolution.c - Walk through the revoked feeds, and rewrite those that need it. */
 #include "daemon/dissolution/dissolution.h"
+#include "daemon/core/freshness.h"
 #include "daemon/dissolution/leftovers.h"
 #include "daemon/hq/chapters.h"
 #include "daemon/io/clock.h"
@@ -267,15 +268,31 @@ static bool should_rewrite(struct node *node, const struct roster_entry *chapter
     return found->members[HANDOVER_OVER] != 0 && turn_now(node) >= feed->moved_ms + QUIET_MS;
 }
 
+/* R25.1: check whether HQ would know by now of any chapter that has the end of a revoked feed. */
+static bool hears_all(const struct node *node)
+{
+    for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        const struct replica_feed *feed = &node->feeds->list[i]->replica;
+
+        if (!feed->revoked && freshness_state(feed, &node->feeds->hq_beats, true,
+                                              turn_now(node)) != STATE_CURRENT)
+            return false;
+    }
+    return true;
+}
+
 static enum status finish_walk(struct node *node, const struct roster_entry *chapter)
 {
     struct dissolution_walk *walk = &node->dissolution->walk;
     /* An earlier walk may have removed the offers, even if there is no receiver any more. */
     const bool had_offers = chapter->dissolved != 0 && walk->found.members[HANDOVER_OVER] != 0;
+    const bool lacks_end =
+        chapter->dissolved == 0 &&
+        replica_end_missed(&node->feeds->list[walk->feed]->replica, TIER_FEDERATION);
     enum status status;
 
-    if (!should_rewrite(node, chapter)) {
-        end_walk(node, OBSTACLE_NONE);
+    if (!should_rewrite(node, chapter) && !(lacks_end && hears_all(node))) {
+        end_walk(node, lacks_end ? OBSTACLE_BEHIND : OBSTACLE_NONE);
         return OK;
     }
     if ((status = handover_refill(node, chapter)) != OK ||

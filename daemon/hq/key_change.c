@@ -4,6 +4,7 @@
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/invitation.h"
 #include "daemon/io/clock.h"
+#include "daemon/own/batch.h"
 #include "daemon/own/keys.h"
 #include "daemon/sync/dial.h"
 #include "daemon/sync/hello.h"
@@ -72,6 +73,7 @@ static enum status announce(struct node *node, const struct sign_key *recovery,
 enum status key_change_begin(struct node *node, const struct sign_key *recovery,
                              const char **out_error)
 {
+    const struct feed_term term = signing_term(node);
     uint8_t curve_key[KEY_SIZE];
     enum status status;
 
@@ -81,7 +83,10 @@ enum status key_change_begin(struct node *node, const struct sign_key *recovery,
         return objection(REFUSED, "that is not this federation's recovery key", out_error);
     if (node->rotation->former.in_use)
         return objection(REFUSED, "HQ's keys were replaced only a moment ago", out_error);
-    if (signing_waits(node) || backup_runs(node))
+    /* A failed commit can undo the start of a recovery, and the phase follows a turn later.
+     * An edit in this turn may need another record with the old key (R29.2). */
+    if (signing_waits(node) || backup_runs(node) || batch_is_open(node) ||
+        node->signing->phase != signing_phase(node, &term))
         return objection(AGAIN, "a key change or a backup is in progress", out_error);
     if ((status = identity_make_next_curve(node->self->dir, curve_key)) != OK)
         return objection(status, KEYS_UNWRITABLE, out_error);

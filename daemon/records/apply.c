@@ -510,6 +510,12 @@ enum status apply_advance(struct node *node, uint32_t index, unsigned tiers,
             (head->horizon != 0 && head->epoch > feed->replica.feed.tier[tier].epoch);
         feed->stored.tier[tier].horizon = head->horizon;
     }
+    /* R13.19: a recovered chapter may have lost the link of a removed applicant.  It then does
+     * not follow HQ's erasure of the person with a horizon of its own. */
+    if ((tiers & TIERS_HQ) && head->epoch > 1 &&
+        head->epoch > feed->replica.feed.tier[TIER_HQ].epoch &&
+        feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION)->horizon != 0)
+        pending_work_compact(node);
     if (moves_horizon &&
         !horizon_age_is_old(&node->turn->txn, head->origin, head->epoch, head->horizon))
         pending_work_compact(node);

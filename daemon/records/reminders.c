@@ -240,6 +240,9 @@ enum status reminders_save(struct node *node, uint32_t feed, uint32_t generation
     const enum status status = save_missing(node, stored, 0, generation);
     char name[META_NAME_SIZE];
 
+    /* R4.24: HQ will never learn of a rewrite that is void, so do not wait for that. */
+    if (status == OK && generation == 0)
+        return store_delete_meta(&node->turn->txn, rank_name(stored->origin, name));
     if (status != OK || place == NULL || !place->entry.custody || epoch != place->entry.epoch)
         return status;
     return store_put_meta_uint(&node->turn->txn, rank_name(stored->origin, name),

@@ -249,7 +249,8 @@ static enum status lacks(struct node *node, const struct node_feed *feed, uint32
     while (status == OK && !*out_lacks && rows_next(rows, &old)) {
         struct store_row row;
 
-        if (old.seq <= now->horizon && !retained_outlasts_horizon(feed->stored.origin, &old))
+        if (old.seq <= now->horizon && old.seq <= closed_seq &&
+            !retained_outlasts_horizon(feed->stored.origin, &old))
             continue;
         status = store_get_row(&node->turn->txn, now->generation, old.id, &row);
         if (status == NOT_FOUND) {

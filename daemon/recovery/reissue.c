@@ -191,7 +191,7 @@ static void judge_gone(const struct change *row, const struct store_retained *st
                        struct outlook *out)
 {
     out->verdict = SURPLUS_NONE;
-    out->gone = (state->flags & RETAINED_OWN) && !value_is_removal(row->value[TIER_FEDERATION]);
+    out->gone = !value_is_removal(row->value[TIER_FEDERATION]);
     if (out->gone && !(state->flags & RETAINED_COPY) && !out->presumed &&
         !was_decided(&out->former, state->epoch, row->seq))
         out->verdict = SURPLUS_MANUAL; /* either erased or never sent to a peer */
@@ -314,7 +314,7 @@ static enum status judge_surplus(struct node *node, const struct change *row,
         out->verdict = SURPLUS_REISSUE;
     else if (rank != 0) /* R25.7 */
         out->verdict = rank > 0 ? SURPLUS_REISSUE : SURPLUS_NONE;
-    else if (!out->held && row->seq <= mine->horizon)
+    else if (!out->held && row->seq <= mine->horizon && (state->flags & RETAINED_OWN))
         judge_gone(row, state, out);
     else
         judge_held(node, row, state, out);
@@ -443,6 +443,7 @@ static enum status look_through(struct node *node, const struct store_retained *
                                 const struct head *head, bool *out_manual)
 {
     const struct node_feed *own = feeds_own(node);
+    const uint64_t closed_seq = signing_term(node).closed_seq;
     const uint64_t before = node->turn->counters.reissued;
     /* In an offered state, the horizon says nothing about the rows that are present, only about
      * those that are missing. */
@@ -460,7 +461,7 @@ static enum status look_through(struct node *node, const struct store_retained *
         return NO_MEMORY;
     while (status == OK && rows_next(rows, &row))
         if ((row.tiers & TIERS_FEDERATION) &&
-            (row.seq > horizon || outlasts_horizon(node, &row, state)))
+            (row.seq > horizon || row.seq > closed_seq || outlasts_horizon(node, &row, state)))
             status = look_at(node, &row, state, &presumption, out_manual);
     if (status == OK)
         status = rows_status(rows);

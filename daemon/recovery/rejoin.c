@@ -273,7 +273,7 @@ static enum status store_report(struct rejoin *rejoin, uint64_t copy_s)
     report.time_s = today_stamp_s(node);
     report.forked = node->self->is_hq && own->wanted != 0 &&
                     rejoin->feed->replica.feed.freeze != FREEZE_NONE;
-    const bool missed = report.forked ||
+    const bool missed = report.forked || (own->wanted != 0 && own->reason == EPOCH_BEHIND) ||
                         (rejoin->closed_seq > rejoin->known && (is_copy || rejoin->known != 0));
 
     if (missed || own->reason == EPOCH_COPIED) {
