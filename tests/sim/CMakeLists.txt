@@ -32,8 +32,10 @@ target_link_options(sim_bugs PRIVATE ${sim_link_options})
 # .ci/run runs more seeds of each kind.
 chapterd_register_test(sim_seeds sim sim --seeds 50)
 chapterd_register_test(sim_dissolutions sim sim --dissolutions --seeds 12)
-chapterd_register_test(sim_applications sim sim --applications --seeds 40)
-chapterd_register_test(sim_replacements sim sim --replacements --seeds 40)
+chapterd_register_test(sim_applications sim sim --applications --seeds 25)
+chapterd_register_test(sim_replacements sim sim --replacements --seeds 25)
+chapterd_register_test(sim_combined sim
+    sim --applications --dissolutions --replacements --restores --seeds 10)
 # Each file in cases/ is a plan that once failed.
 file(GLOB sim_cases CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/cases/*.plan)
 chapterd_register_test(sim_cases sim sim --case ${sim_cases})
@@ -41,8 +43,8 @@ chapterd_register_test(sim_again sim
     ${CMAKE_CURRENT_SOURCE_DIR}/again_test.sh $<TARGET_FILE:sim> $<TARGET_FILE:chapterd>)
 chapterd_register_test(sim_transfer_grid sim
     ${CMAKE_CURRENT_SOURCE_DIR}/transfer_grid_test.sh $<TARGET_FILE:sim>)
-set_tests_properties(sim_seeds sim_dissolutions sim_applications sim_replacements sim_cases
-    sim_again sim_transfer_grid PROPERTIES TIMEOUT 900)
+set_tests_properties(sim_seeds sim_dissolutions sim_applications sim_replacements sim_combined
+    sim_cases sim_again sim_transfer_grid PROPERTIES TIMEOUT 900)
 
 # 500 nodes take minutes, so README.md has that command.
 if(NOT instrumented)

@@ -20,6 +20,17 @@ for seed in 1 7 12 39 112; do
         exit 1
     fi
 done
+# Options combine, or are refused.
+"$sim" --plan 1 --applications --dissolutions --replacements --restores >"$plan"
+for action in apply 'dissolve|disband' replace 'restore|rollback|rekey'; do
+    grep -qE "^at [0-9]+ ($action) " "$plan"
+done
+for option in --clocks --lines --trials --days; do
+    if "$sim" --plan 1 --replacements "$option" >/dev/null 2>&1; then
+        echo "$option is ignored"
+        exit 1
+    fi
+done
 test -x "$chapterd"
 if grep -q -e SENT_BEFORE_COMMIT -e bug_made "$chapterd"; then
     echo "$chapterd has the mistakes of proto/bug.h in it"

@@ -41,7 +41,7 @@ static int usage(void)
         "       sim --large N [--trace]                a federation of N nodes, and its cost\n"
         "       --losses N                             only seeds with N restores or lost "
         "disks\n"
-        "       --restores                             a restore of HQ in every seed\n"
+        "       --restores                             a restore or other loss in every seed\n"
         "       --clocks                               wrong clocks in most seeds\n"
         "       --lines                                a slow line in most seeds\n"
         "       --trials                               a trial of the traffic in every seed\n"
@@ -367,27 +367,67 @@ static bool read_number_option(const char *name, const char *text, struct option
     return end != text && *end == '\0';
 }
 
+/* Read an option that chooses the kind of run. */
+static bool read_kind(const char *name, struct sim_batch *batch)
+{
+    static const struct {
+        const char *name;
+        bool *always;
+        uint64_t faults;
+    } kinds[] = {
+        { "--days", &sim_days_always, 0 },
+        { "--restores", &sim_restores_always, 0 },
+        { "--clocks", &sim_clocks_always, 0 },
+        { "--lines", &sim_lines_always, 0 },
+        { "--trials", &sim_trials_always, 0 },
+        { "--dissolutions", NULL, FAULTS_OF_DISSOLUTIONS },
+        { "--applications", NULL, FAULTS_OF_APPLICATIONS },
+        { "--replacements", NULL, FAULTS_OF_REPLACEMENTS },
+    };
+    const size_t used = strlen(batch->kinds);
+
+    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+        if (strcmp(name, kinds[i].name) != 0)
+            continue;
+        if (kinds[i].always != NULL)
+            *kinds[i].always = true;
+        batch->allowed |= kinds[i].faults;
+        (void)snprintf(batch->kinds + used, sizeof batch->kinds - used, " %s", name);
+        return true;
+    }
+    return false;
+}
+
+/* Say why an option would have no effect, or return NULL.  `plan` is drawn with the options. */
+static const char *find_conflict(const struct options *options, const struct sim_plan *plan)
+{
+    const struct sim_batch *batch = &options->batch;
+
+    if (batch->kinds[0] != '\0' && (options->mode == 'c' || options->mode == 'l'))
+        return "--case and --large take no option that chooses the kind of run";
+    if (sim_trials_always && strcmp(batch->kinds, " --trials") != 0)
+        return "--trials combines with no other kind of run";
+    if (batch->losses != 0 && options->mode != 's' && options->mode != 'b')
+        return "--losses needs --seeds or --hours";
+    if (!(batch->allowed & FAULTS_ON_REQUEST))
+        return NULL;
+    if (sim_clocks_always || sim_lines_always)
+        return "--clocks and --lines do not combine with --applications, --dissolutions or "
+               "--replacements";
+    if (sim_days_always && !(plan->faults >> FAULT_MIDNIGHT & 1))
+        return "--days combines with --replacements only if --applications is given too";
+    if (batch->nodes != 0 && batch->nodes != plan->nodes)
+        return "this kind of run cannot have that number of nodes";
+    return NULL;
+}
+
 static bool read_options(int argc, char **argv, struct options *options)
 {
     for (int i = 1; i < argc; i++) {
         if (strcmp(argv[i], "--trace") == 0) {
             options->trace = true;
-        } else if (strcmp(argv[i], "--days") == 0) {
-            sim_days_always = true;
-        } else if (strcmp(argv[i], "--restores") == 0) {
-            sim_restores_always = true;
-        } else if (strcmp(argv[i], "--clocks") == 0) {
-            sim_clocks_always = true;
-        } else if (strcmp(argv[i], "--lines") == 0) {
-            sim_lines_always = true;
-        } else if (strcmp(argv[i], "--trials") == 0) {
-            sim_trials_always = true;
-        } else if (strcmp(argv[i], "--dissolutions") == 0) {
-            options->batch.allowed |= FAULTS_OF_DISSOLUTIONS;
-        } else if (strcmp(argv[i], "--applications") == 0) {
-            options->batch.allowed |= FAULTS_OF_APPLICATIONS;
-        } else if (strcmp(argv[i], "--replacements") == 0) {
-            options->batch.allowed |= FAULTS_OF_REPLACEMENTS;
+        } else if (read_kind(argv[i], &options->batch)) {
+            continue;
         } else if (strcmp(argv[i], "--bugs") == 0) {
             options->mode = 'b';
         } else if (strcmp(argv[i], "--case") == 0) {
@@ -425,11 +465,15 @@ int main(int argc, char **argv)
 
     if (!read_options(argc, argv, &options) || options.mode == 0)
         return usage();
+    sim_plan_draw(options.seed, options.batch.nodes, options.batch.allowed, &plan);
+    if (find_conflict(&options, &plan) != NULL) {
+        fprintf(stderr, "sim: %s\n", find_conflict(&options, &plan));
+        return 2;
+    }
     if (!options.trace && freopen("/dev/null", "w", stderr) == NULL) /* the nodes' log */
         return 2;
     if (options.mode == 'b' && options.batch.seeds == 0)
         options.batch.seeds = 2000;
-    sim_plan_draw(options.seed, options.batch.nodes, options.batch.allowed, &plan);
     switch (options.mode) {
     case 's':
         return run_seeds(&options);

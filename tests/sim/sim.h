@@ -73,7 +73,10 @@ struct sim_op {
     uint8_t id[ID_SIZE];
     uint32_t values[SIM_VALUES_MAX]; /* 0: removed; candidates */
     size_t value_count;
-    bool unsure; /* it was only on a disk that is gone */
+    bool unsure;          /* it was only on a disk that is gone */
+    bool contested;       /* it has changed since the state to which its origin went back */
+    bool erasure_lost;    /* only a disk that is gone may have had the erasure */
+    uint32_t backup_note; /* in the directory with which its origin went on after a loss */
     enum sim_erasure { NOT_ERASED, ERASURE_ASKED, ERASED } erasure;
     uint64_t erased_at;                /* seq of the removal, once it is known */
     uint32_t told[SIM_VALUES_MAX * 2]; /* all values that it was ever to have */
@@ -150,6 +153,7 @@ struct sim_seen {
     struct feed_mark mark[TIERS_PUBLISHED];
     struct feed_mark checked[TIERS_PUBLISHED]; /* its stored state was compared with its head */
     bool frozen;
+    bool merging; /* rows that it had verified, over several turns */
     uint64_t frozen_epoch;
     struct feed_mark frozen_at;
     struct sim_want {
@@ -278,8 +282,13 @@ struct world {
     uint32_t value_count;
     struct sim_request requests[SIM_REQUESTS_MAX];
     struct sim_history history[SIM_NODES_MAX];
-    bool tainted[SIM_NODES_MAX];  /* origins that signed two heads for one seq */
+    bool tainted[SIM_NODES_MAX];  /* origins that may sign two heads for one seq */
     bool restored[SIM_NODES_MAX]; /* those of which an older copy was put back, or runs, too */
+    bool forked[SIM_NODES_MAX];   /* the tainted ones that really have two histories */
+    unsigned losses;              /* restores, rollbacks, lost disks and second daemons */
+    uint32_t values_at_loss[SIM_NODES_MAX]; /* value_count at the node's last one */
+    bool hq_behind;  /* since its loss, a chapter may hold changes that HQ lacks */
+    bool hq_gave_up; /* it has replaced its keys in that time, which voids them (R4.22) */
     bool has_backup[SIM_NODES_MAX];
     uint64_t backup_seq[SIM_NODES_MAX]; /* where its own feed stood then */
     unsigned rekeyed[SIM_NODES_MAX];    /* former directories of it are worth nothing */
@@ -291,6 +300,8 @@ struct world {
     bool has_former_key[SIM_NODES_MAX];
     struct sim_choice {
         bool made, unsure;
+        bool held; /* by a node that can give it back */
+        int64_t at_ms;
         int tier;
     } choices[SIM_NODES_MAX][SIM_FIELDS]; /* of tiers, by origin */
     int64_t operators_at_ms;              /* they look again then */
@@ -356,6 +367,7 @@ void sim_operate(const struct sim_action *action);
 void sim_send_theft(int a, int b, const struct sign_key *key);
 void sim_take_operators_reply(struct sim_request *request);
 extern const char *const sim_fields[SIM_FIELDS];
+extern const enum tier sim_usual_tiers[SIM_FIELDS];
 /* What operators do when the faults are over: HQ's recovery key, new keys, ends of suspensions.
  */
 void sim_operators_help(void);
@@ -365,6 +377,7 @@ bool sim_awaits_new_keys(int index);
 void sim_begin_request(struct mp_writer *writer, const char *command, size_t arguments);
 /* False if it was refused; else the map that came. */
 bool sim_read_reply(const struct sim_request *request, struct slice *out_result);
+bool sim_must_decide_on_surplus(const struct node *node);
 /* sim_rules.c */
 void sim_check_rules(int index); /* after each turn */
 void sim_check_served(int from, int to);
@@ -390,6 +403,9 @@ void sim_check_reply(transport_link link, struct slice data);
 void sim_check_promises(int origin);
 /* The directory of origin is about to be replaced; others hold its feed up to seq. */
 void sim_doubt_promises(int origin, uint64_t seq);
+void sim_note_loss(int origin); /* the directory has been replaced */
+/* Check whether the running node has raised the alarm about a restore. */
+bool sim_reports_loss(int index);
 /* sim_network.c */
 void sim_network_step(void);
 int64_t sim_network_next_ms(void);
@@ -434,7 +450,7 @@ void sim_check_start(int index);
 /* Somebody who has its key signed a head for origin. */
 void sim_note_signed(int origin, const struct feed_mark *mark);
 /* Note the impostor's head.  Return false if it is known already. */
-bool sim_note_forged(const struct feed_mark *mark);
+bool sim_note_forged(int origin, const struct feed_mark *mark);
 void sim_check_sent(int from, int to, struct slice message); /* to -1: published */
 void sim_check_rows(int index);                              /* everything recounted */
 /* sim_final.c */
@@ -463,6 +479,7 @@ struct sim_batch {
     int losses;     /* skip seeds with fewer restores, rollbacks and lost disks */
     int jobs;
     uint64_t allowed; /* faults */
+    char kinds[128];  /* the options that chose the kind of run, each after a space */
     bool stop;        /* at the first failure */
     bool quiet;
 };

@@ -30,7 +30,7 @@ const char *const sim_applicant_classes[SIM_APPLICANTS_MAX + 1] = { "p0", "p1", 
 struct state {
     uint8_t head[HASH_SIZE];
     uint64_t epoch, seq;
-    unsigned changes[SIM_APPLICANTS_MAX]; /* a copy of seen.changes */
+    unsigned changes[SIM_APPLICANTS_MAX]; /* seen.changes, or 0 if HQ lacked one */
     uint32_t active[HQ_LINK_COUNT];
     unsigned own; /* the people who are the chapter's own members, and not linked */
 };
@@ -40,8 +40,9 @@ static struct {
         struct feed_mark mark[TIERS_PUBLISHED]; /* at which it was last read */
         struct state states[STATES_MAX];
         size_t state_count;
-        unsigned voters[SIM_DAYS]; /* the people who have been on its roll */
-        unsigned settled;          /* the people whom it had when it last could sign */
+        uint64_t changed_seq[SIM_APPLICANTS_MAX]; /* of its last part in `changes` */
+        unsigned voters[SIM_DAYS];                /* the people who have been on its roll */
+        unsigned settled; /* the people whom it had when it last could sign */
     } nodes[SIM_APPLICATION_NODES_MAX];
     unsigned dissolved;
     unsigned
@@ -107,7 +108,8 @@ void sim_applicants_check_sent(int from, int to, struct slice message)
 {
     CLEANUP(compress_buffer_done) struct compress_buffer plain = { 0 };
 
-    if (!sim_has_applications())
+    /* sim_impostor.c checks that the thief hears only from chapters that it still deceives. */
+    if (!sim_has_applications() || (to >= 0 && world.nodes[to].impostor))
         return;
     if (compress_is_frame(message) && compress_expand(message, &plain) == OK)
         message = slice_of(plain.data, plain.size);
@@ -193,9 +195,6 @@ static void take_row(int index, size_t k, const struct sim_member *member)
         sim_fail("%s has two members for applicant %zu", world.nodes[index].code, k);
     if (!other->present || closeness(member) > closeness(other))
         *other = *member;
-    /* R29.12: a restore has left nothing by which the chapter could know the person. */
-    if (world.restored[index] && sim_member_is_blank(member))
-        return;
     rows->count++;
     rows->with_hq_id += member->has_hq_id;
     rows->has_term |= member->has_term;
@@ -319,6 +318,15 @@ static void trace_member(int index, size_t k, const struct sim_member *member)
                   !member->listed || index == 0 ? "" : ", its own");
 }
 
+/* HQ bills by its copies, which lag while a chapter is cut off. */
+static bool hq_has_heard(size_t k)
+{
+    for (int i = 1; i < world.plan.nodes; i++)
+        if (sim_held_by_others(i) < seen.nodes[i].changed_seq[k])
+            return false;
+    return true;
+}
+
 static void read_feed(int index)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
@@ -352,12 +360,22 @@ static void read_feed(int index)
             strcmp(member->home, before.home) != 0)
             trace_member(index, k, member);
         check_own_facts(index, k, &rows);
-        seen.changes[k] +=
+        /* Each edit at HQ gives a name that sorts later. */
+        if (world.losses < 2 && !world.restored[index] && hq_link_is_linked(before.link) &&
+            hq_link_is_linked(member->link) && member->made && !member->listed &&
+            world.hits[FAULT_IMPOSTOR] == 0 && strcmp(member->name, before.name) < 0)
+            sim_fail("an older name of applicant %zu replaces that at %s", k,
+                     world.nodes[index].code);
+        const bool changed =
             rows.count != applicant->rows[index].count || member->status != before.status ||
             member->version != before.version || member->has_term != before.has_term ||
             strcmp(member->answers, before.answers) != 0 ||
             strcmp(member->home, before.home) != 0;
-        state.changes[k] = seen.changes[k];
+
+        seen.changes[k] += changed;
+        if (changed)
+            chapter->changed_seq[k] = state.seq;
+        state.changes[k] = hq_has_heard(k) ? seen.changes[k] : 0;
     }
     memcpy(state.head, chapter->mark[TIER_FEDERATION].hash, HASH_SIZE);
     ASSERT(chapter->state_count < STATES_MAX);
@@ -428,6 +446,8 @@ static void note_dissolution(int index)
         read_member(&row,
                     (struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] },
                     member);
+        applicant->offered_by = index;
+        applicant->receiver = 0;
         if (member->has_hq_id && (member->answer != MEMBER_PENDING || member->has_term))
             applicant->receiver = sim_node_of(place->entry.into);
     }
@@ -570,7 +590,7 @@ static void check_payer(size_t k, int payer, const struct bill_basis *at_hq)
     const int home = record->present && record->home[0] != '\0' ? sim_node_of(record->home) : 0;
 
     for (int i = 0; i < world.plan.nodes; i++)
-        if (world.restored[i] || sim_is_shut_out(i))
+        if (sim_is_shut_out(i))
             return;
     if (at_hq->state != NULL && at_hq->state->changes[k] == seen.changes[k] && payer != home &&
         (applicant->entered == 0 || payer != 0))

@@ -65,6 +65,7 @@ struct sim_applicant {
     unsigned asked[SIM_APPLICATION_NODES_MAX][MEMBER_STATUS_COUNT];
     /* A linked member in HQ's copy of a chapter when it was dissolved. */
     struct sim_member offered;
+    int offered_by;
     int receiver; /* the chapter that has yet to show that member's answer, or 0 */
     /* The record's status before HQ's first restore, and the chapters that held it. */
     struct sim_decision {

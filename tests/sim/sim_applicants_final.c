@@ -6,12 +6,12 @@
 
 #include "daemon/applications/applications.h"
 #include "daemon/erasure/erase.h"
-#include "daemon/gate/link_facts.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "tests/sim/sim_applicants.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_residents.h"
 
 static const struct roster_entry *entry_of(int index)
 {
@@ -69,12 +69,6 @@ static bool qualifies(const struct sim_applicant *applicant, int index)
            !entry_of(index)->is_group && !sim_is_shut_out(index);
 }
 
-/* The older values of a restored HQ replace nothing. */
-static bool is_ahead(const struct sim_member *member, const struct sim_member *record)
-{
-    return world.restored[0] && member->present && member->version > record->version;
-}
-
 static const char *unsettled_named(const struct sim_applicant *applicant, int index)
 {
     const struct sim_member *record = &applicant->at[0];
@@ -86,8 +80,6 @@ static const char *unsettled_named(const struct sim_applicant *applicant, int in
             ? !slice_is_text(answer, member_status_name(member->status))
             : answer.size != 0 && !slice_is_text(answer, ANSWER_REMOVED))
         return "a chapter's answer";
-    if (is_ahead(member, record))
-        return NULL;
     if (!(member->present && member->has_hq_id) && record->status == MEMBER_ACTIVE &&
         !(applicant->removed >> index & 1))
         return "the arrival of an applicant";
@@ -141,6 +133,13 @@ static bool lacks_link(const struct sim_applicant *applicant, int index)
            strcmp(rows->unlinked.email, record->email) == 0;
 }
 
+/* HQ's operator may name another receiver, or none. */
+static bool has_other_receiver(const struct sim_applicant *applicant)
+{
+    return residents.receivers[applicant->offered_by] != 1u << applicant->receiver ||
+           (residents.disbanded >> applicant->offered_by & 1);
+}
+
 static const char *unsettled_chapter(const struct sim_applicant *applicant, int index,
                                      bool dropped)
 {
@@ -148,11 +147,10 @@ static const char *unsettled_chapter(const struct sim_applicant *applicant, int 
     const struct sim_member *member = &applicant->at[index];
 
     if (index == applicant->receiver && !world.restored[0] && !applicant->erasure_asked &&
-        !(applicant->removed >> index & 1) && !sim_knows_erasure(0, 0, applicant->offered.id))
+        !has_other_receiver(applicant) && !(applicant->removed >> index & 1) &&
+        !sim_knows_erasure(0, 0, applicant->offered.id))
         return "the answer of a dissolved chapter";
-    /* R29.12: nothing says any longer whose row this was. */
-    if (!member->present ||
-        (world.restored[index] && member->link == HQ_LINK_ENDED && sim_member_is_blank(member)))
+    if (!member->present)
         return NULL;
     if ((((member->made && !member->listed) || member->has_hq_id) &&
          sim_knows_erasure(0, 0, applicant->id)) ||
@@ -164,9 +162,9 @@ static const char *unsettled_chapter(const struct sim_applicant *applicant, int 
         return "the link of a chapter's own member";
     if (!member->has_hq_id)
         return is_linked(member) ? "the end of a link without an id" : NULL;
-    if (!is_gone(record) && record->status != MEMBER_LEFT &&
-        (is_ahead(member, record) || record->applies_to[0] == '\0'))
-        return NULL;
+    if (record->present && is_linked(member) &&
+        (member->version > record->version || record->name[0] == '\0'))
+        return "HQ's reading back of a person";
     if (is_linked(member) != !(is_gone(record) || record->status == MEMBER_LEFT || dropped))
         return is_linked(member) ? "the end of a link" : "the return of a link";
     return member->status != status_by_rule(applicant, index, dropped)
@@ -174,22 +172,20 @@ static const char *unsettled_chapter(const struct sim_applicant *applicant, int 
                : NULL;
 }
 
-/* R29.9: a chapter cannot tell a removal that has left no trace from a record that a
- * restored HQ will get back. */
-static bool is_lost(const struct sim_applicant *applicant)
+/* Several losses can take every copy of HQ's change, and leave only its effect at a chapter.  HQ
+ * must then have the alarm, unless nothing could show it that it was rolled back. */
+static bool is_beyond_repair(const struct sim_applicant *applicant)
 {
-    struct node *hq = world.nodes[0].node;
-    const struct linked_person person = link_facts_person(hq, applicant->id);
+    const struct sim_member *record = &applicant->at[0];
 
-    store_abort(&hq->turn->txn);
-    if (world.restored[0] && !hq->applications->in_use)
-        return true;
-    if (!world.restored[0] || person.status != MEMBER_NONE || person.removed || person.erased)
+    if (world.losses < 2 || !world.restored[0] || sim_knows_erasure(0, 0, applicant->id))
         return false;
     for (int i = 1; i < world.plan.nodes; i++)
-        if (is_linked(&applicant->at[i]) &&
-            applicant->at[i].version >= feeds_own_mark(hq)->horizon)
-            return true;
+        if (applicant->at[i].present &&
+            (world.restored[i] || !record->present || record->applies_to[0] == '\0' ||
+             applicant->at[i].version > record->version ||
+             !world.nodes[0].node->applications->in_use))
+            return sim_reports_loss(0) || (world.hq_gave_up && world.hits[FAULT_ROLLBACK] != 0);
     return false;
 }
 
@@ -205,7 +201,7 @@ static const char *unsettled_person(const struct sim_applicant *applicant)
 
     if (applicant->erasure_asked && record->present)
         return "an erasure at HQ";
-    if (is_lost(applicant))
+    if (is_beyond_repair(applicant))
         return NULL;
     for (size_t i = 0; i < count && problem == NULL; i++) {
         named |= 1u << list[i];
@@ -213,12 +209,6 @@ static const char *unsettled_person(const struct sim_applicant *applicant)
         if (home == 0 && qualifies(applicant, list[i]))
             home = list[i];
     }
-    /* A restored HQ may have forgotten that the person named a chapter. */
-    for (int i = 1; i < world.plan.nodes; i++)
-        if (qualifies(applicant, i) && is_ahead(&applicant->at[i], record) &&
-            (home == 0 ||
-             (!(named >> home & 1) && strcmp(world.nodes[i].code, world.nodes[home].code) < 0)))
-            home = i;
     for (int i = 1; i < world.plan.nodes && problem == NULL; i++) {
         const struct sim_member *member = &applicant->at[i];
 
@@ -291,14 +281,16 @@ static void check_files(size_t k)
     }
 }
 
-/* What a chapter holds of HQ's lost changes comes back as surplus, unless a horizon leaves that
- * to the operator.  The answers that HQ has written meanwhile must not stand in its way. */
+/* What a chapter holds of HQ's lost changes comes back as surplus, unless a horizon has dropped
+ * its tombstone.  The answers that HQ has written meanwhile must not stand in its way. */
 static void check_decision(size_t k)
 {
     const struct sim_decision *decision = &applicants[k].decision;
     const struct sim_member *record = &applicants[k].at[0];
 
-    if (world.tainted[0] || feeds_own_mark(world.nodes[0].node)->horizon != 0 ||
+    if (world.forked[0] || world.hq_gave_up ||
+        (feeds_own_mark(world.nodes[0].node)->horizon != 0 &&
+         decision->status == MEMBER_NONE) ||
         applicants[k].erasure_asked ||
         decision->status == (record->present ? record->status : MEMBER_NONE))
         return;
@@ -314,8 +306,9 @@ static void check_horizons(void)
     for (size_t i = 0; i < world.plan.action_count; i++) {
         const enum sim_action_kind kind = world.plan.actions[i].kind;
 
-        if (kind == ACTION_EXPUNGE || kind == ACTION_DISSOLVE || kind == ACTION_DISBAND ||
-            kind == ACTION_RESTORE || kind == ACTION_ROLLBACK || kind == ACTION_REKEY)
+        if (kind == ACTION_EXPUNGE || kind == ACTION_FORGET || kind == ACTION_FORGE ||
+            kind == ACTION_DISSOLVE || kind == ACTION_DISBAND || kind == ACTION_RESTORE ||
+            kind == ACTION_ROLLBACK || kind == ACTION_REKEY)
             return;
     }
     for (int i = 0; i < world.plan.nodes; i++)

@@ -12,7 +12,6 @@
 #include "daemon/records/classes.h"
 #include "daemon/trust/signing.h"
 #include "tests/sim/sim_applicants.h"
-#include "tests/sim/sim_dissolutions.h"
 
 bool sim_has_applications(void)
 {
@@ -246,19 +245,6 @@ static void confirm_endings(int index)
     ask(index, &writer);
 }
 
-/* R21.24 e: a node confirms no purge of its own feed until its operator has decided.  In a run
- * with a dissolution, sim_dissolutions.c does that. */
-static void discard_surplus(int index)
-{
-    struct mp_writer writer;
-
-    if (sim_has_dissolutions() || !sim_must_decide_on_surplus(world.nodes[index].node))
-        return;
-    sim_trace("%s discards its surplus", world.nodes[index].code);
-    sim_begin_request(&writer, "surplus.discard", 0);
-    ask(index, &writer);
-}
-
 static void make_group(int chapter)
 {
     struct mp_writer writer;
@@ -338,11 +324,8 @@ void sim_applications_help(void)
 {
     if (!sim_has_applications() || !world.healing)
         return;
-    for (int i = 0; i < world.plan.nodes; i++)
+    for (int i = 1; i < world.plan.nodes; i++)
         if (is_signing(i)) {
-            discard_surplus(i);
-            if (i == 0)
-                continue;
             answer_reviews(i);
             confirm_endings(i);
         }

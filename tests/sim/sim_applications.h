@@ -15,7 +15,7 @@
 /* Return the faults that the rest of such a plan may have, and choose its number of nodes. */
 uint64_t sim_applications_restrict(uint64_t seed, uint64_t allowed, int *nodes);
 /* Add applications to a plan, with midnights, outages and restores around their changes. */
-void sim_applications_draw(struct sim_plan *plan);
+void sim_applications_draw(struct sim_plan *plan, bool with_dissolutions);
 
 bool sim_has_applications(void);
 void sim_applications_forget(void); /* a new run */

@@ -3,6 +3,7 @@
  * party meanwhile. */
 #include "proto/record.h"
 #include "tests/sim/sim_applications.h"
+#include "tests/sim/sim_days.h"
 #include "tests/sim/sim_dissolutions.h"
 #include "tests/sim/sim_restores.h"
 
@@ -242,7 +243,7 @@ static void shorten(struct sim_plan *plan)
     plan->load_ms = LOAD_MS;
 }
 
-void sim_applications_draw(struct sim_plan *plan)
+void sim_applications_draw(struct sim_plan *plan, bool with_dissolutions)
 {
     struct drawing drawing = { .plan = plan, .dice = sim_mix(plan->seed, 61) };
     const bool crowded = chance(&drawing, 6);
@@ -264,11 +265,16 @@ void sim_applications_draw(struct sim_plan *plan)
 
         draw_change(&drawing, at_ms, below(&drawing, drawing.people));
     }
+    if (with_dissolutions) { /* they bring their own mishaps */
+        if (chance(&drawing, 60) || sim_days_always)
+            draw_midnight(&drawing);
+        return;
+    }
     if (chance(&drawing, 15))
         draw_dissolution(&drawing, parties[2]);
     else if (chance(&drawing, 15)) /* a group cannot be dissolved into a chapter */
         add(&drawing, 0, ACTION_GROUP, any_chapter(&drawing), 0, 0);
-    if (chance(&drawing, 60))
+    if (chance(&drawing, 60) || sim_days_always)
         draw_midnight(&drawing);
     for (uint32_t i = below(&drawing, 4); i > 0; i--)
         sim_dissolutions_draw_mishap(plan, sim_mix(plan->seed, 6400 + i), drawing.at_ms,

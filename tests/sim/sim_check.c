@@ -62,14 +62,14 @@ void sim_note_signed(int origin, const struct feed_mark *mark)
 
     if (mark->seq == 0 || signed_head_of(origin, mark) != NULL)
         return;
-    for (size_t i = 0; i < history->count && !world.tainted[origin]; i++) {
+    for (size_t i = 0; i < history->count && !world.forked[origin]; i++) {
         const struct feed_mark *other = &history->list[i].mark;
 
         if (other->epoch != mark->epoch || other->prev_seq >= mark->seq ||
             mark->prev_seq >= other->seq)
             continue;
-        if (nobody_could_tell(origin, mark->epoch))
-            world.tainted[origin] = true;
+        if (world.tainted[origin] || nobody_could_tell(origin, mark->epoch))
+            world.tainted[origin] = world.forked[origin] = true;
         else
             sim_fail("%s signed (%llu, %llu] and (%llu, %llu]", world.nodes[origin].code,
                      (unsigned long long)other->prev_seq, (unsigned long long)other->seq,
@@ -84,13 +84,13 @@ void sim_note_signed(int origin, const struct feed_mark *mark)
         (struct sim_signed){ *mark, world.now_ms, origin != 0 && world.active == 0 };
 }
 
-bool sim_note_forged(const struct feed_mark *mark)
+bool sim_note_forged(int origin, const struct feed_mark *mark)
 {
-    if (mark->seq == 0 || signed_head_of(0, mark) != NULL)
+    if (mark->seq == 0 || signed_head_of(origin, mark) != NULL)
         return false;
-    world.tainted[0] = true;
-    sim_note_signed(0, mark);
-    world.history[0].list[world.history[0].count - 1].by_hq = true;
+    world.tainted[origin] = true;
+    sim_note_signed(origin, mark);
+    world.history[origin].list[world.history[origin].count - 1].by_hq = true;
     return true;
 }
 
@@ -163,12 +163,15 @@ static void check_freeze(const struct sim_node *sim, const struct feed *feed, in
     struct feed_term term;
 
     roster_term_of(sim->node, feed->origin, &term);
-    if (feed->freeze != FREEZE_NONE && !world.tainted[origin])
+    if (feed->freeze != FREEZE_NONE && !world.tainted[origin] &&
+        !(seen->frozen && sim_is_shut_out((int)(sim - world.nodes))))
         sim_fail("%s froze the feed of %s, nobody lied", sim->code, feed->origin);
-    /* The closed head is taken all the same, and one of a newer epoch ends it. */
+    /* The closed head is taken all the same, and one of a newer epoch ends it.  A merge that
+     * was under way is completed. */
     if (seen->frozen && seen->frozen_epoch == mark->epoch && term.epoch <= mark->epoch &&
         feed->tier[TIER_HQ].epoch <= mark->epoch &&
-        (feed->freeze == FREEZE_NONE || !marks_equal(mark, &seen->frozen_at)) &&
+        (feed->freeze == FREEZE_NONE ||
+         (!marks_equal(mark, &seen->frozen_at) && !seen->merging)) &&
         !sim->was_recovering && !(origin == 0 && sim_is_forged(&seen->frozen_at)))
         sim_fail("the feed of %s was frozen in epoch %llu at %llu at %s, and is %s at %llu",
                  feed->origin, (unsigned long long)seen->frozen_epoch,
@@ -201,8 +204,14 @@ static bool may_drop(const struct sim_node *sim, int origin, const struct feed_m
         feed_compare(held->epoch, held->seq, place->entry.former_epoch,
                      place->entry.former_seq) > 0)
         return true;
-    if (origin != 0)
-        return sim->seen[origin].frozen || world.rekeyed[origin] > 1 ||
+    /* The key of a feed in custody changes with HQ's, and HQ then signs the feed again. */
+    if (origin != 0 && signed_head_of(origin, held) != NULL &&
+        signed_head_of(origin, held)->by_hq)
+        return true;
+    if (origin != 0) /* the evidence of a fork may arrive in the very turn */
+        return sim->seen[origin].frozen || world.forked[origin] ||
+               (sim_lies(origin) && world.tainted[origin]) ||
+               world.rekeyed[origin] + (place != NULL && place->entry.custody) > 1 ||
                (world.restored[0] && world.rekeyed[origin]);
     return sim_is_forged(held) || held->epoch <= world.hq_epoch_given_up;
 }
@@ -240,6 +249,7 @@ static void check_feed_in_memory(struct sim_node *sim, const struct node_feed *h
     if (!held->building || seen->term.revoked)
         seen->revocation = seen->term;
     check_freeze(sim, feed, origin, seen);
+    seen->merging = held->building;
     if (held->parked_count > PARKED_EVENTS_MAX || held->parked_bytes > PARKED_BYTES_MAX)
         sim_fail("%s parked %zu events of %s", sim->code, held->parked_count, feed->origin);
 }

@@ -28,13 +28,17 @@
 #include "tests/sim/sim_dissolutions.h"
 
 #define CLOSED_NODES_MAX 12 /* the answer of more does not fit a request's */
+#define RECOUNTS_MAX 64
 
 const int32_t sim_dates[SIM_DAYS] = { 20727, 20758 }; /* 1 October, 1 November */
 
 struct origins_day {
     struct sim_truth truth; /* of its last turn before midnight, with the lapses */
-    bool knew_days;         /* by then */
-    bool misled;            /* it denied the begun day after a garbled hello */
+    struct sim_truth recounts[RECOUNTS_MAX];
+    size_t recount_count;
+    uint64_t progress;   /* see note_recount() */
+    bool knew_days;      /* by then */
+    bool misled;         /* it denied the begun day after a garbled hello */
     bool cut_off;        /* R4.5: it was suspended before it signed, and could erase members */
     uint64_t denied_seq; /* where it stood when HQ last denied the day */
     bool in_feed;        /* its tally, after its last turn */
@@ -67,7 +71,8 @@ static bool is_past(int day, int64_t at_ms)
     return day < days.evenings && at_ms >= days.midnight_ms[day];
 }
 
-static bool is_sound(int index)
+/* Otherwise the node may sign a second tally for a date. */
+static bool signs_once(int index)
 {
     return !world.restored[index] && !world.tainted[index] && !days.cheats[index];
 }
@@ -193,6 +198,39 @@ static bool is_true(const struct tally_record *record, const struct sim_truth *t
     return record->waiting == truth->expired;
 }
 
+/* A node that has lost its figures of midnight counts the members that it has got back. */
+static bool is_true_after_loss(const struct origins_day *own, const struct tally_record *record)
+{
+    for (size_t i = 0; i < own->recount_count; i++)
+        if (is_true(record, &own->recounts[i]))
+            return true;
+    return !own->knew_days || own->cut_off || is_true(record, &own->truth);
+}
+
+/* After midnight, note the figures with which a node starts, ends a recovery or takes up surplus.
+ * After a second loss it may learn of the date only later, and the tally states its time. */
+static void note_recount(int index, int day)
+{
+    const struct sim_node *sim = &world.nodes[index];
+    const struct counters *counters = &sim->node->turn->counters;
+    struct origins_day *own = &origins[index][day];
+    const uint64_t progress =
+        world.losses > 1 ? feeds_own_mark(sim->node)->seq : counters->reissued;
+
+    if (own->recount_count < RECOUNTS_MAX && !sim->node->signing->recovering &&
+        (sim->was_recovering || progress != own->progress ||
+         (world.restored[index] && counters->turns == 0)))
+        sim_days_count(sim->node, sim_dates[day], &own->recounts[own->recount_count++]);
+    own->progress = progress;
+}
+
+static bool has_second_daemon(int index)
+{
+    const struct sim_node *second = &world.nodes[world.plan.nodes];
+
+    return !second->impostor && strcmp(second->code, world.nodes[index].code) == 0;
+}
+
 static bool is_linked_with_hq(struct node *node)
 {
     const uint32_t peer = feeds_find_peer(node, "hq");
@@ -224,8 +262,15 @@ static void check_own(int index, int day)
             sim->hq_serial == node->hq_connection->stated.serial)
             sim_fail("%s signs a tally, and does not hear HQ", sim->code);
     }
-    if (!is_sound(index) || feeds_own_mark(node)->epoch != 1)
+    if (days.cheats[index] || (sim_lies(index) && world.tainted[index]) ||
+        has_second_daemon(index))
         return;
+    if (!signs_once(index) || feeds_own_mark(node)->epoch != 1) {
+        if (!sim->clock_moved && !world.nodes[0].clock_moved && !sim->hq_misquoted &&
+            !is_true_after_loss(own, &record))
+            sim_fail("the tally of %s, which has recovered, is not its census", sim->code);
+        return;
+    }
     if (record.tally.seq < own->denied_seq)
         sim_fail("%s signs figures from before HQ denied their day", sim->code);
     /* A hello is not signed. If a bit flip changes its claims about time, the node cannot tell
@@ -245,7 +290,7 @@ static void check_held(int index, int origin, int day)
     uint64_t salt;
 
     /* A restored HQ judges a dissolved chapter's tally again, under the key of its custody. */
-    if ((*first != 0 && is_sound(origin) &&
+    if ((*first != 0 && signs_once(origin) &&
          !(sim_has_dissolutions() && world.restored[index])) ||
         ledger_get(world.nodes[index].node, sim_dates[day], world.nodes[origin].code,
                    LEDGER_FIRST, &entry) != OK)
@@ -273,7 +318,7 @@ static void check_beat(const struct sim_node *hq, int day)
         days.beat_at_ms = own->beat_at_ms;
         days.beat_in_doubt = today_doubt(hq->node) != TODAY_TRUSTED;
     }
-    if (!days.beat_in_doubt && !hq->clock_moved && is_sound(0) &&
+    if (!days.beat_in_doubt && !hq->clock_moved && signs_once(0) &&
         own->beat.seq == own->feed.tier[0].seq && is_past(day, own->beat_at_ms) &&
         newest == (day == 0 ? 0 : sim_dates[day - 1]) && !is_past(day + 1, own->beat_at_ms))
         sim_fail("HQ sends a beat while a day is due");
@@ -309,6 +354,8 @@ void sim_days_check(int index)
             sim_days_count(node, sim_dates[day], &own->truth);
             own->knew_days = node->day_start->known;
         }
+        if (is_past(day, world.now_ms))
+            note_recount(index, day);
         check_own(index, day);
         for (int origin = 0;
              origin < world.plan.nodes && node->calendar->newest >= sim_dates[day]; origin++)
@@ -346,7 +393,7 @@ void sim_days_help(void)
     const int day = days.evenings - 1;
     struct mp_writer writer;
 
-    if (!world.healing || day < 0 || hq->node == NULL || !is_sound(0))
+    if (!world.healing || day < 0 || hq->node == NULL || hq->node->signing->recovering)
         return;
     if (!hq->clock_moved && hq->node->calendar->newest < sim_dates[day]) {
         begin_request(&writer, "days.open", day, 0);
@@ -362,7 +409,7 @@ bool sim_days_settled(void)
 
     if (days.evenings > 0 && !is_past(days.evenings - 1, world.now_ms))
         return false;
-    for (int day = 0; day < days.evenings && is_sound(0); day++)
+    for (int day = 0; day < days.evenings; day++)
         if (write_closing(day, &writer))
             return false;
     return world.nodes[0].node->signing->recovering || all_have_signed();
@@ -383,7 +430,9 @@ static bool make_certificate(int index, int day, uint8_t out[HASH_SIZE])
         closed && result_write_certificate(node, &held.day, false, writer, &lacking) == OK;
 
     store_abort(&node->turn->txn);
-    if (!made && (closed || index != 0) && is_sound(sim_node_of(lacking)))
+    if (!made && (closed || index != 0) && !days.cheats[sim_node_of(lacking)] &&
+        !world.forked[sim_node_of(lacking)] && !sim_lies(sim_node_of(lacking)) &&
+        world.losses < 2)
         sim_fail("%s lacks the part of %s in a closed day", node->self->code, lacking);
     if (!made)
         return false;
@@ -394,16 +443,27 @@ static bool make_certificate(int index, int day, uint8_t out[HASH_SIZE])
     return true;
 }
 
+/* A restored HQ counts again if all chapters that have its first count are offline. */
+static bool reports_second_count(int index, int day)
+{
+    struct node *node = world.nodes[index].node;
+    struct ledger_entry entry;
+    const bool found = ledger_get(node, sim_dates[day], "hq", LEDGER_SECOND, &entry) == OK;
+
+    store_abort(&node->turn->txn);
+    return world.restored[0] && (found || (world.losses > 1 && sim_reports_loss(0)));
+}
+
 void sim_days_check_final(void)
 {
     uint8_t at_hq[HASH_SIZE];
     uint8_t here[HASH_SIZE];
 
-    for (int day = 0; day < days.evenings && is_sound(0); day++) {
+    for (int day = 0; day < days.evenings; day++) {
         if (!make_certificate(0, day, at_hq))
             continue;
         for (int i = 1; i < world.plan.nodes; i++)
-            if (!sim_is_shut_out(i) &&
+            if (!sim_is_shut_out(i) && !reports_second_count(i, day) &&
                 world.nodes[i].node->hq_keys->count == world.nodes[0].node->hq_keys->count &&
                 make_certificate(i, day, here) && memcmp(here, at_hq, HASH_SIZE) != 0)
                 sim_fail("%s makes another certificate than HQ", world.nodes[i].code);

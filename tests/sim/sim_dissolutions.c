@@ -9,7 +9,6 @@
 
 #include <string.h>
 
-#include "daemon/records/retained.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -165,7 +164,7 @@ static bool says(struct slice result, const char *key)
 
 /* Return the nodes that a report lists as confirmed.  Leave out those that have been restored,
  * because an older copy may bring the data back until the node purges it again. */
-static unsigned confirmed_in(struct slice result)
+static unsigned confirmed_in(int reporter, struct slice result)
 {
     struct mp_reader reader;
     unsigned set = 0;
@@ -182,15 +181,18 @@ static unsigned confirmed_in(struct slice result)
         if (!world.restored[i] && !(set >> i & 1) && mp_map_get(result, "shut_out").size == 1)
             sim_fail("a purge is reported as done, and %s has not confirmed it",
                      world.nodes[i].code);
-    /* A confirmation is not signed, so a flipped bit can raise it.  CURVE rules that out. */
-    return world.hits[FAULT_FLIP] != 0 ? 0 : set;
+    /* A confirmation is not signed, so a flipped bit can raise it.  CURVE rules that out.
+     * A chapter that the thief deceives takes its confirmations for HQ's. */
+    return world.hits[FAULT_FLIP] != 0 || (reporter != 0 && world.hits[FAULT_IMPOSTOR] != 0)
+               ? 0
+               : set;
 }
 
 /* Check whether one of the nodes still has what it saw, and can offer it to HQ. */
 static bool can_remind(unsigned witnesses)
 {
     /* R14.11: what a retired key signed in another history may be a thief's work. */
-    if (world.tainted[0] && world.has_former_key[0])
+    if (world.hq_gave_up || (world.tainted[0] && world.has_former_key[0]))
         return false;
     for (int i = 1; i < world.plan.nodes; i++)
         if ((witnesses >> i & 1) && !world.restored[i] && !is_revoked(i) &&
@@ -270,7 +272,7 @@ static void ask_about_dissolution(int chapter)
 static void read_dissolution(int chapter, struct slice result)
 {
     struct dissolution *dissolution = &operators.dissolutions[chapter];
-    const unsigned confirmed = confirmed_in(result);
+    const unsigned confirmed = confirmed_in(0, result);
     uint64_t refused = 0;
 
     if (!mp_map_get_uint(result, "refused", &refused))
@@ -378,7 +380,7 @@ static void ask_about_erasure(size_t k)
 static void read_erasure(struct sim_resident *resident, struct slice result)
 {
     struct sim_erasure_wish *wish = &resident->erasure;
-    const unsigned confirmed = confirmed_in(result);
+    const unsigned confirmed = confirmed_in(wish->node, result);
     char id[UUID_TEXT_SIZE];
 
     world.hits[FAULT_CUSTODY] +=
@@ -547,19 +549,6 @@ static void accept_all(int index)
     mp_write_key_text(&writer, "answer", "accept");
     sim_trace("%s accepts all", world.nodes[index].code);
     ask(&operators.secretaries[index].call, index, &writer);
-}
-
-bool sim_must_decide_on_surplus(const struct node *node)
-{
-    CLEANUP(store_abort) struct store_txn txn = { 0 };
-    struct store_retained retained = { .origin = "" };
-
-    if (!node->retained->any || store_begin_read(node->turn->store, &txn) != OK)
-        return false;
-    while (store_next_retained(&txn, &retained, &retained) == OK)
-        if (retained.flags & RETAINED_MANUAL)
-            return true;
-    return false;
 }
 
 /* R21.24 e: the node confirms no purge of its own feed until its operator has decided. */

@@ -18,8 +18,8 @@ void sim_dissolutions_draw(struct sim_plan *plan);
  * also be a rollback, a lost disk or a change of keys. */
 void sim_dissolutions_draw_mishap(struct sim_plan *plan, uint64_t seed, int64_t at_ms, int node,
                                   bool severe);
-
-struct node;
+/* Add one restore, rollback or lost disk.  Half of them are HQ's. */
+void sim_dissolutions_draw_loss(struct sim_plan *plan);
 
 bool sim_has_dissolutions(void);
 void sim_dissolutions_forget(void); /* a new run */
@@ -27,7 +27,6 @@ void sim_dissolutions_act(const struct sim_action *action);
 /* Let the operators read their replies and ask again.  Call this after each instant. */
 void sim_dissolutions_operate(void);
 int64_t sim_dissolutions_next_ms(void);
-bool sim_must_decide_on_surplus(const struct node *node);
 bool sim_is_gone(int index); /* its machine does not start again */
 /* Describe what is unfinished, or return NULL. */
 const char *sim_dissolutions_unsettled(void);

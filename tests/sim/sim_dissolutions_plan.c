@@ -193,6 +193,21 @@ void sim_dissolutions_draw_mishap(struct sim_plan *plan, uint64_t seed, int64_t 
     draw_mishap(&(struct drawing){ .plan = plan, .dice = seed, .at_ms = at_ms }, node, severe);
 }
 
+void sim_dissolutions_draw_loss(struct sim_plan *plan)
+{
+    struct drawing drawing = { .plan = plan, .dice = sim_mix(plan->seed, 53) };
+    const int node = chance(&drawing, 50) ? 0 : other_than(&drawing, 0);
+
+    drawing.at_ms = 4000 + below(&drawing, 6000);
+    if (node != 0 && chance(&drawing, 25)) {
+        plan->faults |= 1ull << FAULT_REKEY;
+        add(&drawing, drawing.at_ms, ACTION_REKEY, node, 0);
+    } else {
+        draw_older_state(&drawing, node,
+                         chance(&drawing, 67) ? ACTION_RESTORE : ACTION_ROLLBACK);
+    }
+}
+
 /* --- the plan ----------------------------------------------------------------------------- */
 
 uint64_t sim_dissolutions_restrict(uint64_t seed, uint64_t allowed, int *nodes)

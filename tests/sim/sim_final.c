@@ -62,15 +62,10 @@ static bool is_in_custody(int origin)
     return place != NULL && place->entry.custody;
 }
 
-/* What HQ alone had of a chapter that it revoked goes where HQ is restored. */
-static bool end_is_lost(int origin)
+/* An honest origin ends its fork by recovering. */
+static bool may_stay_forked(int origin)
 {
-    if (!world.restored[0] || !sim_is_shut_out(origin) || is_in_custody(origin))
-        return false;
-    for (int i = 0; i < world.plan.nodes; i++)
-        if (!sim_is_shut_out(i) && stands_at_its_end(i, origin))
-            return false;
-    return true;
+    return world.tainted[origin] && (sim_lies(origin) || sim_is_shut_out(origin));
 }
 
 /* Everybody holds what the origin has, which is no old copy any more; or everybody has seen
@@ -95,34 +90,30 @@ static bool feed_settled(int origin)
     if (is_in_custody(origin))
         return frozen == 0 && different == 0 && stands_at_its_end(0, origin);
     /* Once HQ has named its instance, an origin comes back by itself, also after a fork. */
-    if (world.tainted[origin] && frozen != 0)
+    if (may_stay_forked(origin) && frozen != 0)
         return ended || (frozen == nodes && phase != EPOCH_FETCHING &&
                          phase != EPOCH_REPLACING && phase != EPOCH_BEGINNING);
     if (ended)
-        return end_is_lost(origin) || (different == 0 && stands_at_its_end(0, origin));
+        return different == 0 && stands_at_its_end(0, origin);
     return different == 0 && !world.nodes[origin].node->signing->recovering &&
            feed_at(origin, origin)->replica.feed.tier[0].seq != 0;
 }
 
-/* HQ holds tier hq of every origin at the same head as its federation tier.  Where one signed
- * two heads, that may come later than all agree, and persons with it. */
+/* HQ holds tier hq of every origin at the same head as its federation tier. */
 static bool tiers_meet(void)
 {
     const struct node *hq = world.nodes[0].node;
-    bool any_tainted = false;
 
-    for (int i = 0; i < world.plan.nodes; i++)
-        any_tainted |= world.tainted[i];
     for (size_t i = 0; i < hq->feeds->replica.feed_count; i++) {
         const struct feed *feed = &hq->feeds->list[i]->replica.feed;
 
-        if (!world.tainted[sim_node_of(feed->origin)] &&
+        if (!may_stay_forked(sim_node_of(feed->origin)) &&
             (!sim_is_shut_out(sim_node_of(feed->origin)) ||
              is_in_custody(sim_node_of(feed->origin))) &&
             memcmp(feed->tier[0].hash, feed->tier[1].hash, HASH_SIZE) != 0)
             return false;
     }
-    return any_tainted || !hq->persons->due;
+    return !hq->persons->due;
 }
 
 static bool all_current(int index)
@@ -138,7 +129,7 @@ static bool all_current(int index)
         const int origin = sim_node_of(feed->replica.feed.origin);
 
         if (state != (sim_is_shut_out(origin) ? STATE_REVOKED : STATE_CURRENT) &&
-            !world.tainted[origin] && !end_is_lost(origin))
+            !may_stay_forked(origin))
             return false;
     }
     return true;
@@ -249,13 +240,19 @@ static void explain_difference(void)
 /* --- persons ------------------------------------------------------------------------------ */
 
 #define ADDRESSES (SIM_EMAILS + SIM_APPLICANTS_MAX)
-/* An epoch begins with what is known of tier hq, of some members nothing; and a chapter may
- * keep addresses to itself. */
-static bool may_lack_email(const struct node_feed *feed)
+/* A chapter may keep addresses to itself.  A loss takes only those of which HQ had no copy. */
+static bool may_lack_email(const struct node_feed *feed, const uint8_t id[ID_SIZE])
 {
     const int origin = sim_node_of(feed->stored.origin);
 
-    return world.restored[origin] || world.choices[origin][FIELD_EMAIL].made;
+    for (const struct sim_op *op = world.ops; op < world.ops + world.op_count; op++)
+        if (op->origin == origin && memcmp(op->id, id, ID_SIZE) == 0)
+            return op->unsure || world.forked[origin] ||
+                   world.choices[origin][FIELD_EMAIL].made ||
+                   (world.losses > 1 && world.restored[origin]);
+    /* Applicants and members who have moved have checks of their own. */
+    return world.losses != 0 || world.hits[FAULT_DISSOLVE] != 0 ||
+           world.choices[origin][FIELD_EMAIL].made;
 }
 
 static void count_persons(struct store_txn *txn, const struct node_feed *feed,
@@ -283,7 +280,8 @@ static void count_persons(struct store_txn *txn, const struct node_feed *feed,
             continue;
         found = store_get_row(txn, feed->stored.tier[1].generation, change.id, &row) == OK;
         if (!mp_map_get_text(change.value[0], "email", &email) && found &&
-            !mp_map_get_text(row.value[1], "email", &email) && may_lack_email(feed)) {
+            !mp_map_get_text(row.value[1], "email", &email) &&
+            may_lack_email(feed, change.id)) {
             ++*anonymous;
             continue;
         }
@@ -305,12 +303,13 @@ static void check_persons(void)
     uint64_t counted = 0;
 
     for (int i = 0; i < world.plan.nodes; i++)
-        if (world.tainted[i] || sim_is_shut_out(i))
-            return; /* HQ's tiers of it may be apart for good */
+        if (may_stay_forked(i) && !sim_is_shut_out(i))
+            return; /* HQ's tiers of a liar's feed may be apart for good */
     if (store_begin_read(hq->turn->store, &txn) != OK)
         return;
     for (size_t i = 0; i < hq->feeds->replica.feed_count; i++)
         if (hq->feeds->list[i]->stored.tier[0].generation != 0 &&
+            !sim_is_shut_out(sim_node_of(hq->feeds->list[i]->stored.origin)) &&
             !roster_find(hq, hq->feeds->list[i]->stored.origin)->entry.is_group)
             count_persons(&txn, hq->feeds->list[i], seen, &expected);
     for (int i = 0; i < ADDRESSES; i++)

@@ -14,6 +14,8 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
+#include "tests/sim/sim_applications.h"
+#include "tests/sim/sim_dissolutions.h"
 #include "tests/sim/sim_replacements.h"
 
 #define KEYS_MAX 32
@@ -147,6 +149,10 @@ static void forge(enum sim_forgery forgery, int chapter)
 
     if (node == NULL || !sim->impostor)
         return;
+    /* HQ would fetch it as its own, and the operator would have to go back to a backup. */
+    if (forgery == FORGERY_REVOCATION && (sim_has_dissolutions() || sim_has_applications()) &&
+        !is_safe(0))
+        return;
     world.active = world.plan.nodes;
     node->signing->own_epoch.wanted = node->signing->proven_epoch = 0;
     node->signing->proven_seq = 0;
@@ -214,8 +220,16 @@ static void watch(const struct node *node)
     if (signing_own_key_in_force(node))
         take_key(node->self->identity.sign.public_key);
     for (size_t i = 0; i < feed->head_count; i++)
-        if (sim_note_forged(&feed->heads[i]) && is_safe(0) && thief.head_count < HEADS_MAX)
+        if (sim_note_forged(0, &feed->heads[i]) && is_safe(0) && thief.head_count < HEADS_MAX)
             memcpy(thief.heads[thief.head_count++], feed->heads[i].hash, HASH_SIZE);
+    for (size_t i = 0; i < node->roster->count; i++) {
+        const struct roster_entry *entry = &node->roster->list[i]->entry;
+
+        if (entry->custody)
+            (void)sim_note_forged(
+                sim_node_of(entry->code),
+                feeds_mark(node, feeds_find(node, entry->code), TIER_FEDERATION));
+    }
 }
 
 bool sim_is_forged(const struct feed_mark *mark)
@@ -252,7 +266,9 @@ static void check_trust(const struct sim_node *sim)
     for (size_t i = 0; i < thief.key_count && !node->self->is_hq; i++)
         if (roster_admit(node, PORT_ROUTER, thief.keys[i]))
             sim_fail("%s has followed, and admits the thief's key", sim->code);
-    if (!knows_signing_key((int)(sim - world.nodes)))
+    /* A token has only the connection key.  The chain comes before HQ's first hello. */
+    if (!knows_signing_key((int)(sim - world.nodes)) ||
+        (world.rekeyed[sim - world.nodes] != 0 && mark->seq == 0))
         return;
     if (sim_thief_has(hq_keys_newest(node)))
         sim_fail("%s has followed, and takes the thief's signing key for HQ's", sim->code);
@@ -300,6 +316,7 @@ const char *sim_impostor_unsettled(void)
             node->feeds->list[feeds_find(node, "hq")]->replica.feed.freeze != FREEZE_NONE)
             return "the thief's history";
     }
-    world.tainted[0] = false; /* so all of the final checks apply */
+    if (world.hits[FAULT_ROLLBACK] == 0 || !world.restored[0])
+        world.tainted[0] = world.forked[0] = false; /* so all of the final checks apply */
     return NULL;
 }

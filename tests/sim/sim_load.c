@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/records/restored.h"
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_clocks.h"
@@ -348,6 +349,17 @@ void sim_check_reply(transport_link link, struct slice data)
     }
 }
 
+/* Check whether a node that can give it back has the erasure. */
+static bool is_erasure_held(const struct sim_op *op)
+{
+    for (int i = 0; i < world.plan.nodes && op->erasure == ERASED; i++)
+        if (i != op->origin && (i == 0 || op->origin == 0) && !sim_lies(i) &&
+            !world.restored[op->origin] &&
+            world.nodes[i].seen[op->origin].mark[0].seq >= op->erased_at)
+            return true;
+    return false;
+}
+
 void sim_doubt_promises(int origin, uint64_t seq)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
@@ -360,18 +372,86 @@ void sim_doubt_promises(int origin, uint64_t seq)
     for (size_t i = 0; i < world.op_count; i++) {
         struct sim_op *op = &world.ops[i];
         struct store_row row;
-        struct slice own;
 
-        /* No other node has a name that a recovery has moved into tier chapter. */
-        if (op->origin == origin)
-            op->unsure |= store_get_feed(&txn, world.nodes[origin].code, &feed) != OK ||
-                          store_get_row(&txn, feed.tier[0].generation, op->id, &row) != OK ||
-                          row.seq[0] > seq || row.seq[1] > seq ||
-                          (store_get_private(&txn, op->id, &own) == OK &&
-                           number_in(own, "name", "name ") != 0);
+        if (op->origin != origin)
+            continue;
+        op->unsure |= store_get_feed(&txn, world.nodes[origin].code, &feed) != OK ||
+                      store_get_row(&txn, feed.tier[0].generation, op->id, &row) != OK ||
+                      row.seq[0] > seq || row.seq[1] > seq;
+        op->erasure_lost |= op->erasure != NOT_ERASED && !is_erasure_held(op);
     }
     store_abort(&txn);
     store_close(&store);
+}
+
+/* Opening a store replays its log, so read a copy. */
+void sim_note_loss(int origin)
+{
+    struct store_txn txn = { 0 };
+    struct store *store = NULL;
+    struct slice own;
+    char dir[300];
+
+    world.losses++;
+    world.hq_behind |= origin == 0;
+    for (int field = 0; field < SIM_FIELDS; field++)
+        world.choices[origin][field].unsure |=
+            world.choices[origin][field].made && !world.choices[origin][field].held;
+    world.values_at_loss[origin] = world.value_count;
+    (void)snprintf(dir, sizeof dir, "%s/read", world.root);
+    sim_copy_directory(world.nodes[origin].dir, dir);
+    world.active = SIM_NODES_MAX;
+    sim_must(store_open(dir, SIM_STORE_SIZE, &store), "store_open");
+    if (store == NULL)
+        return;
+    sim_must(store_begin_read(store, &txn), "begin");
+    for (struct sim_op *op = world.ops; op < world.ops + world.op_count; op++) {
+        if (op->origin != origin)
+            continue;
+        op->backup_note =
+            store_get_private(&txn, op->id, &own) == OK ? number_in(own, "notes", "note ") : 0;
+        op->contested |=
+            op->value_count > 1 || op->values[0] != op->backup_note || op->values[0] == 0;
+    }
+    store_abort(&txn);
+    store_close(&store);
+    sim_remove_tree(dir);
+}
+
+bool sim_reports_loss(int index)
+{
+    struct node *node = world.nodes[index].node;
+    const struct restored report = restored_get(node);
+
+    store_abort(&node->turn->txn);
+    return report.went_back_s != 0;
+}
+
+/* Check whether a second history may have displaced the acknowledged value. */
+static bool may_be_displaced(const struct sim_op *op)
+{
+    const int origin = op->origin;
+
+    if (!world.forked[origin])
+        return false;
+    /* The member may have been edited in both histories. */
+    if (op->contested)
+        return true;
+    return world.losses > 1 || world.has_former_key[origin] ||
+           (origin == 0 && world.hq_gave_up);
+}
+
+/* A private field is that of the last write, unless a loss has set it back to the backup's. */
+static bool is_note_right(const struct sim_op *op, uint32_t value, uint32_t note)
+{
+    bool is_former = note == op->backup_note;
+
+    /* A member who had been removed by then gets the fields from the backup's history. */
+    for (size_t i = 0; i < op->told_count && op->backup_note == 0; i++)
+        is_former |= note == op->told[i];
+    return note == value ||
+           (world.restored[op->origin] && value <= world.values_at_loss[op->origin] &&
+            (value != 0 || op->unsure) && is_former);
 }
 
 void sim_check_promises(int origin)
@@ -379,6 +459,7 @@ void sim_check_promises(int origin)
     CLEANUP(store_abort) struct store_txn txn = { 0 };
     const struct sim_node *second = &world.nodes[world.plan.nodes];
     struct node *node = world.nodes[origin].node;
+    const bool is_reported = node != NULL && world.restored[origin] && sim_reports_loss(origin);
 
     /* What a second daemon has taken over, and not passed on, goes when that one is stopped. */
     if (node == NULL || (strcmp(second->code, node->self->code) == 0 && !second->impostor) ||
@@ -395,10 +476,14 @@ void sim_check_promises(int origin)
             continue;
         value = stored_value(node, &txn, op, &note);
         uuid_format(op->id, id);
-        if (!kept(op, value, 0) && !op->unsure && !world.tainted[origin])
+        if (may_be_displaced(op) || (sim_lies(origin) && world.tainted[origin]))
+            continue;
+        if (!kept(op, value, 0) && !op->unsure)
             sim_fail("%s of %s has value %u, acknowledged was %u", id, node->self->code, value,
                      op->values[0]);
-        else if (note != value && !world.restored[origin] && !world.tainted[origin])
+        else if (!is_note_right(op, value, note))
             sim_fail("%s of %s has value %u, but note %u", id, node->self->code, value, note);
+        else if (note != value && !is_reported)
+            sim_fail("%s has lost a private field without an alarm", node->self->code);
     }
 }

@@ -304,7 +304,8 @@ uint64_t sim_held_by_others(int index)
 static void doubt_all_restored(void)
 {
     for (size_t i = 0; i < world.op_count; i++)
-        world.ops[i].unsure |= world.restored[world.ops[i].origin];
+        if (world.restored[world.ops[i].origin])
+            world.ops[i].unsure = world.ops[i].erasure_lost = true;
 }
 
 static void note_who_holds(int index)
@@ -352,6 +353,7 @@ void sim_restore(int index, bool first, uint32_t pause_ms)
         sim_fail("cannot rename %s", data);
     note_who_holds(index);
     sim_copy_directory(from, sim->dir);
+    sim_note_loss(index);
     /* A directory that never ran cannot know that another did. */
     world.tainted[index] |= first;
     world.restored[index] = true;
@@ -392,6 +394,7 @@ void sim_roll_back(int index, uint32_t pause_ms)
     sim_copy_directory(from, sim->dir);
     copy_marker(from, sim->dir);
     sim->log_spoiled = spoil_log(index);
+    sim_note_loss(index);
     world.tainted[index] = true; /* where it meets nobody who holds more, it signs again */
     world.restored[index] = true;
     world.hits[FAULT_ROLLBACK]++;
@@ -422,6 +425,7 @@ void sim_start_clone(int index)
         return;
     (void)make_clone(index, ".copy", 999);
     world.restored[index] = true;
+    world.losses++;
     world.hits[FAULT_CLONE]++;
     sim_start(world.plan.nodes);
 }
@@ -463,7 +467,8 @@ void sim_move_hq(void)
     memcpy(make_clone(0, ".copy", 998)->address, world.nodes[0].address, ADDRESS_SIZE);
     doubt_all_restored();
     world.restored[0] = true;
-    world.hq_moved = true;
+    world.losses += 2; /* each of the two lacks what the other signs */
+    world.hq_moved = world.hq_behind = true;
     for (int i = 0; i < world.plan.nodes; i++)
         world.nodes[i].held_of_me[0] = (struct feed_mark){ 0 }; /* the copy may not have it */
     world.hits[FAULT_HQ_TWICE]++;

@@ -3,6 +3,7 @@
  * HQ's to suspend, resume, revoke a chapter and to let it in with new keys. */
 #include <string.h>
 
+#include "daemon/records/retained.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
@@ -15,6 +16,7 @@
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_applications.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_dissolutions.h"
 #include "tests/sim/sim_replacements.h"
 
 #define SIM_TIERS 3 /* that a field may be in */
@@ -24,7 +26,7 @@
 #define WAIT_KEYS_MS 20000 /* the same for a key that is just being changed */
 
 const char *const sim_fields[SIM_FIELDS] = { "country", "email", "joined" };
-static const enum tier usual_tiers[SIM_FIELDS] = { TIER_FEDERATION, TIER_HQ, TIER_FEDERATION };
+const enum tier sim_usual_tiers[SIM_FIELDS] = { TIER_FEDERATION, TIER_HQ, TIER_FEDERATION };
 
 /* --- requests ----------------------------------------------------------------------------- */
 
@@ -159,7 +161,7 @@ static void choose_tier(int index, uint32_t draw)
     if ((request = ask(index, ASKED_TIERS, &writer)) == NULL)
         return;
     request->field = field;
-    request->field_tier = tier < SIM_TIERS ? tier : (int)usual_tiers[field];
+    request->field_tier = tier < SIM_TIERS ? tier : (int)sim_usual_tiers[field];
     choice->made = true;
     choice->unsure = true; /* until it is answered */
 }
@@ -171,7 +173,8 @@ static void take_tiers(const struct sim_request *request)
 
     if (!sim_read_reply(request, &result))
         return;
-    choice->unsure = false;
+    choice->unsure = choice->held = false;
+    choice->at_ms = world.now_ms;
     choice->tier = request->field_tier;
     world.hits[FAULT_TIERS]++;
     sim_trace("tier of %s at %s: %d", sim_fields[request->field],
@@ -199,8 +202,6 @@ static void rotate(int index, uint32_t draw)
         return;
     world.former_key[index] = sim->node->self->identity.sign;
     world.has_former_key[index] = true;
-    if (recovery && feeds_own_mark(sim->node)->epoch < world.hq_epoch_opened)
-        world.hq_epoch_given_up = world.hq_epoch_opened;
     /* Without its newest key a copy of HQ is worth nothing: one makes another copy then. */
     if (index == 0)
         world.has_backup[0] = false;
@@ -275,7 +276,9 @@ static bool send_theft(int a, int b, const struct sign_key *key, struct feed_mar
     const struct node_feed *held = node->feeds->list[feeds_find(node, world.nodes[a].code)];
     struct mp_writer writer;
 
-    if (held->replica.feed.tier[0].seq == 0 || held->replica.feed.freeze != FREEZE_NONE ||
+    /* A thief cannot know how a stored sum is damaged, and so cannot sign a head that fits it. */
+    if (world.nodes[b].seen[a].damaged == held->stored.tier[0].generation ||
+        held->replica.feed.tier[0].seq == 0 || held->replica.feed.freeze != FREEZE_NONE ||
         store_begin_read(node->turn->store, &txn) != OK ||
         !write_theft(&writer, key, held, &txn, out_mark))
         return false;
@@ -316,7 +319,7 @@ static void steal(int a, int b, bool early)
     if (!(is_void || (early && a != 0 && !sim_lies(b))) ||
         !send_theft(a, b, &world.former_key[a], &mark) || is_void)
         return;
-    world.tainted[a] = true;
+    world.tainted[a] = world.forked[a] = true;
     sim_note_signed(a, &mark);
 }
 
@@ -337,17 +340,13 @@ static void lose_disk(int index)
 {
     struct sim_node *sim = &world.nodes[index];
 
-    /* Where HQ's word comes late or garbled, the epoch may begin without it. */
-    const bool doubtful = (world.plan.faults & FAULTS_OF_PACKETS) != 0;
-
     sim_stop(index);
-    sim_doubt_promises(index, doubtful ? 0 : sim_held_by_others(index));
+    sim_doubt_promises(index, sim_held_by_others(index));
     sim_remove_tree(sim->dir);
     sim_forget_seen(index);
     memset(sim->held_of_me, 0, (size_t)world.plan.nodes * sizeof *sim->held_of_me);
     for (int i = 0; i < world.plan.nodes; i++)
         world.nodes[i].held_of_me[index] = (struct feed_mark){ 0 };
-    memset(world.choices[index], 0, sizeof world.choices[index]);
     sim->restart_at_ms = 0;
     sim->crash_in = 0;
     world.disk_is_gone[index] = true;
@@ -358,6 +357,7 @@ static void lose_disk(int index)
     world.active = index;
     sim_must(identity_create(sim->dir, &fresh[index]), "identity");
     sim_make_directory(index);
+    sim_note_loss(index);
     sim_trace("disk of %s lost", sim->code);
 }
 
@@ -493,6 +493,9 @@ static void close_hqs_epoch(int index)
                                (world.hits[FAULT_REPLACE] != 0) >
                            1)
         world.tainted[0] = true;
+    /* A second HQ opens its epochs with the key that the first has replaced. */
+    if (index != 0 && world.hq_gave_up)
+        world.hq_epoch_given_up = world.hq_epoch_opened;
     closure_sign(&closure, &world.recovery, &envelope);
     sim_must(store_put_meta(&txn, META_CLOSURE, slice_of(envelope.bytes, envelope.size)),
              "closure");
@@ -553,6 +556,34 @@ static void look_after_chapter(int index)
     }
 }
 
+bool sim_must_decide_on_surplus(const struct node *node)
+{
+    CLEANUP(store_abort) struct store_txn txn = { 0 };
+    struct store_retained retained = { .origin = "" };
+
+    if (!node->retained->any || store_begin_read(node->turn->store, &txn) != OK)
+        return false;
+    while (store_next_retained(&txn, &retained, &retained) == OK)
+        if (retained.flags & RETAINED_MANUAL)
+            return true;
+    return false;
+}
+
+/* R21.24 e: a node confirms no purge of its own feed until its operator has decided.  In a run
+ * with a dissolution, sim_dissolutions.c does that. */
+static void decide_on_surplus(int index)
+{
+    const struct node *node = world.nodes[index].node;
+    struct mp_writer writer;
+
+    if (node == NULL || node->signing->recovering || sim_is_shut_out(index) ||
+        !sim_must_decide_on_surplus(node))
+        return;
+    sim_trace("%s decides on its surplus", world.nodes[index].code);
+    sim_begin_request(&writer, "surplus.adopt", 0);
+    (void)ask(index, ASKED_OTHER, &writer);
+}
+
 void sim_operators_help(void)
 {
     const int index = world.hq_moved ? world.plan.nodes : 0;
@@ -572,5 +603,7 @@ void sim_operators_help(void)
         if (world.nodes[0].node != NULL && !world.nodes[0].node->signing->recovering)
             look_after_chapter(i);
     sim_days_help();
+    for (int i = 0; i < world.plan.nodes && world.healing && !sim_has_dissolutions(); i++)
+        decide_on_surplus(i);
     sim_applications_help();
 }

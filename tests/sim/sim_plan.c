@@ -39,6 +39,18 @@ void sim_plan_add(struct sim_plan *plan, struct sim_action action)
         plan->load_ms = action.at_ms + 1;
 }
 
+int sim_plan_count_losses(const struct sim_plan *plan, int node)
+{
+    int count = 0;
+
+    for (size_t i = 0; i < plan->action_count; i++)
+        if (node < 0 || plan->actions[i].a == node)
+            count += plan->actions[i].kind == ACTION_RESTORE ||
+                     plan->actions[i].kind == ACTION_ROLLBACK ||
+                     plan->actions[i].kind == ACTION_REKEY;
+    return count;
+}
+
 /* --- drawing ------------------------------------------------------------------------------ */
 
 struct drawing {
@@ -498,8 +510,8 @@ void sim_plan_draw(uint64_t seed, int nodes, uint64_t allowed, struct sim_plan *
 {
     struct drawing drawing = { out_plan, sim_mix(seed, 1) };
     const bool applies = allowed & FAULTS_OF_APPLICATIONS;
-    const bool dissolves = !applies && (allowed & FAULTS_OF_DISSOLUTIONS);
-    const bool replaces = !applies && !dissolves && (allowed & FAULTS_OF_REPLACEMENTS);
+    const bool dissolves = allowed & FAULTS_OF_DISSOLUTIONS;
+    const bool replaces = allowed & FAULTS_OF_REPLACEMENTS;
 
     if (replaces)
         allowed = sim_replacements_restrict(seed, allowed, &nodes);
@@ -538,10 +550,13 @@ void sim_plan_draw(uint64_t seed, int nodes, uint64_t allowed, struct sim_plan *
     sim_days_draw(out_plan, allowed);
     sim_clocks_draw(out_plan, allowed);
     sim_lines_draw(out_plan, allowed);
+    if (applies)
+        sim_applications_draw(out_plan, dissolves);
     if (dissolves)
         sim_dissolutions_draw(out_plan);
-    if (applies)
-        sim_applications_draw(out_plan);
+    if (sim_restores_always && (applies || dissolves || replaces) &&
+        sim_plan_count_losses(out_plan, -1) == 0)
+        sim_dissolutions_draw_loss(out_plan);
     if (replaces)
         sim_replacements_draw(out_plan);
     qsort(out_plan->actions, out_plan->action_count, sizeof *out_plan->actions,

@@ -206,7 +206,7 @@ _Static_assert(FAULT_COUNT <= 64, "a set of faults has 64 bits");
     X(COPY, "copy", "a thief copies HQ's directory and runs the copy")                         \
     X(DIVERT, "divert", "HQ's address leads a to the thief (value 0: to HQ again)")            \
     X(FORGE, "forge", "the thief signs that enum sim_forgery about a, and b is sent it")       \
-    X(REPLACE, "replace", "HQ replaces its keys, and tries until it succeeds")                 \
+    X(REPLACE, "replace", "HQ tries until it has replaced its keys (value 1: and its backup)") \
     X(TELL, "tell", "chapter a is given HQ's line")
 
 #define SIM_ACTION_ENUM(name, text, meaning) ACTION_##name,
@@ -241,6 +241,8 @@ extern const char *const sim_fault_names[FAULT_COUNT];
 void sim_plan_draw(uint64_t seed, int nodes, uint64_t allowed, struct sim_plan *out_plan);
 /* Append an action, and let the faults last until it has happened. */
 void sim_plan_add(struct sim_plan *plan, struct sim_action action);
+/* Count the restores, rollbacks and lost disks of a node, or of all nodes for -1. */
+int sim_plan_count_losses(const struct sim_plan *plan, int node);
 void sim_plan_write(const struct sim_plan *plan, FILE *file);
 /* False: line *out_line is wrong. */
 bool sim_plan_read(FILE *file, struct sim_plan *out_plan, int *out_line);

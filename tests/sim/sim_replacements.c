@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "daemon/records/retained.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_connection.h"
 #include "daemon/trust/roster.h"
@@ -24,7 +25,8 @@
 static struct {
     uint8_t keys[KEYS_MAX][KEY_SIZE];
     int key_count;
-    int owed; /* replacements that the operator has yet to make */
+    int owed;                  /* replacements that the operator has yet to make */
+    bool is_careful, backs_up; /* the operator discards backups with old keys, and makes one */
     int64_t changed_ms, listed_ms, look_at_ms;
     /* The steps after HQ was restored from a backup with older keys. */
     enum { RESTORE_NONE, RESTORE_REPLACING, RESTORE_FETCHING, RESTORE_REPLACING_AGAIN } restore;
@@ -102,7 +104,8 @@ static void replace(void)
 
     identity_format_recovery(&world.recovery, text);
     sim_begin_request(&writer, "keys.rotate", 2);
-    mp_write_key_bool(&writer, "confirm", true);
+    mp_write_key_bool(&writer, "confirm",
+                      !state.is_careful || !world.hq_behind || world.healing);
     mp_write_key_text(&writer, "recovery", text);
     (void)ask(0, &writer);
 }
@@ -141,6 +144,7 @@ void sim_replacements_act(const struct sim_action *action)
     } else if (action->kind == ACTION_TELL) {
         tell(action->a);
     } else if (state.restore == RESTORE_NONE) {
+        state.is_careful = action->value != 0;
         state.owed++;
         state.look_at_ms = world.now_ms + LOOK_EVERY_MS;
         replace();
@@ -320,10 +324,39 @@ static void await(int index)
                  world.nodes[index].code, world.nodes[chapter->source].code);
 }
 
+static bool has_caught_up(void)
+{
+    const struct sim_node *hq = &world.nodes[0];
+
+    if (hq->node == NULL || hq->node->signing->recovering || world.hq_moved)
+        return false;
+    for (int i = 0; i < world.plan.nodes; i++) {
+        const struct sim_node *sim = &world.nodes[i];
+
+        if (!sim_is_shut_out(i) &&
+            (sim->node == NULL || sim->node->retained->any ||
+             memcmp(sim->seen[0].mark[0].hash, hq->seen[0].mark[0].hash, HASH_SIZE) != 0))
+            return false;
+    }
+    return true;
+}
+
+bool sim_backup_is_outdated(void)
+{
+    return state.is_careful && (state.owed > 0 || state.backs_up);
+}
+
 void sim_replacements_operate(void)
 {
+    const struct node *hq = world.nodes[0].node;
     struct slice result;
 
+    world.hq_behind = world.hq_behind && !has_caught_up();
+    if (state.backs_up && hq != NULL && !hq->signing->recovering &&
+        signing_own_key_in_force(hq)) {
+        state.backs_up = false;
+        sim_back_up(0);
+    }
     if (state.showing != NULL && state.showing->link == state.showing_link &&
         state.showing->answered) {
         const struct sim_request answer = *state.showing;
@@ -365,6 +398,12 @@ static void note_key(const uint8_t key[KEY_SIZE])
         return;
     sim_trace("HQ's key %d", state.key_count - 1);
     world.hits[FAULT_REPLACE]++;
+    if (world.hq_behind) {
+        world.hq_gave_up = true;
+        world.hq_epoch_given_up = world.hq_epoch_opened;
+        world.losses++;
+    }
+    state.backs_up = state.is_careful;
     if (world.nodes[0].node->hq_closure->stated.epoch > world.hq_epoch_opened)
         world.hq_epoch_opened = world.nodes[0].node->hq_closure->stated.epoch;
     state.owed -= state.owed > 0;

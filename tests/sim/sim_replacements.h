@@ -39,6 +39,7 @@ void sim_replacements_check(int index); /* after each turn, and each start */
 /* Return what is not finished, or NULL.  All nodes must run. */
 const char *sim_replacements_unsettled(void);
 bool sim_replacements_come_first(void); /* before `chapterd recover` */
+bool sim_backup_is_outdated(void);      /* HQ's, and its operator is about to make another */
 bool sim_is_listed(int index);          /* by HQ, as not having followed */
 int sim_followed(int index);            /* the number of HQ's key at the node's last check */
 

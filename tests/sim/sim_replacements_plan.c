@@ -19,6 +19,7 @@ struct drawing {
     struct sim_plan *plan;
     uint64_t dice;
     int64_t copy_ms, replace_ms, end_ms;
+    bool backs_up; /* after each replacement, as the recovery guide says */
 };
 
 static uint32_t below(struct drawing *drawing, int64_t limit)
@@ -53,7 +54,7 @@ static void draw_replacement(struct drawing *drawing, int64_t at_ms)
 
     if (below(drawing, 2) == 0)
         add(drawing, at_ms - below(drawing, 900), ACTION_INVITE, rekeyed, 0, 0);
-    add(drawing, at_ms, ACTION_REPLACE, 0, 0, 0);
+    add(drawing, at_ms, ACTION_REPLACE, 0, 0, drawing->backs_up);
     if (trouble < 3)
         add(drawing, at_ms, ACTION_CRASH, 0, 0, 2 + below(drawing, 8));
     else if (trouble == 3)
@@ -136,15 +137,20 @@ uint64_t sim_replacements_restrict(uint64_t seed, uint64_t allowed, int *nodes)
 void sim_replacements_draw(struct sim_plan *plan)
 {
     struct drawing drawing = { .plan = plan, .dice = sim_mix(plan->seed, 71) };
+    const bool alone =
+        !(plan->faults & FAULTS_ON_REQUEST) && sim_plan_count_losses(plan, -1) == 0;
     const int64_t load_ms = LOAD_MS + (below(&drawing, 3) == 0 ? BEYOND_MS : 0);
 
-    for (size_t i = 0; i < plan->action_count; i++)
+    for (size_t i = 0; i < plan->action_count && alone; i++)
         plan->actions[i].at_ms = plan->actions[i].at_ms * load_ms / plan->load_ms;
-    plan->load_ms = drawing.end_ms = load_ms;
+    if (alone || plan->load_ms < load_ms)
+        plan->load_ms = load_ms;
+    drawing.end_ms = load_ms;
+    drawing.backs_up = !alone;
     plan->faults |= FAULTS_OF_REPLACEMENTS;
     if (below(&drawing, 4) == 0)
         plan->listening = 1;
-    drawing.copy_ms = below(&drawing, 3000);
+    drawing.copy_ms = below(&drawing, alone ? 3000 : 9000);
     drawing.replace_ms = drawing.copy_ms + 1000 + below(&drawing, 5000);
     add(&drawing, drawing.copy_ms, ACTION_COPY, 0, 0, 0);
     draw_replacement(&drawing, drawing.replace_ms);
@@ -155,13 +161,16 @@ void sim_replacements_draw(struct sim_plan *plan)
         add(&drawing, drawing.replace_ms + below(&drawing, 3000), ACTION_INVITE, 0, 0, 0);
     for (int i = 1; i < plan->nodes; i++)
         draw_chapter(&drawing, i);
+    /* A restored HQ cannot tell a thief's changes from its own. */
+    if (sim_plan_count_losses(plan, 0) != 0)
+        return;
     /* A transfer can lose its member in a restore, or to a thief who signs in HQ's name. */
-    if (below(&drawing, 6) == 0)
+    if (below(&drawing, 6) == 0 && alone)
         draw_restore(&drawing);
     else if (below(&drawing, 2) == 0)
         for (uint32_t i = 1 + below(&drawing, 4); i > 0; i--)
             draw_forgery(&drawing);
-    else
+    else if (alone)
         for (uint32_t i = below(&drawing, 3); i > 0; i--)
             draw_transfer(&drawing);
 }

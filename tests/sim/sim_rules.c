@@ -15,6 +15,7 @@
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_applicants.h"
 #include "tests/sim/sim_residents.h"
 
 /* --- places ------------------------------------------------------------------------------- */
@@ -88,9 +89,19 @@ void sim_check_served(int from, int to)
 
 static bool is_sound(int origin)
 {
-    return !world.tainted[origin] && !world.restored[origin] && !sim_lies(origin) &&
-           !sim_is_shut_out(origin) &&
+    const struct sim_node *second = &world.nodes[world.plan.nodes];
+
+    /* What only a second daemon has is lost when it is stopped. */
+    return (second->impostor || strcmp(second->code, world.nodes[origin].code) != 0) &&
+           !sim_lies(origin) && !sim_is_shut_out(origin) &&
            !(sim_has_dissolutions() && (residents.ever_revoked >> origin & 1));
+}
+
+/* Otherwise an erased member may be back until the erasure is, under another number.  Only the
+ * checks at the end apply then. */
+static bool has_one_history(int origin)
+{
+    return is_sound(origin) && !world.tainted[origin] && !world.restored[origin];
 }
 
 static uint8_t *read_store(const struct sim_node *sim, const char *name, size_t *out_size)
@@ -217,7 +228,8 @@ static void check_file(const struct sim_node *sim, const char *name)
     for (size_t i = 0; i < world.op_count && !sim_failed(); i++) {
         const struct sim_op *op = &world.ops[i];
 
-        if (op->erasure != ERASED || !is_sound(op->origin) || !says_cleared(&txn, sim, op))
+        if (op->erasure != ERASED || !has_one_history(op->origin) ||
+            !says_cleared(&txn, sim, op))
             continue;
         if (bytes == NULL && (bytes = read_store(sim, name, &size)) == NULL)
             return;
@@ -244,7 +256,7 @@ static void check_rows_of_erased(const struct sim_node *sim, const struct node_f
         const struct sim_op *op = &world.ops[i];
         struct store_row row;
 
-        if (op->erasure != ERASED || op->origin != origin || !is_sound(origin))
+        if (op->erasure != ERASED || op->origin != origin || !has_one_history(origin))
             continue;
         if (txn.handle == NULL && store_begin_read(sim->node->turn->store, &txn) != OK)
             return;
@@ -296,6 +308,22 @@ static void check_fetched_offer(const struct sim_node *sim)
         sim_fail("%s lost its place for what it fetches of an offer", sim->code);
 }
 
+/* HQ keeps the chapters' settings, and they keep HQ's. */
+static void note_held_choices(int keeper, int origin)
+{
+    const struct sim_node *sim = &world.nodes[origin];
+    const struct sim_seen *seen = &world.nodes[keeper].seen[origin];
+    const uint8_t *head = sim->seen[origin].mark[TIER_FEDERATION].hash;
+
+    for (int field = 0; field < SIM_FIELDS && (keeper == 0) != (origin == 0); field++) {
+        struct sim_choice *choice = &world.choices[origin][field];
+
+        choice->held |= choice->made && sim->ran_ms > choice->at_ms && !sim_lies(keeper) &&
+                        memcmp(seen->mark[TIER_FEDERATION].hash, head, HASH_SIZE) == 0 &&
+                        (origin == 0 || memcmp(seen->mark[TIER_HQ].hash, head, HASH_SIZE) == 0);
+    }
+}
+
 void sim_check_rules(int index)
 {
     struct sim_node *sim = &world.nodes[index];
@@ -312,6 +340,7 @@ void sim_check_rules(int index)
         }
         check_closed(seen, sim, held);
         check_end(sim, held);
+        note_held_choices(index, (int)(seen - sim->seen));
     }
     if (!sim_failed())
         check_fetched_offer(sim);
@@ -347,8 +376,14 @@ static bool everybody_confirmed(struct sim_op *op)
     const enum status status = erase_report(node, op->id, &report);
 
     store_abort(&node->turn->txn);
+    /* A new directory has the signed record, but no report. */
+    if (status == NOT_FOUND && world.restored[op->origin] &&
+        sim_knows_erasure(op->origin, op->origin, op->id))
+        return true;
+    if (status == NOT_FOUND && op->erasure == ERASED && !op->erasure_lost && world.losses < 2)
+        return false;
     if (status == NOT_FOUND) {
-        op->erasure = NOT_ERASED; /* nobody ever answered: it did not happen */
+        op->erasure = NOT_ERASED; /* it did not happen, or no other node had it */
         return true;
     }
     if (status != OK)
@@ -388,7 +423,7 @@ static bool keeps_surplus(const struct node *node)
         const int origin = sim_node_of(retained.origin);
 
         found = (retained.tiers & TIERS_FEDERATION) && !(retained.flags & RETAINED_MANUAL) &&
-                !world.tainted[origin] && !sim_is_shut_out(origin) &&
+                !sim_lies(origin) && !sim_is_shut_out(origin) &&
                 (has_link_with(node, retained.origin) || !world.tainted[0]);
     }
     return found;
@@ -404,7 +439,7 @@ bool sim_rules_settled(void)
             return false;
         if (!sim_is_shut_out(i) && keeps_surplus(node))
             return false;
-        if (!sim_is_shut_out(i) && !world.tainted[i] &&
+        if (!sim_is_shut_out(i) && !(sim_lies(i) && world.tainted[i]) &&
             (node->tier_config->reached_plus_one != 0 || !keys_settled(node)))
             return false;
     }
@@ -461,6 +496,29 @@ static void check_files(int index)
     free(bytes);
 }
 
+/* Several losses can take every copy of a choice.  The node must then have an alarm. */
+static bool keeps_tiers(int origin)
+{
+    return is_sound(origin) && !(world.losses > 1 && world.restored[origin]);
+}
+
+/* A loss neither widens nor narrows a tier. */
+static void check_choices(int index)
+{
+    const struct tier_config *config = world.nodes[index].node->tier_config;
+
+    for (int field = 0; field < SIM_FIELDS && is_sound(index); field++) {
+        const struct sim_choice *choice = &world.choices[index][field];
+        const int tier =
+            (int)tiers_of_value(config, slice_of_text(sim_fields[field]), SLICE_NONE, false);
+
+        if (!choice->unsure &&
+            tier != (choice->made ? choice->tier : (int)sim_usual_tiers[field]) &&
+            (keeps_tiers(index) || !sim_reports_loss(index)))
+            sim_fail("%s has lost the tier of %s", world.nodes[index].code, sim_fields[field]);
+    }
+}
+
 /* No record has a field in a wider tier than its chapter chose. */
 static void check_tiers_of(const struct sim_node *sim, struct store_txn *txn,
                            const struct node_feed *held)
@@ -470,7 +528,7 @@ static void check_tiers_of(const struct sim_node *sim, struct store_txn *txn,
     const uint32_t generation = held->stored.tier[TIER_FEDERATION].generation;
     struct change change;
 
-    if (generation == 0 || !is_sound(origin) ||
+    if (generation == 0 || !keeps_tiers(origin) ||
         store_cursor_open(txn, generation, TIERS_BOTH, 0, &cursor) != OK)
         return;
     while (!sim_failed() && store_cursor_next(&cursor, &change) == OK)
@@ -496,6 +554,7 @@ void sim_check_rules_final(void)
         if (sim_is_shut_out(i))
             continue;
         check_files(i);
+        check_choices(i);
         if (store_begin_read(node->turn->store, &txn) != OK)
             continue;
         for (size_t k = 0; k < node->feeds->replica.feed_count && !sim_failed(); k++)

@@ -101,31 +101,13 @@ static void report(const struct sim_batch *batch, uint64_t seed, int nodes, cons
            (unsigned long long)seed);
     if (nodes != 0)
         printf(" --nodes %d", nodes);
-    if (batch->allowed & FAULTS_OF_DISSOLUTIONS)
-        printf(" --dissolutions");
-    if (batch->allowed & FAULTS_OF_APPLICATIONS)
-        printf(" --applications");
-    if (batch->allowed & FAULTS_OF_REPLACEMENTS)
-        printf(" --replacements");
-    printf("\n");
+    printf("%s\n", batch->kinds);
     fflush(stdout);
 }
 
 static int nodes_of(const struct sim_batch *batch, uint64_t seed)
 {
     return batch->large != 0 && seed % 500 == 0 ? batch->large : batch->nodes;
-}
-
-/* Count the actions in which a node loses its present state. */
-static int count_losses(const struct sim_plan *plan)
-{
-    int count = 0;
-
-    for (size_t i = 0; i < plan->action_count; i++)
-        count += plan->actions[i].kind == ACTION_RESTORE ||
-                 plan->actions[i].kind == ACTION_ROLLBACK ||
-                 plan->actions[i].kind == ACTION_REKEY;
-    return count;
 }
 
 static void run_one(const struct sim_batch *batch, struct worker *worker)
@@ -135,7 +117,7 @@ static void run_one(const struct sim_batch *batch, struct worker *worker)
     uint64_t hash;
 
     sim_plan_draw(seed, nodes_of(batch, seed), batch->allowed, &plan);
-    if (count_losses(&plan) < batch->losses)
+    if (sim_plan_count_losses(&plan, -1) < batch->losses)
         return;
     sim_run_plan(&plan, false);
     hash = world.trace_hash;

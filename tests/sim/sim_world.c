@@ -250,6 +250,9 @@ static void act(const struct sim_action *action)
     struct sim_node *sim = &world.nodes[action->a];
     const uint32_t value = action->value;
 
+    if ((action->kind == ACTION_RESTORE || action->kind == ACTION_ROLLBACK) && action->a == 0 &&
+        sim_backup_is_outdated())
+        return;
     switch (action->kind) {
     case ACTION_WRITE:
         sim_write(action->a, value);
