@@ -74,8 +74,8 @@ void daily_turn(struct node *node)
     if (purge_daily(node, today) != OK || !history_expiry_prune(node, today_trusted_s(node)) ||
         signing_ready(node, &error, &remedy) != OK)
         return;
-    if ((day_start_uncounted(node) != 0 || restored_get(node).forked) &&
-        days_await_surplus(node))
+    if ((day_start_uncounted(node) != 0 && restored_awaits_surplus(node)) ||
+        restored_lacks_changes(node))
         return;
     if (day_start_holds_lapses(node, day_start_lapse_date(node, today))) {
         node->daily->at_ms = now + DAY_START_RETRY_MS;

@@ -187,7 +187,7 @@ static enum status add_former(struct node *node, uint32_t feed, struct counted_l
     const uint32_t generation =
         node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
     CLEANUP(member_scan_close)
-    struct member_scan scan = member_scan_of(&node->turn->txn, generation, TIERS_BOTH);
+    struct member_scan scan = member_scan_feed(node, feed);
     uint64_t seq = making->record->tally.seq;
     struct change record;
     struct store_row row;

@@ -30,13 +30,6 @@ struct walk {
     struct year years[ORIGINS_MAX];
 };
 
-static struct member_scan scan_of(struct node *node, uint32_t feed)
-{
-    return member_scan_of(&node->turn->txn,
-                          node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation,
-                          TIERS_BOTH);
-}
-
 static struct member_facts read_row(const struct change *row, struct slice out[TIERS_ALL])
 {
     struct member_facts facts = { .kind = KIND_NONE };
@@ -78,7 +71,7 @@ bool counting_is_member(struct node *node, const struct change *row)
 /* Work out whom the chapter lapses before it counts.  A large group waits, and is counted. */
 static enum status read_lapses(struct walk *walk, uint32_t feed, struct lapse_rule *rule)
 {
-    CLEANUP(member_scan_close) struct member_scan scan = scan_of(walk->node, feed);
+    CLEANUP(member_scan_close) struct member_scan scan = member_scan_feed(walk->node, feed);
     struct lapse_member dates;
 
     lapse_rule_init(rule, walk->counting->homes_on, walk->years[feed]);
@@ -129,7 +122,7 @@ static enum status index_chapter(struct walk *walk, uint32_t feed)
     if (feed == NO_PEER || feed == walk->counting->feed ||
         counted_as(walk->node, feed) != COUNTED_IN_TOTAL)
         return OK;
-    CLEANUP(member_scan_close) struct member_scan scan = scan_of(walk->node, feed);
+    CLEANUP(member_scan_close) struct member_scan scan = member_scan_feed(walk->node, feed);
     CLEANUP(lapse_rule_done) struct lapse_rule lapses = { 0 };
 
     walk->years[feed] = year_of_feed(walk->node, feed);
@@ -194,7 +187,7 @@ static void find_home(const struct walk *walk, const struct change *record,
 enum status counting_walk(struct node *node, const struct counting *counting,
                           counting_visit *visit, void *context)
 {
-    CLEANUP(member_scan_close) struct member_scan scan = scan_of(node, counting->feed);
+    CLEANUP(member_scan_close) struct member_scan scan = member_scan_feed(node, counting->feed);
     struct walk walk = { .node = node, .counting = counting };
 
     /* Go backward, because a table returns its newest entry first. */
@@ -211,10 +204,6 @@ enum status counting_walk(struct node *node, const struct counting *counting,
         if (counting->feed == node->feeds->own &&
             (scan.status = store_get_values(&node->turn->txn, &scan.row, values)) != OK)
             break;
-        /* The tiers can be in different generations. */
-        if (node->self->is_hq && values[TIER_HQ].size == 0 &&
-            typed_records_get(node, counting->feed, RECORD_MEMBER, scan.row.id, &scan.row))
-            values[TIER_HQ] = scan.row.value[TIER_HQ];
         struct counted_member member = { .id = scan.row.id,
                                          .seq = scan.row.seq,
                                          .values = values,

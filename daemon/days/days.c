@@ -30,8 +30,6 @@
 #include "proto/base/date.h"
 #include "proto/bug.h"
 
-#define SURPLUS_WAIT_S 60
-
 void days_forget(struct node *node)
 {
     node->days->no_drafts = false;
@@ -70,7 +68,7 @@ static void begin_count(struct node *node)
     const bool sure = calendar_is_opened(node->calendar, date) ||
                       (day_start_is_due(node) && date == day_start_coming(node));
 
-    if (date == 0 || !(node->day_start->wanted || (sure && !days_await_surplus(node)))) {
+    if (date == 0 || !(node->day_start->wanted || (sure && !restored_awaits_surplus(node)))) {
         end_count(node);
         return;
     }
@@ -105,15 +103,6 @@ static enum status finish_count(struct node *node)
 }
 
 /* --- signing ------------------------------------------------------------------------------ */
-
-bool days_await_surplus(struct node *node)
-{
-    const uint64_t recovered_s = restored_get(node).time_s;
-
-    /* A time that is estimated from the peers' hellos can stand still for a while. */
-    return recovered_s != 0 && today_stamp_s(node) - recovered_s < SURPLUS_WAIT_S &&
-           clock_boot_ms() - node->signing->began_ms < SURPLUS_WAIT_S * 1000;
-}
 
 /* R23.10: sign only after HQ's hello, which would reveal that this node is an old copy. */
 static bool hears_hq(struct node *node)
@@ -151,7 +140,8 @@ static bool sign(struct node *node)
     char text[DATE_TEXT_SIZE];
     enum status status;
 
-    if (date == 0 || days_await_surplus(node) || (status = draft_sign(node, date)) == NOT_FOUND)
+    if (date == 0 || restored_awaits_surplus(node) ||
+        (status = draft_sign(node, date)) == NOT_FOUND)
         return false;
     day_start_note_room(node, status != TOO_LARGE);
     if (status == TOO_LARGE || turn_check(node, status) != OK ||
@@ -238,7 +228,7 @@ static bool hide_rates(struct node *node)
         return false;
     for (size_t i = 0; i < calendar->count; i++)
         if (calendar->list[i].shows_rates && signing_ready(node, &error, &remedy) == OK &&
-            !days_await_surplus(node) &&
+            !restored_awaits_surplus(node) &&
             turn_check(node, ledger_get_day(node, calendar->list[i].date, &held)) == OK &&
             !held.day.closed)
             return result_declare(node, &held.day) == OK;

@@ -31,8 +31,5 @@ void days_forget(struct node *node);
 /* Do the work that is due.  Returns true if there is more to do immediately. */
 bool days_turn(struct node *node);
 int64_t days_next_ms(struct node *node);
-/* Return true during the first minute after a recovery, when a peer may still offer a tally
- * that was signed before it. */
-bool days_await_surplus(struct node *node);
 
 #endif

@@ -125,9 +125,7 @@ static enum status find_removed(struct node *node, uint32_t feed, const struct i
                                 struct voters *voters)
 {
     CLEANUP(member_scan_close)
-    struct member_scan scan = member_scan_of(
-        &node->turn->txn, node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation,
-        TIERS_BOTH);
+    struct member_scan scan = member_scan_feed(node, feed);
     const struct id_entry *same;
     uint8_t key[ID_SIZE];
     size_t index;

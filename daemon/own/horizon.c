@@ -5,6 +5,7 @@
  * tombstones are kept needs a snapshot. */
 #include "daemon/own/horizon.h"
 #include "daemon/own/batch.h"
+#include "daemon/records/restored.h"
 #include "daemon/sync/hello.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -254,7 +255,8 @@ void horizon_turn(struct node *node)
     if (wish <= feeds_own_mark(node)->horizon || now < horizon->at_ms)
         return;
     horizon->at_ms = now + HORIZON_RETRY_MS;
-    if (signing_ready(node, &error, &remedy) != OK)
+    /* Offered changes below the horizon would be ignored (R21.24). */
+    if (signing_ready(node, &error, &remedy) != OK || restored_lacks_changes(node))
         return;
     if (stated < wish)
         ask_hq(node);

@@ -20,6 +20,16 @@ struct member_scan member_scan_own(struct node *node, unsigned tiers)
                           feeds_own(node)->stored.tier[TIER_FEDERATION].generation, tiers);
 }
 
+struct member_scan member_scan_feed(struct node *node, uint32_t feed)
+{
+    const struct store_feed_tier *tiers = node->feeds->list[feed]->stored.tier;
+    struct member_scan scan =
+        member_scan_of(&node->turn->txn, tiers[TIER_FEDERATION].generation, TIERS_BOTH);
+
+    scan.hq_generation = tiers[TIER_HQ].generation;
+    return scan;
+}
+
 void member_scan_limit(struct member_scan *scan, uint64_t *position, uint64_t last,
                        size_t rows_max)
 {
@@ -30,6 +40,7 @@ void member_scan_limit(struct member_scan *scan, uint64_t *position, uint64_t la
 
 static enum status next_row(struct member_scan *scan)
 {
+    struct store_row row;
     enum status status;
 
     if (scan->rows_left == 0 && !scan->looks_ahead)
@@ -40,6 +51,13 @@ static enum status next_row(struct member_scan *scan)
         return NOT_FOUND;
     if (scan->rows_left == 0)
         return AGAIN;
+    if (scan->hq_generation != 0 && !(scan->row.tiers & TIERS_HQ) &&
+        !value_is_removal(scan->row.value[TIER_FEDERATION]) &&
+        store_get_row(scan->txn, scan->hq_generation, scan->row.id, &row) == OK &&
+        (row.tiers & TIERS_HQ)) {
+        scan->row.tiers |= TIERS_HQ;
+        scan->row.value[TIER_HQ] = row.value[TIER_HQ];
+    }
     scan->rows_left--;
     if (scan->position != NULL)
         *scan->position = scan->row.seq;

@@ -20,6 +20,7 @@ struct member_scan {
     uint64_t last;
     struct store_txn *txn;
     uint32_t generation;
+    uint32_t hq_generation; /* if not 0: where to look up a missing tier hq */
     unsigned tiers;
     struct store_cursor cursor;
 };
@@ -28,6 +29,8 @@ struct member_scan {
 struct member_scan member_scan_of(struct store_txn *txn, uint32_t generation, unsigned tiers);
 /* Do the same for this node's feed.  The turn needs a transaction before the first row. */
 struct member_scan member_scan_own(struct node *node, unsigned tiers);
+/* Do the same for both tiers of any feed.  After a restore, HQ may hold them apart. */
+struct member_scan member_scan_feed(struct node *node, uint32_t feed);
 /* Limit a new scan to at most rows_max rows with *position < seq <= last.  The scan advances
  * *position with each row. */
 void member_scan_limit(struct member_scan *scan, uint64_t *position, uint64_t last,

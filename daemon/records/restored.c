@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* restored.c - Store the report as a map of numbers in the meta table. */
 #include "daemon/records/restored.h"
+#include "daemon/io/clock.h"
 #include "daemon/records/today.h"
+#include "daemon/trust/signing.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
 
+#define SURPLUS_WAIT_S 60
 #define TOLD_S (7 * DATE_SECONDS)
 /* clang-format off */
 #define KEYS(X) \
@@ -45,6 +48,20 @@ enum status restored_put(struct node *node, struct restored report)
 bool restored_is_recent(struct node *node, uint64_t time_s)
 {
     return time_s != 0 && today_stamp_s(node) <= time_s + TOLD_S;
+}
+
+bool restored_awaits_surplus(struct node *node)
+{
+    const uint64_t recovered_s = restored_get(node).time_s;
+
+    /* A time that is estimated from the peers' hellos can stand still for a while. */
+    return recovered_s != 0 && today_stamp_s(node) - recovered_s < SURPLUS_WAIT_S &&
+           clock_boot_ms() - node->signing->began_ms < SURPLUS_WAIT_S * 1000;
+}
+
+bool restored_lacks_changes(struct node *node)
+{
+    return restored_get(node).forked && restored_awaits_surplus(node);
 }
 
 enum status restored_trust_list(struct node *node)

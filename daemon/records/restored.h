@@ -29,6 +29,10 @@ struct restored restored_get(struct node *node);
 enum status restored_put(struct node *node, struct restored report) MUST_CHECK;
 /* Check whether a time of the report lies within the week for which the operator is told. */
 bool restored_is_recent(struct node *node, uint64_t time_s);
+/* Check whether the recovery is so recent that peers may yet offer lost changes (R23.14). */
+bool restored_awaits_surplus(struct node *node);
+/* Do the same, but only if such changes are known to exist. */
+bool restored_lacks_changes(struct node *node);
 /* Note that a list has been compared with the recovered members. */
 enum status restored_trust_list(struct node *node) MUST_CHECK;
 

@@ -7,6 +7,7 @@
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/persons.h"
+#include "daemon/records/restored.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/resume.h"
 #include "daemon/trust/roster.h"
@@ -145,7 +146,7 @@ static bool is_about_to_sign(int index)
     bool waits;
 
     world.active = index;
-    waits = (node->day_start->last < node->calendar->newest && days_await_surplus(node)) ||
+    waits = (node->day_start->last < node->calendar->newest && restored_awaits_surplus(node)) ||
             (day_start_is_due(node) && signing_ready(node, &error, &remedy) == OK);
     store_abort(&node->turn->txn);
     return waits;

@@ -13,6 +13,7 @@
 #include "daemon/days/shares.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/restored.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
@@ -207,7 +208,7 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
             request, REFUSAL("count-closed"), EXISTS,
             "to correct the figures, declare a new count date: chapterctl help days declare",
             "that count is already closed and cannot be changed");
-    if (days_await_surplus(node))
+    if (restored_awaits_surplus(node))
         return request_refuse(request, REFUSAL("busy"), REFUSED, "try again in a minute",
                               "HQ has just recovered or replaced its keys, and a chapter may "
                               "still send back an earlier result of this count");

@@ -13,6 +13,7 @@
 #include "daemon/records/calendar.h"
 #include "daemon/records/classes.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/restored.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/state.h"
 #include "proto/base/date.h"
@@ -184,7 +185,7 @@ static enum status check_date(struct request *request, const struct ledger_day *
         return request_refuse(request, REFUSAL("count-closed", .field = "date"), REFUSED,
                               "declare another count date",
                               "%s is closed, so its purpose and its rates are final", text);
-    if (held->opened && days_await_surplus(request->node))
+    if (held->opened && restored_awaits_surplus(request->node))
         return request_refuse(
             request, REFUSAL("busy"), REFUSED, "try again in a minute",
             "HQ has just recovered or replaced its keys, and a chapter may still send back a "

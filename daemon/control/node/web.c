@@ -7,7 +7,6 @@
  * during a recovery is the instance that the node has asked for. */
 #include "daemon/control/commands.h"
 #include "daemon/control/values.h"
-#include "daemon/days/days.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/authors.h"
 #include "daemon/own/revocations.h"
@@ -224,7 +223,7 @@ static enum status check_current(struct request *request, const struct credentia
     if (signing_sound(node) && !node->tier_config->unconfirmed &&
         (node->signing->hello_done || today_doubt(node) != TODAY_UNCONFIRMED ||
          !today_is_pending(node)) &&
-        !(restored_get(node).forked && days_await_surplus(node)))
+        !restored_lacks_changes(node))
         return OK;
     return request_refuse(
         request, REFUSAL("recovering"), REFUSED, "chapterctl status",
