@@ -13,15 +13,18 @@
 #include "daemon/gate/uncertain.h"
 #include "daemon/own/batch.h"
 #include "daemon/records/classes.h"
+#include "daemon/records/retained.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/links.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
-#define UNREAD UINT64_MAX /* not 0, to which a dropped turn can take the copy back */
+#define SURPLUS_PAUSE_MS 3000 /* for the changes that HQ has written again to arrive */
+#define UNREAD UINT64_MAX     /* not 0, to which a dropped turn can take the copy back */
 
 void applications_forget(struct node *node)
 {
@@ -99,6 +102,11 @@ static enum status run(struct node *node)
         applications_forget(node);
         node->applications->epoch = feeds_own_mark(node)->epoch;
     }
+    /* R29.15: HQ's records are outdated while this chapter offers it newer ones. */
+    if (!is_hq && retained_has(node, "hq") && links_to_hq(node) != NULL)
+        node->applications->paused_until_ms = turn_now(node) + SURPLUS_PAUSE_MS;
+    if (turn_now(node) < node->applications->paused_until_ms)
+        return REFUSED;
     /* The index follows signed rows. */
     if ((status = batch_seal(node)) != OK ||
         (status = hq_links_update(node, answers_queue)) != OK)

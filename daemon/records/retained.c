@@ -40,6 +40,14 @@ static enum status is_first_left(struct store_txn *txn, const char *origin, bool
     return status == NOT_FOUND ? OK : status;
 }
 
+bool retained_has(struct node *node, const char *origin)
+{
+    bool none = true;
+
+    return node->retained->any && turn_read(node) != NULL &&
+           is_first_left(&node->turn->txn, origin, &none) == OK && !none;
+}
+
 /* A copied directory has signed nothing since the copy, and peers have everything that it
  * fetched. */
 static unsigned retained_flags(const struct node *node, const struct node_feed *feed)
@@ -301,11 +309,9 @@ enum status retained_review(struct node *node, uint32_t index, uint32_t generati
     return retained_drop(node, &retained);
 }
 
-/* Find the last record that both states have. Two histories that share a record also share
- * everything before it. */
-static enum status last_shared(struct node *node, uint32_t generation,
-                               const struct store_retained *was, uint64_t was_seq,
-                               uint64_t *out_seq)
+enum status retained_last_shared(struct node *node, uint32_t generation,
+                                 const struct store_retained *was, uint64_t was_seq,
+                                 uint64_t *out_seq)
 {
     struct rows *rows = rows_open(node, generation, TIERS_FEDERATION, 0);
     struct change now;
@@ -348,7 +354,7 @@ enum status retained_known(struct node *node, uint32_t generation, uint64_t *out
         if (head_read(signed_head_bytes(&retained.head), &head) != OK)
             return STORE_DAMAGED;
         if (generation != 0 &&
-            (status = last_shared(node, generation, &retained, head.seq, &seq)) != OK)
+            (status = retained_last_shared(node, generation, &retained, head.seq, &seq)) != OK)
             return status;
         if (generation != 0 && seq < known)
             known = seq;

@@ -61,4 +61,12 @@ bool retained_find(struct node *node, const char *origin, uint64_t epoch,
 /* Delete a retained state and discard its rows. */
 enum status retained_drop(struct node *node, const struct store_retained *retained) MUST_CHECK;
 
+/* Check whether a state waits for this origin. */
+bool retained_has(struct node *node, const char *origin);
+/* Find the last record that a generation shares with a state.  Two histories that share a
+ * record also share everything before it. */
+enum status retained_last_shared(struct node *node, uint32_t generation,
+                                 const struct store_retained *was, uint64_t was_seq,
+                                 uint64_t *out_seq) MUST_CHECK;
+
 #endif

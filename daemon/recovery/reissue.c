@@ -426,6 +426,31 @@ static enum status merge_arrivals(struct node *node, const struct store_retained
     return status;
 }
 
+/* R21.24: a member from the common history whom the state lacks was removed there, and the
+ * state's horizon has dropped the tombstone. */
+static enum status remove_missing(struct node *node, const struct store_retained *state,
+                                  const struct head *head)
+{
+    const uint32_t mine = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+    CLEANUP(rows_close) struct rows *rows = rows_open(node, mine, TIERS_FEDERATION, 0);
+    struct store_row offered;
+    struct change row;
+    uint64_t shared = 0;
+    enum status status =
+        rows == NULL ? NO_MEMORY : retained_last_shared(node, mine, state, head->seq, &shared);
+
+    while (status == OK && rows_next(rows, &row) && row.seq <= shared &&
+           row.seq < head->horizon)
+        if (row.type == RECORD_MEMBER && !value_is_removal(row.value[TIER_FEDERATION]) &&
+            store_get_row(&node->turn->txn, state->generation, row.id, &offered) == NOT_FOUND) {
+            const struct write_op op = write_op_remove(FROM_UPKEEP, row.id);
+            struct write_result result;
+
+            status = gate_apply(node, &op, HISTORY_BY_RECOVERY, &result);
+        }
+    return status;
+}
+
 static enum status after_surplus(struct node *node, const struct store_retained *state)
 {
     struct restored report = restored_get(node);
@@ -466,6 +491,8 @@ static enum status look_through(struct node *node, const struct store_retained *
     if (status == OK)
         status = rows_status(rows);
     rows_close(&rows);
+    if (status == OK && head->horizon != 0 && !(state->flags & RETAINED_OWN))
+        status = remove_missing(node, state, head);
     if (status == OK && node->turn->counters.reissued != before)
         status = after_surplus(node, state);
     /* R23.7: if HQ's tally came back, a heartbeat that named the previous head would deny that

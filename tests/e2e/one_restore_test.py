@@ -131,6 +131,35 @@ def test_hq_reads_its_people_back():
         check(sorted(members(hq)) == ["Ida Graf", "Omar Noel", "Zoe Petit"], members(hq))
 
 
+def test_hq_writes_before_it_notices_its_rollback():
+    with Dated() as f, api_of(f.hq) as revoked:
+        hq, fr = f.hq, f.join("fr")
+        removed, erased, _ = (hq.add(name=name)["id"] for name in ("Ida Graf", "Max Roy", "Zoe Li"))
+        save(hq, "rollback")
+        hq.ctl("members", "remove", removed)
+        hq.ask("members.erase", id=erased)  # which drops both tombstones
+        hq.ctl("web", "token", "revoke", "crm")
+        hq.ctl("tiers", "set", "country=hq")
+        hq.add(name="Omar Noel", applies_to="fr")
+        until(f, lambda: members(fr), "Omar arrives")
+        f.agree()
+        fr.stop()
+        go_back(hq, "rollback")
+        hq.add(name="Eva Early")
+        hq.ctl("retention", "set", "5")
+        fr.start()
+        until(f, lambda: alarm(hq, "hq-recovering"), "HQ notices")
+        fr.stop()
+        recover(hq)
+        revoked.expect(503, "GET", "/members")
+        fr.start()
+        until(f, lambda: {*members(hq)} == {"Zoe Li", "Omar Noel", "Eva Early"}, "both histories meet")
+        revoked.expect(401, "GET", "/members")
+        found = settings(hq)
+        check(found["retention"] == 5 and ("country", "hq") in [
+            (row["field"], row["tier"]) for row in found["tiers"]], found)
+
+
 def test_settings_of_a_former_version_wait_for_the_operator():
     if not (former := former_programs()):
         return
@@ -161,4 +190,5 @@ def test_settings_of_a_former_version_wait_for_the_operator():
 
 if __name__ == "__main__":
     main(test_settings_and_revocations, test_a_rolled_back_machine_has_an_old_list,
-         test_hq_reads_its_people_back, test_settings_of_a_former_version_wait_for_the_operator)
+         test_hq_reads_its_people_back, test_hq_writes_before_it_notices_its_rollback,
+         test_settings_of_a_former_version_wait_for_the_operator)

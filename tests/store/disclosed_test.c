@@ -3,7 +3,7 @@
  * now. */
 #include "tests/store/node_fixture.h"
 
-#include "daemon/members/tiers_follow.h"
+#include "daemon/members/tiers_narrow.h"
 #include "daemon/own/tiers.h"
 
 struct pair {
@@ -60,7 +60,7 @@ static void test_fields_are_withdrawn(void **state)
     choose(&tier_config, "country", TIER_HQ);
     choose(&tier_config, "joined", TIER_CHAPTER);
     choose(&tier_config, "kind", TIER_CHAPTER); /* everybody's, whatever is chosen */
-    assert_ok(tiers_follow_narrow(&tier_config, values, out, narrowed));
+    assert_ok(tiers_narrow(&tier_config, values, out, narrowed));
     assert_map(narrowed[TIER_FEDERATION],
                (const struct pair[]){ { "kind", "individual" }, { "status", "active" } }, 2);
     assert_map(narrowed[TIER_HQ],
@@ -85,7 +85,7 @@ static void test_the_further_one_counts(void **state)
 
     (void)state;
     choose(&tier_config, "country", TIER_HQ);
-    assert_ok(tiers_follow_narrow(&tier_config, values, out, narrowed));
+    assert_ok(tiers_narrow(&tier_config, values, out, narrowed));
     assert_map(narrowed[TIER_FEDERATION], &federation[1], 1);
     assert_map(narrowed[TIER_HQ], &federation[0], 1);
     assert_int_equal(narrowed[TIER_CHAPTER].size, 0);
