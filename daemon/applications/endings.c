@@ -157,6 +157,11 @@ static enum status judge(struct node *node, struct id_entry *entry)
         return judge_absent(node, entry, &person);
     if (person.erased)
         return follow_erasure(node, &member, person.by_rule);
+    /* R4.24: a thief's high version would keep HQ's values out.  HQ sends them if there is none. */
+    if (endings->void_above != 0 && member.version > endings->void_above) {
+        endings->due = node->intake->asks_after_pass = true;
+        return LINK_UPDATE(node, member.id, { HQ_VERSION_FIELD, "" });
+    }
     const bool waits = member.state.held && refresh_waiting(node, member.id, changes);
 
     if (waits && !endings->releases) {
@@ -343,6 +348,10 @@ enum status endings_turn(struct node *node)
     if (!endings->knows_gone && (status = find_gone(node)) != OK)
         return status;
     if (!endings->passing) {
+        endings->void_above = 0;
+        if ((status = store_get_meta_uint(&node->turn->txn, META_VOID_VERSIONS,
+                                          &endings->void_above)) != OK)
+            return status;
         endings->counting = (struct endings_found){ .due = 0 };
         endings->hq_epoch = node->intake->epoch;
         endings->fetched = node->intake->since;
@@ -356,5 +365,9 @@ enum status endings_turn(struct node *node)
         if ((status = left == 0 ? AGAIN : judge(node, &people->entries[endings->next])) != OK)
             return status;
     status = matching_check_keys(node, &node->intake->unmatched);
+    if (status == OK && endings->void_above != 0)
+        status = turn_write(node) == NULL
+                     ? node->turn->error
+                     : store_delete_meta(&node->turn->txn, META_VOID_VERSIONS);
     return status == OK ? end_pass(node) : status;
 }

@@ -30,6 +30,7 @@ struct endings {
     uint64_t hq_epoch, hq_seq; /* HQ's feed when the last pass began */
     uint64_t fetched;          /* how far intake.h had got then */
     int32_t ended_before;      /* the terms at that time */
+    uint64_t void_above;       /* META_VOID_VERSIONS at that time, or 0 */
     enum fee fee;
     bool releases; /* the operator has confirmed `found.changes` */
     bool due;      /* another pass must follow */

@@ -276,7 +276,7 @@ static enum status store_report(struct rejoin *rejoin, uint64_t copy_s)
     const bool missed = report.forked || (own->wanted != 0 && own->reason == EPOCH_BEHIND) ||
                         (rejoin->closed_seq > rejoin->known && (is_copy || rejoin->known != 0));
 
-    if (missed || own->reason == EPOCH_COPIED) {
+    if (missed || own->reason == EPOCH_COPIED || own->instance == 0) {
         report = (struct restored){ .time_s = report.time_s,
                                     .went_back_s = report.time_s,
                                     .copy_s = own->instance == 0 ? 0 : copy_s,

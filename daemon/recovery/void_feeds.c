@@ -2,6 +2,7 @@
 /* void_feeds.c - Find the void feeds, and discard their rows (R4.4, R4.23, R4.24). */
 #include "daemon/recovery/void_feeds.h"
 #include "daemon/records/census.h"
+#include "daemon/records/erased.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/reminders.h"
 #include "daemon/trust/hq_connection.h"
@@ -78,6 +79,9 @@ static void drop_forged(struct node *node, uint32_t index)
     feed->replica.feed.head_count = feed->replica.feed.head_next = 0;
     feed->beat.size = 0;
     memset(&feed->replica.beat, 0, sizeof feed->replica.beat);
+    /* The real feed's horizon may be below the one that this node has confirmed. */
+    if (feed->stored.tier[TIER_FEDERATION].horizon != 0)
+        (void)turn_check(node, erased_withdraw_confirmation(node, feed->stored.origin));
     if (turn_check(node, store_delete_heads(&node->turn->txn, feed->stored.origin)) == OK)
         (void)turn_check(node, drop_feed(node, index));
     feed->replica.fetchable &= roster_find(node, feed->stored.origin) != NULL;
@@ -147,7 +151,9 @@ static void drop_forged_chapters(struct node *node)
             may_be_forged(node, node->feeds->list[i]))
             drop_forged(node, i);
     connection->checked_epoch = node->roster->epoch;
-    if (turn_write(node) != NULL)
+    if (turn_write(node) != NULL &&
+        turn_check(node, store_put_meta_uint(&node->turn->txn, META_VOID_VERSIONS,
+                                             change->until_seq)) == OK)
         (void)turn_check(node, store_put_meta_uint(&node->turn->txn, META_FEEDS_CHECKED,
                                                    connection->checked_epoch));
 }

@@ -88,8 +88,10 @@ static bool is_settled(struct node *node, const struct target *target)
 static bool is_wanted(struct node *node, const struct link *link, const struct target *targets,
                       size_t count)
 {
-    if (!link->dialled || link->probe || (BUG(OLD_LINK_KEPT) && link->up))
+    if (!link->dialled || (BUG(OLD_LINK_KEPT) && link->up))
         return true;
+    if (link->probe) /* R4.17: the key may have been replaced meanwhile */
+        return roster_find_key(node, link->key) != NULL;
     for (size_t i = 0; i < count; i++) {
         if (memcmp(targets[i].entry->curve_key, link->key, KEY_SIZE) != 0)
             continue;

@@ -121,6 +121,7 @@
 #define META_KEY_NOTICE "key_notice" /* trust/hq_connection.h */
 #define META_FOLLOWED "followed."    /* HQ: + code: the serial of the notice that it followed */
 #define META_FEEDS_CHECKED "feeds_checked" /* recovery/void_feeds.c */
+#define META_VOID_VERSIONS "void_versions" /* a later "hq_version" may be a thief's (R4.24) */
 #define META_VOID_KEYS "void_keys"         /* retired keys: [[epoch, seq, key], ...] */
 
 /* HQ: [[code, key, other key, time], ...]: hq/token_use.c */

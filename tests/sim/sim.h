@@ -287,6 +287,7 @@ struct world {
     bool forked[SIM_NODES_MAX];   /* the tainted ones that really have two histories */
     unsigned losses;              /* restores, rollbacks, lost disks and second daemons */
     uint32_t values_at_loss[SIM_NODES_MAX]; /* value_count at the node's last one */
+    bool thief_signed;                      /* so a deceived chapter may have acted on it */
     bool hq_behind;  /* since its loss, a chapter may hold changes that HQ lacks */
     bool hq_gave_up; /* it has replaced its keys in that time, which voids them (R4.22) */
     bool has_backup[SIM_NODES_MAX];

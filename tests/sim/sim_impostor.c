@@ -163,7 +163,7 @@ static void forge(enum sim_forgery forgery, int chapter)
     if (signing_ready(node, &error, &remedy) != OK || feeds_own(node)->building)
         return;
     sim_trace("forgery %d", (int)forgery);
-    world.tainted[0] = true;
+    world.tainted[0] = world.thief_signed = true;
     if (forgery == FORGERY_NEW_EPOCH) {
         if (hq != NULL && hq->hq_closure->bytes.size != 0)
             closure_take(node,
@@ -186,7 +186,9 @@ static void copy(void)
         return;
     node = world.nodes[world.plan.nodes].node;
     thief.active = true;
-    thief.stolen = sim_followed(0);
+    thief.stolen = sim_number_of_key(node->self->identity.curve_public);
+    if (thief.stolen < 0) /* HQ has crashed before the simulator saw its new key */
+        thief.stolen = sim_followed(0) + 1;
     take_key(node->self->identity.curve_public);
     thief.sign = node->self->identity.sign;
 }

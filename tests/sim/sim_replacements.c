@@ -378,8 +378,7 @@ int64_t sim_replacements_next_ms(void)
 
 /* --- after each turn ---------------------------------------------------------------------- */
 
-/* Return the number of one of HQ's keys, or -1. */
-static int number_of(const uint8_t key[KEY_SIZE])
+int sim_number_of_key(const uint8_t key[KEY_SIZE])
 {
     int number = state.key_count - 1;
 
@@ -390,7 +389,7 @@ static int number_of(const uint8_t key[KEY_SIZE])
 
 static void note_key(const uint8_t key[KEY_SIZE])
 {
-    if (number_of(key) >= 0 || sim_thief_has(key))
+    if (sim_number_of_key(key) >= 0 || sim_thief_has(key))
         return;
     ASSERT(state.key_count < KEYS_MAX);
     memcpy(state.keys[state.key_count++], key, KEY_SIZE);
@@ -427,15 +426,16 @@ void sim_replacements_check(int index)
             sim_fail("an invitation from before the replacement has enrolled a chapter");
     if (index == 0)
         note_key(key);
-    if (index == 0 && number_of(key) >= 0 && number_of(key) < state.key_count - 1) {
+    if (index == 0 && sim_number_of_key(key) >= 0 &&
+        sim_number_of_key(key) < state.key_count - 1) {
         state.restore = RESTORE_REPLACING;
         state.owed = 1;
     }
-    if (number_of(key) < chapter->followed && chapter->followed > 0)
+    if (sim_number_of_key(key) < chapter->followed && chapter->followed > 0)
         sim_fail("%s has followed, and goes back to an older key of HQ", sim->code);
-    if (number_of(key) <= chapter->followed)
+    if (sim_number_of_key(key) <= chapter->followed)
         return;
-    chapter->followed = number_of(key);
+    chapter->followed = sim_number_of_key(key);
     chapter->due_ms = 0;
     sim_trace("%s follows to key %d", sim->code, chapter->followed);
 }

@@ -42,6 +42,7 @@ bool sim_replacements_come_first(void); /* before `chapterd recover` */
 bool sim_backup_is_outdated(void);      /* HQ's, and its operator is about to make another */
 bool sim_is_listed(int index);          /* by HQ, as not having followed */
 int sim_followed(int index);            /* the number of HQ's key at the node's last check */
+int sim_number_of_key(const uint8_t key[KEY_SIZE]); /* -1: it is not HQ's */
 
 /* sim_impostor.c */
 void sim_impostor_forget(void);

@@ -276,7 +276,7 @@ static void check_counted_once(size_t k)
 
     for (int i = 0; i < world.plan.nodes; i++)
         own |= residents.views[i].feeds_with[k] & 1u << i;
-    if (!world.restored[0] && !is_transfer_unheard(&residents.list[k]) &&
+    if (!world.restored[0] && !world.thief_signed && !is_transfer_unheard(&residents.list[k]) &&
         has_several(own & ~residents.views[0].revoked & ~restored_nodes()))
         sim_fail("%s is in two chapters", residents.list[k].name);
 }
@@ -398,10 +398,11 @@ static void check_alarms(size_t k)
     }
 }
 
-/* A restored HQ cannot know of an offer that only an absent receiver has seen. */
+/* A restored HQ cannot know of an offer that only an absent receiver has seen, and no HQ of
+ * one that a thief has made. */
 static bool may_be_twice(const struct sim_resident *resident)
 {
-    for (int i = 0; i < world.plan.nodes && world.restored[0]; i++)
+    for (int i = 0; i < world.plan.nodes && (world.restored[0] || world.thief_signed); i++)
         if ((resident->homes >> i & 1) &&
             (has_several(residents.receivers[i]) ||
              (residents.receivers[i] != 0 && resident->relocated)))
