@@ -346,6 +346,9 @@ static void read_feed(int index)
         if (!applicant->signed_up && applicant->entered == 0)
             continue;
         read_person(index, &txn, k, &state);
+        if (member->present && sim_member_is_blank(member) && hq_link_is_linked(member->link) &&
+            applicant->erasure_asked)
+            applicant->untraceable |= (unsigned)world.restored[index] << index;
         applicant->had |= (unsigned)member->present << index;
         world.hits[FAULT_APPLY] += member->present && member->made && !before.present;
         world.hits[FAULT_MATCH] += member->present && !member->made &&

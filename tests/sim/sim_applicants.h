@@ -54,13 +54,14 @@ struct sim_applicant {
     bool signed_up;
     bool erasure_asked; /* at HQ */
     unsigned edits;
-    uint32_t list;      /* the last that HQ's operator entered, one digit for each chapter */
-    unsigned named;     /* the chapters that were ever in it */
-    unsigned entered;   /* those that added the person as their own member */
-    unsigned removed;   /* those whose secretary removed or erased the member */
-    unsigned erased;    /* those whose feed has had the record of the member's erasure */
-    unsigned dropped;   /* those that a later list has left out */
-    unsigned reapplied; /* those that HQ's record may have named a second time */
+    uint32_t list;        /* the last that HQ's operator entered, one digit for each chapter */
+    unsigned named;       /* the chapters that were ever in it */
+    unsigned entered;     /* those that added the person as their own member */
+    unsigned removed;     /* those whose secretary removed or erased the member */
+    unsigned erased;      /* those whose feed has had the record of the member's erasure */
+    unsigned untraceable; /* those that got back a blank row after HQ had erased the id */
+    unsigned dropped;     /* those that a later list has left out */
+    unsigned reapplied;   /* those that HQ's record may have named a second time */
     /* The answers that each secretary has given, and that the feed has yet to show. */
     unsigned asked[SIM_APPLICATION_NODES_MAX][MEMBER_STATUS_COUNT];
     /* A linked member in HQ's copy of a chapter when it was dissolved. */

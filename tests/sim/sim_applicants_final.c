@@ -150,7 +150,10 @@ static const char *unsettled_chapter(const struct sim_applicant *applicant, int 
         !has_other_receiver(applicant) && !(applicant->removed >> index & 1) &&
         !sim_knows_erasure(0, 0, applicant->offered.id))
         return "the answer of a dissolved chapter";
-    if (!member->present)
+    /* R29.12: no node can tell any longer whose row this was. */
+    if (!member->present || (member->link == HQ_LINK_ENDED && sim_member_is_blank(member) &&
+                             ((applicant->untraceable >> index & 1) ||
+                              (world.losses > 1 && sim_reports_loss(index)))))
         return NULL;
     if ((((member->made && !member->listed) || member->has_hq_id) &&
          sim_knows_erasure(0, 0, applicant->id)) ||

@@ -235,8 +235,9 @@ static void answer_reviews(int index)
 static void confirm_endings(int index)
 {
     struct mp_writer writer;
+    const struct endings *endings = world.nodes[index].node->endings;
 
-    if (!world.nodes[index].node->endings->held)
+    if (!endings->held && endings->found.changes == 0)
         return;
     world.hits[FAULT_HELD]++;
     sim_trace("%s confirms its endings", world.nodes[index].code);

@@ -66,7 +66,8 @@ void sim_note_signed(int origin, const struct feed_mark *mark)
         const struct feed_mark *other = &history->list[i].mark;
 
         if (other->epoch != mark->epoch || other->prev_seq >= mark->seq ||
-            mark->prev_seq >= other->seq)
+            mark->prev_seq >= other->seq ||
+            (origin == 0 && history->list[i].by_hq && !world.tainted[0])) /* void by now */
             continue;
         if (world.tainted[origin] || nobody_could_tell(origin, mark->epoch))
             world.tainted[origin] = world.forked[origin] = true;
@@ -246,6 +247,10 @@ static void check_feed_in_memory(struct sim_node *sim, const struct node_feed *h
         }
         seen->mark[tier] = *mark;
     }
+    if (world.losses == 0 && !world.tainted[origin] && !world.thief_signed &&
+        !sim_lies(origin) &&
+        held->replica.beat.seq > world.nodes[origin].seen[origin].mark[TIER_FEDERATION].seq)
+        sim_fail("%s took a heartbeat of %s, who never signed it", sim->code, feed->origin);
     if (!held->building || seen->term.revoked)
         seen->revocation = seen->term;
     check_freeze(sim, feed, origin, seen);

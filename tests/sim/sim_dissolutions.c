@@ -9,6 +9,7 @@
 
 #include <string.h>
 
+#include "daemon/recovery/reissue.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -551,6 +552,15 @@ static void accept_all(int index)
     ask(&operators.secretaries[index].call, index, &writer);
 }
 
+/* R25.7: these records are never removed, so they come back without the operator. */
+static enum status check_undecided(void *context, const struct surplus_item *item)
+{
+    if (item->here == SURPLUS_GONE &&
+        (item->row->type == RECORD_ERASURE || item->row->type == RECORD_ARRIVAL))
+        sim_fail("%s leaves an erasure or an arrival to its operator", (const char *)context);
+    return OK;
+}
+
 /* R21.24 e: the node confirms no purge of its own feed until its operator has decided. */
 static void adopt_surplus(int index)
 {
@@ -560,6 +570,9 @@ static void adopt_surplus(int index)
     if (!world.healing || !may_ask(&secretary->call, index) || is_revoked(index) ||
         !sim_must_decide_on_surplus(world.nodes[index].node))
         return;
+    sim_must(reissue_list(world.nodes[index].node, check_undecided, world.nodes[index].code),
+             "surplus");
+    store_abort(&world.nodes[index].node->turn->txn);
     sim_begin_request(&writer, secretary->was_refused ? "surplus.discard" : "surplus.adopt", 0);
     sim_trace("%s decides on its surplus", world.nodes[index].code);
     ask(&secretary->call, index, &writer);
