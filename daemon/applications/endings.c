@@ -157,7 +157,8 @@ static enum status judge(struct node *node, struct id_entry *entry)
         return judge_absent(node, entry, &person);
     if (person.erased)
         return follow_erasure(node, &member, person.by_rule);
-    /* R4.24: a thief's high version would keep HQ's values out.  HQ sends them if there is none. */
+    /* R4.24: a thief's high version would keep HQ's values out.  HQ sends them if there is
+     * none. */
     if (endings->void_above != 0 && member.version > endings->void_above) {
         endings->due = node->intake->asks_after_pass = true;
         return LINK_UPDATE(node, member.id, { HQ_VERSION_FIELD, "" });

@@ -268,7 +268,8 @@ static bool should_rewrite(struct node *node, const struct roster_entry *chapter
     return found->members[HANDOVER_OVER] != 0 && turn_now(node) >= feed->moved_ms + QUIET_MS;
 }
 
-/* R25.1: check whether HQ would know by now of any chapter that has the end of a revoked feed. */
+/* R25.1: check whether HQ would know by now of any chapter that has the end of a revoked
+ * feed. */
 static bool hears_all(const struct node *node)
 {
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {

@@ -110,6 +110,7 @@ static enum status apply(struct node *node, enum setting setting, struct slice v
 struct versions {
     uint8_t bytes[SIZE];
     struct mp_writer writer;
+    bool any_changed;
     bool any_chosen;
     bool any_unknown;
 };
@@ -155,7 +156,8 @@ static enum status merge_one(struct node *node, enum setting setting, struct sli
     if (time_s == 0 && may_publish(node))
         time_s = 1;
     out->any_unknown |= time_s == 0;
-    out->any_chosen |= time_s > 1 || !value_is_removal(value);
+    out->any_changed |= time_s > 1;
+    out->any_chosen |= !value_is_removal(value);
     mp_write_text(&out->writer, names[setting]);
     mp_write_map(&out->writer, 2);
     mp_write_key_uint(&out->writer, "time", time_s);
@@ -181,7 +183,7 @@ static enum status merge(struct node *node, struct slice offered, struct version
     known = copy_of(known, buffers[0]);
     offered = copy_of(offered, buffers[1]);
     status = status == NOT_FOUND ? OK : status;
-    out->any_chosen = out->any_unknown = false;
+    out->any_changed = out->any_chosen = out->any_unknown = false;
     mp_writer_init(&out->writer, out->bytes, sizeof out->bytes);
     mp_write_map(&out->writer, SETTINGS);
     for (int i = 0; i < SETTINGS && status == OK; i++)
@@ -211,14 +213,16 @@ static struct slice published(struct node *node, uint32_t feed, struct change *r
     return record->value[tier_of(node, feed)];
 }
 
-/* A chapter publishes even its defaults, because it may be rebuilt from its feed alone. */
+/* A chapter publishes even its defaults, because it may be rebuilt from its feed alone.  An
+ * upgrade by itself signs nothing, so unchanged settings go with the next change. */
 static enum status publish(struct node *node, const struct versions *versions)
 {
     struct slice values[TIERS_PUBLISHED] = { slice_of_text("\x80") };
     const struct slice value = mp_writer_bytes(&versions->writer);
+    const bool signs = feeds_own_mark(node)->seq == 0 || node->turn->counters.heads_signed != 0;
     struct change record;
 
-    if ((node->self->is_hq && !versions->any_chosen) ||
+    if (!(versions->any_changed || (signs && (!node->self->is_hq || versions->any_chosen))) ||
         slice_equal(published(node, node->feeds->own, &record), value))
         return OK;
     values[tier_of(node, node->feeds->own)] = value;

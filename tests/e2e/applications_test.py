@@ -358,8 +358,8 @@ def test_restores_change_nothing():
         hq.ctl("days", "declare", date, "--currency", "EUR", "--rate", "individual=1")
         wait_until(lambda: [row["share"] for row in hq.ask("dues.estimate", date=date)["rows"]]
                    == [0, 2], MENDED, "fr is billed for both")
-        becomes(hq, late, applies_to=None, answers="fr:active", home="fr")
-        becomes(hq, ada, applies_to="de", answers="de:left fr:active", home="fr")
+        becomes(hq, late, applies_to="fr", answers="fr:active", home="fr")
+        becomes(hq, ada, applies_to="fr", answers="fr:active", home="fr", email="new@example.org")
         becomes(fr, second, hq_link="home", status="active", email="new@example.org")
         becomes(fr, late_member, hq_link="home", status="active", name="Signed Up Late")
         becomes(de, first, hq_link="ended", status="left")

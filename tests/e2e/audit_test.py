@@ -169,7 +169,7 @@ def test_erased_but_in_a_revoked_feed():
         f.hq.ctl("chapters", "revoke", "lu")
         f.agree()
         fr.ctl("import", path, "--apply")
-        f.hq.ctl("chapters", "edit", "fr", "--records-max", "2")  # no room to remind HQ
+        f.hq.ctl("chapters", "edit", "fr", "--records-max", "3")  # no room to remind HQ
         f.agree()
         all_is_well(f)
         fr.ask("members.erase", id=member)

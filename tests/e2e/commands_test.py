@@ -161,17 +161,17 @@ def test_a_feed_has_the_limits_of_its_invitation():
         check(code == 2 and "at least one record" in error, error)
         code, _, error = f.hq.ctl("invite", "fr", "--bytes-max", "1.5G", check=False)
         check(code == 2 and "a size in bytes" in error, error)
-        fr = f.join("fr", token=f.invite("fr", "--records-max", "2", "--bytes-max", "1G"))
+        fr = f.join("fr", token=f.invite("fr", "--records-max", "3", "--bytes-max", "1G"))
         entry = f.hq.json("chapters", "show", "fr")
-        check((entry["records_max"], entry["bytes_max"]) == (2, 1 << 30), entry)
-        for name in ("One", "Two"):
+        check((entry["records_max"], entry["bytes_max"]) == (3, 1 << 30), entry)
+        for name in ("One", "Two"):  # the settings are the third record
             fr.add(name=name, country="FR")
         f.agree()
         refused = fr.add(name="Three", country="FR")
         check(not refused["ok"] and "size limit that HQ set" in refused["error"], refused)
         f.agree()
         check(f.hq.json("counts")["memberships"] == 2, "what is beyond the limit is not counted")
-        f.hq.ctl("chapters", "edit", "fr", "--records-max", "3")
+        f.hq.ctl("chapters", "edit", "fr", "--records-max", "4")
         wait_until(lambda: fr.add(name="Three", country="FR")["ok"], MENDED,
                    "fr may write again")
 

@@ -17,7 +17,7 @@ def hand_over(f, lu):
     check("dissolve be --into lu --wait" in error, "the command to follow it purges nobody")
     offers(lu, 2)
 
-    hq.ctl("chapters", "edit", "lu", "--records-max", "4")
+    hq.ctl("chapters", "edit", "lu", "--records-max", "5")
     f.agree()
     lu.ctl("members", "transfers", "accept", "all", check=False)
     progress(f, "be", lambda r: "edit lu --records-max" in r["remedy"], "the limit is named")

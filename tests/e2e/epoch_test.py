@@ -108,7 +108,7 @@ def test_an_old_copy_is_healed():
         check_all_there(f, "fr", acknowledged, set(gone))
         check_seqs(f, "fr", acknowledged)
         told = [a["text"] for a in fr.status()["alarms"]]
-        check(any("changes after the restored backup are lost" in text for text in told),
+        check(any("changes that only this node held are lost" in text for text in told),
               "the edits of tier chapter that are gone are not named: %s" % told)
         # An ordinary restart needs nobody.
         for node in (f.hq, f.nodes["lu"], f.nodes["qc"]):
@@ -154,7 +154,7 @@ def test_an_old_copy_with_hq_away():
         wait_until(lambda: {i for i, m in members(f.hq, "fr").items() if not m.get("name")}
                    == only_there, MENDED, "tier hq of all others is at HQ")
         told = [a["text"] for a in fr.status()["alarms"]]
-        check(any("could not find the latest name, e-mail and language" in text for text in told),
+        check(any("The name, e-mail address, language" in text for text in told),
               "not told: %s" % told)
         check_seqs(f, "fr", acknowledged)
 
@@ -247,7 +247,7 @@ def test_says_what_it_waits_for():
         f.verify_all()
         check(set(acknowledged) < set(members(f.hq, "fr")), "acknowledged members are lost")
         told = [a["text"] for a in fr.status()["alarms"]]
-        check(any("could not find the latest name, e-mail and language" in text for text in told),
+        check(any("The name, e-mail address, language" in text for text in told),
               "not told: %s" % told)
 
 
@@ -432,7 +432,7 @@ def test_what_the_operator_decides():
         check(not any("surplus" in a["remedy"] for a in fr.status()["alarms"]), "the alarm stays")
 
 
-def test_a_fork_names_whose_fields_are_lost():
+def test_a_fork_names_the_fields_that_are_lost():
     """The directory is put back unnoticed and writes: both histories have used the same seqs."""
     with Federation() as f:
         fr = f.join("fr", listen=False)
@@ -457,12 +457,11 @@ def test_a_fork_names_whose_fields_are_lost():
                    "what both histories wrote is there")
         check(fr.json("members", "show", other["id"])["city"] == "Nice", "it is lost")
         told = [a["text"] for a in fr.status()["alarms"]
-                if "changes after the restored backup are lost" in a["text"] and
+                if "changes that only this node held are lost" in a["text"] and
                 "city" in a["text"]]
-        check(len(told) == 1 and told[0].startswith("2 members may have"), told)
+        check(len(told) == 1 and "any member" in told[0], told)
         for one in (seen, gone):
             check("city" not in fr.json("members", "show", one["id"]), "the copy has it")
-            check(one["id"] in told[0], "not named: %s" % told)
 
 
 def test_a_copy_elsewhere_disturbs_nobody():
@@ -637,4 +636,4 @@ main(test_hq_is_restored, test_a_lost_disk, test_backup_and_restore, test_an_old
      test_an_old_copy_with_hq_away, test_a_moved_directory, test_the_running_file_put_back,
      test_a_clone_is_found_and_healed, test_says_what_it_waits_for, test_two_that_run_side_by_side,
      test_what_the_operator_decides, test_a_copy_elsewhere_disturbs_nobody,
-     test_a_fork_names_whose_fields_are_lost)
+     test_a_fork_names_the_fields_that_are_lost)

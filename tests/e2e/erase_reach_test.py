@@ -271,7 +271,7 @@ def test_she_came_back_and_a_feed_is_full():
 
         # An erasure drops fr's tombstones, which leaves its erasure, arrival and departure.
         when_done(fr, fr.add(name="Someone Else")["id"])
-        hq.ctl("chapters", "edit", "fr", "--records-max", "3")
+        hq.ctl("chapters", "edit", "fr", "--records-max", "4")
         f.agree()
         result = when_done(hq, third)
         full, stopped = remains(result, "former_chapter")

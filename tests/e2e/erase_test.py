@@ -161,8 +161,7 @@ def test_restored_copy():
         for city in (b"Gonecity", b"Leftcity"):
             check(not files_hold(fr, city), "what a removed one had here alone is left")
         told = [a["text"] for a in fr.status()["alarms"]]
-        check(any("2 members were erased, removed or transferred after the restored backup" in text for text in told), told)
-        check(any("an import could add erased people again" in text for text in told), told)
+        check(any("An import could add erased people again" in text for text in told), told)
         path = os.path.join(f.dir, "old.csv")
         for name, unsure in (("Stays", False), ("Unheard of", True)):
             with open(path, "w") as file:

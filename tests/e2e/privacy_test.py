@@ -195,10 +195,10 @@ def test_retention():
         shutil.rmtree(fr.dir)
         f.daemon("restore", backup, "--dir", fr.dir)
         wait_epoch(fr.start(), 2)
-        check("is paused" in notices(fr), "the backup's rule runs: " + notices(fr))
+        check(fr.json("retention", "show")["years"] is None, "the backup's rule is back")
         f.pass_to("2032-06-21 00:10")
         wait_until(lambda: fr.ctl("retention", "show", check=False)[0] == 0, MENDED, "the date")
-        check({"undated", "stale"} <= names(fr), "a paused rule erases")
+        check({"undated", "stale"} <= names(fr), "the backup's rule erases")
         fr.ctl("retention", "set", "1")
         check(names(fr) == {"renews", "moves", "pending"}, names(fr))
         row = {"name": "paid", "email": "paid@example.fr", "expires": "2033-02-28"}

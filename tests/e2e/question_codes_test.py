@@ -103,10 +103,10 @@ LISTS = {
         "@", "2@")],
     "second-copy": [listed("Member number", *range(201, 207), names=KNOWN).replace("@", "2@")],
 }
-# See questions_test.py, source_broken_test.py, import_classes_test.py, import_paid_test.py and
-# import_applications_test.py.
+# See questions_test.py, source_broken_test.py, import_classes_test.py, import_paid_test.py,
+# import_applications_test.py and one_restore_test.py.
 ELSEWHERE = {"unreadable-map", "same-value", "which-class", "which-chapters", "many-leave",
-             "new-column"}
+             "new-column", "restored", "restored-nameless"}
 
 
 def save(federation, code):

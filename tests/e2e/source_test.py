@@ -334,7 +334,7 @@ def test_the_source_is_in_the_backup():
         wait_until(lambda: fr.ask("status")["node"]["state"] == "ok", HEARD, "the recovery ends")
         runs(fr, status=1, cause="restored")
         server.serve(list_of(people(24)))
-        runs(fr, outcome="imported", added=0)
+        runs(fr, "--accept", "restored", outcome="imported", added=0)
 
 
 if __name__ == "__main__":

@@ -273,7 +273,7 @@ def test_back_from_a_chapter_that_became_full():
         transfer = offer(fr, lu, fr.add(external_id="17", **FIELDS)["id"])
         fr.stop()
         answer(lu, "accept", transfer)
-        f.hq.ctl("chapters", "edit", "lu", "--records-max", "1")
+        f.hq.ctl("chapters", "edit", "lu", "--records-max", "2")
         f.agree()
         fr.start()
         sees(lu)

@@ -56,7 +56,7 @@ def test_every_code_has_a_text():
     for codes, files in ((re.findall(r'REFUSAL\(\s*"([^"]+)"', sources), "*.js"),
                          (re.findall(r'ALARM\(\s*"([^"]+)"', sources), "alarm_texts.js"),
                          (causes, "explanation_texts.js")):
-        known = re.findall(r'"([a-z-]+)": (?:_\(|\(count\)|\[)', read("client/web/page/" + files))
+        known = re.findall(r'"([a-z-]+)": (?:_\(|\(count[,)]|\[)', read("client/web/page/" + files))
         check(len(codes) > 20, "the codes are found")
         check(set(codes) <= set(known), "%s lacks %s" % (files, set(codes) - set(known)))
     rows = re.findall(r'{ "([^"]+)", \.level', read("daemon/control/diagnosis/alarm_code.c"))

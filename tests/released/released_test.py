@@ -111,7 +111,9 @@ def goes_on(f, node, before):
     result = node.add(name="Written by today's daemon", country="FR")
     check(result["ok"] and result["seq"] == seq + 1,
           "%s stood at %d and goes on with %s" % (node.code, seq, result))
-    check(node.feeds()[node.code][:2] == (epoch, seq + 1), "epoch and seq of " + node.code)
+    last = seq + 1 + (node is not f.hq)  # a chapter then publishes its settings
+    wait_until(lambda: node.feeds()[node.code][:2] == (epoch, last), MENDED,
+               "epoch and seq of " + node.code)
 
 
 def test_goes_on():

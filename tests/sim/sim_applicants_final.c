@@ -175,8 +175,8 @@ static const char *unsettled_chapter(const struct sim_applicant *applicant, int 
                : NULL;
 }
 
-/* Several losses can take every copy of HQ's change, and leave only its effect at a chapter.  HQ
- * must then have the alarm, unless nothing could show it that it was rolled back. */
+/* Several losses can take every copy of HQ's change, and leave only its effect at a chapter.
+ * HQ must then have the alarm, unless nothing could show it that it was rolled back. */
 static bool is_beyond_repair(const struct sim_applicant *applicant)
 {
     const struct sim_member *record = &applicant->at[0];

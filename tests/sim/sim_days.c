@@ -207,8 +207,9 @@ static bool is_true_after_loss(const struct origins_day *own, const struct tally
     return !own->knew_days || own->cut_off || is_true(record, &own->truth);
 }
 
-/* After midnight, note the figures with which a node starts, ends a recovery or takes up surplus.
- * After a second loss it may learn of the date only later, and the tally states its time. */
+/* After midnight, note the figures with which a node starts, ends a recovery or takes up
+ * surplus.  After a second loss it may learn of the date only later, and the tally states its
+ * time. */
 static void note_recount(int index, int day)
 {
     const struct sim_node *sim = &world.nodes[index];

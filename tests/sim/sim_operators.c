@@ -276,7 +276,8 @@ static bool send_theft(int a, int b, const struct sign_key *key, struct feed_mar
     const struct node_feed *held = node->feeds->list[feeds_find(node, world.nodes[a].code)];
     struct mp_writer writer;
 
-    /* A thief cannot know how a stored sum is damaged, and so cannot sign a head that fits it. */
+    /* A thief cannot know how a stored sum is damaged, and so cannot sign a head that fits
+     * it. */
     if (world.nodes[b].seen[a].damaged == held->stored.tier[0].generation ||
         held->replica.feed.tier[0].seq == 0 || held->replica.feed.freeze != FREEZE_NONE ||
         store_begin_read(node->turn->store, &txn) != OK ||

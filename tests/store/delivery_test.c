@@ -108,6 +108,7 @@ static void test_why(void **state)
     monotonic_ms += SIGN_WAIT_MS;
     enrol(hq, "fr", CHAPTER_ENROLLED);
     hq->node->self->is_hq = false;
+    turns(hq, 1); /* a chapter publishes its settings */
     hq_has(hq, feeds_own_mark(hq->node)->seq);
     add_members(hq, 1);
     monotonic_ms += 60000;

@@ -234,7 +234,8 @@ static enum status walk_feed(struct log *log, uint32_t index)
             break;
         log->visits++;
         log->after[index] = change.seq;
-        if ((change.tiers & TIERS_FEDERATION))
+        if ((change.tiers & TIERS_FEDERATION) && change.type != RECORD_LOCAL_SETTINGS &&
+            change.type != RECORD_REVOCATION)
             status = take(log, index, &change, &recent);
     }
     if (status == NOT_FOUND && log->after[index] < mark->seq)
