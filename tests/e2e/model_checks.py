@@ -118,8 +118,9 @@ def compare_endings(w):
         for person in w.model.people:
             if own := person.at.get(code):
                 at_hq = w.model.ended_meanwhile.pop((person, code), None)
-                if at_hq and own.ended and text(at_hq) <= found.get(person.name, "") < text(own.ended):
-                    own.ended = datetime.date.fromisoformat(found[person.name])
+                ended = found.get(person.name, "")
+                if at_hq and own.ended and text(at_hq) <= ended < text(own.ended):
+                    own.ended = datetime.date.fromisoformat(ended)
                 if own.ended and person in w.model.redated and person.name in found:
                     terms = (other.expires for other in person.at.values() if other.expires)
                     own.ended = max(min([own.ended, *terms]),

@@ -153,7 +153,7 @@ def test_hq_writes_before_it_notices_its_rollback():
         recover(hq)
         revoked.expect(503, "GET", "/members")
         fr.start()
-        until(f, lambda: {*members(hq)} == {"Zoe Li", "Omar Noel", "Eva Early"}, "both histories meet")
+        until(f, lambda: {*members(hq)} == {"Zoe Li", "Omar Noel", "Eva Early"}, "all are back")
         revoked.expect(401, "GET", "/members")
         found = settings(hq)
         check(found["retention"] == 5 and ("country", "hq") in [
