@@ -213,8 +213,9 @@ static bool may_drop(const struct sim_node *sim, int origin, const struct feed_m
         return sim->seen[origin].frozen || world.forked[origin] ||
                (sim_lies(origin) && world.tainted[origin]) ||
                world.rekeyed[origin] + (place != NULL && place->entry.custody) > 1 ||
-               (world.restored[0] && world.rekeyed[origin]);
-    return sim_is_forged(held) || held->epoch <= world.hq_epoch_given_up;
+               (world.restored[0] && (world.rekeyed[origin] || world.has_former_key[origin]));
+    return sim_is_forged(held) || held->epoch <= world.hq_epoch_given_up ||
+           (world.restored[0] && world.forked[0] && held->epoch < world.hq_epoch_opened);
 }
 
 static void check_feed_in_memory(struct sim_node *sim, const struct node_feed *held)
