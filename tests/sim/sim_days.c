@@ -49,6 +49,7 @@ static struct {
     int evenings;
     int64_t midnight_ms[SIM_DAYS];
     bool cheats[SIM_NODES_MAX];
+    bool was_linked[SIM_NODES_MAX];  /* with HQ, after its last turn */
     uint64_t commits[SIM_NODES_MAX]; /* when it was last looked at */
     int64_t beat_at_ms;              /* of HQ's newest heartbeat */
     bool beat_in_doubt;
@@ -258,8 +259,11 @@ static void check_own(int index, int day)
         if (memcmp(record.tally.key, node->self->identity.sign.public_key, KEY_SIZE) != 0 &&
             node->turn->counters.reissued != 0)
             sim_fail("%s puts a tally of a former key again", sim->code);
-        /* A chapter hangs up at the end of the turn in which it learns of HQ's new key. */
+        /* A chapter hangs up at the end of the turn in which it learns of HQ's new key.
+         * It also does if HQ's roster entry brings that key, or a thief's changes. */
         if (node->turn->counters.reissued == 0 && !is_linked_with_hq(node) &&
+            !(days.was_linked[index] &&
+              (world.hits[FAULT_REPLACE] != 0 || world.thief_signed)) &&
             sim->hq_serial == node->hq_connection->stated.serial)
             sim_fail("%s signs a tally, and does not hear HQ", sim->code);
     }
@@ -363,6 +367,7 @@ void sim_days_check(int index)
             check_held(index, origin, day);
     }
     days.commits[index] = commits;
+    days.was_linked[index] = is_linked_with_hq(node);
     store_abort(&node->turn->txn);
 }
 

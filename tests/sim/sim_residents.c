@@ -437,7 +437,8 @@ static bool is_reported_lost(const struct sim_resident *resident)
             return (resident->relocated && (resident->homes & residents.views[0].dissolved)) ||
                    has_several((resident->homes | resident->destination) &
                                (restored_nodes() | residents.views[0].revoked));
-    return false;
+    /* HQ's new keys may have voided the arrival, like any other change that it lacked. */
+    return world.hq_gave_up && (resident->destination & 1) && sim_reports_loss(0);
 }
 
 static void check_erased(const struct sim_resident *resident, unsigned feeds)
