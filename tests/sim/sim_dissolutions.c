@@ -489,6 +489,11 @@ static void find_offers_in(struct store_txn *txn, const struct node *node,
     while (store_cursor_next(&cursor, &row) == OK && offers->count < OFFERS_MAX) {
         if (row.type != RECORD_TRANSFER || !transfer_read(&row, held->stored.origin, &transfer))
             continue;
+        /* The answer to a void offer stays until HQ's feed has passed that offer's number. */
+        if (world.hq_gave_up && transfer.state == TRANSFER_ARRIVED &&
+            strcmp(transfer.from, "hq") == 0 &&
+            transfer.answers > world.nodes[0].seen[0].mark[TIER_FEDERATION].seq)
+            continue;
         /* A request for lost fields (R24.16) is no offer.  The final checks look at its
          * result. */
         transfer_new_member(&transfer, member);
