@@ -5,6 +5,7 @@
 #include "daemon/erasure/former_rule.h"
 #include "daemon/erasure/history_expiry.h"
 #include "daemon/erasure/purge.h"
+#include "daemon/gate/uncertain.h"
 #include "daemon/hq/invitation.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/lapse.h"
@@ -85,7 +86,7 @@ void daily_turn(struct node *node)
     if (!done_today(node, today) && !jobs_have(node, &job_lapse)) {
         if ((node->self->is_hq && invitation_sweep(node) != OK) ||
             horizon_mark_day(node, today) != OK || imports_forget_old(node) != OK ||
-            reviews_forget_old(node) != OK ||
+            reviews_forget_old(node) != OK || uncertain_forget_old(node) != OK ||
             lapse_begin(node, (struct lapse_order){ 0 }, NULL, NULL) != OK)
             return;
     }

@@ -2,19 +2,25 @@
 /* uncertain.c - Store "uncertain.<id>" -> [epoch, kept, lost, read, settled...]. */
 #include "daemon/gate/uncertain.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/own/write.h"
+#include "daemon/records/restored.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/date.h"
 #include "proto/members/application.h"
 #include "proto/record.h"
 
 #include <endian.h>
 #include <sodium.h>
+
+#define KEPT_S (180 * DATE_SECONDS) /* for chapters that are switched off */
 
 static const char *key_of(const uint8_t id[ID_SIZE], char out[META_NAME_SIZE])
 {
@@ -137,14 +143,16 @@ enum status uncertain_note(struct node *node, const struct write_op *op,
     return uncertain_put(node, id, note);
 }
 
-enum status uncertain_forget_gone(struct node *node)
+enum status uncertain_forget_old(struct node *node)
 {
+    const bool is_old = today_trusted_s(node) > restored_get(node).time_s + KEPT_S;
+    struct slice values[TIERS_ALL];
     uint8_t id[ID_SIZE] = { 0 };
-    struct change row;
     enum status status = OK;
 
     while (status == OK && uncertain_next(node, id))
-        if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, id, &row))
+        if (!typed_records_get_member(node, id, values) ||
+            (is_old && history_text(values, "name").size != 0))
             status = uncertain_end(node, id);
-    return status;
+    return turn_check(node, status);
 }

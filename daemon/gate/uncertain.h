@@ -38,7 +38,7 @@ bool uncertain_is_settled(const struct uncertain *note, struct slice field);
 /* Follow the change that the gate has just stored. */
 enum status uncertain_note(struct node *node, const struct write_op *op,
                            const uint8_t id[ID_SIZE]) MUST_CHECK;
-/* Delete the notes of members whom a recovery has not brought back. */
-enum status uncertain_forget_gone(struct node *node) MUST_CHECK;
+/* Delete the notes of members who are gone, and old notes of members who have a name. */
+enum status uncertain_forget_old(struct node *node) MUST_CHECK;
 
 #endif

@@ -324,8 +324,9 @@ enum status retained_last_shared(struct node *node, uint32_t generation,
         struct store_row row;
 
         status = store_get_row(&node->turn->txn, was->generation, now.id, &row);
-        if (status == OK && (row.tiers & TIERS_FEDERATION) &&
-            row.seq[TIER_FEDERATION] == now.seq &&
+        /* Two histories can write the same empty record or tombstone by chance. */
+        if (status == OK && (now.seq == 1 || now.value[TIER_FEDERATION].size > 1) &&
+            (row.tiers & TIERS_FEDERATION) && row.seq[TIER_FEDERATION] == now.seq &&
             slice_equal(row.value[TIER_FEDERATION], now.value[TIER_FEDERATION]))
             *out_seq = now.seq;
         if (status == NOT_FOUND)

@@ -15,8 +15,7 @@ struct node;
 struct store_txn;
 
 struct recovery {
-    uint64_t
-        copy_s; /* when this directory was last in use before the present start or recovery */
+    uint64_t copy_s;           /* the date of this directory, in case it is an old copy */
     int64_t ask_at_ms;         /* when to ask HQ next */
     uint64_t waiting_instance; /* the instance that HQ last answered by waiting for the head */
 };

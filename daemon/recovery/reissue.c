@@ -306,9 +306,9 @@ static enum status judge_surplus(struct node *node, const struct change *row,
         return OK;
     const int rank = out->held ? retained_compare_rank(row, &out->row) : 0;
 
+    /* These are never removed or replaced. */
     if (row->type == RECORD_TALLY || row->type == RECORD_SHARE ||
-        row->type == RECORD_REVOCATION) /* never removed or replaced */
-
+        row->type == RECORD_REVOCATION)
         out->verdict = out->held ? SURPLUS_NONE : SURPLUS_REISSUE;
     else if (!out->held && out->former.epoch == 0 && outlasts_horizon(node, row, state))
         out->verdict = SURPLUS_REISSUE;
@@ -405,7 +405,6 @@ static enum status look_at(struct node *node, const struct change *row,
     case SURPLUS_NOTED:
         if ((status = note_uncertain(node, row, &outlook)) != OK)
             return status;
-
         return remember(node, row, state->epoch, &outlook, outlook.former.put_seq);
     case SURPLUS_REISSUE:
         return reissue_row(node, row, state, &outlook);

@@ -354,7 +354,7 @@ enum status rejoin_begin(struct node *node, uint64_t copy_s)
     if (status == OK)
         status = rejoin.federation != 0 ? rejoin_rows(&rejoin) : leave_hq(&rejoin);
     if (status == OK)
-        status = uncertain_forget_gone(node);
+        status = uncertain_forget_old(node);
     if (status == OK)
         status = settings_recover(node);
     if (status == OK && node->self->is_hq)
