@@ -213,7 +213,9 @@ static void answer_token(struct web *web, const struct http_request *request, co
     }
     free(out->body);
     if (out->code != 401) { /* the link may still be valid */
-        http_say(out, 502, _("the chapterd service is not responding"));
+        http_say(out, out->code == 503 ? 503 : 502,
+                 out->code == 503 ? _("links do not work until this computer has caught up")
+                                  : _("the chapterd service is not responding"));
         return;
     }
     answer_file(web, request, out);

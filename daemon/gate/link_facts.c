@@ -156,6 +156,16 @@ enum member_status link_facts_status(const struct change *record, const struct c
     layers_edit(&layers, "kind")->hq = history_text(at_hq, "kind");
     if (!state.known || !link_facts_is_ahead(record, member))
         layers_edit(&layers, "expires")->hq = history_text(at_hq, "expires");
+    /* HQ may count late, when the chapter has already lapsed a member whose term ran then. */
+    struct layer_field *answer = layers_edit(&layers, "status");
+    uint64_t updated_s = 0;
+    int32_t end;
+
+    if (slice_is_text(answer->own, "lapsed") &&
+        date_parse(layers_get(&layers, "expires").own, &end) &&
+        mp_map_get_uint(values[TIER_FEDERATION], "updated", &updated_s) &&
+        (int64_t)(updated_s / DATE_SECONDS) > end + year_grace(year))
+        answer->own = slice_of_text("active");
     const struct link_outcome outcome =
         link_derive(&layers, (struct link_state){ .known = true }, &terms);
 

@@ -2,6 +2,7 @@
 /* year.c - Read the membership year, and compute with days of the year. */
 #include "daemon/own/year.h"
 #include "daemon/own/tiers.h"
+#include "daemon/records/restored.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
@@ -109,6 +110,11 @@ void year_load(struct node *node, struct store_txn *txn)
 enum status year_settings(struct node *node, struct year_settings *out_own)
 {
     year_load(node, turn_read(node));
+    /* End dates that no other node holds have gone back, and may lack renewals. */
+    if (feeds_own_mark(node)->epoch > 1 &&
+        tiers_of_field(node->tier_config, slice_of_text("expires"), false) >=
+            (node->self->is_hq ? TIER_HQ : TIER_CHAPTER))
+        node->year->unconfirmed |= restored_is_recent(node, restored_get(node).went_back_s);
     return read_own(node, turn_read(node), out_own);
 }
 

@@ -25,7 +25,7 @@ struct year {
     int32_t ends;       /* a day of the year; 0: memberships have no common end */
     int32_t grace_days; /* or YEAR_NO_GRACE */
     enum fee fee;
-    bool unconfirmed; /* a recovery may have lost the settings, so every lapse waits (R26.8) */
+    bool unconfirmed; /* every lapse waits, because settings or end dates may be outdated */
     bool inherited;   /* `ends` is that of HQ */
 };
 

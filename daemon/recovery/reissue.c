@@ -166,6 +166,24 @@ static enum status drop_private(struct node *node, const struct change *row)
     return store_put_private(&node->turn->txn, row->id, SLICE_NONE);
 }
 
+/* Keep the values that this node's old state shared, and that have become private since. */
+static enum status keep_withdrawn(struct node *node, const struct change *row)
+{
+    uint8_t buffers[TIERS_ALL][RECORD_SIZE_MAX];
+    struct slice values[TIERS_ALL];
+    struct slice narrowed[TIERS_ALL];
+
+    if (node->tier_config->count == 0 || !typed_records_get_member(node, row->id, values))
+        return OK;
+    FOR_TIERS (tier, TIERS_BOTH)
+        values[tier] = row->tiers & 1u << tier ? row->value[tier] : SLICE_NONE;
+    const enum status status = tiers_narrow(node->tier_config, values, buffers, narrowed);
+
+    return status != OK || slice_equal(narrowed[TIER_CHAPTER], values[TIER_CHAPTER])
+               ? status
+               : store_put_private(&node->turn->txn, row->id, narrowed[TIER_CHAPTER]);
+}
+
 /* --- deciding ----------------------------------------------------------------------------- */
 
 /* The decision about an offered row, by R21.24, and by R21.27 for this node's own states.
@@ -388,7 +406,8 @@ static enum status look_at(struct node *node, const struct change *row,
         return settings_merge(node, row);
     if ((state->flags & RETAINED_OWN) &&
         ((status = note_gone(node, row)) != OK || (status = erased_recall(node, row)) != OK ||
-         (status = drop_private(node, row)) != OK))
+         (status = drop_private(node, row)) != OK ||
+         (status = keep_withdrawn(node, row)) != OK))
         return status;
     if (has_left_since(node, row, state))
         return store_put_private(&node->turn->txn, row->id, SLICE_NONE);

@@ -78,6 +78,8 @@ class Loss:
         status = self.node.status()
         w.lost_rolls = {(self.code, alarm["values"]["date"]) for alarm in status["alarms"]
                         if alarm["code"] == "roll-lost"}
+        # With the history, the day on which a membership ended can be lost.
+        w.model.redated.update(p for p in w.model.people if self.code in p.at)
         told = restores.alarm(self.node, "fields-lost")["text"]
         for person in w.model.people:
             key = w.ids[self.code].get(person.name)

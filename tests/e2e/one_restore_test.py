@@ -29,10 +29,13 @@ def test_settings_and_revocations():
     with Dated() as f, api_of(fr := f.join("fr")) as revoked:
         kept = Api(revoked.page, new_token(fr, "shop", "read"))
         fr.add(name="Old Member", status="left", expires="2030-06-23")
+        paid = fr.add(name="Paul Martin", email="paul@example.org", expires="2031-06-21")["id"]
         fr.ctl("tiers", "preset", "minimal")
         save(fr)
         fr.ctl("web", "token", "revoke", "crm")
         fr.ctl("tiers", "preset", "default")
+        fr.ctl("tiers", "set", "email=chapter", "expires=chapter")
+        fr.ctl("members", "edit", paid, "expires=2032-06-21")
         fr.ctl("retention", "set", "1")
         fr.ctl("keys", "backup")
         fr.ctl("source", "set", write_list(f, ("Ida Graf", "2033-01-31")))
@@ -54,6 +57,9 @@ def test_settings_and_revocations():
         f.pass_to("2031-06-25 12:00")
         f.pass_a_day()
         check(alarm(fr, "retention-paused") and "Old Member" in members(fr), "no pause")
+        shown = fr.json("members", "show", paid)
+        check([shown.get(name) for name in ("email", "expires", "status")]
+              == ["paul@example.org", "2031-06-21", "active"], shown)
         f.pass_to("2031-06-29 12:00")
         f.pass_a_day()
         until(f, lambda: "Old Member" not in members(fr), "the retention rule resumes")
@@ -120,12 +126,15 @@ def test_hq_reads_its_people_back():
         check(found["Omar Noel"]["applies_to"] == "lu fr", found)
         told = alarm(hq, "fields-lost")
         check(told["values"]["count"] == 1 and alone in told["text"], told)
-        f.signed("2031-07-01")
+        review = {row["chapter"]: row["reasons"] for row in f.signed("2031-07-01")["review"]}
+        check(review["hq"] == ["restored"], review)
         hq.ask("days.close", date="2031-07-01")
         check(hq.json("roll", "quorum", "2031-07-01", "1/2")["voters"] == 2, "the student votes")
         path = write_list(f, ("Zoe Petit", "2033-01-31"))
-        asked = hq.ctl("import", path, "--apply", check=False)
-        check(asked[0] == 1 and "accept = restored-nameless " in asked[1] + asked[2], asked)
+        for _ in "without a name", "without an address":
+            asked = hq.ctl("import", path, "--apply", check=False)
+            check(asked[0] == 1 and "accept = restored-nameless " in asked[1] + asked[2], asked)
+            hq.ctl("members", "edit", alone, "name=Zoe Petit")
         hq.ctl("members", "remove", alone)
         hq.ctl("import", path, "--apply")
         check(sorted(members(hq)) == ["Ida Graf", "Omar Noel", "Zoe Petit"], members(hq))

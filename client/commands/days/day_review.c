@@ -27,6 +27,7 @@ static const char *why_of(const json_t *row, char out[WHY_SIZE])
                                               { "stale-list", "list not read" },
                                               { "open-question",
                                                 "open question about its list" },
+                                              { "restored", "counted right after a restore" },
                                               { "no-classes", "no classes" },
                                               { "classes-differ", "differs from HQ's count" },
                                               { "signed-two", "signed two counts" },

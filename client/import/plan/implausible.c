@@ -277,9 +277,9 @@ static void ask_restored(struct import *import)
 
     if (import->nameless != 0 && counts->added != 0 && is_open(import, "restored-nameless")) {
         questions_add(&import->questions, "restored-nameless", SLICE_NONE,
-                      "A restore has left members without a name, and the file may add the "
-                      "same people again. Enter their names first, or remove them if the file "
-                      "has them. Members without a name: %" PRIu64
+                      "A restore has left members without a name or an e-mail address, and the "
+                      "file may add the same people again. Enter both first, or remove those "
+                      "members if the file has them. Members concerned: %" PRIu64
                       ". Are the new people in the file different people?",
                       import->nameless);
         questions_choice_accept(&import->questions, N_("Yes, import the file as it is"));

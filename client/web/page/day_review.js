@@ -22,6 +22,7 @@ const reasons = {
     "not-here": _("The count that headquarters accepted has not arrived here."),
     "left-out": _("The count of headquarters is used instead."),
     "stale-list": _("Its scheduled import was not up to date."),
+    "restored": _("It counted right after a restore, so some classes or chapters may be outdated."),
     "open-question": _("Its list had an open question about who counts."),
     "no-classes": _("Its count has no classes."),
     "classes-differ": _("Headquarters counted differently, from the changes that it had received."),

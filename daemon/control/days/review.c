@@ -14,6 +14,7 @@
 #include "daemon/governance/offices.h"
 #include "daemon/own/id_table.h"
 #include "daemon/records/calendar.h"
+#include "daemon/records/restored.h"
 #include "daemon/sync/list_reports.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -30,7 +31,7 @@
 
 struct row {
     const char *code;
-    const char *reasons[7];
+    const char *reasons[9];
     size_t reason_count;
     bool doubts_all; /* a reason puts all the chapter's members in doubt */
     uint64_t list_read_s;
@@ -212,6 +213,12 @@ static void add_reasons(const struct review *review, const struct tally_record *
     add_reason(row,
                is_chapters && record->tally.at >= (uint64_t)date_midnight(terms->date) + LATE_S,
                "counted-late");
+    /* A count that was due at the recovery came before the operator could repair anything. */
+    add_reason(row,
+               node->self->is_hq && !bill_applies_to(row->code) && restored_get(node).missed &&
+                   record->tally.at >= restored_get(node).went_back_s &&
+                   (uint64_t)date_midnight(terms->date) <= restored_get(node).went_back_s,
+               "restored");
     row->doubts_all = row->reason_count != 0;
     add_reason(row, differs, "classes-differ");
     if (differs && !row->doubts_all)

@@ -131,7 +131,7 @@ static void about_lapses(const struct node *node, struct listing *alarms)
 {
     const uint64_t asked = node->lapse->asked;
 
-    if (asked == 0 || node->tier_config->unconfirmed)
+    if (asked == 0 || year_of(node).unconfirmed)
         return;
     alarm_add(
         alarms, ALARM("lapses-waiting", .count = asked),

@@ -8,6 +8,7 @@
 #include "daemon/own/history.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/own/year.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/list_source.h"
 #include "daemon/records/restored.h"
@@ -42,7 +43,13 @@ static struct doubts find_doubts(struct node *node)
             continue;
         const bool is_nameless = history_text(values, "name").size == 0;
 
-        doubts.nameless += is_nameless && !ended_is_former(values[TIER_FEDERATION]);
+        /* A name alone does not let an import recognize the person. */
+        const bool lacks_address = history_text(values, "email").size == 0 &&
+                                   uncertain_is_settled(&note, slice_of_text("name")) &&
+                                   restored_is_recent(node, restored_get(node).went_back_s);
+
+        doubts.nameless +=
+            (is_nameless || lacks_address) && !ended_is_former(values[TIER_FEDERATION]);
         uuid_format(id, text);
         /* No chapter hears of a new application until the person is active. */
         if ((note.read == 0 || is_nameless ||
@@ -71,7 +78,7 @@ static void add_restore(struct node *node, bool is_alarm, struct listing *list)
 {
     const struct restored report = restored_get(node);
     char date[DATE_TEXT_SIZE] = "";
-    char members[sizeof(struct doubts) + 256] = "";
+    char members[sizeof(struct doubts) + 512] = "";
 
     if (!restored_is_recent(node, report.went_back_s) || is_alarm != (report.missed != 0))
         return;
@@ -79,6 +86,14 @@ static void add_restore(struct node *node, bool is_alarm, struct listing *list)
 
     if (report.copy_s != 0)
         (void)date_format((int32_t)(report.copy_s / DATE_SECONDS), date);
+    if (year_of(node).unconfirmed && !node->tier_config->unconfirmed)
+        text_add(members, sizeof members,
+                 " End dates are private here, so lapses wait for a week, or for chapterctl "
+                 "members lapse --confirm.");
+    if (node->self->is_hq && is_alarm)
+        text_add(
+            members, sizeof members,
+            " Chapters that are offline may have newer values, which come back with them.");
     if (doubts.count != 0)
         text_add(members, sizeof members,
                  " The name, e-mail address, language, class, unsubscription%s may be outdated "
@@ -117,7 +132,7 @@ static void add_unconfirmed(const struct node *node, struct listing *alarms)
                   "the settings may be outdated, because versions before 1.5.0 kept no copy of "
                   "them. Until you confirm them, nobody lapses, new values are not shared, and "
                   "links and tokens do not work. Check chapterctl members year, tiers list, "
-                  "web list and web token list.");
+                  "keys show, web list and web token list.");
 }
 
 /* --- rolls -------------------------------------------------------------------------------- */
