@@ -12,7 +12,6 @@
 #include "daemon/own/history.h"
 #include "daemon/own/tiers.h"
 #include "daemon/records/classes.h"
-#include "daemon/records/erased.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -133,9 +132,6 @@ bool layered_open(struct node *node, struct write_op *op, struct write_result *r
     op->again |=
         name.size != 0 && person_same_name(name, layers_get(&layers, "name").hq) &&
         (email.old.size == 0 || slice_equal(email.text, layers_get(&layers, "email").hq));
-    op->again |=
-        op->source == FROM_UNDO &&
-        erased_was_before(node, ERASED_EMAIL, email.text, link_state_of(op->fields).applied_s);
     if (op->source == FROM_RESENT || op->source == FROM_PUT_RESENT)
         ignore_repeated(node, &layers);
     else if (policy_is_listed(op) && !policy_may_link(op))

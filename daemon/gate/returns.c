@@ -324,8 +324,8 @@ static bool is_outdated(const struct search *search, const struct gone_note *not
            find_destination(search, id, chapter) == NOT_FOUND;
 }
 
-/* Check whether the record that comes back was still a member after the latest erasure.  It is
- * then a relative's, or that of someone who has rejoined. */
+/* Check whether the record that comes back was still a member after the latest erasure, or
+ * after that of its address.  It is then a relative's, or that of someone who has rejoined. */
 static bool outlasted_erasures(struct node *node, const struct write_op *op)
 {
     struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_ERASURE);
@@ -335,7 +335,9 @@ static bool outlasted_erasures(struct node *node, const struct write_op *op)
     while (typed_records_next(&records, &record))
         if (!(outlasted = record.seq < op->removed_seq))
             break;
-    return outlasted;
+    return outlasted || (op->present_s != 0 &&
+                         erased_was_before(node, ERASED_EMAIL, mp_map_text(op->fields, "email"),
+                                           op->present_s));
 }
 
 /* Check whether a retention rule erased the person, and get FACT_TERM.  An older version does

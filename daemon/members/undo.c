@@ -519,6 +519,7 @@ static enum status put_member_back(struct node *node, struct removal *removal, c
     }
     op.fields = mp_writer_bytes(&writer);
     op.removed_seq = entry.seq;
+    (void)mp_map_get_uint(entry.before[TIER_FEDERATION], "updated", &op.present_s);
     op.again = removal->by_transfer;
     return gate_apply(node, &op, who, out_result);
 }

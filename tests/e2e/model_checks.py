@@ -87,7 +87,6 @@ def compare_list(w, code, wanted, reader):
               [{field: row.get(field) for field in fields} for row in found.get(name, [])],
               [wanted[name]] if name in wanted else [], [name])
     w.ids[code] = {name: row["id"] for name, (row,) in found.items()}
-    w.results["members of " + code] = {name: row["status"] for name, (row,) in found.items()}
 
 
 def expected_list(w, code):

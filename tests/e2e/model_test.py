@@ -19,6 +19,7 @@ import os
 
 import model_checks as checks
 import restores
+from control import rows
 from dated import Dated
 from federation import main
 from membership_model import DAY, HQ
@@ -139,6 +140,10 @@ class History:
             self.step(days)
         checks.equal("steps of the loss that never came", self.loss.moments, {})
         self.w.results["settings"] = restores.settings(self.loss.node)
+        for code in self.w.online():  # before the retention rule, whose periods the alarm names
+            self.w.results["members of " + code] = {
+                row["name"]: row["status"]
+                for row in rows(self.w.f.nodes[code].control, chapter=code)}
         for code in self.random.sample(self.w.online(), len(self.w.online())):
             self.play([lambda: self.actions.set_retention(code)])
         checks.compare_people(self.w, reader=HQ)

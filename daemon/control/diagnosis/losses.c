@@ -102,24 +102,24 @@ static void add_restore(struct node *node, bool is_alarm, struct listing *list)
                  (unsigned long long)doubts.count,
                  words_plural(doubts.count, "member", "members"), doubts.ids,
                  doubts.count > RECOVERED_IDS_MAX ? " ..." : "");
-    alarm_add(list,
-              ALARM("fields-lost", .count = doubts.count, .date = date[0] != '\0' ? date : NULL,
-                    .mild = !is_alarm),
-              "chapterctl import FILE   (with your latest spreadsheet, then make a backup)",
-              "this node %s%s. Shared data has come back, but later changes that only this "
-              "node held are lost. That concerns the private fields of any member (usually "
-              "member number, city, phone, notes and custom fields), the history, answers to "
-              "imports, %spersonal links and API tokens.%s%s%s",
-              date[0] != '\0' ? "went back to its state of "
-                              : "has lost its former data directory",
-              date, node->self->is_hq ? "invitations, " : "",
-              report.lost_source && node->list_source->every_s == 0
-                  ? " The scheduled import is lost too, so run chapterctl source set again."
-                  : "",
-              report.forgotten ? " An import could add erased people again, so delete them "
-                                 "from the spreadsheet first."
-                               : "",
-              members);
+    alarm_add(
+        list,
+        ALARM("fields-lost", .count = doubts.count, .date = date[0] != '\0' ? date : NULL,
+              .mild = !is_alarm),
+        "chapterctl import FILE   (with your latest spreadsheet, then make a backup)",
+        "this node %s%s. Shared data has come back, but later changes that only this node held "
+        "are lost. That concerns the private fields of any member (usually member number, "
+        "city, phone, notes and custom fields), the history (so retention periods may start "
+        "later), answers to imports, %spersonal links and API tokens.%s%s%s",
+        date[0] != '\0' ? "went back to its state of " : "has lost its former data directory",
+        date, node->self->is_hq ? "invitations, " : "",
+        report.lost_source && node->list_source->every_s == 0
+            ? " The scheduled import is lost too, so run chapterctl source set again."
+            : "",
+        report.forgotten ? " An import could add erased people again, so delete them from the "
+                           "spreadsheet first."
+                         : "",
+        members);
 }
 
 static void add_unconfirmed(const struct node *node, struct listing *alarms)
@@ -153,11 +153,11 @@ static void add_lost_rolls(struct node *node, bool is_alarm, struct listing *lis
         if (roll_custody_of(node, &calendar->list[i]) != ROLL_LOST)
             continue;
         alarm_add(list, ALARM("roll-lost", .date = date, .mild = !is_alarm),
-                  "restore a backup that was made after the count, if you have one. "
-                  "Otherwise tell the organizers of the election.",
-                  "the voter roll of %s is lost. No other node has a copy, so this node "
-                  "cannot list the voters or make proofs for them. The signed count and "
-                  "the proofs that were already handed out remain valid.",
+                  "restore a backup that was made after the count, if you have one. Otherwise "
+                  "tell the organizers of the election.",
+                  "the voter roll of %s is lost. No other node has a copy, so this node cannot "
+                  "list the voters or make proofs for them. The signed count and the proofs "
+                  "that were already handed out remain valid.",
                   date_format(calendar->list[i].date, date));
     }
 }
@@ -174,8 +174,8 @@ void losses_add_notices(struct node *node, struct listing *notices)
         return;
     alarm_add(notices, ALARM("roll-unsaved", .date = date),
               "chapterctl backup FILE   (then copy the file to another machine)",
-              "the voter roll of %s needs a backup. No other node has a copy, and this "
-              "node has no record of a backup that contains it.",
+              "the voter roll of %s needs a backup. No other node has a copy, and this node "
+              "has no record of a backup that contains it.",
               date_format(unsaved, date));
 }
 
