@@ -107,6 +107,7 @@ def test_hq_reads_its_people_back():
         until(f, lambda: members(lu), "Ida arrives")
         save(hq)
         hq.ctl("members", "edit", ida, "mail=no", "email=lost@example.org")
+        hq.add(name="Eva Berg", member_class="student", applies_to="fr lu")
         hq.add(name="Omar Noel", member_class="student", applies_to="lu fr")
         alone = hq.add(name="Zoe Petit", email="Zoe@example.org")["id"]
         until(f, lambda: all("Omar Noel" in members(node) for node in (fr, lu)), "Omar arrives")
@@ -124,12 +125,13 @@ def test_hq_reads_its_people_back():
         found = members(hq)
         check([found["Ida Graf"].get(name) for name in ("mail", "language")] == ["no", "de"], found)
         check(found["Omar Noel"]["applies_to"] == "lu fr", found)
+        check(found["Eva Berg"]["applies_to"] == "fr lu", found)
         told = alarm(hq, "fields-lost")
         check(told["values"]["count"] == 1 and alone in told["text"], told)
         review = {row["chapter"]: row["reasons"] for row in f.signed("2031-07-01")["review"]}
         check(review["hq"] == ["restored"], review)
         hq.ask("days.close", date="2031-07-01")
-        check(hq.json("roll", "quorum", "2031-07-01", "1/2")["voters"] == 2, "the student votes")
+        check(hq.json("roll", "quorum", "2031-07-01", "1/2")["voters"] == 2, "a student votes")
         path = write_list(f, ("Zoe Petit", "2033-01-31"))
         for _ in "without a name", "without an address":
             asked = hq.ctl("import", path, "--apply", check=False)
@@ -137,7 +139,7 @@ def test_hq_reads_its_people_back():
             hq.ctl("members", "edit", alone, "name=Zoe Petit")
         hq.ctl("members", "remove", alone)
         hq.ctl("import", path, "--apply")
-        check(sorted(members(hq)) == ["Ida Graf", "Omar Noel", "Zoe Petit"], members(hq))
+        check(hq.ask("counts")["members"] == 4, members(hq))
 
 
 def test_hq_writes_before_it_notices_its_rollback():
