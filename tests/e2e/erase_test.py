@@ -8,6 +8,7 @@ import shutil
 import time
 import uuid
 
+from dated import Dated
 from federation import CLEARED, MENDED, Federation, check, main, wait_until
 from proxy import Proxied
 
@@ -231,8 +232,9 @@ def test_many_removals():
 
 
 def test_compact():
-    with Federation() as f:
+    with Dated() as f:
         fr = f.join("fr")
+        f.hurry_to(f.now() + 6)  # the daily work must not write between two measurements
         results = fr.apply([{"op": "put", "fields": {"name": "N %d" % n, "notes": "x" * 1000}}
                             for n in range(3000)])
         fr.apply([{"op": "remove", "id": r["id"]} for r in results])

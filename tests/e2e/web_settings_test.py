@@ -159,11 +159,11 @@ def test_handover():
         shutil.rmtree(fr.dir)
         f.daemon("restore", backup, "--dir", fr.dir, "--identity", "-", stdin=key)
         fr.start()
+        wait_until(lambda: fr.status()["node"]["state"] == "ok", 60, "HQ accepts the move")
         with browser_of(fr) as browser:
             sign_in(browser, "http://%s/#/?token=%s" % (browser.host, token))
             browser.sees("footer", "Signed in as Marie")
             browser.sees("#handover", "beside your own name")
-            wait_until(lambda: fr.status()["node"]["state"] == "ok", 60, "HQ accepts the move")
             check(fr.add(name="Bob")["ok"], "the chapter can be edited again")
 
 
