@@ -40,6 +40,9 @@ struct reading {
 
 #define DROPPED UINT_MAX
 
+/* Among chapters of equal rank, the home comes first, and one that only HQ names comes last. */
+enum { TIE_HOME, TIE_LINKED, TIE_NAMED, TIES };
+
 static void choose(struct reading *reading, const char *code, unsigned order)
 {
     size_t i = 0;
@@ -67,7 +70,7 @@ static void look_at(struct node *node, const char *code, struct reading *reading
     const bool dropped =
         member.state.known ? member.state.dropped : member.link == HQ_LINK_ENDED;
 
-    /* Such a member gets no new version, and must not drop the chapter again later. */
+    /* A dropped member gets no new version, and must not drop the chapter again later. */
     (void)snprintf(mark, sizeof mark, FIELD_INTERNAL_PREFIX "dropped:%s", code);
     if (dropped && uncertain_is_settled(note, slice_of_text(mark)))
         return;
@@ -76,7 +79,9 @@ static void look_at(struct node *node, const char *code, struct reading *reading
     if (member.version > note->kept) {
         /* Versions before 1.5.0 keep no rank, so the home comes first. */
         choose(reading, code,
-               dropped ? DROPPED : 3 * member.state.rank + (member.link != HQ_LINK_HOME));
+               dropped ? DROPPED
+                       : TIES * member.state.rank +
+                             (member.link == HQ_LINK_HOME ? TIE_HOME : TIE_LINKED));
         text_add(reading->applied, sizeof reading->applied, "%s:%" PRIu64 " ", code,
                  member.state.applied_s);
         reading->is_behind |=
@@ -98,7 +103,7 @@ static const char *list_choices(const struct reading *reading, const struct appl
     struct applies_to list = { .count = 0 };
     char before[APPLIES_TO_TEXT_SIZE];
 
-    for (unsigned order = 0; order < 3 * APPLIES_TO_MAX; order++)
+    for (unsigned order = 0; order < TIES * APPLIES_TO_MAX; order++)
         for (size_t i = 0; i < reading->count; i++)
             if (reading->choices[i].order == order)
                 (void)applies_to_add(&list, reading->choices[i].code);
@@ -182,7 +187,7 @@ enum status read_back_person(struct node *node, const uint8_t hq_id[ID_SIZE])
         return status;
     (void)link_facts_named(node, reading.record.value[TIER_HQ], &named);
     for (size_t i = 0; i < named.count; i++)
-        choose(&reading, named.codes[i], 3 * (unsigned)i + 2);
+        choose(&reading, named.codes[i], TIES * (unsigned)i + TIE_NAMED);
     for (const struct id_entry *entry = NULL;
          (entry = id_table_next(&node->hq_links->chapters, hq_id, entry)) != NULL;)
         look_at(node, (const char *)entry->id, &reading);

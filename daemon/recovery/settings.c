@@ -110,9 +110,9 @@ static enum status apply(struct node *node, enum setting setting, struct slice v
 struct versions {
     uint8_t bytes[SIZE];
     struct mp_writer writer;
-    bool any_changed;
-    bool any_chosen;
-    bool any_unknown;
+    bool any_changed; /* some time is above 1 */
+    bool any_chosen;  /* some value is not the default */
+    bool any_unknown; /* some time is 0 */
 };
 
 static bool may_publish(struct node *node)

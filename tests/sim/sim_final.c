@@ -305,7 +305,7 @@ static void check_persons(void)
 
     for (int i = 0; i < world.plan.nodes; i++)
         if (may_stay_forked(i) && !sim_is_shut_out(i))
-            return; /* HQ's tiers of a liar's feed may be apart for good */
+            return; /* HQ's tiers of a liar's feed may stay apart permanently */
     if (store_begin_read(hq->turn->store, &txn) != OK)
         return;
     for (size_t i = 0; i < hq->feeds->replica.feed_count; i++)
