@@ -145,9 +145,12 @@ static void write_layer(struct node *node, const struct reading *reading,
     qsort(layers.fields, layers.count, sizeof *layers.fields, compare_names);
     for (size_t i = 0; i < layers.count; i++) {
         const struct slice name = layers.fields[i].name;
-        const bool has_owner =
-            knows_tiers || (reading->best.state.known && !slice_is_text(name, "mail"));
-        const struct slice text = has_owner ? layers.fields[i].hq : layers.fields[i].shown;
+        /* An older version may have written the row, and may not say whose "mail" it shows. */
+        const bool may_be_hqs = slice_is_text(name, "mail") &&
+                                (!knows_tiers || mp_map_get(stored[TIER_HQ], "mail").size != 0);
+        const struct slice text = !reading->best.state.known || may_be_hqs
+                                      ? layers.fields[i].shown
+                                      : layers.fields[i].hq;
         const struct slice no = slice_of_text("\xa2no"); /* the only shared value of "mail" */
 
         if (!applicant_is_shared(name) || uncertain_is_settled(&reading->note, name) ||

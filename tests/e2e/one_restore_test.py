@@ -199,7 +199,30 @@ def test_settings_of_a_former_version_wait_for_the_operator():
         until(f, lambda: "language" in f.hq.json("members", "show", ida), "new values are shared")
 
 
+def test_an_unsubscription_from_before_the_chapters_upgrade():
+    if not (former := former_programs()):
+        return
+    with Dated() as f:
+        f.bin = former
+        hq, fr = f.hq, f.join("fr")
+        ida = hq.add(name="Ida Graf", email="ida@example.org", mail="no", applies_to="fr")["id"]
+        save(hq)
+        hq.ctl("members", "edit", ida, "language=de")
+        until(f, lambda: members(fr).get("Ida Graf", {}).get("language"), "the edit arrives")
+        f.agree()
+        hq.stop()
+        fr.stop()
+        f.bin = fr.bin = BIN
+        fr.start().ctl("tiers", "set", "city=hq")
+        go_back(hq)
+        recover(hq)
+        found = members(hq)["Ida Graf"]
+        check([found.get(name) for name in ("email", "mail", "language")]
+              == ["ida@example.org", "no", "de"], found)
+
+
 if __name__ == "__main__":
     main(test_settings_and_revocations, test_a_rolled_back_machine_has_an_old_list,
          test_hq_reads_its_people_back, test_hq_writes_before_it_notices_its_rollback,
-         test_settings_of_a_former_version_wait_for_the_operator)
+         test_settings_of_a_former_version_wait_for_the_operator,
+         test_an_unsubscription_from_before_the_chapters_upgrade)
