@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* arguments.c - Parse a command's own options and arguments.  main.c parses the global
- * options. */
+/* arguments.c - Parse a command's own options and arguments. */
 #include "client/commands/arguments.h"
 
 #include <errno.h>
@@ -177,31 +176,34 @@ static json_t *parse_value(enum argument_form form, const char *text)
     return json_string(text);
 }
 
-static const struct argument_rule *find_rule(const struct argument_rule *rules, size_t count,
-                                             const char *word, size_t size)
+const struct argument_rule *arguments_rule(const struct argument_rule *rules, size_t count,
+                                           const char *word)
 {
+    const size_t size = word[1] == '-' ? strcspn(word, "=") : 2;
+
     for (size_t i = 0; i < count; i++)
         if (strlen(rules[i].name) == size && strncmp(rules[i].name, word, size) == 0)
             return &rules[i];
     return NULL;
 }
 
-static bool report_unknown(const struct options *options, const struct argument_rule *rules,
-                           size_t count, const char *command, const char *word)
+bool arguments_report_unknown(const struct options *options, const struct argument_rule *rules,
+                              size_t count, const char *command, const char *word)
 {
-    struct suggestion suggestion = words_suggest(word);
+    static const char *const global[] = { "--json",  "--csv",  "--dir",
+                                          "--color", "--help", "--version" };
+    struct suggestion suggestion;
+    char name[32];
     char remedy[128];
 
+    (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(word, "="), word);
+    suggestion = words_suggest(name);
     for (size_t i = 0; i < count; i++)
         words_offer(&suggestion, rules[i].name);
-    words_offer(&suggestion, "--json"); /* main.c takes these after the command, too */
-    words_offer(&suggestion, "--csv");
+    for (size_t i = 0; i < COUNT_OF(global); i++)
+        words_offer(&suggestion, global[i]);
     (void)snprintf(remedy, sizeof remedy, "chapterctl help %s", command);
-    if (word[1] != '\0' && strchr("wst", word[1]) != NULL)
-        report_error(options, remedy,
-                     "%.2s must come before the command, as in chapterctl %.2s... %s", word,
-                     word, command);
-    else if (suggestion.best != NULL)
+    if (suggestion.best != NULL)
         report_error(options, remedy, "unknown option %s; did you mean %s?", word,
                      suggestion.best);
     else
@@ -224,16 +226,15 @@ static bool take_option(const struct options *options, int argc, char **argv, in
                         const struct argument_rule *rules, size_t count, json_t *args)
 {
     const char *word = argv[(*at)++];
-    const size_t size = word[1] == '-' ? strcspn(word, "=") : 2;
-    const struct argument_rule *rule = find_rule(rules, count, word, size);
-    const char *value = word + size;
+    const struct argument_rule *rule = arguments_rule(rules, count, word);
+    const char *value = word + (rule != NULL ? strlen(rule->name) : 0);
     json_t *parsed;
 
     if (rule == NULL)
-        return report_unknown(options, rules, count, argv[0], word);
+        return arguments_report_unknown(options, rules, count, argv[0], word);
     if (rule->form == ARGUMENT_FLAG) {
         if (*value != '\0')
-            return report_unknown(options, rules, count, argv[0], word);
+            return arguments_report_unknown(options, rules, count, argv[0], word);
     } else if (*value == '=')
         value++;
     else if (*value == '\0') {

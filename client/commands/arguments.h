@@ -44,6 +44,12 @@ bool arguments_parse(const struct options *options, int argc, char **argv,
                      const struct argument_rule *rules, size_t rule_count, int words_min,
                      int words_max, struct arguments *out);
 void arguments_done(struct arguments *arguments);
+/* Return the rule for an option such as "--by", "--by=kind" or "-n5", or NULL. */
+const struct argument_rule *arguments_rule(const struct argument_rule *rules, size_t count,
+                                           const char *word);
+/* Report an unknown option, suggest a similar one, and return false. */
+bool arguments_report_unknown(const struct options *options, const struct argument_rule *rules,
+                              size_t count, const char *command, const char *word);
 
 /* Add FIELD=VALUE arguments to an object, as strings.  An empty value becomes null. */
 bool arguments_fields(const struct options *options, int count, char **words,

@@ -2,9 +2,12 @@
 /* command.c - Find a command in the list of command.h, parse its arguments and run it. */
 #include "client/commands/command.h"
 
+#include <getopt.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
+#include "chapterd/control.h"
 #include "client/output/report.h"
 #include "proto/base/text_add.h"
 #include "proto/base/words.h"
@@ -37,14 +40,124 @@ bool command_is_noun(const char *noun)
     return false;
 }
 
-/* Return whether the word after a noun is one of its verbs rather than an argument. */
-static bool has_verb(const char *noun, const char *verb)
+/* Return the noun's subcommand `verb`, or else the noun's own command, or NULL. */
+static const struct command *look_up(const char *noun, const char *verb)
 {
-    for (size_t i = 0; i < COMMAND_COUNT; i++)
-        if (verb[0] != '\0' && strcmp(commands[i]->noun, noun) == 0 &&
-            strcmp(commands[i]->verb, verb) == 0)
-            return true;
-    return false;
+    const struct command *plain = NULL;
+
+    for (size_t i = 0; i < COMMAND_COUNT; i++) {
+        if (strcmp(commands[i]->noun, noun) != 0)
+            continue;
+        if (strcmp(commands[i]->verb, verb) == 0)
+            return commands[i];
+        if (commands[i]->verb[0] == '\0')
+            plain = commands[i];
+    }
+    return plain;
+}
+
+static const char *socket_of(const char *path, bool is_directory, char out[PATH_MAX])
+{
+    const char *slash = strrchr(path, '/');
+    struct stat file;
+
+    if (!is_directory && (stat(path, &file) != 0 || !S_ISDIR(file.st_mode)))
+        return path;
+    (void)snprintf(out, PATH_MAX, "%s%s" CONTROL_SOCKET_NAME, path,
+                   slash != NULL && slash[1] == '\0' ? "" : "/");
+    return out;
+}
+
+/* Take the global options in argv[1], such as "-qv".  Return the number of words used, which
+ * is 0 for any other option. */
+static int take_global(int argc, char **argv, struct options *options,
+                       struct command_line *line)
+{
+    static const struct option rules[] = { { "json", no_argument, NULL, 'J' },
+                                           { "csv", no_argument, NULL, 'C' },
+                                           { "dir", required_argument, NULL, 'D' },
+                                           { "color", required_argument, NULL, 'O' },
+                                           { "help", no_argument, NULL, 'h' },
+                                           { "version", no_argument, NULL, 'V' },
+                                           { NULL, 0, NULL, 0 } };
+
+    for (optind = 0; optind <= 1;) {
+        const int option = getopt_long(argc, argv, "+:s:w::qvt:h", rules, NULL);
+        const char *value = optarg != NULL ? optarg : "";
+
+        options->quiet |= option == 'q';
+        options->verbose |= option == 'v';
+        line->help |= option == 'h';
+        line->version |= option == 'V';
+        if (option == 's' || option == 'D')
+            options->socket_path = socket_of(value, option == 'D', line->socket);
+        else if (option == 'J' || option == 'C')
+            options->form = option == 'J' ? OUTPUT_JSON : OUTPUT_CSV;
+        else if (option == 'O')
+            line->color = value;
+        else if (option == 'w')
+            line->watch = value;
+        else if (option == 't')
+            line->timeout = value;
+        else if (option == ':')
+            line->unfinished = argv[1];
+        else if (option == '?')
+            return 0;
+    }
+    return optind - 1;
+}
+
+/* Return the number of words that the option argv[0] takes up, or 0 if `command` lacks it.
+ * NULL stands for any command.  A value may look like an option, unless it asks for help. */
+static int option_size(const struct command *command, int argc, char **argv)
+{
+    const struct argument_rule *rule = NULL;
+
+    for (size_t i = 0; i < COMMAND_COUNT && rule == NULL; i++)
+        if (command == NULL || command == commands[i])
+            rule = arguments_rule(commands[i]->rules, commands[i]->rule_count, argv[0]);
+    if (rule == NULL)
+        return 0;
+    return 1 + (rule->form != ARGUMENT_FLAG && strcmp(rule->name, argv[0]) == 0 && argc > 1 &&
+                !words_contain("--help -h", argv[1]));
+}
+
+int command_split(int argc, char **argv, struct options *options, struct command_line *line)
+{
+    const struct command *command = NULL;
+    int name_max = 2;
+    int kept = 0;
+
+    *line = (struct command_line){ .named = 0 };
+    for (int at = 1, size; at < argc; at += size) {
+        char *word = argv[at];
+
+        size = 1;
+        if (word[0] != '-' || word[1] == '\0') {
+            if (line->named < name_max) {
+                memmove(argv + line->named + 1, argv + line->named,
+                        (size_t)(kept++ - line->named) * sizeof *argv);
+                argv[line->named++] = word;
+                command = look_up(argv[0], line->named == 2 ? word : "");
+                continue;
+            }
+        } else if (strcmp(word, "--") == 0) {
+            if (line->named == 0)
+                continue;
+            size = argc - at;
+        } else if (command != NULL && (size = option_size(command, argc - at, argv + at)) != 0)
+            name_max = line->named; /* in "import --apply list", list is a file */
+        else if ((size = take_global(argc - at + 1, argv + at - 1, options, line)) != 0)
+            continue;
+        else if ((size = option_size(NULL, argc - at, argv + at)) == 0) {
+            line->unknown = line->named == 0 ? word : line->unknown;
+            size = 1;
+        }
+        memmove(argv + kept, argv + at, (size_t)size * sizeof *argv);
+        kept += size;
+    }
+    argv[kept] = NULL;
+    return kept;
 }
 
 static void report_noun(const struct options *options, const char *noun)
@@ -96,22 +209,15 @@ const struct command *command_find(const struct options *options, int argc, char
 {
     const char *noun = argv[0];
     const char *verb = argc > 1 && argv[1][0] != '-' ? argv[1] : "";
+    const struct command *command = look_up(noun, verb);
 
-    for (size_t i = 0; i < COMMAND_COUNT; i++) {
-        const struct command *command = commands[i];
-
-        if (strcmp(command->noun, noun) == 0 &&
-            (strcmp(command->verb, verb) == 0 ||
-             (command->verb[0] == '\0' && !has_verb(noun, verb)))) {
-            *out_words = command->verb[0] == '\0' ? 1 : 2;
-            return command;
-        }
-    }
-    if (command_is_noun(noun))
+    if (command != NULL)
+        *out_words = command->verb[0] == '\0' ? 1 : 2;
+    else if (command_is_noun(noun))
         report_verb(options, noun, verb);
     else
         report_noun(options, noun);
-    return NULL;
+    return command;
 }
 
 bool command_parse(const struct options *options, const struct command *command, int argc,

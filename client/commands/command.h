@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* command.h - List chapterctl's commands, and find and run a command.
  *
- * main.c calls command_find() and command_run() for the command that the user typed.  Help,
+ * main.c calls command_split(), command_find() and command_run() for the command line.  Help,
  * shell completion and "did you mean" read the same definitions.  To add a command, define it
  * with COMMAND() in the folder of its heading, and add its name to COMMAND_LIST. */
 #ifndef CHAPTERCTL_COMMAND_H
 #define CHAPTERCTL_COMMAND_H
+
+#include <limits.h>
 
 #include "client/base/language.h"
 #include "client/base/options.h"
@@ -128,9 +130,10 @@
     X(version)                                                                                 \
     X(completion)
 
-/* The global options, which go before the command.  X(option with its value, description) */
+/* The global options.  X(option with its value, description) */
 #define COMMAND_OPTION_TABLE(X)                                                                \
-    X("-s SOCKET", "use the daemon at this control socket")                                    \
+    X("--dir DIR", "use the node in this directory")                                           \
+    X("-s SOCKET", "use the daemon at this control socket, or in this directory")              \
     X("--json", "print JSON (log and members apply print one value per line)")                 \
     X("--csv", "print tables as CSV")                                                          \
     X("-w[SECONDS]", "repeat a read-only command every few seconds (default: 2)")              \
@@ -177,6 +180,23 @@ struct command_option {
     const char *usage; /* "-s SOCKET" */
     const char *summary;
 };
+
+/* The result of command_split().  The texts are not validated, and are NULL if absent. */
+struct command_line {
+    int named; /* the words at the front that may name the command: 0, 1 or 2 */
+    bool help;
+    bool version;
+    const char *color;
+    const char *watch;
+    const char *timeout;
+    const char *unknown;    /* an option before the command that no command has */
+    const char *unfinished; /* a global option that lacks its value */
+    char socket[PATH_MAX];  /* options->socket_path may point here */
+};
+
+/* Remove argv[0] and the global options from argv, and move the command's name to the front.
+ * Return the number of words left.  Nothing is reported. */
+int command_split(int argc, char **argv, struct options *options, struct command_line *line);
 
 /* Return the commands, in the order of the help, and the global options. */
 const struct command *const *command_list(size_t *out_count);

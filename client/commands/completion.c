@@ -107,7 +107,6 @@ static const struct {
 /* The words before the cursor; the last one is being typed and may be empty. */
 struct typed {
     const struct options *options;
-    const char *socket_path; /* of -s */
     int count;
     char **words;
 };
@@ -154,8 +153,6 @@ static void offer_chapters(const struct typed *typed, struct slice lead)
 
     options.silent = true;
     options.timeout_seconds = ASK_SECONDS;
-    if (typed->socket_path != NULL)
-        options.socket_path = typed->socket_path;
     if (args != NULL && session_open(&options, &session) == OK &&
         session_request(session, "chapters.list", args, &result) == EXIT_OK) {
         chapters = json_object_get(result, "chapters");
@@ -216,7 +213,8 @@ static void offer_choice(const struct typed *typed, struct slice option, struct 
         offer(typed, lead, choice, "");
     else if (slice_is_text(choice, "CHAPTER") || slice_is_text(choice, "C"))
         offer_chapters(typed, lead);
-    else if (slice_is_text(choice, "FILE") || slice_is_text(choice, "SOCKET"))
+    else if (slice_is_text(choice, "FILE") || slice_is_text(choice, "SOCKET") ||
+             slice_is_text(choice, "DIR"))
         puts(":");
     else if (slice_is_text(choice, "FIELD=VALUE...") || slice_is_text(choice, "FIELD=TIER..."))
         offer_fields(typed, slice_is_text(choice, "FIELD=TIER..."));
@@ -286,7 +284,7 @@ static void offer_globals(const struct typed *typed)
     }
 }
 
-/* Suggest the command's options that were not given yet, and --json, --csv and --help. */
+/* Suggest the command's options that were not given yet, and the global ones. */
 static void offer_options(const struct typed *typed, const char *usage, int first)
 {
     struct usage_part part;
@@ -299,8 +297,7 @@ static void offer_options(const struct typed *typed, const char *usage, int firs
         if (!given)
             offer(typed, slice_of(NULL, 0), part.option, "");
     }
-    offer_text(typed, "--json", "");
-    offer_text(typed, "--csv", "");
+    offer_globals(typed);
     offer_text(typed, "--help", "");
 }
 
@@ -394,29 +391,24 @@ static void offer_after(const struct typed *typed, int at)
         offer_arguments(typed, plain, at + 1);
 }
 
-static void offer_all(struct typed *typed)
+/* Complete the last word of argv, whose first word is ignored. */
+static void offer_all(struct options options, int argc, char **argv)
 {
-    const int last = typed->count - 1;
+    struct command_line line;
+    const int last = command_split(argc - 1, argv, &options, &line);
+    const struct typed typed = { &options, last + 1, argv };
+    const int at = line.named > 0 && strcmp(argv[0], "help") == 0;
     struct usage_part part;
-    int at = 0;
 
-    for (; at < last && typed->words[at][0] == '-'; at++)
-        if (find_global(typed->words[at], &part) && takes_next(&part, typed->words[at])) {
-            if (++at == last) {
-                offer_value(typed, part.option, slice_of(NULL, 0), part.value);
-                return;
-            }
-            if (slice_is_text(part.option, "-s"))
-                typed->socket_path = typed->words[at];
-        }
-    if (at < last && strcmp(typed->words[at], "help") == 0)
-        at++;
-    if (at < last)
-        offer_after(typed, at);
-    else if (partial(typed)[0] == '-')
-        offer_globals(typed);
+    argv[last] = argv[argc - 1];
+    if (line.unfinished != NULL && find_global(line.unfinished, &part))
+        offer_value(&typed, part.option, slice_of(NULL, 0), part.value);
+    else if (at < line.named)
+        offer_after(&typed, at);
+    else if (partial(&typed)[0] == '-')
+        offer_globals(&typed);
     else
-        offer_nouns(typed);
+        offer_nouns(&typed);
 }
 
 COMMAND(completion, "completion", "", "bash|zsh|fish",
@@ -434,9 +426,7 @@ static enum exit_code run_completion(struct session *session, struct arguments r
 
     if (raw.word_count > 3 && strcmp(raw.words[1], "offer") == 0 &&
         strcmp(raw.words[2], "--") == 0) {
-        struct typed typed = { options, NULL, raw.word_count - 3, raw.words + 3 };
-
-        offer_all(&typed);
+        offer_all(*options, raw.word_count - 2, raw.words + 2);
         return EXIT_OK;
     }
     if (!command_parse(options, &command_completion, raw.word_count, raw.words, &arguments))

@@ -39,7 +39,7 @@ static void print_options(void)
     puts("\nOptions:");
     for (size_t i = 0; i < count; i++)
         printf("  %-*s  %s\n", OPTION_COLUMN_WIDTH, rows[i].usage, rows[i].summary);
-    puts("\nOptions go before the command. --json, --csv, -q and -v may also follow it.\n"
+    puts("\nOptions may come before or after the command.\n"
          "Without -s, chapterctl uses $CHAPTERD_SOCKET, then the socket in your state\n"
          "directory (~/.local/state/chapterd), then /run/chapterd/control.sock.\n"
          "Run \"chapterctl help COMMAND\" for details, or \"man chapterctl\" for the manual.");
@@ -104,6 +104,10 @@ enum exit_code help_print(const struct options *options, int argc, char **argv)
     const struct command *command;
     int words;
 
+    if (argc == 0 || strcmp(argv[0], "all") == 0) {
+        print_all();
+        return EXIT_OK;
+    }
     if (command_is_noun(argv[0]) && (argc == 1 || argv[1][0] == '-')) {
         print_noun(argv[0]);
         return EXIT_OK;
@@ -122,8 +126,5 @@ COMMAND(help, "help", "", "[COMMAND]", "list the commands, or explain one of the
 
 static enum exit_code run_help(struct session *session, struct arguments raw)
 {
-    if (raw.word_count > 1)
-        return help_print(session_options(session), raw.word_count - 1, raw.words + 1);
-    print_all();
-    return EXIT_OK;
+    return help_print(session_options(session), raw.word_count - 1, raw.words + 1);
 }

@@ -382,7 +382,46 @@ def test_mistyped_fields_are_told():
         check(f.hq.ctl("members", "edit", record, "name=Dan", "notes=x")[2] == "", "known fields")
 
 
+def test_spellings_agree():
+    def run(words):
+        done = subprocess.run([os.path.join(BIN, "chapterctl"), *words.split()], text=True,
+                              capture_output=True, cwd=f.dir, timeout=30,
+                              env={**os.environ, "CHAPTERD_SOCKET": f.hq.socket})
+        return done.returncode, done.stdout, done.stderr
+
+    with Federation() as f:
+        fr = f.join("fr", listen=False)
+        for node, name in ((f.hq, "Ann"), (fr, "Bob -v"), (fr, "Cid")):
+            node.ctl("members", "add", "name=" + name)
+        with open(os.path.join(f.dir, "list"), "w") as file:
+            file.write("name,email\nDan,dan@example.org\n")
+        f.agree()
+        for first, *others in (
+                ("-s fr/control.sock keys show", "--dir fr keys show", "keys show --dir=fr/",
+                 "keys -s fr show", "keys show -qsfr -t 5 --color never", "-s fr -- keys show"),
+                ("--json members list --limit 1", "--limit 1 members list --json",
+                 "members --limit=1 --js list"),
+                ("members list --search=-v", "members list --search -v",
+                 "--search -v members list"),
+                ("help export", "-h export", "export -o --help"),
+                ("import --json -- list", "import --json --mode update list")):
+            expected = run(first)
+            check(expected[0] == 0 and expected[1], (first, expected))
+            for words in others:
+                check(run(words) == expected, (words, run(words), expected))
+        for words, code, text in (
+                ("check -w 5m -c 1m", 3, "the warning time"),
+                ("check -t soon", 3, "not a valid timeout"),
+                ("status -t soon --json", 2, '{"error":'),
+                ("status --dir", 2, "--dir needs a value"),
+                ("status --dir none", 3, "none"),
+                ("--dry-run compact", 2, "unknown option --dry-run"),
+                ("compact -w", 2, "-w cannot be used")):
+            result = run(words)
+            check(result[0] == code and text in result[1] + result[2], (words, result))
+
+
 if __name__ == "__main__":
     main(test_tables_align_and_fit, test_colours, test_a_small_screen_shows_what_matters,
          test_watch, test_progress, test_remedies_name_the_socket,
-         test_mistyped_fields_are_told)
+         test_mistyped_fields_are_told, test_spellings_agree)

@@ -346,7 +346,7 @@ COMMANDS = [
     ("unknown-command-json", "fr", ["--json", "statsu"], 2),
     ("unknown-verb", "fr", ["members", "lsit"], 2),
     ("unknown-option", "fr", ["counts", "--bye", "country"], 2),
-    ("late-global-option", "fr", ["counts", "-w5"], 2),
+    ("late-global-option", "fr", ["counts", "-t"], 2),
     ("unknown-global-option", "fr", ["--jsn", "counts"], 2),
     ("watch-writes", "fr", ["-w", "members", "remove", IDS[0]], 2),
     ("wrong-color", "fr", ["--color=red", "status"], 2),

@@ -110,9 +110,8 @@ COMMAND(import, "import", "",
            "  chapterctl import members.xlsx\n"
            "  chapterctl import members.xlsx --apply\n"),
         RULES({ "--apply", "apply", ARGUMENT_FLAG }, { "--force", "force", ARGUMENT_FLAG },
-              { "-v", "verbose", ARGUMENT_FLAG }, { "--mode", "mode", ARGUMENT_TEXT },
-              { "--absent", "absent", ARGUMENT_TEXT }, { "--map", "map", ARGUMENT_TEXT },
-              { "--dates", "dates", ARGUMENT_TEXT },
+              { "--mode", "mode", ARGUMENT_TEXT }, { "--absent", "absent", ARGUMENT_TEXT },
+              { "--map", "map", ARGUMENT_TEXT }, { "--dates", "dates", ARGUMENT_TEXT },
               { "--encoding", "encoding", ARGUMENT_TEXT },
               { "--answer", "answer", ARGUMENT_LIST }));
 
@@ -127,7 +126,7 @@ static enum exit_code run_import(struct session *session, struct arguments argum
     if ((exit_code = read_settings(options, arguments.args, &map, &settings)) != EXIT_OK)
         return exit_code;
     settings.path = arguments.words[0];
-    print.verbose = options->verbose || has(arguments.args, "verbose");
+    print.verbose = options->verbose;
     return import_ask_run(session, &settings, restart_import);
 }
 
