@@ -158,11 +158,12 @@ static enum status parse_frame(struct slice input, size_t *needed, struct slice 
         return AGAIN;
     for (size_t i = 1; i < header; i++)
         size = size << 8 | input.data[i];
+    *out_body = slice_of(input.data + header, input.size - header);
     if (size > CONTROL_SIZE_MAX)
         return TOO_LARGE;
     if (input.size < (*needed = header + (size_t)size))
         return AGAIN;
-    *out_body = slice_of(input.data + header, (size_t)size);
+    out_body->size = (size_t)size;
     return OK;
 }
 

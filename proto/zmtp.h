@@ -38,7 +38,7 @@ bool zmtp_wants_write(const struct zmtp *zmtp);
 
 /* Get the next message, which stays valid until it is consumed.  Messages of several frames are
  * dropped.  Return AGAIN if more input is needed.  Any other failure is final: NOT_FOUND at the
- * end of the connection, INVALID, TOO_LARGE above CONTROL_SIZE_MAX, or NO_MEMORY. */
+ * end of the connection, INVALID, NO_MEMORY, or TOO_LARGE with the message's first bytes. */
 enum status zmtp_peek(struct zmtp *zmtp, struct slice *out_message) MUST_CHECK;
 void zmtp_consume(struct zmtp *zmtp, struct slice message);
 

@@ -42,6 +42,7 @@ static const struct {
                             "if it is a key file with a passphrase: age -d KEYFILE | chapterd "
                             "restore FILE --identity -" },
     [AGE_KEY_RECOVERY] = { "holds HQ's recovery key, which does not open backups", USE_SECRET },
+    [AGE_KEY_TOO_LONG] = { "has no key in its first 32 KiB", "put the key in its own file" },
     [AGE_KEY_PUBLIC] = { "holds only a public key, which does not open backups", USE_SECRET },
 };
 
@@ -61,6 +62,8 @@ static int read_keys(int fd, struct age_identities *out_keys)
     const int error = got < 0 ? errno : 0;
 
     age_identities_parse(slice_of(text, size), out_keys);
+    if (size == sizeof text && out_keys->mistake == AGE_KEY_NO_MISTAKE)
+        out_keys->mistake = AGE_KEY_TOO_LONG;
     sodium_memzero(text, sizeof text);
     return error;
 }
@@ -207,10 +210,13 @@ static int explain_backup(const struct restore *restore, const struct age_identi
         command_remedy("decrypt it, and restore the result: age -d -o NEWFILE %s", quoted);
         break;
     case AGE_ARMORED:
+    case AGE_LONG_HEADER:
     case AGE_OTHER_VERSION:
         command_error("%s is an age file %s, which chapterd does not read", file,
                       restore->backup.age.fault == AGE_ARMORED ? "in ASCII armor"
-                                                               : "of an unknown version");
+                      : restore->backup.age.fault == AGE_LONG_HEADER
+                          ? "with a header over 64 KiB"
+                          : "of an unknown version");
         command_remedy("decrypt it, and restore the result: age -d -i KEYFILE -o NEWFILE %s",
                        quoted);
         break;

@@ -332,6 +332,8 @@ enum status age_reader_init(struct age_reader *reader, struct byte_range file,
 
     if (reader->fault == AGE_NO_FAULT && (start > size || start == file.size))
         reader->fault = AGE_DAMAGED;
+    if (reader->fault == AGE_DAMAGED && size < file.size && header.rest.size <= BODY_COLUMNS)
+        reader->fault = AGE_LONG_HEADER; /* it was valid up to the last line that fits */
     if (reader->fault == AGE_NO_FAULT)
         derive(slice_of(header.file_key, AGE_FILE_KEY_SIZE),
                slice_of(header.rest.data, NONCE_SIZE), "payload", reader->payload_key);

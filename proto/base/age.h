@@ -41,6 +41,7 @@ enum age_fault {
     AGE_OTHER_FORMAT, /* the file does not start like an age file */
     AGE_OTHER_VERSION,
     AGE_ARMORED,
+    AGE_LONG_HEADER,
     AGE_PASSPHRASE,
     AGE_NO_MATCH, /* no identity opens the file */
     AGE_DAMAGED

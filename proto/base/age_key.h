@@ -40,6 +40,7 @@ enum age_key_mistake {
     AGE_KEY_OTHER_TYPE, /* a post-quantum, plugin or SSH key */
     AGE_KEY_ENCRYPTED,  /* the file is itself an age file */
     AGE_KEY_RECOVERY,   /* HQ's recovery key */
+    AGE_KEY_TOO_LONG,   /* more text than was read; the caller sets this */
     AGE_KEY_PUBLIC      /* a recipient */
 };
 

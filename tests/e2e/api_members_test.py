@@ -37,7 +37,7 @@ def test_one_member():
               {"from": "lapsed", "to": "active"})
         for field, value in (("email", "x"), ("name", None), ("id", "7"), ("joined", "1.2.03")):
             equal(api.expect(422, "PATCH", path, {field: value})["field"], field)
-        api.expect(422, "PATCH", path, {"phone": 351})
+        equal(api.expect(422, "PATCH", path, {"phone": 351})["field"], "phone")
         equal([x["member"] for x in api.expect(201, "POST", "/members", ANA)["warnings"]], [member])
         api.expect(204, "DELETE", path)
         for method, body in (("GET", None), ("PATCH", ANA), ("DELETE", None)):

@@ -167,9 +167,10 @@ def test_files_and_keys():
         body = sealed[len(AGE):]
         for damaged in (sealed[:60], sealed[:start], sealed[:start + SEALED_CHUNK], sealed[:-1],
                         sealed + b"\n", flipped(start - 20), flipped(start + SEALED_CHUNK + 9),
-                        sealed.replace(b"\n", b"\r\n"), AGE + b"-> added\n\n" + body,
-                        AGE + b"-> endless\n\n" * 6000 + body):
+                        sealed.replace(b"\n", b"\r\n"), AGE + b"-> added\n\n" + body):
             restore(f, damaged, secret, "an encrypted backup, but it is incomplete or damaged")
+        restore(f, AGE + b"-> endless\n\n" * 6000 + body, secret, "a header over 64 KiB")
+        restore(f, sealed, "#\n" * 20000 + secret, "no key in its first 32 KiB")
         scrypt = b"-> scrypt " + b"A" * 22 + b" 18\n" + b"A" * 43 + b"\n"
         restore(f, AGE + scrypt, None, "passphrase")
 

@@ -5,7 +5,7 @@ import hashlib
 import json
 import os
 
-from control import rows
+from control import Control, rows
 from federation import CLEARED, MENDED, Federation, check, main, wait_until
 
 
@@ -153,6 +153,14 @@ def test_a_file_that_is_none():
             code, out, error = f.hq.ctl("feeds", "import", path, check=False)
             check(code == 1 and message in error and out == "", "%s: %d %s" % (name, code, error))
             check(f.hq.feeds() == before, name + " changed something")
+        os.truncate(path, os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE"))  # sparse
+        code, _, error = f.hq.ctl("feeds", "import", path, check=False)
+        os.unlink(path)
+        check(code == 1 and "too large" in error, error)
+        with Control(f.hq.socket) as control:
+            number = control.send("feeds.import", {"message": bytes(5 << 20)})
+            reply = control.receive(30)
+            check(reply and reply[0] == number and "4 MiB" in reply[2]["error"], reply)
 
 
 if __name__ == "__main__":

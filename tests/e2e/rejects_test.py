@@ -47,6 +47,9 @@ def test_a_mended_file_is_kept():
         # a copy of what was written may be replaced, too; whoever saves it makes it theirs
         shutil.copy2(third, first)
         check(reject(f.hq, path) == first, "a copy")
+        write(path, "name,city\nAnn Abel,Lyon\n%s,Nice\n" % ("x" * 20000))
+        out = f.hq.ctl("import", path, check=False)[1]
+        check("line 3: a cell is larger" in out, out)
 
 
 if __name__ == "__main__":

@@ -76,6 +76,8 @@ def test_limits_and_cut_downloads():
                  {"Content_Length": None, "Transfer_Encoding": "chunked"}),
                 ("cut short", packed[:-10], {"Content_Encoding": "gzip"}),
                 ("64 MiB", bytes(SIZE_MAX + 1), {"Content_Length": None}),
+                ("64 MiB", LIST, {"Content_Length": SIZE_MAX + 1}),
+                ("too many HTTP headers", LIST, {"X%d" % n: "x" * 999 for n in range(400)}),
                 ("64 MiB", gzip.compress(bytes(1 << 20)) * 65, {"Content_Encoding": "gzip"}),
                 ("206", LIST, {"status": 206}), ("304", b"", {"status": 304}),
                 ("refuses access", LIST, {"status": 401}),

@@ -66,44 +66,30 @@ static void put_message(struct output *output, struct slice message)
     mp_writer_done(&writer);
 }
 
-/* Export one page.  Set cursor for the next page, or to "" after the last. */
-static enum exit_code export_page(struct session *session, struct output *output,
-                                  const char *chapter, bool private, char cursor[128])
-{
-    struct slice result;
-    struct slice next;
-    struct slice message;
-    struct mp_writer args;
-    enum exit_code code;
-
-    mp_writer_init_heap(&args, 1024);
-    mp_write_map(&args, 2 + (cursor[0] != '\0'));
-    mp_write_key_text(&args, "chapter", chapter);
-    if (cursor[0] != '\0')
-        mp_write_key_text(&args, "cursor", cursor);
-    mp_write_key_bool(&args, "private", private);
-    code = session_send_raw(session, "feeds.export", mp_writer_bytes(&args));
-    mp_writer_done(&args);
-    if (code != EXIT_OK || (code = session_receive_raw(session, &result)) != EXIT_OK)
-        return code;
-    message = mp_map_get(result, "message");
-    put_message(output, message);
-    cursor[0] = '\0';
-    if (mp_map_get_text(result, "cursor", &next))
-        (void)slice_copy_text(next, cursor, 128);
-    return EXIT_OK;
-}
-
 static enum exit_code export_feed(struct session *session, struct output *output,
                                   const char *chapter, bool private)
 {
-    char cursor[128] = "";
+    struct slice cursor = SLICE_NONE;
+    struct slice result;
+    struct mp_writer args;
     enum exit_code code;
 
     do {
-        code = export_page(session, output, chapter, private, cursor);
-    } while (code == EXIT_OK && cursor[0] != '\0');
-    return code;
+        mp_writer_init_heap(&args, 1024);
+        mp_write_map(&args, 2 + (cursor.size != 0));
+        mp_write_key_text(&args, "chapter", chapter);
+        if (cursor.size != 0) {
+            mp_write_text(&args, "cursor");
+            mp_write_str(&args, cursor);
+        }
+        mp_write_key_bool(&args, "private", private);
+        code = session_send_raw(session, "feeds.export", mp_writer_bytes(&args));
+        mp_writer_done(&args);
+        if (code != EXIT_OK || (code = session_receive_raw(session, &result)) != EXIT_OK)
+            return code;
+        put_message(output, mp_map_get(result, "message"));
+    } while (mp_map_get_text(result, "cursor", &cursor) && cursor.size != 0);
+    return EXIT_OK;
 }
 
 /* A feed that HQ has rewritten is passed on, because it purges people from the other node. */
@@ -195,24 +181,20 @@ COMMAND(feeds_export, "feeds", "export", "FILE",
 static enum exit_code run_feeds_export(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    struct output output = { .options = options };
-    json_t *status = NULL;
-    json_t *result;
+    struct output output = { .options = options, .path = arguments.words[0] };
+    json_auto_t *status = NULL;
+    json_auto_t *result = NULL;
     size_t feeds = 0;
     enum exit_code code;
 
-    output.path = arguments.words[0];
     if ((code = session_request(session, "status", arguments.args, &status)) != EXIT_OK)
         return code;
-    if (!open_output(&output)) {
-        json_decref(status);
+    if (!open_output(&output))
         return EXIT_FAILED;
-    }
     code = export_all(session, &output, status, &feeds);
     if (code == EXIT_OK && !finish_file(&output))
         code = EXIT_FAILED;
     (void)fclose(output.file);
-    json_decref(status);
     if (code != EXIT_OK) {
         (void)unlink(output.path);
         return code;
@@ -226,7 +208,6 @@ static enum exit_code run_feeds_export(struct session *session, struct arguments
         print_line("Wrote %s (%zu %s, %" PRIu64
                    " bytes). On the other node, run: chapterctl feeds import FILE",
                    output.path, feeds, words_plural(feeds, "feed", "feeds"), output.size);
-    json_decref(result);
     return EXIT_OK;
 }
 
@@ -274,21 +255,24 @@ static bool read_feeds(const struct options *options, const char *path, uint8_t 
     if (ok && pread(fd, lead, sizeof lead, 0) == (ssize_t)sizeof lead &&
         feeds_file_check_lead(slice_of(lead, sizeof lead)) != FEEDS_FILE_GOOD)
         found.st_size = sizeof lead;
-    ok = ok && (bytes = malloc((size_t)found.st_size + 1)) != NULL;
-    if (ok)
+    const bool too_large =
+        ok && (found.st_size / sysconf(_SC_PAGE_SIZE) > sysconf(_SC_PHYS_PAGES) / 2 ||
+               (bytes = malloc((size_t)found.st_size + 1)) == NULL);
+
+    if (bytes != NULL)
         *out_size = fread(bytes, 1, (size_t)found.st_size, file);
-    ok = ok && ferror(file) == 0;
-    if (!ok)
+    ok = bytes != NULL && ferror(file) == 0;
+    if (too_large)
+        report_error(options, "export the file again, or sync over the network",
+                     "%s is too large for this computer's memory. Nothing was changed.", path);
+    else if (!ok)
         report_error(options, "check the file's name and permissions with ls -l",
                      "%s cannot be read: %s", path, strerror(errno));
     if (file != NULL)
         (void)fclose(file);
     else if (fd >= 0)
         (void)close(fd);
-    if (ok)
-        *out_bytes = bytes;
-    else
-        free(bytes);
+    *out_bytes = bytes; /* the caller frees it, also after a failure */
     return ok;
 }
 
@@ -352,14 +336,13 @@ static enum exit_code import_message(struct session *session, struct slice messa
         return EXIT_FAILED;
     if (strcmp(word, "more") != 0 && strcmp(word, "unused") != 0) {
         const size_t count = json_array_size(rows);
-        json_t *row =
+        json_auto_t *row =
             json_pack("{ss%,ss%,ss,ss}", "chapter", chapter.data, chapter.size, "tier",
                       tier.data, tier.size, "outcome", word, "text", meaning(word));
 
         /* Every chunk of a skipped feed has the same outcome, so list it only once. */
         if (count == 0 || !json_equal(json_array_get(rows, count - 1), row))
             (void)json_array_append(rows, row);
-        json_decref(row);
     }
     return EXIT_OK;
 }
@@ -370,7 +353,7 @@ static enum exit_code print_imported(const struct options *options, const char *
     char written[TIME_TEXT_SIZE];
     enum exit_code code = EXIT_OK;
     size_t applied = 0;
-    json_t *result;
+    json_auto_t *result = NULL;
 
     time_format((int64_t)file->written, written);
     for (size_t i = 0; i < json_array_size(rows); i++) {
@@ -393,7 +376,6 @@ static enum exit_code print_imported(const struct options *options, const char *
                 "this node already has everything in the file, which was written at %s",
                 written);
     }
-    json_decref(result);
     return code;
 }
 
@@ -406,29 +388,24 @@ COMMAND(feeds_import, "feeds", "import", "FILE",
 static enum exit_code run_feeds_import(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    struct feeds_file file;
+    struct feeds_file file = { .written = 0 };
     struct slice message;
     json_auto_t *status = NULL;
-    json_t *rows = json_array();
+    json_auto_t *rows = json_array();
     uint8_t *bytes = NULL;
     size_t size = 0;
-    enum exit_code code;
+    enum exit_code code = session_request(session, "status", arguments.args, &status);
 
-    code = session_request(session, "status", arguments.args, &status);
     if (code != EXIT_OK)
-        goto out;
-    code = EXIT_FAILED;
+        return code;
     if (!read_feeds(options, arguments.words[0], &bytes, &size) ||
         !check_file(options, arguments.words[0], slice_of(bytes, size),
                     json_object_get(status, "node"), &file))
-        goto out;
-    code = EXIT_OK;
+        code = EXIT_FAILED;
     while (code == EXIT_OK && feeds_file_next(&file, &message))
         code = import_message(session, message, rows);
     if (code == EXIT_OK)
         code = print_imported(options, arguments.words[0], &file, rows);
-out:
     free(bytes);
-    json_decref(rows);
     return code;
 }

@@ -6,6 +6,7 @@
 #include "client/import/interpret/full_name.h"
 #include "client/import/interpret/reading.h"
 #include "client/import/state.h"
+#include "client/output/json.h"
 
 json_t *row_place_add(struct import *import, uint64_t row, json_t *object)
 {
@@ -20,5 +21,7 @@ json_t *row_place_add(struct import *import, uint64_t row, json_t *object)
     (void)json_object_set_new(object, "row", json_integer((json_int_t)row));
     if (json_object_get(object, "name") == NULL)
         (void)json_object_set_new(object, "name", json_string(name));
+    if (strcmp(json_text(object, "name"), CSV_LOST) == 0) /* the cell was too large */
+        (void)json_object_set_new(object, "name", json_string(""));
     return object;
 }

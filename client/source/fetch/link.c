@@ -181,9 +181,11 @@ static bool is_encrypted(const char *origin)
 static size_t receive(char *data, size_t one, size_t size, void *context)
 {
     struct transfer *transfer = context;
+    curl_off_t announced = -1;
 
     (void)one;
-    if (size > JOB_SIZE_MAX - transfer->size)
+    (void)curl_easy_getinfo(transfer->curl, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &announced);
+    if (announced > (curl_off_t)JOB_SIZE_MAX || size > JOB_SIZE_MAX - transfer->size)
         job_fail_too_large();
     memcpy(transfer->body + transfer->size, data, size);
     transfer->size += size;
@@ -249,7 +251,7 @@ static long get(struct transfer *transfer, const char *link,
 {
     uint8_t hash[crypto_generichash_BYTES_MIN];
     struct curl_slist *headers = NULL;
-    long status = 0;
+    long status = 0, header_size = 0;
     CURLcode code;
 
     (void)crypto_generichash(hash, sizeof hash, (const uint8_t *)link, strlen(link), NULL, 0);
@@ -269,6 +271,9 @@ static long get(struct transfer *transfer, const char *link,
     (void)curl_easy_getinfo(transfer->curl, CURLINFO_HTTP_CONNECTCODE, &status);
     if (code != CURLE_OK && status >= 300)
         job_fail("the proxy answered with HTTP status %ld", status);
+    (void)curl_easy_getinfo(transfer->curl, CURLINFO_HEADER_SIZE, &header_size);
+    if (code != CURLE_OK && header_size > CURL_MAX_HTTP_HEADER)
+        job_fail("the server sends too many HTTP headers");
     if (code == CURLE_PARTIAL_FILE)
         job_fail("the download was cut short");
     if (code != CURLE_OK)

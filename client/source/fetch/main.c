@@ -59,6 +59,8 @@ static void copy_file(struct job *job, const char *path)
         return;
     if (fstat(fd, &before) != 0)
         job_fail("cannot read %s: %s", path, strerror(errno));
+    if (before.st_size > (off_t)JOB_SIZE_MAX)
+        job_fail_too_large();
     if (time(NULL) <= before.st_mtime + SETTLE_S)
         (void)sleep(SETTLE_S);
     while ((size = read(fd, block, sizeof block)) > 0)

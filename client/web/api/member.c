@@ -117,8 +117,10 @@ static bool read_fields(struct api_call *call)
     json_object_foreach(fields, name, value)
     {
         if (!json_is_string(value) && !json_is_null(value))
-            return problem_say(call->out, 422, "invalid",
-                               "the field \"%s\" must be a string or null", name);
+            return problem_answer(call->out, 422,
+                                  json_pack("{s:s++, s:s, s:s}", "detail", "the field \"", name,
+                                            "\" must be a string or null", "cause", "invalid",
+                                            "field", name));
         if (json_is_string(value))
             (void)json_object_set_new(fields, name,
                                       typed_value(name, json_string_value(value)));

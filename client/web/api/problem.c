@@ -35,8 +35,7 @@ static unsigned status_of(const json_t *error, enum exit_code exit_code)
     return 500;
 }
 
-/* Release `details`. */
-static bool answer(struct http_answer *out, unsigned code, json_t *details)
+bool problem_answer(struct http_answer *out, unsigned code, json_t *details)
 {
     json_t *problem = json_pack("{s:s, s:s, s:i}", "type", "about:blank", "title",
                                 MHD_get_reason_phrase_for(code), "status", (int)code);
@@ -60,7 +59,8 @@ bool problem_say(struct http_answer *out, unsigned code, const char *cause, cons
     va_end(arguments);
     if (detail == NULL) /* it quotes the request */
         detail = json_string("the request contains text that is not valid UTF-8");
-    return answer(out, code, json_pack("{s:o, s:s*}", "detail", detail, "cause", cause));
+    return problem_answer(out, code,
+                          json_pack("{s:o, s:s*}", "detail", detail, "cause", cause));
 }
 
 bool problem_from_reply(struct http_answer *out, const struct reply *reply,
@@ -83,5 +83,5 @@ bool problem_from_reply(struct http_answer *out, const struct reply *reply,
         remedy[0] == '\0' ? NULL : remedy, "cause", json_object_get(error, "cause"), "field",
         json_object_get(error, "field"), "values", json_object_get(error, "values"));
     (void)json_object_update_new(details, extra);
-    return answer(out, status_of(error, exit_code), details);
+    return problem_answer(out, status_of(error, exit_code), details);
 }

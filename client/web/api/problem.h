@@ -5,6 +5,8 @@
 
 #include "client/web/reply.h"
 
+/* Answer with the keys of `details`, release it, and return false. */
+bool problem_answer(struct http_answer *out, unsigned code, json_t *details);
 /* Answer with an error, and return false.  cause is a stable word for programs, or NULL. */
 bool problem_say(struct http_answer *out, unsigned code, const char *cause, const char *format,
                  ...) __attribute__((format(printf, 4, 5)));

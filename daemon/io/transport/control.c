@@ -5,6 +5,7 @@
  * time. The kernel reports a local client that has gone. */
 #include "daemon/io/transport/control.h"
 
+#include "chapterd/control.h"
 #include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
 #include "daemon/io/transport/status.h"
@@ -101,12 +102,34 @@ static void accept_clients(struct control *control)
     }
 }
 
+static void refuse_too_large(struct client *client)
+{
+    uint8_t buffer[128];
+    struct mp_reader reader;
+    struct mp_writer writer;
+
+    mp_reader_init(&reader, client->request);
+    mp_read_array_exact(&reader, 4);
+    (void)mp_read_uint(&reader, UINT64_MAX);
+    mp_writer_init(&writer, buffer, sizeof buffer);
+    mp_write_array(&writer, 4);
+    mp_write_uint(&writer, CONTROL_VERSION);
+    mp_write_uint(&writer, mp_read_uint(&reader, UINT64_MAX)); /* the request's id */
+    mp_write_uint(&writer, TOO_LARGE);
+    mp_write_map(&writer, 2);
+    mp_write_key_text(&writer, "error", "the request is larger than 4 MiB");
+    mp_write_key_text(&writer, "remedy", "split it into smaller requests");
+    (void)!zmtp_send(&client->zmtp, mp_writer_bytes(&writer));
+}
+
 /* Read at most one request ahead, so that a fast client is held back by its socket. */
 static void serve_client(struct control *control, struct client *client)
 {
     const enum status status =
         client->has_request ? AGAIN : zmtp_peek(&client->zmtp, &client->request);
 
+    if (status == TOO_LARGE)
+        refuse_too_large(client);
     if (status != OK && status != AGAIN) {
         end_client(control, client);
         return;
