@@ -2,6 +2,7 @@
 /* days.c - Implement the `days` commands, which list, show, withdraw, open and close count
  * dates. */
 #include "client/commands/days/days.h"
+#include "client/base/time.h"
 #include "client/commands/answer.h"
 #include "client/commands/command.h"
 #include "client/commands/confirm.h"
@@ -13,10 +14,12 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "client/output/terminal.h"
 #include "client/session/session.h"
 
 #include <stdio.h>
 #include <string.h>
+#include <time.h>
 
 #include "client/commands/days/day_review.h"
 #include "proto/base/text_add.h"
@@ -269,7 +272,8 @@ COMMAND(days_list, "days", "list", "", "list the dates on which members are offi
         COMMAND_READS, WORDS(0, 0),
         "On a count date, every chapter counts its active members at 00:00 UTC and\n"
         "signs the result. Dues, elections and reports use these figures. The first day\n"
-        "of each month is a count date, and HQ can declare others.\n");
+        "of each month is a count date, and HQ can declare others. At a terminal, dates\n"
+        "over a year old are listed only with -v, unless they are declared and open.\n");
 
 static enum exit_code run_days_list(struct session *session, struct arguments arguments)
 {
@@ -281,6 +285,8 @@ static enum exit_code run_days_list(struct session *session, struct arguments ar
                                       { "RATES CHANGED", "rates_changed", NULL, 0, 0 } };
     const struct options *options = session_options(session);
     json_auto_t *days = NULL;
+    json_auto_t *shown = json_array();
+    char oldest[TIME_TEXT_SIZE] = "";
     bool linked = false;
     enum exit_code code;
 
@@ -290,6 +296,8 @@ static enum exit_code run_days_list(struct session *session, struct arguments ar
         print_json(stdout, days);
         return EXIT_OK;
     }
+    if (options->form == OUTPUT_TEXT && terminal_width() != 0 && !options->verbose)
+        time_format(time(NULL) - 366 * 86400L, oldest);
     for (size_t i = 0; i < json_array_size(days); i++) {
         json_t *day = json_array_get(days, i);
         const size_t missing = json_array_size(json_object_get(day, "missing"));
@@ -304,13 +312,18 @@ static enum exit_code run_days_list(struct session *session, struct arguments ar
         if (json_text(day, "opened")[0] == '\0')
             (void)json_object_update_new(day, json_pack("{snsn}", "members", "memberships"));
         linked |= json_count(day, "linked") != 0;
+        if (strcmp(json_text(day, "date"), oldest) >= 0 ||
+            (json_text(day, "for")[0] != '\0' && !json_flag(day, "closed")))
+            (void)json_array_append(shown, day);
     }
+    if (json_array_size(shown) < json_array_size(days))
+        report_notice(options, "To see older dates too, add -v.");
     /* Scripts rely on the columns of the CSV form, so there the members come last, if at
      * all. */
     columns[options->form == OUTPUT_CSV ? 5 : 3] =
         (struct table_column){ "MEMBERS", "members", NULL, COLUMN_RIGHT, 0 };
     return table_print_objects(
-        options, columns, COUNT_OF(columns) - (options->form == OUTPUT_CSV && !linked), days);
+        options, columns, COUNT_OF(columns) - (options->form == OUTPUT_CSV && !linked), shown);
 }
 
 COMMAND(days_show, "days", "show", "DATE [--by region]",

@@ -11,10 +11,13 @@
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
+#include "client/output/report.h"
 #include "client/output/table.h"
+#include "client/output/terminal.h"
 #include "client/session/list.h"
 
 #define FOLLOW_WAIT_MS 10000
+#define LATEST 20
 #define FOLLOW_NEWEST 10
 #define TIME_WIDTH 20 /* some changes, such as roster entries, have no time */
 
@@ -117,20 +120,52 @@ static enum exit_code stream(struct session *session, json_t *args, bool follow,
     }
 }
 
+/* Insert a change in time order, and keep the newest `limit`. */
+static void keep_latest(json_t *rows, const json_t *change, size_t limit)
+{
+    const char *time = json_text(change, "time");
+    json_t *row = json_pack("{ss,ss}", "status", "removed", "name", json_text(change, "id"));
+    size_t at = json_array_size(rows);
+
+    (void)json_object_update_existing(row, json_object_get(change, "fields"));
+    (void)json_object_update(row, (json_t *)change);
+    if (strcmp(json_text(json_array_get(rows, 0), "time"), time) > 0)
+        at = 0;
+    while (at > 0 && strcmp(json_text(json_array_get(rows, at - 1), "time"), time) > 0)
+        at--;
+    if (json_array_insert_new(rows, at, row) == 0 && json_array_size(rows) > limit)
+        (void)json_array_remove(rows, 0);
+}
+
+/* As text, print the latest changes to members.  Other records have no time. */
 static enum exit_code print_when_complete(struct session *session, json_t *args)
 {
+    static const struct table_column columns[] = { { "TIME", "time", NULL, 0, 0 },
+                                                   { "CHAPTER", "chapter", NULL, 0, 0 },
+                                                   { "STATUS", "status", NULL, 0, 0 },
+                                                   { "NAME", "name", NULL, COLUMN_SHRINKS, 0 },
+                                                   { "BY", "who", NULL, COLUMN_IF_USED, 1 } };
+    const struct options *options = session_options(session);
+    const size_t limit = (size_t)json_count(args, "limit");
     CLEANUP(list_done) struct list changes = { .session = session };
     const enum exit_code code = stream(session, args, false, &changes);
+    json_auto_t *rows = json_array();
     const json_t *change;
 
     if (code != EXIT_OK)
         return code;
     change = list_next(&changes);
     if (changes.code == EXIT_OK)
-        print_header(session_options(session));
+        print_header(options);
     for (; change != NULL; change = list_next(&changes))
-        print_one(session_options(session), change);
-    return changes.code;
+        if (options->form != OUTPUT_TEXT)
+            print_one(options, change);
+        else if (strcmp(json_text(change, "type"), "member") == 0)
+            keep_latest(rows, change, limit != 0 ? limit : CONTROL_PAGE_ROWS_MAX);
+    if (changes.code != EXIT_OK || options->form != OUTPUT_TEXT)
+        return changes.code;
+    report_notice(options, "Latest changes to members. For more, add -n N. For all, add -v.");
+    return table_print_objects(options, columns, COUNT_OF(columns), rows);
 }
 
 COMMAND(log, "log", "", "[--member ID] [--chapter C] [--since T] [-n N] [-f]",
@@ -139,7 +174,8 @@ COMMAND(log, "log", "", "[--member ID] [--chapter C] [--since T] [-n N] [-f]",
         "  --chapter C  show only changes made by chapter C\n"
         "  --since T    start at a date (2026-01-31), at a time (2026-01-31T12:00:00Z)\n"
         "               or some time ago (24h)\n"
-        "  -n N         show the newest N changes of each chapter (at most 1000)\n"
+        "  -n N         show the newest N changes (at most 1000; default at a\n"
+        "               terminal: 20). With -v or in a pipe, N is for each chapter.\n"
         "  -f           show the newest 10 changes of each chapter, then keep showing\n"
         "               new changes as they arrive\n"
         "\n"
@@ -153,22 +189,22 @@ COMMAND(log, "log", "", "[--member ID] [--chapter C] [--since T] [-n N] [-f]",
 static enum exit_code run_log(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
-    const char *member;
-    json_t *args;
-    bool follow;
+    json_t *args = arguments.args;
+    const char *member = json_string_value(json_object_get(args, "member"));
+    const bool follow = json_object_del(args, "follow") == 0;
+    const bool since = json_object_get(args, "since") != NULL;
+    const bool brief = !follow && member == NULL && options->form == OUTPUT_TEXT &&
+                       terminal_width() != 0 && !options->verbose;
 
-    args = arguments.args;
-    member = json_string_value(json_object_get(args, "member"));
     if (member != NULL && !arguments_id(options, member))
         return EXIT_USAGE;
-    follow = json_object_get(args, "follow") != NULL;
-    (void)json_object_del(args, "follow");
-    if (follow && json_object_get(args, "limit") == NULL &&
-        json_object_get(args, "since") == NULL)
-        (void)json_object_set_new(args, "limit", json_integer(FOLLOW_NEWEST));
-    if (json_object_get(args, "limit") != NULL)
+    if ((follow || brief) && json_object_get(args, "limit") == NULL && !since)
+        (void)json_object_set_new(args, "limit", json_integer(brief ? LATEST : FOLLOW_NEWEST));
+    if (json_object_get(args, "limit") != NULL && !(brief && since))
         (void)json_object_set_new(args, "newest", json_true());
-    if (!follow && options->form != OUTPUT_TEXT)
+    if (brief && !since)
+        (void)json_object_set_new(args, "since", json_integer(0));
+    if (brief || (!follow && options->form != OUTPUT_TEXT))
         return print_when_complete(session, args);
     print_header(options);
     if (follow)

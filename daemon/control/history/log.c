@@ -133,31 +133,29 @@ static enum status seek_since(struct log *log, uint32_t generation, uint64_t sin
 }
 
 /* Find the sequence number that precedes the last `limit` rows, by doubling a window until it
- * holds that many. */
+ * holds that many.  If `since` is 0, only members count. */
 static enum status seek_newest(struct log *log, uint32_t generation, uint64_t last,
                                uint64_t *out_after)
 {
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    uint64_t span = log->limit;
-    uint64_t after;
-    uint64_t count = 0;
+    const struct argument *since = ARGUMENT(log->request, since);
+    uint64_t seqs[CONTROL_PAGE_ROWS_MAX]; /* a ring of the last `limit` */
     struct change change;
-    enum status status;
 
-    for (;; span *= 2) {
-        after = span < last ? last - span : 0;
-        status = store_count_rows(log->txn, generation, after, CONTROL_VISITS_MAX, &count);
-        if (status != OK)
-            return status;
-        if (count >= log->limit || after == 0)
-            break;
+    for (uint64_t span = log->limit;; span *= 2) {
+        CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+        const uint64_t after = span < last ? last - span : 0;
+        enum status status =
+            store_cursor_open(log->txn, generation, TIERS_FEDERATION, after, &cursor);
+        uint64_t count = 0, visits = 0;
+
+        while (status == OK && (status = store_cursor_next(&cursor, &change)) == OK &&
+               ++visits < CONTROL_VISITS_MAX)
+            if (!since->given || since->number != 0 || change.type == RECORD_MEMBER)
+                seqs[count++ % log->limit] = change.seq;
+        *out_after = count > log->limit ? seqs[count % log->limit] - 1 : after;
+        if (status != NOT_FOUND || count >= log->limit || after == 0)
+            return status == NOT_FOUND ? OK : status;
     }
-    status = store_cursor_open(log->txn, generation, TIERS_FEDERATION, after, &cursor);
-    for (; status == OK && count > log->limit; count--)
-        if ((status = store_cursor_next(&cursor, &change)) == OK)
-            after = change.seq;
-    *out_after = after;
-    return status == NOT_FOUND ? OK : status;
 }
 
 static enum status find_start(struct log *log, uint32_t index)
