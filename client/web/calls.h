@@ -71,7 +71,7 @@
     X("offices.add", "fields", true)                                                           \
     X("offices.edit", "id fields", true)                                                       \
     X("offices.end", "id ends", true)                                                          \
-    X("offices.list", "chapter all cursor", false)                                             \
+    X("offices.list", "chapter all cursor deep", false)                                        \
     X("offices.remove", "id", true)                                                            \
     X("review.answer", "id answer", true)                                                      \
     X("review.list", "cursor", false)                                                          \

@@ -124,7 +124,9 @@
     X("transfers.answer", control_transfers_answer,                                            \
       TAKES(answer) | TAKES(confirm) | TAKES(id), TAKES(answer) | TAKES(id), WRITES)           \
     X("offices.list", control_offices_list,                                                    \
-      TAKES(all) | TAKES(body) | TAKES(chapter) | TAKES(cursor) | TAKES(expiring), 0, READS)   \
+      TAKES(all) | TAKES(body) | TAKES(chapter) | TAKES(cursor) | TAKES(expiring) |            \
+          TAKES(deep),                                                                         \
+      0, READS)                                                                                \
     X("offices.add", control_offices_add, TAKES(fields), TAKES(fields), WRITES)                \
     X("offices.edit", control_offices_edit, TAKES(fields) | TAKES(id),                         \
       TAKES(fields) | TAKES(id), WRITES)                                                       \

@@ -15,6 +15,7 @@ from days_test import equal, fill
 from dues_linked_test import RATES, join_both
 from federation import Federation, check, wait_until
 from page_server import page_of
+from web_actions_test import CLIPBOARD
 
 VOTE, JULY, NEXT_YEAR = "2031-06-28", "2031-07-01", "2032-07-01"
 DIALOG_BUTTON = "dialog button:enabled"
@@ -356,6 +357,45 @@ def check_next_steps(f):
         browser.sees("#letter[lang=fr]")
 
 
+def copy_contacts(browser, message):
+    browser.driver.execute_script(CLIPBOARD + "window.copied = null;", False)
+    browser.press("Copy the secretaries' addresses")
+    browser.sees("#message", message)
+    equal(wait_until(lambda: browser.driver.execute_script("return copied"), 30, "a copy"),
+          "sue@example.org")
+
+
+def test_contacts():
+    link = " a[href='mailto:sue@example.org']"
+    with Dated() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        for node, seat, name in ((fr, "chair", "Cy"), (fr, "secretary", "Sue"),
+                                 (lu, "chair", "Al")):
+            node.add(name=name, email=name.lower() + "@example.org")
+            node.ask("offices.add", fields={"seat": seat, "holder": name})
+        fr.add(name="Sue", email="applicant@example.org", status="pending")
+        lu.add(name="Al", email="namesake@example.org")
+        f.hq.ctl("days", "declare", VOTE, "--for", "election")
+        f.agree()
+        f.hq_has_all()
+        check("@" not in str(lu.ask("offices.list", deep=True)), "a chapter sees an address")
+        fr.stop()
+        f.pass_to(VOTE)
+        f.signed(VOTE, missing=["fr"])
+        check("@" not in str(f.hq.ask("days.show", date=VOTE)), "the group sees an address")
+        with browser_of(f.hq) as browser:
+            browser.open("chapters")
+            copy_contacts(browser, "No officer's address is known for: Chapter lu.")
+            browser.open("day/" + VOTE)
+            browser.sees(".day-review" + link, "Write to Sue")
+            copy_contacts(browser, "1 address was copied")
+            browser.fits("contacts-day")
+            browser.open("chapter/fr")
+            browser.sees(".terms", "cy@example.org")
+            browser.sees(".alarms" + link, "Write to Sue")
+            browser.fits("contacts")
+
+
 def test_election():
     with Dated() as f:
         fr = f.join("fr")
@@ -476,4 +516,4 @@ def test_officers():
 
 
 if __name__ == "__main__":
-    run(test_dues, test_classes_and_payment, test_election, test_officers)
+    run(test_dues, test_classes_and_payment, test_contacts, test_election, test_officers)

@@ -70,10 +70,9 @@ function showAddresses(text, count) {
     });
 }
 
-async function copy(list) {
+export async function copy(list, skipped = drawSkipped(list, () => copy(list.membership))) {
     const count = list.addresses.length;
     const text = list.addresses.join(", ");
-    const skipped = drawSkipped(list, () => copy(list.membership));
 
     if (count === 0) {
         say(_("There are no addresses to copy."), skipped);

@@ -26,6 +26,9 @@ const links = [
     [["amounts-lost"], "#/funding", _("Show funding")],
 ];
 
+const drawChapterLink = ({ code, values }) => /^chapter-(?!syncing|ahead)/.test(code) && values?.chapter &&
+    [" ", el("a", { href: `#/chapter/${values.chapter}` }, _("Show officers"))];
+
 function drawLink(code) {
     const [, href, text] = links.find(([codes]) => codes.includes(code)) ?? [];
 
@@ -59,7 +62,7 @@ export function problemsOf(alarms) {
 
         if (!isEffect && (problem.lines.length === 0 || alarm.values?.name || alarm.values?.date)) {
             problem.lines.push([sayAlarm(text, alarm), problem.lines.length === 0 && drawLink(alarm.code),
-                                drawMemberLink(alarm.values?.member)]);
+                                drawMemberLink(alarm.values?.member), drawChapterLink(alarm)]);
         }
         problem.details.push(...[alarm.text, alarm.remedy].filter(Boolean));
     }
@@ -79,7 +82,7 @@ export const drawProblems = (problems, toolsOf = () => null) => problems.length 
         el("li", { class: tone }, drawLines(lines), toolsOf(code), technicalDetails(details))));
 
 /* Draw the reply to "explain", or nothing if all is well. */
-export function drawExplanation({ cause, cause_detail: detail = cause, own, name, chapter, dissolved, text, remedy }) {
+export function drawExplanation({ cause, cause_detail: detail = cause, own, name, chapter, dissolved, text, remedy }, link) {
     if (detail === "none") {
         return false;
     }
@@ -87,5 +90,6 @@ export function drawExplanation({ cause, cause_detail: detail = cause, own, name
     const code = own && dissolved ? "dissolved" : own && chapter === "hq" && detail === "recovering" ? "hq-recovering" : ownCode;
     const words = (own && code) || !ofOther ? alarmTexts.get(code).text : ofOther;
 
-    return drawProblems([{ tone, lines: [fill(words, { name: name || chapter })], details: [text, remedy].filter(Boolean) }]);
+    return drawProblems([{ tone, lines: [fill(words, { name: name || chapter })], details: [text, remedy].filter(Boolean) }],
+                        () => link && el("p", {}, link));
 }

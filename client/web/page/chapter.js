@@ -13,7 +13,7 @@ import { follow } from "./live.js";
 import { addressOf } from "./navigation.js";
 import { backLink, figures, heading } from "./pieces.js";
 import { markGroup } from "./regions.js";
-import { askSeats, drawSeats } from "./seats.js";
+import { askSeats, contactOf, drawContact, drawSeats } from "./seats.js";
 import { ask } from "./server.js";
 import { noRows } from "./table.js";
 
@@ -80,7 +80,7 @@ export async function showChapter(main, page, code) {
         const isSuspended = chapter.entry.state === "suspended";
         const [why, seats, report] = await Promise.all([
             !chapter.dissolved && code !== page.chapter && ask("explain", { chapter: code }),
-            !isRevoked && askSeats(code),
+            !isRevoked && askSeats(code, { deep: page.isHq }),
             mayEdit && chapter.dissolved && ask("chapters.dissolve", { chapter: code })]);
 
         update(view, back(),
@@ -91,7 +91,7 @@ export async function showChapter(main, page, code) {
                        el("a", { class: isSuspended || isRevoked ? "button" : "button main",
                                  href: addressOf("members", { chapter: code }) }, _("View members"))),
                drawFacts(chapter),
-               why && drawExplanation(why),
+               why && drawExplanation(why, seats && drawContact(contactOf(seats, code))),
                chapter.dissolved && drawDissolution(chapter, nodes, report, act),
                (!chapter.dissolved || chapter.members > 0) && drawFigures(chapter),
                chapter.health && drawHealth(chapter.health),

@@ -8,6 +8,7 @@ import { follow } from "./live.js";
 import { addressOf, record } from "./navigation.js";
 import { heading, mark, verdict } from "./pieces.js";
 import { directMembers, markGroup, regionColumn, regionNames } from "./regions.js";
+import { drawCopyContacts } from "./seats.js";
 import { ask } from "./server.js";
 import { refreshSync } from "./sync.js";
 import { noRows, table } from "./table.js";
@@ -183,6 +184,7 @@ export async function showChapters(main, page) {
     });
     replace(main,
             heading(_("Chapters"), el("a", { class: "button", href: "#/regions" }, _("Regions")),
+                    page.isHq && drawCopyContacts((row) => region === "" || row.region === region),
                     page.isHq && el("a", { class: "button main", href: "#/invitations" },
                                     page.readOnly ? _("Invitations") : _("Invite a chapter"))),
             el("div", { class: "apart above-table" }, summary, filter), list);

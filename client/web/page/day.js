@@ -135,7 +135,7 @@ async function drawSummary(day, page, nameOf, redraw) {
                   !day.opened && noteWithoutClasses(day.without_classes, nameOf, false), await notesOfRates(day),
                   page.isHq && day.large_rates && note(_("A chapter with an older version of chapterd cannot"
                     + " show rates this large. It is counted as usual, and sees its dues after an upgrade."))),
-        await drawReview(day, nameOf)];
+        await drawReview(day, nameOf, page.isHq)];
 }
 
 export async function showDay(main, page, when) {

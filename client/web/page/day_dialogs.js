@@ -104,7 +104,7 @@ async function drawTotals(when, replaced, nameOf) {
     return [el("p", { role: "status" },
         el("strong", {}, fill(_("Members: {count}"), { count: number(day.members) })), el("br", {}),
         dues && [el("strong", {}, fill(_("Total dues: {amount}"), { amount: dues.money.format(dues.total) })), el("br", {})],
-        await describeRates(day)), await drawReview(day, nameOf)];
+        await describeRates(day)), await drawReview(day, nameOf, true)];
 }
 
 export async function closeDay(when, nameOf) {

@@ -6,6 +6,7 @@ import { notesOfDifferences } from "./day_classes.js";
 import { drawNotes } from "./day_notes.js";
 import { el, fillText } from "./dom.js";
 import { _, date, number } from "./language.js";
+import { askSeats, contactOf, drawContact } from "./seats.js";
 import { figureColumn, table } from "./table.js";
 
 const reasons = {
@@ -36,8 +37,10 @@ const sayWhy = (row) => [
     row.list_read && fillText(_("List last read: {when}"), { when: date(row.list_read.slice(0, 10)) }),
 ].filter(Boolean).join(" ");
 
-export async function drawReview(day, nameOf) {
+export async function drawReview(day, nameOf, isHq) {
     const rows = day.review ?? [];
+    const terms = isHq && rows.length > 0 ? await askSeats(undefined, { deep: true }) : [];
+    const contact = (row) => drawContact(contactOf(terms, row.chapter));
     const money = day.currency && await moneyOf(day.currency);
     const count = (title, key) => rows.some((row) => row[key] > 0) &&
         [title, (row) => row[key] > 0 && number(row[key]), "figure"];
@@ -51,6 +54,7 @@ export async function drawReview(day, nameOf) {
             figureColumn(_("Members in doubt"), "members"),
             money && [_("Dues in doubt"), ({ amount }) => amount !== null && money.format(amount), "figure",
                       ({ amount }) => amount && money.raw(amount)],
-            "ask" in rows[0] && [_("Whom to ask"), (row) => el("bdi", {}, row.ask ?? _("Secretary"))],
+            ("ask" in rows[0] || rows.some(contact)) &&
+            [_("Whom to ask"), (row) => contact(row) ?? el("bdi", {}, row.ask ?? _("Secretary"))],
         ], rows)), drawNotes(notesOfDifferences(day, nameOf)), drawProblems(problemsOf(day.alarms ?? []))];
 }

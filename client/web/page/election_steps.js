@@ -3,6 +3,7 @@
 import { el, fill } from "./dom.js";
 import { _, translatorInto } from "./language.js";
 import { drawLetter } from "./letter.js";
+import { drawCopyContacts } from "./seats.js";
 import { ask } from "./server.js";
 
 const stageOf = ({ opened, closed }) => closed ? "closed" : opened ? "open" : "declared";
@@ -63,7 +64,7 @@ async function writeLetter(code, day, federation) {
 
 export async function drawElectionSteps(day, page, nameOf) {
     const list = page.isHq && day.closed && (await ask("days.show", { date: day.date, deep: true })).voter_list;
-    const asked = (list?.chapters ?? []).filter((row) => row.withholds).map((row) => nameOf(row.chapter));
+    const asked = (list?.chapters ?? []).filter((row) => row.withholds).map((row) => row.chapter);
     const isGroup = day.groups?.some((row) => row.chapter === page.chapter);
     const steps = (page.isHq ? stepsOfHq : stepsOfChapter)[stageOf(day)];
 
@@ -72,6 +73,8 @@ export async function drawElectionSteps(day, page, nameOf) {
            el(steps.length > 1 ? "ol" : "ul", {}, steps.map((step) => el("li", {}, step)))),
         page.isHq && (!day.closed || asked.length > 0) && el("div", { class: "letter" },
             el("h2", {}, el("label", { for: "letter" }, _("Letter to the secretaries"))),
-            day.closed && el("p", {}, fill(_("Send it only to: {names}."), { names: asked.join(", ") })),
+            day.closed && el("p", {}, fill(_("Send it only to: {names}."), { names: asked.map(nameOf).join(", ") })),
+            el("p", {}, drawCopyContacts(({ chapter, type }) =>
+                day.opened ? (day.closed ? asked : day.missing).includes(chapter) : type !== "group")),
             await drawLetter((code) => writeLetter(code, day, page.name), 9)));
 }

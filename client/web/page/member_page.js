@@ -14,7 +14,7 @@ import { describeAbsence, destinationOf, fetchReport, isErased, isRestorable, lo
 import { action, say, trouble } from "./message.js";
 import { drawMirrorNote, LISTED, listRenews, markListed } from "./mirror.js";
 import { addressOf, go } from "./navigation.js";
-import { backLink, heading } from "./pieces.js";
+import { backLink, heading, mailLink } from "./pieces.js";
 import { drawReview, fetchReviews } from "./reviews.js";
 import { ask, chapterNames } from "./server.js";
 import { lastTableAddress } from "./table_state.js";
@@ -35,9 +35,7 @@ function drawDetail(field, value) {
         return el("span", { class: "tag-links" }, splitTags(value).map((tag) =>
             el("a", { class: "tag", href: addressOf("members", { tag }) }, el("bdi", {}, tag))));
     }
-    return field === "email"
-        ? el("a", { href: `mailto:${encodeURIComponent(value).replace("%40", "@")}` }, drawValue(field, value))
-        : drawValue(field, value);
+    return field === "email" ? mailLink(value, drawValue(field, value)) : drawValue(field, value);
 }
 
 function drawDetails(member, seen, page) {

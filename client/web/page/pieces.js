@@ -34,3 +34,6 @@ export function save(name, blob) {
     el("a", { href, download: name }).click();
     setTimeout(() => URL.revokeObjectURL(href), 60000); /* when it is saved */
 }
+
+export const mailLink = (address, text = el("bdi", {}, address)) =>
+    address && el("a", { href: `mailto:${encodeURIComponent(address).replace("%40", "@")}` }, text);

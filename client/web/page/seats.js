@@ -4,26 +4,47 @@ import { dialogButton, rowButton } from "./dialog_button.js";
 import { el, fill, replace, update } from "./dom.js";
 import { askOwnHealth } from "./health.js";
 import { _, date } from "./language.js";
-import { say } from "./message.js";
+import { action, say } from "./message.js";
 import { officerTitle } from "./officer_titles.js";
-import { heading, mark } from "./pieces.js";
+import { heading, mailLink, mark } from "./pieces.js";
 import { editTerm, endTerm, removeTerm } from "./seat_dialogs.js";
-import { pages } from "./server.js";
+import { ask, pages } from "./server.js";
 import { actionColumn, noRows, table } from "./table.js";
 
 const DEFAULT_BODIES = ["board", "officers"];
 
 const text = (value) => value ? el("bdi", {}, value) : null;
 
-/* Get a chapter's terms, in the order in which they end.  With all, include those that have ended. */
-export async function askSeats(chapter, all = false) {
+/* Get a chapter's terms, in the order in which they end.  options are those of "offices.list". */
+export async function askSeats(chapter, options = {}) {
     const terms = [];
 
-    for await (const page of pages("offices.list", { chapter, all })) {
+    for await (const page of pages("offices.list", { chapter, ...options })) {
         terms.push(...page.offices);
     }
     return terms;
 }
+
+/* Choose whom to write to: the chapter's secretary, or else another officer with an address. */
+export function contactOf(terms, chapter) {
+    const known = terms.filter((term) => term.chapter === chapter && term.state === "serving" && term.email);
+
+    return known.find((term) => /se[ck]r/i.test(term.seat)) ?? known[0];
+}
+
+export const drawContact = (term) => term && mailLink(term.email, fill(_("Write to {name}"), { name: term.holder }));
+
+/* Draw the button that copies one address for each chapter that isWanted(entry of the roster) accepts. */
+export const drawCopyContacts = (isWanted) => action(_("Copy the secretaries' addresses"), async () => {
+    const terms = await askSeats(undefined, { deep: true });
+    const chapters = (await ask("chapters.list")).chapters
+        .filter((row) => row.chapter !== "hq" && row.state !== "revoked" && isWanted(row));
+    const addresses = [...new Set(chapters.flatMap((row) => contactOf(terms, row.chapter)?.email ?? []))];
+    const names = chapters.filter((row) => !contactOf(terms, row.chapter)).map((row) => row.name || row.chapter).join(", ");
+
+    await (await import("./action_export.js")).copy(
+        { addresses }, names ? [el("p", {}, fill(_("No officer's address is known for: {names}."), { names }))] : []);
+});
 
 /* Get the seats that the federation requires of this chapter, and those that are held. */
 async function askRequired(page) {
@@ -55,6 +76,7 @@ function drawTerms(label, terms, actions) {
         [_("Position"), (term) => [text(officerTitle(term.seat)), term.body && !DEFAULT_BODIES.includes(term.body) &&
                                    el("div", { class: "small" }, text(term.body))]],
         [_("Name"), drawHolder],
+        terms.some((term) => term.email) && [_("E-mail"), (term) => mailLink(term.email)],
         terms.some((term) => term.appointed_by) && [_("Appointed by"), (term) => text(term.appointed_by)],
         [_("First day"), (term) => date(term.begins), "detail", (term) => term.begins],
         [_("Last day"), (term) => date(term.ends), "detail", (term) => term.ends],
@@ -92,7 +114,7 @@ export async function showSeats(main, page) {
     };
     const actions = !page.readOnly && actionColumn(drawActions);
     const redraw = async () => {
-        const [terms, { wanted, found }] = await Promise.all([askSeats(page.chapter, true), askRequired(page)]);
+        const [terms, { wanted, found }] = await Promise.all([askSeats(page.chapter, { all: true }), askRequired(page)]);
         const vacant = wanted.filter((seat) => !found.includes(seat)).map((seat) => ({ seat, vacant: true }));
         const present = terms.filter((term) => term.state !== "ended");
         const past = terms.filter((term) => term.state === "ended").reverse();

@@ -5,6 +5,8 @@
 #include "daemon/control/federation/offices.h"
 #include "daemon/control/form.h"
 #include "daemon/control/listing.h"
+#include "daemon/control/search/lookup.h"
+#include "daemon/control/search/search_index.h"
 #include "daemon/control/values.h"
 #include "daemon/erasure/erase.h"
 #include "daemon/io/clock.h"
@@ -22,7 +24,8 @@
 /* overlaps is NULL in a list, and otherwise holds the ids of the terms that overlap this
  * one. */
 static void write_office(struct mp_writer *writer, const char *chapter, bool revoked,
-                         const struct office *office, const struct listing *overlaps)
+                         const struct office *office, struct slice email,
+                         const struct listing *overlaps)
 {
     const int32_t today = clock_wall_day();
 
@@ -32,6 +35,8 @@ static void write_office(struct mp_writer *writer, const char *chapter, bool rev
     value_write_key_text(writer, "body", office->body);
     mp_write_key_text(writer, "chapter", chapter);
     mp_write_key_bool(writer, "chapter_revoked", revoked);
+    if (email.size != 0)
+        value_write_key_text(writer, "email", email);
     value_write_key_date_if(writer, "ends", office->ends != OFFICE_OPEN_END, office->ends);
     value_write_key_text(writer, "holder", office->holder);
     value_write_key_uuid(writer, "id", office->id);
@@ -48,7 +53,7 @@ static void write_office(struct mp_writer *writer, const char *chapter, bool rev
 void offices_write_term(struct mp_writer *writer, const char *chapter, bool revoked,
                         const struct office *office)
 {
-    write_office(writer, chapter, revoked, office, NULL);
+    write_office(writer, chapter, revoked, office, SLICE_NONE, NULL);
 }
 
 static bool is_wanted(const struct request *request, bool revoked, const struct office *office)
@@ -66,6 +71,24 @@ static bool is_wanted(const struct request *request, bool revoked, const struct 
            (uint64_t)(date_month(office->ends) / 12) == expiring->number;
 }
 
+/* Find the address of the one member with that name.  Anyone can apply under any name, so
+ * applicants do not count, and neither do those who were declined or have left. */
+static struct slice address_of(struct request *request, uint32_t feed, struct slice name)
+{
+    struct lookup lookup = { .node = request->node, .feed = feed, .trait = TRAIT_NAME };
+    struct slice email = SLICE_NONE, status;
+    struct found_member member;
+    size_t count = 0;
+
+    if (ARGUMENT(request, deep)->flag && traits_key(TRAIT_NAME, name, &lookup.key))
+        while (count < 2 && lookup_next(&lookup, &member) == OK)
+            if (record_view_text(&member.view, "status", &status) &&
+                (slice_is_text(status, "active") || slice_is_text(status, "lapsed")) &&
+                count++ == 0)
+                (void)record_view_text(&member.view, "email", &email);
+    return count == 1 ? email : SLICE_NONE;
+}
+
 static enum status list_feed(struct request *request, uint32_t feed, struct listing *listing)
 {
     CLEANUP(offices_done) struct offices offices = { 0 };
@@ -75,7 +98,8 @@ static enum status list_feed(struct request *request, uint32_t feed, struct list
         if (is_wanted(request, offices.revoked, &offices.list[i]))
             write_office(listing_add(listing),
                          request->node->feeds->list[feed]->replica.feed.origin, offices.revoked,
-                         &offices.list[i], NULL);
+                         &offices.list[i], address_of(request, feed, offices.list[i].holder),
+                         NULL);
     return status;
 }
 
@@ -91,9 +115,12 @@ enum status control_offices_list(struct request *request, struct mp_writer *writ
     const char *next = NULL;
     char from[CODE_SIZE];
     uint32_t only;
+    bool indexed;
     enum status status;
 
-    if ((status = request_feed(request, ARGUMENT(request, chapter), &only)) != OK)
+    if ((status = request_feed(request, ARGUMENT(request, chapter), &only)) != OK ||
+        (ARGUMENT(request, deep)->flag &&
+         (status = search_index_await(request, only, &indexed)) != OK))
         return status;
     if (!slice_copy_text(ARGUMENT(request, cursor)->text, from, sizeof from))
         return form_wrong(request, "cursor", "is not valid for this command");
@@ -160,7 +187,7 @@ static enum status put(struct request *request, const struct office *office,
     }
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "office");
-    write_office(writer, request->node->self->code, false, office, &overlaps);
+    write_office(writer, request->node->self->code, false, office, SLICE_NONE, &overlaps);
     if (overlaps.count != 0)
         write_warning(writer, &named, overlaps.count);
     mp_map_end(writer, map);
