@@ -44,6 +44,17 @@ struct table {
     int error; /* errno at the failure */
 };
 
+const char *table_title_by(const char *by)
+{
+    static const char *const titles[] = { "CHAPTER", "CLASS",  "COUNTRY", "KIND", "MONTH",
+                                          "REGION",  "SOURCE", "STATUS",  "YEAR" };
+
+    for (size_t i = 0; i < COUNT_OF(titles); i++)
+        if (strcasecmp(titles[i], by) == 0)
+            return titles[i];
+    return "KEY";
+}
+
 static bool is_used(const json_t *array, const char *key)
 {
     for (size_t i = 0; i < json_array_size(array); i++) {
@@ -74,9 +85,12 @@ struct table *table_new_for(const struct options *options, const struct table_co
         return NULL;
     table->options = options;
     table->has_titles = true;
-    for (size_t i = 0; i < count; i++)
-        if (is_shown(options, &columns[i], array))
-            table->fit.columns[table->fit.count++] = &columns[i];
+    for (int front = 1; front >= 0; front--)
+        for (size_t i = 0; i < count; i++)
+            if (is_shown(options, &columns[i], array) &&
+                front == (i == 0 || options->form == OUTPUT_CSV ||
+                          (columns[i].flags & COLUMN_SECOND) != 0))
+                table->fit.columns[table->fit.count++] = &columns[i];
     return table;
 }
 
@@ -353,6 +367,11 @@ static void print_aligned(struct printer *printer, size_t position, const char *
                colored ? "\033[0m" : "");
         printer->spaces = 0;
     }
+    /* After Hebrew or Arabic, a left-to-right mark keeps the figures in their order. */
+    if (printer->terminal && position + 1 < table->fit.count &&
+        (table->fit.columns[position + 1]->flags & COLUMN_RIGHT) != 0 &&
+        strpbrk(text, "\xd7\xd8\xd9\xda\xdb") != NULL)
+        fputs("\xe2\x80\x8e", stdout);
     printer->spaces += strlen(text + size) + padding - before + 1;
 }
 
@@ -455,14 +474,11 @@ enum exit_code table_print_objects(const struct options *options,
                                    const struct table_column *columns, size_t count,
                                    const json_t *array)
 {
-    struct table *table = table_new_for(options, columns, count, array);
-    enum exit_code code;
+    CLEANUP(table_free) struct table *table = table_new_for(options, columns, count, array);
 
     for (size_t i = 0; i < json_array_size(array); i++)
         table_row_of(table, json_array_get(array, i));
-    code = table_print(table);
-    table_free(&table);
-    return code;
+    return table_print(table);
 }
 
 static void print_member(struct table *table, const char *prefix, const char *key,
@@ -500,8 +516,7 @@ enum exit_code table_print_object(const struct options *options, const char *con
 {
     static const struct table_column columns[] = { { "NAME", "name", NULL, 0, 0 },
                                                    { "VALUE", "value", NULL, 0, 0 } };
-    struct table *table = table_new(options, columns, 2);
-    enum exit_code code;
+    CLEANUP(table_free) struct table *table = table_new(options, columns, 2);
     const char *key;
     json_t *value;
 
@@ -512,7 +527,5 @@ enum exit_code table_print_object(const struct options *options, const char *con
         print_member(table, "", key, value);
     if (table != NULL && options->form == OUTPUT_TEXT)
         table->has_titles = false;
-    code = table_print(table);
-    table_free(&table);
-    return code;
+    return table_print(table);
 }

@@ -28,8 +28,12 @@ struct table_column {
 #define COLUMN_VERBOSE 2u /* only with -v */
 #define COLUMN_SHRINKS 4u /* may be cut short on a narrow terminal: names */
 #define COLUMN_IF_USED 8u /* table_new_for() omits it if no row has a value */
+#define COLUMN_SECOND 16u /* a name; except in CSV, it moves next to the first column's code */
 
 struct table;
+
+/* Return the heading for the column of keys that --by has chosen. */
+const char *table_title_by(const char *by);
 
 /* Create a table.  columns must outlive it.  Return NULL if out of memory.  The functions below
  * accept a NULL table, and table_print() reports the error. */

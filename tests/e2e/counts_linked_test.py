@@ -45,9 +45,10 @@ def fill(f):
 
 
 def table(node, *args):
-    """Return the cells of the table that `counts` prints, by key."""
+    """Return the figures of the table that `counts` prints, by key."""
     lines = node.ctl("counts", *args)[1].split("\n\n")[1].splitlines()
-    return {line.split()[0]: line.split()[1:] for line in lines}
+    figures = lines[0].index("MEMBERS")
+    return {line.split()[0]: line[figures:].split() for line in lines}
 
 
 def check_today(node):
@@ -62,10 +63,11 @@ def check_today(node):
                          ("kind", {"individual": "5", "organization": "1"}),
                          ("month", {"2020-03": "3", "2021-01": "3"})):
         equal({key: row[0] for key, row in table(node, "--by", by).items()},
-              {"KEY": "MEMBERS", **expected})
-    equal(table(node, "--by", "chapter")["de"], ["3", "2", "1", "0", "3", "de"])
+              {by.upper(): "MEMBERS", **expected})
+    equal(table(node, "--by", "chapter")["de"], ["3", "2", "1", "0", "3"])
+    says(node, ["counts", "--by", "chapter"], "CHAPTER NAME MEMBERS", "de de 3")
     equal(table(node, "--by", "chapter")["fr"][:5], ["0", "0", "0", "0", "1"])
-    says(node, ["counts", "--by", "region"], "3 2 1 0 East 3 3 0 0 (no region)")
+    says(node, ["counts", "--by", "region"], "East 3 2 1 0 (no region) 3 3 0 0")
     equal(node.ctl("--csv", "counts", "--by", "kind")[1].splitlines()[:2],
           ["key,memberships,individuals,organizations,affiliates,name,linked,members",
            "individual,8,8,0,0,individual,3,5"])
@@ -97,7 +99,7 @@ def check_date(node):
     says(node, ["counts", "--at", DATE], "6 members in", ": 5 individuals, 1 organization")
     equal(table(node, "--at", DATE, "--by", "kind")["individual"][0], "5")
     equal(table(node, "--at", DATE, "--by", "chapter")["de"][4], "3")
-    says(node, ["counts", "--at", DATE, "--by", "country"], "DE 3 2 1", "FR 3 3 0")
+    says(node, ["counts", "--at", DATE, "--by", "country"], "DE Germany 3 2 1", "FR France 3 3 0")
     says(node, ["days", "show", DATE], "East 1 2 0")  # Ann counts at lu too, so she has no home
     says(node, ["counts", "--trend", "--by", "region"], "East 2 ")
     trend = node.ask("trend", by="kind")

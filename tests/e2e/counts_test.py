@@ -83,7 +83,7 @@ def check_groups(f):
     equal(totals(hq, "--at", ESTIMATED), [9, 2, 0, 3, None])
     equal(hq.ctl("--csv", "counts")[1].split()[-1], "groups,2")
     says(hq, ["counts", "--by", "chapter"], "not included: 2 memberships in 1 interest group",
-         "Interest groups (not in the total): KEY", "of 2 chapters")
+         "Interest groups (not in the total): CHAPTER", "of 2 chapters")
     f.agree()
     equal([node.ask("counts")["own_group"] for node in (hq, chess)], [None, 2])
     says(chess, ["counts"], "9 members in 3 countries", "your interest group has 2 memberships")
@@ -106,7 +106,7 @@ def check_regions(f):
     for args in ((), ("--at", JULY), ("--at", ESTIMATED)):
         counts = hq.json("counts", "--by", "region", *args)
         equal((pairs(counts["rows"]), counts["groups"]), (expected, 2))
-    says(hq, ["counts", "--by", "region"], "2 2 0 0 " + EAST, "4 4 0 0 (no region)")
+    says(hq, ["counts", "--by", "region"], EAST + " 2 2 0 0", "(no region) 4 4 0 0")
     _, out, err = hq.ctl("--csv", "counts", "--by", "region")
     equal([row[:2] for row in csv.reader(out.splitlines())][1:],
           [["West", "3"], ["'" + EAST, "2"], ["", "4"]])

@@ -20,7 +20,8 @@ def check_counts(f):
     equal(hq.ask("counts")["withholding"], ["be"])
     equal(be.ask("members.list", country="DE")["withholding"], ["youth"])
     for node in (hq, be):
-        equal(lines_of(node, "counts", "--by", "country")[-2:], ["KEY MEMBERSHIPS", "BE 2"])
+        equal(lines_of(node, "counts", "--by", "country")[-2:],
+              ["COUNTRY NAME MEMBERSHIPS", "BE Belgium 2"])
     equal(lines_of(be, "counts", "--by", "month")[-1], "2001-02 2")
     check("BE" not in be.ctl("--csv", "counts", "--by", "country")[1], "the rows add up")
     check("already in the total" not in youth.ctl("counts", "--by", "country")[1], "not its own")

@@ -16,6 +16,8 @@ import subprocess
 import termios
 import time
 
+from clocks import clock_environment
+from dated import Dated
 from federation import BIN, HEARD, SLOW, Federation, Slowed, check, main, wait_until
 
 locale.setlocale(locale.LC_CTYPE, "C.UTF-8")
@@ -170,6 +172,9 @@ def test_tables_align_and_fit():
                 for line in COLOR.sub("", text).splitlines():
                     check(width(line) <= columns or " " not in line.strip(), "%s at %d columns: %r" % (words, columns, line))
         check_aligned(on_terminal(qc, "status", columns=100), "STATE", ["current"], 100)
+        check(re.search("lu +[\u0600-\u06ff …]+\u200e +15",
+                        on_terminal(qc, "counts", "--by", "chapter")),
+              "figures follow right-to-left text without a mark")
         # off a terminal all is there
         text = lu.ctl("members", "list")[1]
         check(check_aligned(text, "CHAPTER", ["lu"]) == len(NAMES), text)
@@ -361,6 +366,39 @@ def test_remedies_name_the_socket():
                    "a command for another machine is untouched")
 
 
+def test_long_lists_are_short():
+    def shown(*words):
+        clock = {**clock_environment(BIN, f.write_clock("hq")), "CLOCKS_ALL": "1"}
+        text = on_terminal(f.hq, *words, env=clock)
+        check("add -v" in text or "-v" in words, text)
+        return [line.split() for line in text.splitlines() if line.startswith("20")]
+
+    with Dated() as f:
+        lu = f.join("lu")
+        for n in range(24):
+            f.pass_to("2031-06-20 12:%02d" % (n + 1))
+            last = (f.hq, lu)[n % 2].add(name="M%d" % n)["id"]
+        for date in ("2031-07-02", "2031-07-03", "2031-07-04"):  # records without a time
+            f.hq.ctl("days", "declare", date, "--for", "election")
+        f.hq_has_all()
+        for count, *words in ((20,), (2, "-n", "2"), (24, "--since", "1d"),
+                              (3, "--since", "1d", "-n", "3")):
+            rows = shown("log", *words)
+            check([row[3] for row in rows] == ["M%d" % n for n in range(24 - count, 24)], rows)
+        check(len(shown("-v", "log")) == 24 == f.hq.ctl("log")[1].count("put member"), "all")
+        lu.ctl("members", "remove", last)
+        f.hq_has_all()
+        check(shown("log", "-n", "1")[0][1:] == ["lu", "removed", last], "a removal")
+        f.pass_to("2031-07-04 12:00")
+        f.signed("2031-07-04")
+        f.hq.ctl("days", "close", "2031-07-02")
+        f.pass_to("2032-07-10")
+        dates = [row[0] for row in shown("days", "list")]
+        check(dates[:3] == ["2031-07-03", "2031-07-04", "2031-08-01"], dates)
+        check(shown("-v", "days", "list")[0][0] == "2031-07-01", "-v")
+        check("2031-07-01" in f.hq.ctl("days", "list")[1], "a pipe")
+
+
 def test_mistyped_fields_are_told():
     with Federation() as f:
         for words, text in ((("members", "add", "name=Ann", "emial=a@example.org"),
@@ -424,4 +462,5 @@ def test_spellings_agree():
 if __name__ == "__main__":
     main(test_tables_align_and_fit, test_colours, test_a_small_screen_shows_what_matters,
          test_watch, test_progress, test_remedies_name_the_socket,
-         test_mistyped_fields_are_told, test_spellings_agree)
+         test_mistyped_fields_are_told, test_spellings_agree,
+         test_long_lists_are_short)

@@ -89,7 +89,7 @@ def test_review_and_list():
         equal({row["key"]: row["expired"] for row in hq.ask("counts", by="chapter")["rows"]},
               {"de": 1, "fr": 1, "hq": 0, "lu": 0})
         f.hurry_until(lambda: "lu" in hq.ask("counts")["stale_chapters"], 300, "lu is stale")
-        says(hq, ["counts", "--by", "chapter"], "lu 1 1 0 0 1 yes")
+        says(hq, ["counts", "--by", "chapter"], "lu Chapter lu 1 1 0 0 1 yes")
         wanted = {"lu": (["silent", "no-classes"], 0, 0, 0, 1, 1000), "de": ([], 1, 0, 1, 2, 2000),
                   "fr": ([], 2, 1, 1, 4, 3400), "hq": (["no-classes"], 0, 0, 0, 2, 2000)}
         trial = hq.json("days", "close", DAY, "--dry-run")

@@ -38,7 +38,7 @@ static enum exit_code print_rows(const struct options *options, const json_t *du
         { "IS OWED", "is_owed", NULL, COLUMN_RIGHT, 0 },
         { "IN", "currency", NULL, 0, 5 },
         { "COUNTED BY", "counted_by", NULL, 0, 4 },
-        { "NAME", "name", NULL, COLUMN_SHRINKS, 6 },
+        { "NAME", "name", NULL, COLUMN_SHRINKS | COLUMN_SECOND, 6 },
         REGION_COLUMN
     };
     const json_t *rows = json_object_get(dues, "rows");

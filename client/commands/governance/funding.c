@@ -79,8 +79,7 @@ static enum exit_code run_funding(struct session *session, struct arguments argu
         print_json(stdout, result);
         return EXIT_OK;
     }
-    if (strcmp(json_text(result, "by"), "year") == 0)
-        columns[0].title = "YEAR";
+    columns[0].title = table_title_by(json_text(result, "by"));
     rows = json_object_get(result, "rows");
     for (size_t i = 0; i < json_array_size(rows); i++)
         add_share(json_array_get(rows, i), rows);

@@ -11,6 +11,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "proto/base/country.h"
 #include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
@@ -122,11 +123,14 @@ static enum exit_code count_classes(struct session *session, json_t *args, json_
     return code;
 }
 
-static enum exit_code print_groups(const struct options *options, json_t *groups)
+static enum exit_code print_groups(const struct options *options, const char *title,
+                                   json_t *groups)
 {
-    static const struct table_column columns[] = {
-        { "KEY", "key", NULL, 0, 0 }, { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT, 0 }
-    };
+    const bool named = options->form == OUTPUT_TEXT && strcmp(title, "COUNTRY") == 0;
+    const struct table_column columns[] = { { title, "key", NULL, 0, 0 },
+                                            { "NAME", "name", NULL, COLUMN_IF_USED, 0 },
+                                            { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT,
+                                              0 } };
     json_auto_t *rows = json_array();
     json_auto_t *sorted = NULL;
     const char *key;
@@ -134,8 +138,9 @@ static enum exit_code print_groups(const struct options *options, json_t *groups
 
     json_object_foreach(groups, key, count)
     {
-        (void)json_array_append_new(rows,
-                                    json_pack("{s:s,s:O}", "key", key, "memberships", count));
+        (void)json_array_append_new(
+            rows, json_pack("{s:s,s:O,s:s*}", "key", key, "memberships", count, "name",
+                            named && strlen(key) == 2 ? country_name(key) : NULL));
     }
     sorted = json_sorted(rows, "key", "key");
     if (json_count(groups, "") != 0)
@@ -175,7 +180,7 @@ enum exit_code withheld_print_counts(struct session *session, const json_t *coun
         return code;
     printf("\n%s, from fields that other chapters do not see (already in the total):\n",
            strcmp(own, "hq") == 0 ? "The withheld members" : "Your members");
-    return print_groups(session_options(session), groups);
+    return print_groups(session_options(session), by_month ? "MONTH" : "COUNTRY", groups);
 }
 
 COMMAND(members_count, "members", "count", "--chapter C --by country|month|class",
@@ -196,6 +201,7 @@ static enum exit_code run_members_count(struct session *session, struct argument
     const struct options *options = session_options(session);
     json_auto_t *groups = json_object();
     const bool by_month = strcmp(json_text(arguments.args, "by"), "month") == 0;
+    const char *title = table_title_by(json_text(arguments.args, "by"));
     const bool by_class = strcmp(json_text(arguments.args, "by"), "class") == 0;
     enum exit_code code;
 
@@ -209,5 +215,5 @@ static enum exit_code run_members_count(struct session *session, struct argument
     (void)json_object_set_new(arguments.args, "status", json_string("active"));
     code = by_class ? count_classes(session, arguments.args, groups)
                     : count_pages(session, arguments.args, by_month, groups);
-    return code == EXIT_OK ? print_groups(options, groups) : code;
+    return code == EXIT_OK ? print_groups(options, title, groups) : code;
 }

@@ -13,19 +13,6 @@
 #include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
-/* The name comes last, because right-to-left text could disturb the columns after it. */
-static const struct table_column text_columns[] = {
-    { "KEY", "key", NULL, 0, 0 },
-    { "MEMBERS", "members", NULL, COLUMN_RIGHT | COLUMN_IF_USED, 0 },
-    { "INDIVIDUALS", "individuals", NULL, COLUMN_RIGHT, 5 },
-    { "ORGANIZATIONS", "organizations", NULL, COLUMN_RIGHT, 6 },
-    { "AFFILIATES", "affiliates", NULL, COLUMN_RIGHT, 7 },
-    { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT | COLUMN_IF_USED, 0 },
-    { "EXPIRED", "expired", NULL, COLUMN_RIGHT | COLUMN_IF_USED, 0 },
-    { "STALE", "stale", NULL, COLUMN_IF_USED, 0 },
-    { "NAME", "name", NULL, COLUMN_SHRINKS, 8 }
-};
-
 /* Scripts rely on this order.  The last two are printed only if some members are linked. */
 static const struct table_column csv_columns[] = {
     { "", "key", NULL, 0, 0 },         { "", "memberships", NULL, 0, 0 },
@@ -155,8 +142,20 @@ static bool has_code(const json_t *codes, const json_t *row)
 static enum exit_code print_rows(const struct options *options, const json_t *counts,
                                  const json_t *rows)
 {
-    const bool regions = strcmp(json_text(counts, "by"), "region") == 0;
-    const bool chapters = strcmp(json_text(counts, "by"), "chapter") == 0;
+    const char *by = counts != NULL ? json_text(counts, "by") : "chapter";
+    const bool regions = strcmp(by, "region") == 0;
+    const bool chapters = strcmp(by, "chapter") == 0;
+    const struct table_column columns[] = {
+        { table_title_by(by), "key", NULL, regions ? COLUMN_SHRINKS : 0, 0 },
+        { "MEMBERS", "members", NULL, COLUMN_RIGHT | COLUMN_IF_USED, 0 },
+        { "INDIVIDUALS", "individuals", NULL, COLUMN_RIGHT, 5 },
+        { "ORGANIZATIONS", "organizations", NULL, COLUMN_RIGHT, 6 },
+        { "AFFILIATES", "affiliates", NULL, COLUMN_RIGHT, 7 },
+        { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT | COLUMN_IF_USED, 0 },
+        { "EXPIRED", "expired", NULL, COLUMN_RIGHT | COLUMN_IF_USED, 0 },
+        { "STALE", "stale", NULL, COLUMN_IF_USED, 0 },
+        { "NAME", "name", NULL, COLUMN_SHRINKS | COLUMN_SECOND | COLUMN_IF_USED, 4 }
+    };
     json_auto_t *shown = json_array();
 
     for (size_t i = 0; i < json_array_size(rows); i++) {
@@ -170,22 +169,13 @@ static enum exit_code print_rows(const struct options *options, const json_t *co
         if (chapters && (has_code(json_object_get(counts, "stale_chapters"), row) ||
                          has_code(json_object_get(counts, "stale_lists"), row)))
             (void)json_object_set_new(row, "stale", json_true());
-        if (regions && json_is_null(json_object_get(row, "key")))
-            (void)json_object_set_new(row, "name", json_string(NO_REGION));
+        if (json_text(row, "key")[0] == '\0')
+            (void)json_object_set_new(row, "key",
+                                      json_string(regions ? NO_REGION : "(unknown)"));
         if (json_count(row, "members") + json_count(row, "memberships") != 0)
             (void)json_array_append(shown, row);
     }
-    return table_print_objects(options, text_columns + regions,
-                               COUNT_OF(text_columns) - regions, shown);
-}
-
-static enum exit_code print_rows_apart(const struct options *options, const char *title,
-                                       const json_t *rows)
-{
-    if (json_array_size(rows) == 0)
-        return EXIT_OK;
-    printf("\n%s (not in the total):\n", title);
-    return print_rows(options, NULL, rows);
+    return table_print_objects(options, columns, COUNT_OF(columns) - regions, shown);
 }
 
 /* Scripts rely on the order of the totals, so new ones come last, if at all. */
@@ -233,7 +223,7 @@ static void note_withheld(const struct options *options, const json_t *counts)
         withheld_note(options, counts, WITHHELD_IN_TALLIES);
     else if (strcmp(by, "country") == 0 || strcmp(by, "month") == 0)
         withheld_note(options, counts,
-                      "Those members are in the row without a key. HQ and the chapter itself "
+                      "Those members are counted as unknown. HQ and the chapter itself "
                       "can count them with chapterctl members count.");
     else
         withheld_note(options, counts, "The number of countries may therefore be too low.");
@@ -260,12 +250,13 @@ static enum exit_code print_counts(const struct options *options, const json_t *
         fputc('\n', stdout);
         code = print_rows(options, counts, rows);
     }
-    if (code == EXIT_OK && strcmp(by, "chapter") == 0)
-        code =
-            print_rows_apart(options, "Interest groups", json_object_get(counts, "group_rows"));
-    if (code == EXIT_OK && strcmp(by, "chapter") == 0)
-        code = print_rows_apart(options, "Revoked chapters",
-                                json_object_get(counts, "revoked_rows"));
+    for (int i = 0; i < 2 && code == EXIT_OK && strcmp(by, "chapter") == 0; i++) {
+        rows = json_object_get(counts, i == 0 ? "group_rows" : "revoked_rows");
+        if (json_array_size(rows) != 0)
+            printf("\n%s (not in the total):\n",
+                   i == 0 ? "Interest groups" : "Revoked chapters");
+        code = print_rows(options, NULL, rows);
+    }
     return code;
 }
 

@@ -195,25 +195,26 @@ static json_t *sorted_series(const json_t *trend, const char *key)
 
 /* A region has only a name, which takes the place of the key. */
 static enum exit_code print_series(const struct options *options, struct line line,
-                                   const json_t *series, bool regions)
+                                   const json_t *series, const char *by)
 {
-    static const struct table_column columns[] = {
-        { "KEY", "key", NULL, 0, 0 },
+    const bool regions = strcmp(by, "region") == 0;
+    const struct table_column columns[] = {
+        { table_title_by(by), "key", NULL, 0, 0 },
         { "MEMBERS", "members", NULL, COLUMN_RIGHT, 0 },
         { "IN A MONTH", "month", NULL, COLUMN_RIGHT, 2 },
         { "IN A YEAR", "year", NULL, COLUMN_RIGHT, 0 },
         { "MONTHS TO DOUBLE", "doubling_months", NULL, COLUMN_RIGHT, 1 },
         { "TREND", "line", NULL, 0, 3 },
-        { "NAME", "name", NULL, COLUMN_SHRINKS, 4 }
+        { "NAME", "name", NULL, COLUMN_SHRINKS | COLUMN_SECOND | COLUMN_IF_USED, 0 }
     };
     CLEANUP(table_free)
-    struct table *table = table_new(options, columns, COUNT_OF(columns) - regions);
+    struct table *table = table_new_for(options, columns, COUNT_OF(columns) - regions, series);
     char text[3 * CHART_COLUMNS + 1];
 
     for (size_t i = 0; i < json_array_size(series); i++) {
         line.series = json_array_get(series, i);
-        table_row_of(table, json_array_get(series, i));
-        table_cell(table, "key", key_of(json_array_get(series, i)));
+        table_row_of(table, line.series);
+        table_cell(table, "key", *key_of(line.series) ? key_of(line.series) : "(unknown)");
         add_figures(table, &line, line.last);
         table_cell(table, "line", draw(&line, SPARK_COLUMNS, 0, 1, text));
     }
@@ -264,7 +265,7 @@ static enum exit_code print_groups(const struct options *options, const json_t *
 
     if (json_array_size(series) != 0) {
         fputs("\nInterest groups (not in the total):\n", stdout);
-        code = print_series(options, *line, series, false);
+        code = print_series(options, *line, series, "chapter");
     } else if (has_any(line, "groups")) {
         print_line("not included: %lld %s in interest groups on %s", json_count(last, "groups"),
                    json_plural(last, "groups", "membership", "memberships"),
@@ -310,7 +311,6 @@ enum exit_code trend_show(struct session *session, json_t *args)
     json_auto_t *trend = NULL;
     enum exit_code code = session_request(session, "trend", args, &trend);
     json_auto_t *series = sorted_series(trend, "series");
-    const bool regions = strcmp(json_text(trend, "by"), "region") == 0;
     struct line line = { .points = json_object_get(trend, "points") };
 
     if (code == EXIT_OK && options->form == OUTPUT_JSON)
@@ -332,8 +332,9 @@ enum exit_code trend_show(struct session *session, json_t *args)
     }
     if (line.last > line.first)
         print_chart(&line);
-    code = json_array_size(series) != 0 ? print_series(options, line, series, regions)
-                                        : print_points(options, &line);
+    code = json_array_size(series) != 0
+               ? print_series(options, line, series, json_text(trend, "by"))
+               : print_points(options, &line);
     if (code == EXIT_OK)
         code = print_groups(options, trend, &line);
     print_pace(trend, &line);
