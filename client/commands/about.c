@@ -12,7 +12,7 @@
 #include "proto/key_notice.h"
 
 COMMAND(hq, "hq", "", "HOST:PORT|LINE|-", "tell this node HQ's new address or new keys",
-        WORDS(1, 1),
+        COMMAND_NAMES, WORDS(1, 1),
         "Use this if HQ changed its address or replaced its keys while this chapter was\n"
         "offline, and no other chapter can pass the change on.\n"
         "\n"

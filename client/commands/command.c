@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "chapterd/control.h"
+#include "client/commands/confirm.h"
 #include "client/output/report.h"
 #include "proto/base/text_add.h"
 #include "proto/base/words.h"
@@ -227,6 +228,29 @@ bool command_parse(const struct options *options, const struct command *command,
                            command->words_min, command->words_max, out);
 }
 
+/* Ask before taking a usual verb, or a subcommand with one typo, for a name. */
+static bool confirm_name(const struct options *options, const char *title, const char *noun,
+                         const char *word)
+{
+    struct suggestion typo = { .word = word, .distance = 2 };
+    bool is_verb = words_contain(
+        "? all cancel create del delete get info ls new now rm start status stop verify", word);
+    char subject[256];
+
+    words_offer(&typo, "help");
+    for (size_t i = 0; i < COMMAND_COUNT; i++)
+        if (strcmp(commands[i]->noun, noun) == 0 ||
+            words_contain("list show restore", commands[i]->verb))
+            words_offer(&typo, commands[i]->verb);
+        else if (strcmp(commands[i]->verb, word) == 0 && strcmp(noun, word) != 0)
+            is_verb = word[0] != '\0';
+    (void)snprintf(subject, sizeof subject,
+                   "\"%s\" is not a subcommand of %s (see chapterctl help %s).", word, title,
+                   title);
+    return (!is_verb && typo.best == NULL) ||
+           confirm_ask(options, subject, "Use it as the name and go ahead?");
+}
+
 enum exit_code command_run(const struct options *options, const struct command *command,
                            int argc, char **argv)
 {
@@ -239,6 +263,9 @@ enum exit_code command_run(const struct options *options, const struct command *
     if ((command->flags & COMMAND_UNPARSED) == 0 &&
         !command_parse(options, command, argc, argv, &arguments))
         return EXIT_USAGE;
+    if ((command->flags & COMMAND_NAMES) != 0 && arguments.word_count == command->words_max &&
+        !confirm_name(options, argv[0], command->noun, arguments.words[command->words_max - 1]))
+        return EXIT_FAILED;
     return command->run(session, arguments);
 }
 

@@ -145,6 +145,7 @@
 #define COMMAND_READS 1u    /* changes nothing, so -w may repeat it */
 #define COMMAND_MONITORS 2u /* uses the exit codes of monitoring systems */
 #define COMMAND_UNPARSED 4u /* gets all of argv as its words, and parses them itself */
+#define COMMAND_NAMES 8u    /* acts on its last word, which may be any name */
 
 /* Run a command.  The function may change the arguments, but does not own them. */
 typedef enum exit_code command_function(struct session *session, struct arguments arguments);

@@ -459,8 +459,39 @@ def test_spellings_agree():
             check(result[0] == code and text in result[1] + result[2], (words, result))
 
 
+def test_a_guessed_subcommand_asks():
+    def typed(words, answer):
+        keyboard, terminal = pty.openpty()
+        os.write(keyboard, answer)
+        code = subprocess.run([os.path.join(BIN, "chapterctl"), "-s", f.hq.socket, *words.split()],
+                              stdin=terminal, stdout=terminal, stderr=terminal, cwd=home,
+                              timeout=30 * SLOW).returncode
+        os.write(terminal, b"\0")
+        text = b""
+        while not text.endswith(b"\0"):
+            text += os.read(keyboard, 4096)
+        os.close(keyboard)
+        os.close(terminal)
+        return code, b"is not a subcommand" in text
+
+    with Federation() as f:
+        home = os.path.join(f.dir, "home")
+        os.mkdir(home)
+        for words in ("backup list", "backup help", "backup check", "backup status", "invite show",
+                      "invite lst", "invite aprove", "report show", "feeds export all",
+                      "web invite list", "web token add help", "source set help"):
+            check(typed(words, b"\n") == (1, True), words)
+        check(os.listdir(home) == [] and f.hq.json("invite", "list") == [], "nothing was done")
+        for words in ("invite lt", "invite east", "backup ./list", "backup backup",
+                      "web token list"):
+            check(typed(words, b"\n") == (0, False), words)
+        check(typed("invite ls", b"y\n") == (0, True), "Lesotho")
+        f.hq.ctl("invite", "show")
+        check(len(f.hq.json("invite", "list")) == 4, "a script is not asked")
+
+
 if __name__ == "__main__":
     main(test_tables_align_and_fit, test_colours, test_a_small_screen_shows_what_matters,
          test_watch, test_progress, test_remedies_name_the_socket,
-         test_mistyped_fields_are_told, test_spellings_agree,
+         test_mistyped_fields_are_told, test_spellings_agree, test_a_guessed_subcommand_asks,
          test_long_lists_are_short)

@@ -78,7 +78,7 @@ static enum exit_code ask_token(struct session *session, const char *command,
 COMMAND(invite, "invite", "",
         "CHAPTER [--name N] [--country CC] [--region NAME] [--type group] [--ttl 72h]"
         " [--records-max N] [--bytes-max SIZE] [--approve]",
-        "invite a new chapter to join the federation (HQ)", WORDS(1, 1),
+        "invite a new chapter to join the federation (HQ)", COMMAND_NAMES, WORDS(1, 1),
         "Prints a token, which the new chapter uses once with chapterd join. CHAPTER is\n"
         "the short code that the chapter will have, such as fr.\n"
         "\n"

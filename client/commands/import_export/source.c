@@ -188,7 +188,7 @@ static bool check_source(struct session *session, const struct place *place,
 COMMAND(source_set, "source", "set",
         "URL|FILE [--every TIME] [--credentials FILE] [--absent keep|lapse] "
         "[--mode update|fill|skip|mirror] [--answer LINE] [--timeout TIME]",
-        "import a link or a file on a schedule", WORDS(1, 1),
+        "import a link or a file on a schedule", COMMAND_NAMES, WORDS(1, 1),
         "Sets the source, which is the list that a timer imports again and again. It\n"
         "replaces the earlier source and all its options. To keep a secret link out of\n"
         "the shell's history, give - and type the link on standard input.\n"

@@ -327,7 +327,7 @@ static void print_written(const struct options *options, const char *path, size_
 }
 
 COMMAND(report, "report", "", "FILE", "write a troubleshooting report without personal data",
-        WORDS(1, 1),
+        COMMAND_NAMES, WORDS(1, 1),
         "The report contains versions, settings, the status, the causes of any delays,\n"
         "and the last lines of the log. It contains no keys, and no names, e-mail\n"
         "addresses or ids of members. It is plain text, so you can read it before you\n"

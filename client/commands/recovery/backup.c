@@ -42,7 +42,7 @@ static enum exit_code ask(struct session *session, const char *command,
 }
 
 COMMAND(backup, "backup", "", "[FILE | --due]",
-        "save data and keys to a file, for \"chapterd restore\"", WORDS(0, 1),
+        "save data and keys to a file, for \"chapterd restore\"", COMMAND_NAMES, WORDS(0, 1),
         "FILE must not exist yet. The daemon writes the file and keeps working\n"
         "meanwhile. A backup contains every member and this node's secret keys. It is\n"
         "encrypted once you have run chapterctl keys backup. Otherwise, keep it where no\n"

@@ -167,7 +167,7 @@ static bool open_output(struct output *output)
 }
 
 COMMAND(feeds_export, "feeds", "export", "FILE",
-        "save chapters' data to a file, to sync without a network", WORDS(1, 1),
+        "save chapters' data to a file, to sync without a network", COMMAND_NAMES, WORDS(1, 1),
         "Writes a file to carry on a USB stick or send by e-mail when a chapter is\n"
         "offline. The other node reads it with feeds import.\n"
         "\n"

@@ -171,7 +171,7 @@ static enum exit_code run_web(struct session *session, struct arguments argument
 /* --- personal links ----------------------------------------------------------------------- */
 
 COMMAND(web_invite, "web", "invite", "NAME [--read-only] [--origin URL]",
-        "give a person their own link to the web UI", WORDS(1, 1),
+        "give a person their own link to the web UI", COMMAND_NAMES, WORDS(1, 1),
         "The link is printed once and works until you revoke it. The log command shows\n"
         "NAME next to each change made through the link.\n"
         "\n"

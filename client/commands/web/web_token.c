@@ -77,7 +77,7 @@ static enum exit_code revoke_token(struct session *session, json_t *args)
 }
 
 COMMAND(web_token, "web", "token", "add|list|revoke [NAME] [--scope SCOPE]",
-        "give a program access to the HTTP API, or take it away", WORDS(1, 2),
+        "give a program access to the HTTP API, or take it away", COMMAND_NAMES, WORDS(1, 2),
         "chapterctl web also serves an API for other programs, under /api/v1.\n"
         "\n"
         "  add NAME     create a token and print it once. The log command shows NAME\n"
