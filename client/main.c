@@ -97,8 +97,8 @@ static enum exit_code run(const struct options *options, int argc, char **argv)
         return EXIT_USAGE;
     argc -= words - 1;
     argv += words - 1;
-    (void)snprintf(name, sizeof name, "%s%s%s", command->noun, words == 1 ? "" : " ",
-                   command->verb);
+    (void)snprintf(name, sizeof name, "%s%s%s", command->noun,
+                   command->verb[0] == '\0' ? "" : " ", command->verb);
     argv[0] = name; /* for messages */
     if (options->watch_seconds == 0)
         return command_run(options, command, argc, argv);

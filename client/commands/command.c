@@ -46,6 +46,8 @@ static const struct command *look_up(const char *noun, const char *verb)
 {
     const struct command *plain = NULL;
 
+    if (strcmp(noun, "health") == 0) /* an unlisted spelling that scripts use */
+        return strcmp(verb, "rules") == 0 ? &command_health_rules : &command_health;
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
         if (strcmp(commands[i]->noun, noun) != 0)
             continue;
@@ -213,7 +215,7 @@ const struct command *command_find(const struct options *options, int argc, char
     const struct command *command = look_up(noun, verb);
 
     if (command != NULL)
-        *out_words = command->verb[0] == '\0' ? 1 : 2;
+        *out_words = command == look_up(noun, "") ? 1 : 2;
     else if (command_is_noun(noun))
         report_verb(options, noun, verb);
     else

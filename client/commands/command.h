@@ -14,7 +14,7 @@
 #include "client/commands/arguments.h"
 #include "client/session/session.h"
 
-/* The headings and commands of `chapterctl help`, in order.  Put common commands first. */
+/* The headings and commands of `chapterctl help all`, in order, with common commands first. */
 #define COMMAND_LIST(HEADING, X)                                                               \
     HEADING("Members")                                                                         \
     X(members_list)                                                                            \

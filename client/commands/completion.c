@@ -401,6 +401,8 @@ static void offer_all(struct options options, int argc, char **argv)
     struct usage_part part;
 
     argv[last] = argv[argc - 1];
+    if (at == 1 && last == 1)
+        offer_text(&typed, "all", "");
     if (line.unfinished != NULL && find_global(line.unfinished, &part))
         offer_value(&typed, part.option, slice_of(NULL, 0), part.value);
     else if (at < line.named)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* help.c - Print the list of all commands, the subcommands of a noun, or one command's help. */
+/* help.c - Print the overview, all commands, a noun's subcommands, or one command's help. */
 #include "client/commands/help.h"
 
 #include <stdio.h>
@@ -43,6 +43,26 @@ static void print_options(void)
          "Without -s, chapterctl uses $CHAPTERD_SOCKET, then the socket in your state\n"
          "directory (~/.local/state/chapterd), then /run/chapterd/control.sock.\n"
          "Run \"chapterctl help COMMAND\" for details, or \"man chapterctl\" for the manual.");
+}
+
+/* Keep this within 23 lines, so that it fits on one screen with the prompt. */
+static void print_overview(void)
+{
+    static const struct command *const everyday[] = {
+        &command_status,      &command_doctor,       &command_web,    &command_members_list,
+        &command_members_add, &command_members_edit, &command_import, &command_export,
+        &command_counts,      &command_log,          &command_invite, &command_backup
+    };
+
+    puts("Usage: chapterctl [--dir DIR] [--json|--csv] COMMAND [ARGUMENTS]\n\n"
+         "Everyday commands:");
+    for (size_t i = 0; i < COUNT_OF(everyday); i++)
+        print_row(everyday[i]);
+    puts("\nGroups of commands:\n"
+         "  members, tiers, retention, import, source, web, counts, days, roll, chapters,\n"
+         "  invite, offices, funding, keys, surplus, feeds, clock, config\n\n"
+         "Run \"chapterctl help NAME\" for a command or a group.\n"
+         "Run \"chapterctl help all\" for all commands and options.");
 }
 
 static void print_all(void)
@@ -105,7 +125,7 @@ enum exit_code help_print(const struct options *options, int argc, char **argv)
     int words;
 
     if (argc == 0 || strcmp(argv[0], "all") == 0) {
-        print_all();
+        (argc == 0 ? print_overview : print_all)();
         return EXIT_OK;
     }
     if (command_is_noun(argv[0]) && (argc == 1 || argv[1][0] == '-')) {
@@ -118,7 +138,7 @@ enum exit_code help_print(const struct options *options, int argc, char **argv)
     return EXIT_OK;
 }
 
-COMMAND(help, "help", "", "[COMMAND]", "list the commands, or explain one of them",
+COMMAND(help, "help", "", "[COMMAND|all]", "list the commands, or explain one of them",
         COMMAND_UNPARSED, WORDS(0, 2),
         "Examples:\n"
         "  chapterctl help members\n"

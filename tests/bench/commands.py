@@ -127,8 +127,8 @@ hq: funding add source=meetings year=2031 amount=1 currency=EUR > income
 hq: funding
 hq: funding list
 hq: funding remove {income}
-hq: health exit 4
-hq: health rules
+hq: chapters health exit 4
+hq: chapters rules
 hq: classes
 fr: backup fr/saved.backup
 fr: surplus list

@@ -441,6 +441,9 @@ def test_spellings_agree():
                  "members --limit=1 --js list"),
                 ("members list --search=-v", "members list --search -v",
                  "--search -v members list"),
+                ("chapters health fr --json", "health fr --json"),
+                ("chapters rules --json", "health rules --json"),
+                ("help chapters health", "help health"),
                 ("help export", "-h export", "export -o --help"),
                 ("import --json -- list", "import --json --mode update list")):
             expected = run(first)

@@ -336,6 +336,7 @@ COMMANDS = [
     ("completion-json", "none", ["--json", "completion", "fish"], 0),
     ("completion-unknown", "none", ["completion", "csh"], 2),
     ("help", "none", ["help"], 0),
+    ("help-all", "none", ["help", "all"], 0),
     ("help-option", "none", ["counts", "--help"], 0),
     ("help-noun", "none", ["help", "members"], 0),
     ("help-unknown", "none", ["help", "memebrs"], 2),
@@ -573,7 +574,7 @@ def test_days():
 
 def commands():
     """Those that chapterctl says it has."""
-    out = subprocess.run([os.path.join(BIN, "chapterctl"), "help"], check=True, text=True,
+    out = subprocess.run([os.path.join(BIN, "chapterctl"), "help", "all"], check=True, text=True,
                          stdout=subprocess.PIPE).stdout
     lines = re.findall(r"(?m)^  .*", out[:out.index("\nOptions:\n")])
     return [re.match(r"  ([a-z-]+(?: [a-z]+)?)  +\S", line)[1] for line in lines]

@@ -34,7 +34,11 @@ check_help() {
     fi
 }
 
-all=$("$bin/chapterctl" help) || fail "help failed"
+short=$("$bin/chapterctl" help) || fail "help failed"
+[ "$(printf '%s\n' "$short" | fold -w 80 | wc -l)" -lt 24 ] || fail "help needs more than a screen"
+[ "$(rows "$short" | head -n 1)" = status ] || fail "help does not start with status"
+
+all=$("$bin/chapterctl" help all) || fail "help failed"
 [ "$(printf '%s\n' "$all" | grep '^[A-Z].*:$')" = "Members:
 Import and export:
 Web UI:
@@ -62,6 +66,8 @@ nouns=$("$bin/chapterctl" completion offer -- "" | cut -f 1 | sort)
 
 for noun in $nouns; do
     subcommands=$(printf '%s\n' "$commands" | grep "^$noun ")
+    [ -z "$subcommands" ] || printf '%s\n' "$short" | sed -n '/^Groups/,/^$/p' | grep -qw "$noun" ||
+        fail "help does not name the group $noun"
     check_help "$noun"
     [ "$(rows "$(printf '%s\n' "$text" | sed -n '/^Subcommands:$/,$p')")" = "$subcommands" ] ||
         fail "help $noun does not list its subcommands"

@@ -38,7 +38,7 @@ options() {
 }
 
 # The help has rows "  NAME  summary" under group headings, and then the global options.
-help=$("$bin/chapterctl" help)
+help=$("$bin/chapterctl" help all)
 commands=$(printf '%s\n' "$help" |
     sed -n '/^[Oo]ptions.*:$/q; s/^  \([a-z][a-z-]*\( [a-z][a-z-]*\)\{0,1\}\)  .*/\1/p' | sort -u)
 if [ "$(printf '%s\n' "$commands" | wc -l)" -lt 80 ]; then

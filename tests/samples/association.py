@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """association.py DIR [DATE]: for the members that generate.py wrote to DIR, prints as JSON the rest
 of an association on that date (today): {"offices": {CODE: [FIELDS]}, "income": [FIELDS], "rules":
-FIELDS}, with the fields of `offices add`, `funding add` and `health rules set`.
+FIELDS}, with the fields of `offices add`, `funding add` and `chapters rules set`.
 
 The board has twelve seats with terms of three years, and each body fills a third of its own every
 July.  Each chapter has three officers; Luxembourg has found no new treasurer.  All amounts are made up.

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* health.c - Implement `health` and `health rules`, which show and set the rules for
- * chapters. */
+/* health.c - Implement `chapters health` and `chapters rules`, which check, show and set the
+ * rules for chapters. */
 #include <limits.h>
 
 #include "client/commands/answer.h"
@@ -167,13 +167,13 @@ static enum exit_code print_one(const struct options *options, json_t *chapter)
     return table_print_objects(options, columns, COUNT_OF(columns), rules);
 }
 
-COMMAND(health, "health", "", "[CHAPTER] [--by region]",
+COMMAND(health, "chapters", "health", "[CHAPTER] [--by region]",
         "check chapters against rules such as a minimum size", COMMAND_READS, WORDS(0, 1),
         "Give a CHAPTER to see its result for each rule. A chapter has one of these\n"
         "states:\n"
         "  good     it meets every rule\n"
         "  at-risk  it breaks a rule\n"
-        "  failing  it has broken a rule for grace_days or longer (see health rules)\n"
+        "  failing  it has broken a rule for grace_days or longer (see chapters rules)\n"
         "\n"
         "  --by region  show only how many chapters of each region are in each state\n",
         RULES({ "--by", "by", ARGUMENT_TEXT }));
@@ -208,7 +208,7 @@ static enum exit_code run_health(struct session *session, struct arguments argum
     if (!by_region)
         explain_undated(options, chapters);
     if (first != NULL && json_array_size(json_object_get(first, "rules")) == 0)
-        report_notice(options, "There are no rules yet. To set one, run chapterctl health "
+        report_notice(options, "There are no rules yet. To set one, run chapterctl chapters "
                                "rules set RULE=VALUE at HQ.");
     return code;
 }
@@ -218,8 +218,8 @@ static bool read_rules(const struct options *options, struct arguments *argument
     json_auto_t *fields = json_object();
 
     if (arguments->word_count < 2 || strcmp(arguments->words[0], "set") != 0) {
-        report_error(options, "chapterctl help health rules",
-                     "health rules takes either no arguments or \"set RULE=VALUE...\"");
+        report_error(options, "chapterctl help chapters rules",
+                     "chapters rules takes either no arguments or \"set RULE=VALUE...\"");
         return false;
     }
     if (!arguments_fields(options, arguments->word_count - 1, arguments->words + 1, fields))
@@ -232,7 +232,7 @@ static bool read_rules(const struct options *options, struct arguments *argument
     return true;
 }
 
-COMMAND(health_rules, "health", "rules", "[set RULE=VALUE...]",
+COMMAND(health_rules, "chapters", "rules", "[set RULE=VALUE...]",
         "show the rules that chapters must meet, or set them at HQ", WORDS(0, INT_MAX),
         "These are the rules, with example values. To drop a rule, give it no value\n"
         "(RULE=).\n"
@@ -245,7 +245,7 @@ COMMAND(health_rules, "health", "rules", "[set RULE=VALUE...]",
         "                           for this many days\n"
         "\n"
         "Example:\n"
-        "  chapterctl health rules set members_min=25 offices=chair,treasurer\n");
+        "  chapterctl chapters rules set members_min=25 offices=chair,treasurer\n");
 
 static enum exit_code run_health_rules(struct session *session, struct arguments arguments)
 {
