@@ -272,8 +272,10 @@ static bool check_words(const struct options *options, const char *command, int 
 
 bool arguments_parse(const struct options *options, int argc, char **argv,
                      const struct argument_rule *rules, size_t rule_count, int words_min,
-                     int words_max, struct arguments *out)
+                     int words_max, bool ends_with_chapter, struct arguments *out)
 {
+    static const struct argument_rule chapter = { "--chapter", "chapter", ARGUMENT_CODE };
+    char *code = NULL;
     json_t *args = json_object();
     bool only_words = false;
     bool ok = args != NULL;
@@ -286,6 +288,11 @@ bool arguments_parse(const struct options *options, int argc, char **argv,
         if (!only_words && strcmp(word, "--") == 0) {
             only_words = true;
             at++;
+        } else if (!only_words && ends_with_chapter && code == NULL && word[0] == '-' &&
+                   arguments_rule(&chapter, 1, word) != NULL) {
+            ok = take_option(options, argc, argv, &at, &chapter, 1, args) &&
+                 json_object_del(args, chapter.key) == 0;
+            code = argv[at - 1] == word ? word + sizeof "--chapter" : argv[at - 1];
         } else if (!only_words && word[0] == '-' && word[1] != '\0')
             ok = take_option(options, argc, argv, &at, rules, rule_count, args);
         else {
@@ -293,6 +300,12 @@ bool arguments_parse(const struct options *options, int argc, char **argv,
             at++;
         }
     }
+    if (code != NULL)
+        argv[1 + count++] = code;
+    if (ok && count == words_max + 1 && code_valid(slice_of_text(argv[count])) &&
+        arguments_rule(rules, rule_count, chapter.name) != NULL &&
+        json_object_get(args, chapter.key) == NULL)
+        ok = put_value(args, &chapter, json_string(argv[count--]));
     ok = ok && check_words(options, argv[0], count, argv + 1, words_min, words_max);
     if (!ok) {
         json_decref(args);

@@ -39,10 +39,12 @@ struct arguments {
 
 /* Parse argv by the rules.  argv[0] is the command's full name, for messages.  Arguments that
  * are not options are moved to the front of argv.  On failure, report the error and return
- * false with nothing to release. */
+ * false with nothing to release.
+ *
+ * "--chapter fr" may replace a last word that is a chapter, and vice versa. */
 bool arguments_parse(const struct options *options, int argc, char **argv,
                      const struct argument_rule *rules, size_t rule_count, int words_min,
-                     int words_max, struct arguments *out);
+                     int words_max, bool ends_with_chapter, struct arguments *out);
 void arguments_done(struct arguments *arguments);
 /* Return the rule for an option such as "--by", "--by=kind" or "-n5", or NULL. */
 const struct argument_rule *arguments_rule(const struct argument_rule *rules, size_t count,

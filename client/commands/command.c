@@ -9,6 +9,8 @@
 
 #include "chapterd/control.h"
 #include "client/commands/confirm.h"
+#include "client/commands/usage.h"
+#include "client/output/json.h"
 #include "client/output/report.h"
 #include "proto/base/text_add.h"
 #include "proto/base/words.h"
@@ -214,8 +216,10 @@ const struct command *command_find(const struct options *options, int argc, char
     const char *verb = argc > 1 && argv[1][0] != '-' ? argv[1] : "";
     const struct command *command = look_up(noun, verb);
 
+    if (command == NULL && verb[0] == '\0' && (command = look_up(noun, "list")) == NULL)
+        command = look_up(noun, "show");
     if (command != NULL)
-        *out_words = command == look_up(noun, "") ? 1 : 2;
+        *out_words = verb[0] == '\0' || command == look_up(noun, "") ? 1 : 2;
     else if (command_is_noun(noun))
         report_verb(options, noun, verb);
     else
@@ -226,8 +230,13 @@ const struct command *command_find(const struct options *options, int argc, char
 bool command_parse(const struct options *options, const struct command *command, int argc,
                    char **argv, struct arguments *out)
 {
+    struct usage_part part;
+    bool takes_chapter = false;
+
+    for (const char *usage = command->usage; usage_next(&usage, &part);)
+        takes_chapter |= part.option.size == 0 && slice_is_text(part.value, "CHAPTER");
     return arguments_parse(options, argc, argv, command->rules, command->rule_count,
-                           command->words_min, command->words_max, out);
+                           command->words_min, command->words_max, takes_chapter, out);
 }
 
 /* Ask before taking a usual verb, or a subcommand with one typo, for a name. */
@@ -268,6 +277,10 @@ enum exit_code command_run(const struct options *options, const struct command *
     if ((command->flags & COMMAND_NAMES) != 0 && arguments.word_count == command->words_max &&
         !confirm_name(options, argv[0], command->noun, arguments.words[command->words_max - 1]))
         return EXIT_FAILED;
+    /* The daemon's counters cannot select a chapter or a class. */
+    if (command == &command_counts && (json_object_get(arguments.args, "chapter") != NULL ||
+                                       strcmp(json_text(arguments.args, "by"), "class") == 0))
+        command = &command_members_count;
     return command->run(session, arguments);
 }
 

@@ -66,7 +66,7 @@ bool import_settings_read(const struct options *options, const json_t *args,
     settings->mode = (enum plan_mode)mode;
     settings->lapse = absent == 1 || mode == PLAN_MIRROR;
     settings->dates = (enum date_order)dates;
-    settings->apply = json_flag(args, "apply");
+    settings->apply = json_flag(args, "apply") && !json_flag(args, "dry_run");
     settings->force = json_flag(args, "force");
     settings->encoding = json_string_value(json_object_get(args, "encoding"));
     settings->answers = json_object_get(args, "answer");

@@ -269,7 +269,7 @@ def test_watch():
         check("\x1b[?7l" not in re.sub(r"\x1b\[\?7l.*?\x1b\[\?7h", "", text, flags=re.DOTALL),
               "a frame leaves the terminal as it was")
         # it goes on while the daemon is away, in the same place
-        terminal = Terminal(lu, "-w1", "status", env={"NO_COLOR": "1"})
+        terminal = Terminal(lu, "status", "-w1", env={"NO_COLOR": "1"})
         try:
             terminal.read(30, frame_with("1 peer: 1 up"))
             lu.stop()
@@ -438,12 +438,18 @@ def test_spellings_agree():
                 ("-s fr/control.sock keys show", "--dir fr keys show", "keys show --dir=fr/",
                  "keys -s fr show", "keys show -qsfr -t 5 --color never", "-s fr -- keys show"),
                 ("--json members list --limit 1", "--limit 1 members list --json",
-                 "members --limit=1 --js list"),
+                 "members --limit=1 --js list", "members -n1 --json"),
                 ("members list --search=-v", "members list --search -v",
                  "--search -v members list"),
                 ("chapters health fr --json", "health fr --json"),
                 ("chapters rules --json", "health rules --json"),
                 ("help chapters health", "help health"),
+                ("chapters show fr", "chapters show --chapter fr", "--chapter=fr chapters show"),
+                ("log --chapter fr", "log fr"),
+                ("chapters list", "chapters"), ("days list --json", "days --json"),
+                ("keys show", "keys"),
+                ("members count --chapter fr --by kind", "counts fr --by kind"),
+                ("import ./list", "import ./list --dry-run", "import ./list --apply --dry-run"),
                 ("help export", "-h export", "export -o --help"),
                 ("import --json -- list", "import --json --mode update list")):
             expected = run(first)
@@ -452,6 +458,14 @@ def test_spellings_agree():
                 check(run(words) == expected, (words, run(words), expected))
         for words, code, text in (
                 ("check -w 5m -c 1m", 3, "the warning time"),
+                ("status --chapter fr --json", 0, '"chapter":"fr"'),
+                ("status fr --chapter hq", 2, "unexpected argument"),
+                ("log fr --chapter hq", 2, "unexpected argument"),
+                ("counts fr --csv", 0, "fr,2"),
+                ("counts fr --by kind --csv", 0, "individual,2"),
+                ("counts --by class --json", 0, '[{"key":"none","members":3}]'),
+                ("counts --by class --dir fr", 0, "only this chapter"),
+                ("counts fr --trend", 2, "--trend"),
                 ("check -t soon", 3, "not a valid timeout"),
                 ("status -t soon --json", 2, '{"error":'),
                 ("status --dir", 2, "--dir needs a value"),

@@ -341,7 +341,7 @@ COMMANDS = [
     ("help-noun", "none", ["help", "members"], 0),
     ("help-unknown", "none", ["help", "memebrs"], 2),
     ("no-command", "none", [], 2),
-    ("no-verb", "none", ["members"], 2),
+    ("no-verb", "none", ["roll"], 2),
     ("no-word", "none", ["members", "show"], 2),
     ("unknown-command", "fr", ["statsu"], 2),
     ("unknown-command-json", "fr", ["--json", "statsu"], 2),

@@ -72,10 +72,16 @@ for noun in $nouns; do
     [ "$(rows "$(printf '%s\n' "$text" | sed -n '/^Subcommands:$/,$p')")" = "$subcommands" ] ||
         fail "help $noun does not list its subcommands"
 
-    # A noun that is not a command itself is a usage error that names the subcommands.
+    # A noun that is not a command itself runs its list or show, which needs a daemon.
+    # Without these, it is a usage error that names the subcommands.
     printf '%s\n' "$commands" | grep -qx "$noun" && continue
     error=$("$bin/chapterctl" "$noun" 2>&1 >/dev/null)
-    [ $? -eq 2 ] || fail "$noun alone is not a usage error"
+    code=$?
+    if printf '%s\n' "$subcommands" | grep -qE ' (list|show)$'; then
+        [ $code -eq 3 ] || fail "$noun alone does not ask the daemon"
+        continue
+    fi
+    [ $code -eq 2 ] || fail "$noun alone is not a usage error"
     for verb in $(printf '%s\n' "$subcommands" | cut -d ' ' -f 2); do
         printf '%s\n' "$error" | grep -qw "$verb" || fail "$noun alone does not name $verb"
     done

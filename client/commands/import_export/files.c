@@ -69,8 +69,8 @@ static void restart_import(void *context)
 }
 
 COMMAND(import, "import", "",
-        "FILE [--apply] [--answer LINE] [--map FILE] [--dates dmy|mdy] [--encoding NAME]"
-        " [--mode update|fill|skip|mirror] [--absent keep|lapse] [--force]",
+        "FILE [--apply] [--dry-run] [--answer LINE] [--map FILE] [--dates dmy|mdy]"
+        " [--encoding NAME] [--mode update|fill|skip|mirror] [--absent keep|lapse] [--force]",
         N_("import members from a spreadsheet or CSV file"), WORDS(1, 1),
         /* xgettext:no-c-format */
         N_("Reads an .xlsx, .ods, CSV or vCard file and shows what would change. Nothing\n"
@@ -90,6 +90,7 @@ COMMAND(import, "import", "",
            "file. Ctrl-C stops an import safely. Run it again to import the rest.\n"
            "\n"
            "  --apply          make the changes\n"
+           "  --dry-run        only show what would change, even with --apply\n"
            "  --answer LINE    answer a question, or change an earlier answer. LINE is a\n"
            "                   line of a map, such as 'active = aktiv'. May be repeated.\n"
            "  --map FILE       say which column holds which field, if the column names are\n"
@@ -109,9 +110,10 @@ COMMAND(import, "import", "",
            "Examples:\n"
            "  chapterctl import members.xlsx\n"
            "  chapterctl import members.xlsx --apply\n"),
-        RULES({ "--apply", "apply", ARGUMENT_FLAG }, { "--force", "force", ARGUMENT_FLAG },
-              { "--mode", "mode", ARGUMENT_TEXT }, { "--absent", "absent", ARGUMENT_TEXT },
-              { "--map", "map", ARGUMENT_TEXT }, { "--dates", "dates", ARGUMENT_TEXT },
+        RULES({ "--apply", "apply", ARGUMENT_FLAG }, { "--dry-run", "dry_run", ARGUMENT_FLAG },
+              { "--force", "force", ARGUMENT_FLAG }, { "--mode", "mode", ARGUMENT_TEXT },
+              { "--absent", "absent", ARGUMENT_TEXT }, { "--map", "map", ARGUMENT_TEXT },
+              { "--dates", "dates", ARGUMENT_TEXT },
               { "--encoding", "encoding", ARGUMENT_TEXT },
               { "--answer", "answer", ARGUMENT_LIST }));
 

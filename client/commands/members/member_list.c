@@ -334,7 +334,7 @@ static enum exit_code list_pages(struct session *session, json_t *args, json_int
 
 COMMAND(members_list, "members", "list",
         "[--chapter C] [--country CC] [--kind K] [--status S] [--search TEXT] "
-        "[--class NAME] [--expires-before DATE] [--limit N] [--removed]",
+        "[--class NAME] [--expires-before DATE] [--limit N | -n N] [--removed]",
         "list or search members", COMMAND_READS, WORDS(0, 0),
         "Lists the members of all chapters, with the fields that this node may see. At\n"
         "a chapter, its own members come first.\n"
@@ -355,6 +355,7 @@ COMMAND(members_list, "members", "list",
         "  --removed      list this chapter's removed and transferred members instead,\n"
         "                 with the time of removal\n"
         "  --limit N      list at most N members (default: 100, or all with --json)\n"
+        "  -n N           the same as --limit\n"
         "\n"
         "Examples:\n"
         "  chapterctl members list --search 'durand lyon'\n"
@@ -362,8 +363,8 @@ COMMAND(members_list, "members", "list",
         RULES({ "--chapter", "chapter", ARGUMENT_CODE },
               { "--country", "country", ARGUMENT_TEXT }, { "--kind", "kind", ARGUMENT_TEXT },
               { "--status", "status", ARGUMENT_TEXT }, { "--search", "search", ARGUMENT_TEXT },
-              { "--limit", "limit", ARGUMENT_COUNT }, { "--removed", "removed", ARGUMENT_FLAG },
-              { "--class", "class", ARGUMENT_TEXT },
+              { "-n", "limit", ARGUMENT_COUNT }, { "--limit", "limit", ARGUMENT_COUNT },
+              { "--removed", "removed", ARGUMENT_FLAG }, { "--class", "class", ARGUMENT_TEXT },
               { "--expires-before", "expires_before", ARGUMENT_DATE }));
 
 static enum exit_code run_members_list(struct session *session, struct arguments arguments)

@@ -63,13 +63,15 @@ void withheld_note(const struct options *options, const json_t *reply, const cha
 
 /* --- members count ------------------------------------------------------------------------ */
 
-static void count_members(const json_t *members, bool by_month, json_t *groups)
+static void count_members(const json_t *members, const char *by, json_t *groups)
 {
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        char key[sizeof "YYYY-MM"];
+    const bool by_month = strcmp(by, "month") == 0;
 
-        (void)snprintf(key, sizeof key, "%.7s",
-                       json_text(json_array_get(members, i), by_month ? "joined" : "country"));
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        char key[CODE_SIZE];
+
+        (void)snprintf(key, by_month ? sizeof "YYYY-MM" : sizeof key, "%s",
+                       json_text(json_array_get(members, i), by_month ? "joined" : by));
         (void)json_object_set_new(groups, key, json_integer(json_count(groups, key) + 1));
     }
 }
@@ -84,7 +86,7 @@ static void warn_if_incomplete(const struct options *options, const json_t *repl
 }
 
 /* Add the members that `args` selects to `groups`, which maps each key to a number. */
-static enum exit_code count_pages(struct session *session, json_t *args, bool by_month,
+static enum exit_code count_pages(struct session *session, json_t *args, const char *by,
                                   json_t *groups)
 {
     const struct options *options = session_options(session);
@@ -94,7 +96,7 @@ static enum exit_code count_pages(struct session *session, json_t *args, bool by
     pages.newer = "by";
     while (pages_next(&pages)) {
         warn_if_incomplete(options, pages.reply);
-        count_members(json_object_get(pages.reply, "members"), by_month, groups);
+        count_members(json_object_get(pages.reply, "members"), by, groups);
     }
     return pages.code;
 }
@@ -116,21 +118,26 @@ static enum exit_code count_classes(struct session *session, json_t *args, json_
 
         (void)json_object_set_new(args, "class", json_string(name));
         code = session_request(session, "members.find", args, &reply);
-        (void)json_object_set_new(groups, name, json_integer(json_count(reply, "found")));
+        const bool total = json_object_get(args, "chapter") == NULL &&
+                           json_object_get(reply, "counted") != NULL;
+
+        (void)json_object_set(groups, name,
+                              json_object_get(reply, total ? "counted" : "found"));
         if (last)
             warn_if_incomplete(session_options(session), reply);
     }
     return code;
 }
 
-static enum exit_code print_groups(const struct options *options, const char *title,
+static enum exit_code print_groups(const struct options *options, const char *title, bool total,
                                    json_t *groups)
 {
+    const char *unit = total ? "members" : "memberships";
     const bool named = options->form == OUTPUT_TEXT && strcmp(title, "COUNTRY") == 0;
     const struct table_column columns[] = { { title, "key", NULL, 0, 0 },
                                             { "NAME", "name", NULL, COLUMN_IF_USED, 0 },
-                                            { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT,
-                                              0 } };
+                                            { total ? "MEMBERS" : "MEMBERSHIPS", unit, NULL,
+                                              COLUMN_RIGHT, 0 } };
     json_auto_t *rows = json_array();
     json_auto_t *sorted = NULL;
     const char *key;
@@ -139,7 +146,7 @@ static enum exit_code print_groups(const struct options *options, const char *ti
     json_object_foreach(groups, key, count)
     {
         (void)json_array_append_new(
-            rows, json_pack("{s:s,s:O,s:s*}", "key", key, "memberships", count, "name",
+            rows, json_pack("{s:s,s:O,s:s*}", "key", key, unit, count, "name",
                             named && strlen(key) == 2 ? country_name(key) : NULL));
     }
     sorted = json_sorted(rows, "key", "key");
@@ -174,23 +181,24 @@ enum exit_code withheld_print_counts(struct session *session, const json_t *coun
         json_auto_t *args = json_pack("{s:s,s:s}", "chapter", chapter, "status", "active");
 
         if (args != NULL && (strcmp(own, "hq") == 0 || strcmp(own, chapter) == 0))
-            code = count_pages(session, args, by_month, groups);
+            code = count_pages(session, args, json_text(counts, "by"), groups);
     }
     if (code != EXIT_OK || json_object_size(groups) == 0)
         return code;
     printf("\n%s, from fields that other chapters do not see (already in the total):\n",
            strcmp(own, "hq") == 0 ? "The withheld members" : "Your members");
-    return print_groups(session_options(session), by_month ? "MONTH" : "COUNTRY", groups);
+    return print_groups(session_options(session), by_month ? "MONTH" : "COUNTRY", false,
+                        groups);
 }
 
-COMMAND(members_count, "members", "count", "--chapter C --by country|month|class",
+COMMAND(members_count, "members", "count", "[--chapter C] [--by country|kind|month|class]",
         "count a chapter's members by country, month or class", COMMAND_READS, WORDS(0, 0),
-        "Counts one chapter's active members by country, month of joining or class.\n"
+        "Counts one chapter's active members, in total or broken down.\n"
         "Unlike counts, it also uses the fields that only HQ or the chapter itself can\n"
         "see. Only those two can count by class.\n"
         "\n"
-        "  --chapter C  count the members of chapter C, such as fr\n"
-        "  --by KEY     group by country, month or class\n"
+        "  --chapter C  count the members of chapter C (optional with --by class)\n"
+        "  --by KEY     group by country, kind, month of joining or class\n"
         "\n"
         "Example:\n"
         "  chapterctl members count --chapter fr --by country\n",
@@ -200,20 +208,31 @@ static enum exit_code run_members_count(struct session *session, struct argument
 {
     const struct options *options = session_options(session);
     json_auto_t *groups = json_object();
-    const bool by_month = strcmp(json_text(arguments.args, "by"), "month") == 0;
-    const char *title = table_title_by(json_text(arguments.args, "by"));
-    const bool by_class = strcmp(json_text(arguments.args, "by"), "class") == 0;
+    json_auto_t *given = json_incref(json_object_get(arguments.args, "by"));
+    const char *by = given != NULL ? json_string_value(given) : "chapter";
+    const char *chapter = json_string_value(json_object_get(arguments.args, "chapter"));
+    const bool by_class = strcmp(by, "class") == 0;
     enum exit_code code;
 
-    if (json_object_get(arguments.args, "chapter") == NULL ||
-        (!by_month && !by_class && strcmp(json_text(arguments.args, "by"), "country") != 0)) {
+    if ((!by_class && (chapter == NULL || !words_contain("chapter country kind month", by))) ||
+        json_flag(arguments.args, "trend") || json_object_get(arguments.args, "date") != NULL) {
         report_error(options, "chapterctl help members count",
-                     "members count needs --chapter, and --by with country, month or class");
+                     chapter == NULL && !by_class
+                         ? "members count needs a chapter, or --by class"
+                         : "a count of one chapter or by class takes only --by country, kind, "
+                           "month or class, and neither --at nor --trend");
         return EXIT_USAGE;
     }
+    json_auto_t *node = chapter == NULL ? session_look_up(session, "status", NULL, NULL) : NULL;
+
+    if (node != NULL && strcmp(json_text(json_object_get(node, "node"), "role"), "hq") != 0)
+        report_warning(options, "this counts only this chapter. HQ can count all by class.");
+    if (strcmp(by, "chapter") == 0)
+        (void)json_object_set_new(groups, chapter, json_integer(0));
     (void)json_object_del(arguments.args, "by");
     (void)json_object_set_new(arguments.args, "status", json_string("active"));
     code = by_class ? count_classes(session, arguments.args, groups)
-                    : count_pages(session, arguments.args, by_month, groups);
-    return code == EXIT_OK ? print_groups(options, title, groups) : code;
+                    : count_pages(session, arguments.args, by, groups);
+    return code == EXIT_OK ? print_groups(options, table_title_by(by), chapter == NULL, groups)
+                           : code;
 }

@@ -93,7 +93,7 @@ static void parses_options_and_words(void **state)
     json_t *expected = json_pack("{s:s, s:i, s:b}", "chapter", "fr", "limit", 5, "follow", 1);
 
     (void)state;
-    assert_true(arguments_parse(&options, 8, argv, rules, 3, 0, 2, &arguments));
+    assert_true(arguments_parse(&options, 8, argv, rules, 3, 0, 2, false, &arguments));
     assert_true(json_equal(arguments.args, expected));
     assert_int_equal(arguments.word_count, 2);
     assert_string_equal(arguments.words[0], "a=b");
@@ -112,7 +112,7 @@ static void refuses_wrong_options(void **state)
                                            { "--limit", "-1" },   { "--limit", "5x" },
                                            { "--limit=", NULL },  { "--chap", "fr" },
                                            { "-fx", NULL },       { "--rate", NULL },
-                                           { "word", NULL } };
+                                           { "a.csv", NULL },     { "fr", "lu" } };
     const struct options options = { .form = OUTPUT_TEXT };
 
     (void)state;
@@ -124,7 +124,7 @@ static void refuses_wrong_options(void **state)
 
         for (int j = 1; j < argc; j++)
             (void)snprintf(words[j], sizeof words[j], "%s", rows[i][j - 1]);
-        assert_false(arguments_parse(&options, argc, argv, rules, 4, 0, 0, &arguments));
+        assert_false(arguments_parse(&options, argc, argv, rules, 4, 0, 0, false, &arguments));
     }
 }
 
