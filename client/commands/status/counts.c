@@ -260,25 +260,25 @@ static enum exit_code print_counts(const struct options *options, const json_t *
     return code;
 }
 
-COMMAND(
-    counts, "counts", "",
-    "[--by chapter|region|country|kind|status|month|class] [--at DATE] [--trend] [--chapter C]",
-    "count members, in total or broken down", COMMAND_READS, WORDS(0, 0),
-    "Counts active members only, except with --by status. Interest groups and\n"
-    "revoked chapters are shown separately, and are in no total.\n"
-    "\n"
-    "  --by KEY    show one row for each chapter, region, country, kind, status,\n"
-    "              month of joining or class\n"
-    "  --at DATE   show the figures that the chapters signed for that count date\n"
-    "              (see chapterctl days list)\n"
-    "  --trend     show growth by month and year. This also works with --by\n"
-    "              chapter, region, country or kind.\n"
-    "  --chapter C count only the members of chapter C, as members count does\n"
-    "\n"
-    "Example:\n"
-    "  chapterctl counts --by country\n",
-    RULES({ "--by", "by", ARGUMENT_TEXT }, { "--trend", "trend", ARGUMENT_FLAG },
-          { "--chapter", "chapter", ARGUMENT_CODE }, { "--at", "date", ARGUMENT_TEXT }));
+COMMAND(counts, "counts", "",
+        "[--by chapter|region|country|kind|status|month|class] [--at DATE] [--trend] "
+        "[--chapter C]",
+        "count members, in total or broken down", COMMAND_READS, WORDS(0, 0),
+        "Counts active members only, except with --by status. Interest groups and\n"
+        "revoked chapters are shown separately, and are in no total.\n"
+        "\n"
+        "  --by KEY    show one row for each chapter, region, country, kind, status,\n"
+        "              month of joining or class\n"
+        "  --at DATE   show the figures that the chapters signed for that count date\n"
+        "              (see chapterctl days list)\n"
+        "  --trend     show growth by month and year. This also works with --by\n"
+        "              chapter, region, country or kind.\n"
+        "  --chapter C count only the members of chapter C, as members count does\n"
+        "\n"
+        "Example:\n"
+        "  chapterctl counts --by country\n",
+        RULES({ "--by", "by", ARGUMENT_TEXT }, { "--trend", "trend", ARGUMENT_FLAG },
+              { "--chapter", "chapter", ARGUMENT_CODE }, { "--at", "date", ARGUMENT_TEXT }));
 
 static enum exit_code run_counts(struct session *session, struct arguments arguments)
 {
