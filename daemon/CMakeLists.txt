@@ -7,6 +7,12 @@ set(layers control audit applications erasure dissolution transfers governance r
     members gate own sync records trust turn)
 list(TRANSFORM layers APPEND /*.c OUTPUT_VARIABLE patterns)
 
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS control/diagnosis/alarm_codes.txt)
+file(STRINGS control/diagnosis/alarm_codes.txt rows REGEX "^[a-z]")
+list(TRANSFORM rows REPLACE "^([a-z-]+) \\| ([a-z]+)[ or]*([a-z]*).*" [[{ "\1", "\2", "\3" }]])
+list(JOIN rows ",\n" rows)
+file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/generated/daemon/control/alarm_levels.h CONTENT "${rows}\n")
+
 # `node` calls transport.h but links no transport: the final program chooses one.
 file(GLOB sources CONFIGURE_DEPENDS *.c control/*/*.c ${patterns})
 add_library(node STATIC ${sources})

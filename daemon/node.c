@@ -76,6 +76,7 @@
 #include "daemon/sync/fetch_progress.h"
 #include "daemon/sync/hello.h"
 #include "daemon/sync/hints.h"
+#include "daemon/sync/last_contact.h"
 #include "daemon/sync/link_log.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/sync/pull.h"
@@ -288,7 +289,7 @@ static enum status open_parts(struct node *node)
     if ((status = load_node(node)) != OK || (status = mirror_mark_load(node)) != OK ||
         (status = origin_load(node)) != OK || (status = census_upgrade(node)) != OK ||
         (status = epoch_check_marker(node)) != OK || (status = found_roster(node)) != OK ||
-        (status = last_backup_load(node)) != OK)
+        (status = last_backup_load(node)) != OK || (status = last_contact_load(node)) != OK)
         return status;
     if ((status = open_transport(node)) != OK)
         return status;
@@ -527,6 +528,8 @@ static enum status commit(struct node *node)
         status = batch_seal(node);
     if (status == OK && node->turn->failed)
         status = node->turn->error;
+    if (status == OK && store_writes(&node->turn->txn) != 0 && store_is_gone(node->turn->store))
+        status = STORE_DAMAGED;
     if (BUG(SENT_BEFORE_COMMIT))
         turn_out_flush(node);
     if (status == OK && node->turn->txn.handle != NULL && node->turn->txn.writing) {
@@ -697,6 +700,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             applications_turn(node);
             files_turn(node);
             last_backup_turn(node);
+            last_contact_turn(node, false);
             erase_plan(node);
             tiers_preset_turn(node);
             retier_plan(node);

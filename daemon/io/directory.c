@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
@@ -64,6 +65,18 @@ enum status directory_lock(const char *dir, int *out_fd, long *out_pid)
     *out_fd = fd;
     *out_pid = (long)getpid();
     return OK;
+}
+
+/* Test the lock only if that process exists, because the test could make a start fail. */
+long directory_holder(const char *dir)
+{
+    char path[PATH_MAX];
+    CLEANUP(file_close)
+    int fd = file_path(path, dir, LOCK_NAME) == OK ? open(path, O_RDONLY | O_CLOEXEC) : -1;
+    const long pid = fd < 0 ? 0 : read_pid(fd);
+    const bool exists = pid > 0 && (kill((pid_t)pid, 0) == 0 || errno == EPERM);
+
+    return exists && flock(fd, LOCK_SH | LOCK_NB) != 0 ? pid : 0;
 }
 
 /* Do not remove the file. Two processes could then each lock a different file of that name. */

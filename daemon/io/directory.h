@@ -13,5 +13,7 @@
  * yet. */
 enum status directory_lock(const char *dir, int *out_fd, long *out_pid) MUST_CHECK;
 void directory_unlock(int *fd);
+/* Return the id of the process that holds the lock, or 0. */
+long directory_holder(const char *dir);
 
 #endif

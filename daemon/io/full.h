@@ -9,6 +9,10 @@
 #include "chapterd/limits.h"
 #include "chapterd/status.h"
 
+#define FULL_RESCUE_REMEDY                                                                     \
+    "chapterctl backup FILE   (now, while the daemon still has everything. Then stop it, "     \
+    "move its directory DIR aside, and run chapterd restore FILE --dir DIR)"
+
 /* X(cause, message, remedy) */
 #define FULL_TABLE(X)                                                                          \
     X(FULL_STORE, "the store is full (it has reached store_size)",                             \
@@ -22,6 +26,8 @@
       "the store's file system has become read-only, possibly after a disk error",             \
       "run dmesg to see why, back up to another disk, then repair the file system and mount "  \
       "it read-write")                                                                         \
+    X(FULL_DELETED, "the database file db/data.mdb was deleted, moved or replaced",            \
+      FULL_RESCUE_REMEDY)                                                                      \
     X(FULL_DAMAGED, "part of the store is damaged",                                            \
       "restart the daemon, which checks the whole store and tells you if it needs to be "      \
       "restored")

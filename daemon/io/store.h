@@ -46,6 +46,9 @@ enum status store_install(const char *dir, const struct byte_range *bytes) MUST_
  * process, because the call cannot be resumed. */
 typedef void store_broken(const char *what);
 void store_on_broken(store_broken *broken);
+/* Let this process open stores read-only, without their lock file and redo log. It then cannot
+ * disturb a daemon that starts meanwhile, but may read nonsense in that case. */
+void store_only_examine(void);
 /* Check whether LMDB can fail to split this store's pages (its ITS#9806), with UNSUPPORTED. */
 bool store_has_page_bug(const struct store *store);
 #define STORE_PAGE_BUG "LMDB before 0.9.30 can fail on pages of 16 KiB or more (MDB_PAGE_FULL)"
@@ -127,6 +130,10 @@ enum status store_merge_deferred(struct store *store, size_t max) MUST_CHECK;
 size_t store_deferred_count(const struct store *store);
 /* Check whether a merge has begun, or should begin without waiting for the burst to end. */
 bool store_merge_is_due(const struct store *store);
+/* Check whether the open data file has been deleted, moved or replaced. */
+bool store_is_gone(const struct store *store);
+/* Check the data file as store_open() would. This reads all of it. */
+enum status store_check_file(const struct store *store) MUST_CHECK;
 /* Free the page buffers that LMDB has kept since its largest transaction. No other thread may
  * use the store. Return AGAIN if this is not possible now. IO is fatal. */
 enum status store_give_memory_back(struct store *store) MUST_CHECK;

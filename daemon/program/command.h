@@ -28,7 +28,7 @@ enum command_exit { COMMAND_OK = 0, COMMAND_FAILED = 1, COMMAND_USAGE = 2 };
       "input")                                                                                 \
     X("run", run, "--dir DIR [--config FILE] [--log-format=text|json]",                        \
       "run the daemon in the foreground")                                                      \
-    X("check-config", check_config, "[FILE] [--dir DIR]",                                      \
+    X("check-config", check_config, "[FILE] [--dir DIR] [--json]",                             \
       "check a configuration file and print the resulting settings")                           \
     X("host setup", host_setup, "DOMAIN[:PORT]",                                               \
       "prepare this machine to host chapters at https://NAME.DOMAIN")                          \

@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* config.c - Read and change the configuration file, and implement `chapterd check-config`.
+/* config.c - Read and change the configuration file.
  *
  * The syntax is checked first, because zconfig silently truncates or skips bad lines. */
 #include "daemon/program/config.h"
 
 #include "daemon/io/file.h"
-#include "daemon/program/command.h"
-#include "daemon/program/proxy_settings.h"
 
 #include <czmq.h>
 #include <errno.h>
@@ -227,68 +225,4 @@ enum status config_change(const char *path, int fd, const struct config_change *
     if ((status = file_write_all(fd, slice_of(changed, size))) != OK)
         return status;
     return ftruncate(fd, (off_t)size) == 0 && fsync(fd) == 0 ? OK : status_of_errno(errno);
-}
-
-static bool check_credentials(const struct settings *settings, const char *dir)
-{
-    struct proxy_config proxy;
-    const char *wrong;
-
-    proxy_settings_config(settings, dir, &proxy);
-    if ((wrong = proxy_settings_check(&proxy)) == NULL)
-        return true;
-    command_error("the proxy's credentials in %s cannot be used: %s", proxy.credentials_file,
-                  wrong);
-    command_remedy(PROXY_CREDENTIALS_REMEDY);
-    return false;
-}
-
-int command_check_config(int argc, char **argv)
-{
-    const char *dir_given = NULL;
-    const char *file = NULL;
-    const struct command_option options[] = { { "--dir", &dir_given, NULL } };
-    const struct command_line line = { options, 1, &file };
-    char dir_buffer[COMMAND_PATH_SIZE];
-    char path[COMMAND_PATH_SIZE + sizeof SETTINGS_FILE_NAME + 1];
-    struct settings_wrong wrong;
-    struct settings settings = { 0 };
-    const char *dir;
-    enum status status;
-    int code;
-
-    if (!command_parse(&line, argc, argv, &code))
-        return code;
-    if (file == NULL) {
-        if ((dir = command_directory(dir_given, dir_buffer)) == NULL)
-            return COMMAND_USAGE;
-        (void)snprintf(path, sizeof path, "%s/" SETTINGS_FILE_NAME, dir);
-        file = command_system_settings(dir);
-    }
-    status = config_read(file != NULL ? file : path, &settings, &wrong);
-    if (status == NOT_FOUND && file == NULL) {
-        command_note("%s does not exist, so the default settings apply.", path);
-        settings_init(&settings);
-        status = OK;
-    }
-    if (status == INVALID) {
-        for (size_t i = 0; i < wrong.count && i < SETTINGS_WRONG_MAX; i++) {
-            command_error("%s:%zu: %s", file != NULL ? file : path, wrong.list[i].line,
-                          wrong.list[i].text);
-            command_remedy("%s", wrong.list[i].remedy);
-        }
-        return COMMAND_FAILED;
-    }
-    if (status != OK) {
-        command_error("cannot read %s: %s", file != NULL ? file : path, status_text(status));
-        command_remedy(
-            "check that the file exists and that you have permission to read it (ls -l)");
-        return COMMAND_FAILED;
-    }
-    if (settings.proxy_credentials_text[0] != '\0' &&
-        ((dir = command_directory(dir_given, dir_buffer)) == NULL ||
-         !check_credentials(&settings, dir)))
-        return COMMAND_FAILED;
-    settings_print(stdout, &settings);
-    return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }

@@ -8,6 +8,16 @@
 
 #include "daemon/program/settings.h"
 
+#define CONFIG_READ_REMEDY "check that the file exists and that the daemon's user can read it"
+
+/* A configuration file, and the result of reading it. */
+struct config_file {
+    const char *path;
+    enum status status;
+    struct settings settings;
+    struct settings_wrong wrong;
+};
+
 /* Read the file and apply its settings on top of the defaults.  Returns INVALID and lists the
  * bad lines in `out_wrong`, or returns the status of a failed read. */
 enum status config_read(const char *path, struct settings *out_settings,

@@ -27,8 +27,7 @@
 
 #define QUOTED_SIZE 1024
 
-__attribute__((format(printf, 2, 3))) static void say(struct explanation *explanation,
-                                                      const char *format, ...)
+void explain_say(struct explanation *explanation, const char *format, ...)
 {
     va_list arguments;
 
@@ -37,8 +36,7 @@ __attribute__((format(printf, 2, 3))) static void say(struct explanation *explan
     va_end(arguments);
 }
 
-__attribute__((format(printf, 2, 3))) static void advise(struct explanation *explanation,
-                                                         const char *format, ...)
+void explain_advise(struct explanation *explanation, const char *format, ...)
 {
     va_list arguments;
 
@@ -62,34 +60,38 @@ static void explain_locked(const char *dir, struct explanation *explanation)
     int fd = -1;
 
     if (directory_lock(dir, &fd, &pid) == LOCKED && pid != 0) {
-        say(explanation, "another chapterd (process %ld) is using %s", pid, dir);
-        advise(explanation, "use chapterctl to talk to that daemon, or stop it: kill %ld", pid);
+        explain_say(explanation, "another chapterd (process %ld) is using %s", pid, dir);
+        explain_advise(explanation,
+                       "use chapterctl to talk to that daemon, or stop it: kill %ld", pid);
         return;
     }
     directory_unlock(&fd);
-    say(explanation, "another chapterd was using %s a moment ago", dir);
-    advise(explanation, "try again");
+    explain_say(explanation, "another chapterd was using %s a moment ago", dir);
+    explain_advise(explanation, "try again");
 }
 
 static void explain_absent(const char *dir, const char *quoted, struct explanation *explanation)
 {
     if (exists(dir, "keys/token")) {
-        say(explanation, "%s holds an unfinished join", dir);
-        advise(explanation, "finish the join: chapterd join --dir %s", quoted);
-    } else if (exists(dir, "db") && !exists(dir, "keys/sign")) {
-        say(explanation, "%s has a database but no keys", dir);
-        advise(explanation,
-               "restore %s/keys from a backup. If you have no backup and this node is a "
-               "chapter, ask HQ to run chapterctl chapters rekey. If this node is HQ, run this "
-               "with the recovery key: chapterd recover --dir %s",
-               quoted, quoted);
+        explain_say(explanation, "%s holds an unfinished join", dir);
+        explain_advise(explanation, "finish the join: chapterd join --dir %s", quoted);
+    } else if (exists(dir, "db") && (!exists(dir, "keys/sign") || !exists(dir, "keys/curve"))) {
+        explain_say(explanation, "%s has a database but no keys", dir);
+        explain_advise(
+            explanation,
+            "restore %s/keys from a backup. If you have no backup and this node is a "
+            "chapter, ask HQ to run chapterctl chapters rekey. If this node is HQ, run this "
+            "with the recovery key: chapterd recover --dir %s",
+            quoted, quoted);
     } else {
-        say(explanation, "%s %s", dir,
-            exists(dir, ".") ? "does not belong to a federation yet" : "does not exist");
-        advise(explanation,
-               "to join a federation, run chapterd join TOKEN --dir %s with the token from HQ. "
-               "To create one, run chapterd init --hq --dir %s",
-               quoted, quoted);
+        explain_say(explanation, "%s %s", dir,
+                    exists(dir, ".") ? "does not belong to a federation yet"
+                                     : "does not exist");
+        explain_advise(explanation,
+                       "check the path, and that its disk is mounted. To join a federation, "
+                       "run chapterd join TOKEN --dir %s with the token from HQ. "
+                       "To create one, run chapterd init --hq --dir %s",
+                       quoted, quoted);
     }
 }
 
@@ -131,32 +133,37 @@ static void explain_denied(const char *dir, const char *quoted, const char *list
     struct stat found;
 
     if (stat(dir, &found) != 0 && errno == ENOENT) {
-        say(explanation, "user %u does not have permission to create the directory %s",
-            (unsigned)geteuid(), dir);
-        advise(explanation, "create it as root: install -d -m 700 -o %u %s",
-               (unsigned)geteuid(), quoted);
+        explain_say(explanation, "user %u does not have permission to create the directory %s",
+                    (unsigned)geteuid(), dir);
+        explain_advise(explanation, "create it as root: install -d -m 700 -o %u %s",
+                       (unsigned)geteuid(), quoted);
     } else if (stat(dir, &found) == 0 && found.st_uid != geteuid()) {
-        say(explanation, "%s belongs to user %u, but chapterd is running as user %u", dir,
-            (unsigned)found.st_uid, (unsigned)geteuid());
-        advise(explanation,
-               "run chapterd as the directory's owner, or change the owner: chown -R %u %s",
-               (unsigned)geteuid(), quoted);
+        explain_say(explanation, "%s belongs to user %u, but chapterd is running as user %u",
+                    dir, (unsigned)found.st_uid, (unsigned)geteuid());
+        explain_advise(
+            explanation,
+            "run chapterd as the directory's owner, or change the owner: chown -R %u %s",
+            (unsigned)geteuid(), quoted);
     } else if (open_key(dir, name)) {
-        say(explanation, "other users have access to the key file %s/keys/%s", dir, name);
-        advise(explanation,
-               "run chmod 600 %s/keys/* to protect the keys. If someone may have read them, "
-               "ask HQ for new keys.",
-               quoted);
+        explain_say(explanation, "other users have access to the key file %s/keys/%s", dir,
+                    name);
+        explain_advise(
+            explanation,
+            "run chmod 600 %s/keys/* to protect the keys. If someone may have read them, "
+            "ask HQ for new keys.",
+            quoted);
     } else if (privileged(listen)) {
-        say(explanation, "only root and the system service can listen on %s", listen);
-        advise(explanation,
-               "choose a port above 1023 in chapterd.conf, for example listen = *:7440");
+        explain_say(explanation, "only root and the system service can listen on %s", listen);
+        explain_advise(
+            explanation,
+            "choose a port above 1023 in chapterd.conf, for example listen = *:7440");
     } else {
-        say(explanation, "this user does not have permission to use %s", dir);
-        advise(explanation,
-               "list the files of other users with find %s ! -user %u, then change their "
-               "owner: chown -R %u %s",
-               quoted, (unsigned)geteuid(), (unsigned)geteuid(), quoted);
+        explain_say(explanation, "this user does not have permission to use %s", dir);
+        explain_advise(
+            explanation,
+            "list the files of other users with find %s ! -user %u, then change their "
+            "owner: chown -R %u %s",
+            quoted, (unsigned)geteuid(), (unsigned)geteuid(), quoted);
     }
 }
 
@@ -166,24 +173,26 @@ static void explain_port(const char *listen, struct explanation *explanation)
     uint16_t port = 0;
 
     if (address_parse(listen, host, sizeof host, &port) != OK) {
-        say(explanation, "an address that chapterd needs is already in use");
-        advise(explanation, "find the program that uses it: ss -ltnp");
+        explain_say(explanation, "an address that chapterd needs is already in use");
+        explain_advise(explanation, "find the program that uses it: ss -ltnp");
         return;
     }
-    say(explanation, "port %u or %u on %s is already in use", (unsigned)port, port + 1u, host);
-    advise(explanation,
-           "find the program that uses it with ss -ltnp 'sport >= :%u and sport <= :%u' and "
-           "stop it, or choose another port with listen = HOST:PORT in chapterd.conf",
-           (unsigned)port, port + 1u);
+    explain_say(explanation, "port %u or %u on %s is already in use", (unsigned)port, port + 1u,
+                host);
+    explain_advise(
+        explanation,
+        "find the program that uses it with ss -ltnp 'sport >= :%u and sport <= :%u' and "
+        "stop it, or choose another port with listen = HOST:PORT in chapterd.conf",
+        (unsigned)port, port + 1u);
 }
 
 static void explain_too_long(const char *dir, struct explanation *explanation)
 {
-    say(explanation,
-        "the path of the control socket, %s%s, is longer than the %zu bytes that"
-        " this system allows",
-        dir, CONTROL_PATH_SUFFIX, sizeof(((struct sockaddr_un *)NULL)->sun_path) - 1);
-    advise(explanation, "move the directory to a shorter path");
+    explain_say(explanation,
+                "the path of the control socket, %s%s, is longer than the %zu bytes that"
+                " this system allows",
+                dir, CONTROL_PATH_SUFFIX, sizeof(((struct sockaddr_un *)NULL)->sun_path) - 1);
+    explain_advise(explanation, "move the directory to a shorter path");
 }
 
 static void explain_invalid(const char *dir, const char *listen,
@@ -192,15 +201,16 @@ static void explain_invalid(const char *dir, const char *listen,
     struct identity identity;
 
     if (identity_load(dir, &identity) == INVALID) {
-        say(explanation, "a key file in %s/keys is damaged", dir);
-        advise(explanation, "restore %s/keys from a backup", dir);
+        explain_say(explanation, "a key file in %s/keys is damaged", dir);
+        explain_advise(explanation, "restore %s/keys from a backup", dir);
         return;
     }
     identity_wipe(&identity);
-    say(explanation, "this machine cannot listen on %s",
-        listen[0] != '\0' ? listen : "(nothing)");
-    advise(explanation, "in chapterd.conf, set listen to one of this machine's addresses (see "
-                        "ip addr), or to all of them: listen = *:7440");
+    explain_say(explanation, "this machine cannot listen on %s",
+                listen[0] != '\0' ? listen : "(nothing)");
+    explain_advise(explanation,
+                   "in chapterd.conf, set listen to one of this machine's addresses (see "
+                   "ip addr), or to all of them: listen = *:7440");
 }
 
 /* IO also stands for any unexpected error, so check whether the database is the cause. */
@@ -216,14 +226,18 @@ static bool database_fails(const char *dir)
 static void explain_broken(const char *dir, const char *quoted, enum status status,
                            struct explanation *explanation)
 {
-    if (status == STORE_DAMAGED)
-        say(explanation, "the database in %s is damaged%s", dir,
+    if (!exists(dir, "db/data.mdb"))
+        explain_say(explanation, "the database in %s is missing", dir);
+    else if (status == STORE_DAMAGED)
+        explain_say(
+            explanation, "the database in %s is damaged%s", dir,
             live_copy_look(dir) == LIVE_COPY_MAYBE
                 ? ". If its files were copied while the daemon ran, that is the likely cause."
                 : "");
     else
-        say(explanation, "the disk that holds %s is failing: %s", dir, status_text(status));
-    advise(
+        explain_say(explanation, "the disk that holds %s is failing: %s", dir,
+                    status_text(status));
+    explain_advise(
         explanation,
         "check the disk (dmesg). Run mv %s %s.before to set the directory aside. If you have a "
         "backup, run chapterd restore FILE --dir %s to restore it. If you have none and this "
@@ -235,17 +249,19 @@ static void explain_broken(const char *dir, const char *quoted, enum status stat
 static void explain_live_copy(const char *dir, const char *quoted,
                               struct explanation *explanation)
 {
-    say(explanation,
+    explain_say(
+        explanation,
         "the database in %s is damaged because it is a file copy of a running node. Such a "
         "copy (cp, rsync, tar) mixes data from different moments.",
         dir);
-    advise(explanation,
-           "Use the original directory if it still exists. Otherwise run mv %s %s.before, then "
-           "chapterd restore FILE --dir %s with a file from chapterctl backup. If you have "
-           "none, try a copy from another day. A chapter can also ask HQ to run chapterctl "
-           "chapters rekey, and join again. The recovery guide is "
-           "/usr/share/doc/chapterd/daemon/doc/recovery.md",
-           quoted, quoted, quoted);
+    explain_advise(
+        explanation,
+        "Use the original directory if it still exists. Otherwise run mv %s %s.before, then "
+        "chapterd restore FILE --dir %s with a file from chapterctl backup. If you have "
+        "none, try a copy from another day. A chapter can also ask HQ to run chapterctl "
+        "chapters rekey, and join again. The recovery guide is "
+        "/usr/share/doc/chapterd/daemon/doc/recovery.md",
+        quoted, quoted, quoted);
 }
 
 static void explain_foreign(const char *dir, const char *quoted,
@@ -253,20 +269,22 @@ static void explain_foreign(const char *dir, const char *quoted,
 {
     const int bits = (int)sizeof(void *) * 8;
 
-    say(explanation,
+    explain_say(
+        explanation,
         "the database in %s was written by a %d-bit chapterd, but this chapterd is %d-bit", dir,
         bits == 64 ? 32 : 64, bits);
-    advise(explanation,
-           "run chapterctl backup FILE with the original chapterd. Then run mv %s %s.before "
-           "here, followed by chapterd restore FILE --dir %s",
-           quoted, quoted, quoted);
+    explain_advise(
+        explanation,
+        "run chapterctl backup FILE with the original chapterd. Then run mv %s %s.before "
+        "here, followed by chapterd restore FILE --dir %s",
+        quoted, quoted, quoted);
 }
 
 static void explain_full(const char *dir, enum full_cause cause,
                          struct explanation *explanation)
 {
-    say(explanation, "%s: %s", dir, full_text(cause));
-    advise(explanation, "%s", full_remedy(cause));
+    explain_say(explanation, "%s: %s", dir, full_text(cause));
+    explain_advise(explanation, "%s", full_remedy(cause));
 }
 
 void explain_open(const char *dir, const char *listen, enum status status,
@@ -275,11 +293,13 @@ void explain_open(const char *dir, const char *listen, enum status status,
     char quoted[QUOTED_SIZE];
 
     (void)words_quote(quoted, sizeof quoted, dir);
-    say(out_explanation, "%s: %s", dir, status_text(status));
-    advise(out_explanation, "check the disk and the directory: df -h %s; ls -la %s", quoted,
-           quoted);
+    explain_say(out_explanation, "%s: %s", dir, status_text(status));
+    explain_advise(out_explanation, "check the disk and the directory: df -h %s; ls -la %s",
+                   quoted, quoted);
     if (status == LOCKED) {
         explain_locked(dir, out_explanation);
+    } else if (status == NOT_FOUND && exists(dir, STORE_MARKER_NAME) && !exists(dir, "db")) {
+        explain_broken(dir, quoted, status, out_explanation);
     } else if (status == NOT_FOUND) {
         explain_absent(dir, quoted, out_explanation);
     } else if (status == DENIED && full_look(dir) == FULL_READ_ONLY) {
@@ -293,10 +313,10 @@ void explain_open(const char *dir, const char *listen, enum status status,
     } else if (status == INVALID || status == UNREACHABLE) {
         explain_invalid(dir, listen, out_explanation);
     } else if (status == STORE_NEWER) {
-        say(out_explanation, "the database in %s was written by a newer version of chapterd",
-            dir);
-        advise(out_explanation,
-               "reinstall the newer version; this is version " CHAPTERD_VERSION);
+        explain_say(out_explanation,
+                    "the database in %s was written by a newer version of chapterd", dir);
+        explain_advise(out_explanation,
+                       "reinstall the newer version; this is version " CHAPTERD_VERSION);
     } else if (status == STORE_DAMAGED && store_is_foreign(dir)) {
         explain_foreign(dir, quoted, out_explanation);
     } else if (status == STORE_DAMAGED && live_copy_look(dir) == LIVE_COPY_YES) {
@@ -306,9 +326,10 @@ void explain_open(const char *dir, const char *listen, enum status status,
     } else if (status == NO_SPACE) {
         explain_full(dir, full_look(dir), out_explanation);
     } else if (status == UNSUPPORTED) {
-        say(out_explanation, "the installed libzmq is unsafe to use because it does not "
-                             "enforce encryption (CURVE) or authentication (ZAP)");
-        advise(out_explanation, "install libzmq 4.3.4 or newer, built with libsodium");
+        explain_say(out_explanation,
+                    "the installed libzmq is unsafe to use because it does not "
+                    "enforce encryption (CURVE) or authentication (ZAP)");
+        explain_advise(out_explanation, "install libzmq 4.3.4 or newer, built with libsodium");
     }
 }
 

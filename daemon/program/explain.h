@@ -13,6 +13,10 @@ struct explanation {
     char what[COMMAND_PATH_SIZE + 512];
     char remedy[COMMAND_PATH_SIZE + 512];
 };
+void explain_say(struct explanation *explanation, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+void explain_advise(struct explanation *explanation, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
 /* Write the explanation.  `listen` is the address that the node listens on, or "" for none. */
 void explain_open(const char *dir, const char *listen, enum status status,
                   struct explanation *out_explanation);

@@ -99,12 +99,33 @@ static enum status recount_next(struct store *store, char origin[CODE_SIZE])
     return status == NOT_FOUND || verdict.wrong != 0 ? STORE_DAMAGED : status;
 }
 
+static enum status recount_all(struct store *store)
+{
+    char origin[CODE_SIZE] = "";
+    enum status status = OK;
+
+    while (status == OK)
+        status = recount_next(store, origin);
+    return status == NOT_FOUND ? OK : status;
+}
+
+enum status live_copy_preview(const char *dir)
+{
+    CLEANUP(store_close) struct store *store = NULL;
+    enum status status = OK;
+
+    if (live_copy_look(dir) != LIVE_COPY_YES ||
+        (status = store_open(dir, STORE_SIZE_DEFAULT, &store)) != OK ||
+        (status = store_check_order(store)) != OK)
+        return status;
+    return recount_all(store);
+}
+
 enum status live_copy_check(const char *dir, uint64_t store_size, bool *out_is_copy)
 {
     CLEANUP(directory_unlock) int lock = -1;
     CLEANUP(store_close) struct store *store = NULL;
     const enum live_copy look = live_copy_look(dir);
-    char origin[CODE_SIZE] = "";
     bool copied = look == LIVE_COPY_YES;
     long pid = 0;
     enum status status;
@@ -122,7 +143,5 @@ enum status live_copy_check(const char *dir, uint64_t store_size, bool *out_is_c
         return status;
     if ((status = store_check_order(store)) != OK || (status = store_end_log(store)) != OK)
         return status;
-    while (status == OK)
-        status = recount_next(store, origin);
-    return status == NOT_FOUND ? OK : status;
+    return recount_all(store);
 }

@@ -23,6 +23,8 @@ enum live_copy live_copy_look(const char *dir);
 /* If DIR is such a copy, set *out_is_copy and check all its records against the signed heads.
  * Returns STORE_DAMAGED if they differ.  Call this before the node is opened. */
 enum status live_copy_check(const char *dir, uint64_t store_size, bool *out_is_copy) MUST_CHECK;
+/* Do the part of that check which needs no lock and no write. */
+enum status live_copy_preview(const char *dir) MUST_CHECK;
 /* Create and remove DIR/running.  Failures are ignored, because a node must start on a full
  * disk. */
 void live_copy_mark(const char *dir);

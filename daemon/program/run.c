@@ -17,7 +17,9 @@
 #include "daemon/program/proxy_settings.h"
 #include "daemon/program/service.h"
 #include "daemon/program/settings.h"
+#include "daemon/program/start_check.h"
 #include "daemon/sync/hello.h"
+#include "daemon/sync/last_contact.h"
 #include "daemon/turn/backup.h"
 #include "daemon/turn/commit.h"
 #include "daemon/turn/config.h"
@@ -115,10 +117,8 @@ static void log_refused(const struct settings_source *source, enum status status
                         const struct settings_wrong *wrong)
 {
     if (status != INVALID) {
-        log_event(LOG_ERROR,
-                  "event=config_refused file=\"%s\" error=\"%s\" remedy=\"check that the file "
-                  "exists and that the daemon's user can read it\"",
-                  source->file, status_text(status));
+        log_event(LOG_ERROR, "event=config_refused file=\"%s\" error=\"%s\" remedy=\"%s\"",
+                  source->file, status_text(status), CONFIG_READ_REMEDY);
         return;
     }
     for (size_t i = 0; i < wrong->count && i < SETTINGS_WRONG_MAX; i++)
@@ -221,6 +221,17 @@ static const char *setting_in_force(const char *name)
 {
     return strcmp(name, "config_file") == 0 ? the_run.source.file
                                             : settings_text(&the_run.settings, name);
+}
+
+static bool would_start(const struct node *node, const char **out_text, const char **out_remedy)
+{
+    static struct explanation explanation;
+    struct config_file config = { .path = the_run.source.file };
+
+    config.status = read_settings(&the_run.source, SLICE_NONE, &config.settings, &config.wrong);
+    *out_text = explanation.what;
+    *out_remedy = explanation.remedy;
+    return start_check(the_run.dir, &config, node, &explanation);
 }
 
 /* --- the daemon --------------------------------------------------------------------------- */
@@ -334,7 +345,8 @@ static int turn_until_stopped(struct run *run, struct node *node)
         }
     }
     notify_stopping();
-    if (node->self->is_hq && hello_store_versions(node) != OK)
+    last_contact_turn(node, true);
+    if (hello_store_versions(node) != OK)
         log_event(LOG_WARNING, "event=versions_not_stored");
     store_abort(&node->turn->txn);
     if (store_end_log(node->turn->store) != OK) {
@@ -410,6 +422,8 @@ static int run_node(struct run *run)
                                   .history_days = run->settings.history_days,
                                   .settings = answer_settings,
                                   .setting = setting_in_force,
+                                  .would_start = would_start,
+                                  .backups_copied = &run->settings.backups_copied,
                                   .log_size = run->settings.redo_log ? STORE_REDO_SIZE : 0,
                                   .packs = true };
     enum status status;

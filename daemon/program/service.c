@@ -171,6 +171,28 @@ int service_become(void)
     return user != NULL ? become(user) : COMMAND_FAILED;
 }
 
+bool service_become_owner(const char *dir)
+{
+    const struct passwd *user;
+    struct stat found;
+
+    if (geteuid() != 0 || stat(dir, &found) != 0 || found.st_uid == 0)
+        return true;
+    if ((user = getpwuid(found.st_uid)) != NULL)
+        return become(user) == COMMAND_OK;
+    return setgroups(0, NULL) == 0 && setgid(found.st_gid) == 0 && setuid(found.st_uid) == 0;
+}
+
+const char *service_unit_of(const char *dir)
+{
+    static struct hosted hosted;
+
+    if (hosted_of_directory(dir, &hosted))
+        return hosted.unit;
+    return is_system_directory(dir) && access("/run/systemd/system", F_OK) == 0 ? "chapterd"
+                                                                                : NULL;
+}
+
 int service_work(const char *dir, int (*work)(void *context), void *context)
 {
     return service_work_as(SERVICE_USER, dir, work, context);

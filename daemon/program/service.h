@@ -25,6 +25,10 @@ const char *service_backup_dir(const char *dir);
 /* Switch this process permanently to the service's user.  A file owned by root in DIR would
  * prevent the service from starting.  Prints an error and returns COMMAND_FAILED on failure. */
 int service_become(void);
+/* If the caller is root, do the same for the owner of `dir`.  Returns false on failure. */
+bool service_become_owner(const char *dir);
+/* Return the systemd unit that runs the node in `dir`, or NULL. */
+const char *service_unit_of(const char *dir);
 /* Print the command that starts the daemon for `dir`. */
 void service_print_start(bool service, const char *dir);
 /* Create `dir` for the service's user, and run `work` in a child process as that user, so that

@@ -134,6 +134,11 @@ static const char *parse_sandbox(struct settings *settings, const char *value)
     return parse_flag(&settings->sandbox, value);
 }
 
+static const char *parse_copied(struct settings *settings, const char *value)
+{
+    return parse_flag(&settings->backups_copied, value);
+}
+
 static const char *parse_grace(struct settings *settings, const char *value)
 {
     const size_t digits = strspn(value, "0123456789");

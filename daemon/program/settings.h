@@ -44,6 +44,8 @@
       "Lapse members this many days after expiry, however many. Empty means ask if many.")     \
     X(backup_dir, path, "", RESTART,                                                           \
       "Allow backups only in this directory. Empty means anywhere but system directories.")    \
+    X(backups_copied, copied, "no", NOW,                                                       \
+      "Say yes if your own job copies the backups away, to end the reminders to do so.")       \
     X(proxy, proxy, "", RESTART,                                                               \
       "Connect through http://HOST:PORT or socks5://HOST:PORT. Empty means directly.")         \
     X(proxy_credentials, credentials, "", RESTART,                                             \
@@ -65,6 +67,7 @@ struct settings {
     bool redo_log;
     bool core_dumps;
     bool sandbox;
+    bool backups_copied;
 };
 #undef SETTING_FIELD
 

@@ -46,6 +46,11 @@ void last_backup_note(struct node *node, const struct backup_facts *facts)
     node->last_backup->of_this_run |= !facts->unattended;
 }
 
+bool last_backup_is_copied(const struct node *node)
+{
+    return node->self->config.backups_copied != NULL && *node->self->config.backups_copied;
+}
+
 /* After a move, the old origin is the former host's, and new links would go there.  So it
  * counts only until a web UI starts here (control/node/web.c). */
 static enum status demote_web_origin(struct store_txn *txn)

@@ -28,6 +28,8 @@ enum status last_backup_describe(const struct node *node, struct store_txn *txn,
                                  uint64_t time_s, struct backup_facts *out) MUST_CHECK;
 /* Report a complete backup. It counts at once, even if the disk is too full to store that. */
 void last_backup_note(struct node *node, const struct backup_facts *facts);
+/* Check whether the operator has said that a job copies every backup away. */
+bool last_backup_is_copied(const struct node *node);
 /* Record in a directory that was just restored when its backup was made, and where it is. */
 enum status last_backup_note_restore(const char *dir, int backup_fd,
                                      uint64_t time_s) MUST_CHECK;

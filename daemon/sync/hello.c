@@ -319,7 +319,8 @@ enum status hello_store_versions(struct node *node)
     for (uint32_t i = 0; i < node->feeds->replica.peer_count && status == OK; i++) {
         const uint32_t version = node->links->contacts[i].software;
 
-        if (version != 0 && version != stored_version(node, node->feeds->peers[i]->code, name))
+        if (node->self->is_hq && version != 0 &&
+            version != stored_version(node, node->feeds->peers[i]->code, name))
             status = turn_write(node) == NULL ? node->turn->error
                                               : store_put_meta_uint(txn, name, version);
     }

@@ -30,8 +30,8 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
 /* Return the software version that a chapter last stated, or 0 if it is unknown. Only HQ
  * remembers versions across a restart. */
 uint32_t hello_version_of(struct node *node, const char *code);
-/* Store the versions that have changed. HQ calls this after its last turn, so that a hello
- * costs no commit and is answered even if the disk is full. */
+/* At HQ, store the versions that have changed. Then commit. This follows the last turn, so that
+ * a hello costs no commit and is answered even if the disk is full. */
 enum status hello_store_versions(struct node *node) MUST_CHECK;
 
 #endif

@@ -14,6 +14,8 @@
 #include "chapterd/control.h"
 #include "proto/base/mp.h"
 
+struct node;
+
 #define CONTROL_PATH_SUFFIX "/" CONTROL_SOCKET_NAME
 
 #define SETTINGS_WRONG_MAX 32 /* further errors are only counted */
@@ -65,6 +67,10 @@ struct node_config {
     const char *backups_only_in; /* the setting backup_dir in a sandbox; NULL: anywhere */
     const char *sandbox;         /* description of the active sandbox; NULL: none */
     settings_function *settings; /* NULL if there is no configuration file */
+    const bool *backups_copied;  /* the setting, which a reload can change; NULL: no */
+    /* Return false, with the cause and the remedy, if a restart would fail. May be NULL. */
+    bool (*would_start)(const struct node *node, const char **out_text,
+                        const char **out_remedy);
     /* Return a setting's current value as text, or the file's path for "config_file". May be
      * NULL. */
     const char *(*setting)(const char *name);

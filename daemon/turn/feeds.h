@@ -50,6 +50,9 @@ struct node_feed {
     uint64_t persons_reached; /* the sequence number up to which they are */
     struct rate beats;        /* rate limit for new heartbeats */
     int64_t end_missed_ms;    /* since when the end of a revoked feed has been missing, or 0 */
+    int64_t contact_ms;       /* the last contact, by the monotonic clock */
+    uint64_t contact_s;       /* the same moment, by the wall clock */
+    uint64_t contact_stored;  /* see META_CONTACT */
 };
 
 #define NO_PEER UINT32_MAX
@@ -67,6 +70,7 @@ struct feeds {
     struct replica replica;
     uint32_t own; /* index of this node's feed */
     struct hq_beats hq_beats;
+    int64_t contacts_due_ms; /* the earliest time to store the last contacts again */
 };
 
 static inline struct node_feed *feeds_own(const struct node *node)

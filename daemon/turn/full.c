@@ -14,14 +14,17 @@ static void check_cause(struct node *node)
 {
     struct turn *turn = node->turn;
 
-    turn->full_persists = turn->full_damaged || !store_has_space(turn->store);
+    turn->full_persists =
+        turn->full_damaged || store_is_gone(turn->store) || !store_has_space(turn->store);
     turn->full_checked_ms = turn_now(node);
 }
 
 void full_note(struct node *node, enum status status)
 {
-    const enum full_cause cause =
-        status == STORE_DAMAGED ? FULL_DAMAGED : store_full_cause(node->turn->store);
+    const enum full_cause cause = store_is_gone(node->turn->store) ? FULL_DELETED
+                                  : status == STORE_DAMAGED
+                                      ? FULL_DAMAGED
+                                      : store_full_cause(node->turn->store);
     const bool new_damage = cause == FULL_DAMAGED && !node->turn->full_damaged;
 
     node->turn->full_cause = cause;
@@ -69,12 +72,14 @@ void full_turn(struct node *node)
 
 enum full_cause full_worst_cause(const struct node *node)
 {
+    if (store_is_gone(node->turn->store))
+        return FULL_DELETED;
     return node->turn->full_damaged ? FULL_DAMAGED : node->turn->full_cause;
 }
 
 const char *full_effect(const struct node *node)
 {
-    if (node->turn->full_since_ms != 0)
+    if (node->turn->full_since_ms != 0 || store_is_gone(node->turn->store))
         return "This node cannot save any changes, including those from other nodes";
     if (node->turn->full_persists)
         return "This node can save only some of its own and other nodes' changes";

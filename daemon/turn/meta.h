@@ -128,6 +128,8 @@
 #define META_TOKEN_USES "token_uses"
 
 #define META_VERSION "version." /* HQ: + code: that chapter's version when HQ last stopped */
+/* + code: 1 + twice the time of the last contact, or twice the time when the wait began */
+#define META_CONTACT "contact."
 
 #define META_TIERS "tiers"                 /* {field: tier}, as the chapter configured */
 #define META_TIERS_CLASSES "tiers_classes" /* the classes for which members were converted */

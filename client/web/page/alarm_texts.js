@@ -7,6 +7,7 @@ import { _, n_ } from "./language.js";
 
 /* Changes cannot be saved here. */
 const blocking = {
+    "store-deleted": _("The database file has been deleted, so changes cannot be saved. Do not switch this computer off. Make a backup now, and tell your administrator."),
     "store-damaged": _("The database on this computer is damaged, and changes may not be saved. Tell your administrator now, and keep your backups."),
     "store-full": _("Changes cannot be saved, because the disk is full or read-only. Earlier changes are safe. Tell your administrator now."),
     "dissolved": _("Headquarters has closed this chapter. You can still view, export and erase members, but not edit them."),
@@ -114,6 +115,7 @@ const reminders = {
     "term-ending": _("{name}: the term of office ends on {date}. Enter the successor."),
     "retention-paused": _("Former members are not being erased automatically since the recovery. Check that no renewal is missing, then ask your administrator to turn it on again."),
     "retention-unconfirmed": _("Some former members were entered with an old date. They are not erased until your administrator confirms the list."),
+    "chapters-silent": (count) => n_("{count} chapter has been silent for weeks: {name}. Ask it to check its computer.", "{count} chapters have been silent for weeks: {name}. Ask them to check their computers.", count),
     "chapter-forked": _("{name} is running on two computers, so its updates are paused. Other chapters are not affected. Ask that chapter to stop one of them."),
     "chapter-diverged": _("The data of {name} is inconsistent, so its updates are paused until it has recovered. Other chapters are not affected. Tell that chapter."),
     "list-question": _("An imported list has an open question about who counts. Answer it on the import page. If it is not shown there, import the list there once."),

@@ -21,6 +21,7 @@
 #include "daemon/members/tiers_preset.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
+#include "daemon/sync/last_contact.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -116,16 +117,12 @@ static void write_text(struct mp_writer *writer, const char *key, const char *te
     value_write_key_string(writer, key, text != NULL && text[0] != '\0' ? text : NULL);
 }
 
-/* Return when the chapter's last heartbeat arrived, or 0 if none has since startup. */
+/* Return the time of the last contact with the chapter, or 0. */
 static uint64_t heard_s(const struct node *node, const char *code)
 {
     const uint32_t feed = feeds_find(node, code);
-    const struct replica_feed *held =
-        feed == NO_PEER ? NULL : &node->feeds->list[feed]->replica;
 
-    if (held == NULL || freshness_heard_ms(held) == 0)
-        return 0;
-    return (uint64_t)((clock_wall_ms() - (turn_now(node) - freshness_heard_ms(held))) / 1000);
+    return feed == NO_PEER ? 0 : last_contact_s(node, node->feeds->list[feed]);
 }
 
 static void write_removed(struct request *request, const struct line *line,

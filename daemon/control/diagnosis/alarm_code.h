@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* alarm_code.h - Write one alarm or notice, with a code from which a program can word its own.
  *
- * A code never changes its meaning.  Each one needs a row in alarm_code.c, which gives its
+ * A code never changes its meaning.  Each one needs a row in alarm_codes.txt, which gives its
  * level, and a text in the web UI (client/web/page/alarm_texts.js). */
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_ALARM_CODE_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_ALARM_CODE_H

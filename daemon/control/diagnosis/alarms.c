@@ -181,7 +181,8 @@ static void about_standing(struct node *node, struct listing *alarms)
               "%zu %s erased only here, and this chapter cannot make HQ and the other nodes "
               "erase their copies%s:%s",
               erasures.count, words_plural(erasures.count, "member was", "members were"),
-              erasures.count > CUT_OFF_NAMED_MAX ? " (chapterctl log lists all removals)" : "",
+              erasures.count > CUT_OFF_NAMED_MAX ? " (chapterctl log -v lists all removals)"
+                                                 : "",
               erasures.ids);
 }
 
@@ -248,7 +249,10 @@ static void about_store(const struct node *node, struct listing *alarms)
     const char *effect = full_effect(node);
 
     if (effect != NULL)
-        alarm_add(alarms, cause == FULL_DAMAGED ? ALARM("store-damaged") : ALARM("store-full"),
+        alarm_add(alarms,
+                  cause == FULL_DELETED   ? ALARM("store-deleted")
+                  : cause == FULL_DAMAGED ? ALARM("store-damaged")
+                                          : ALARM("store-full"),
                   full_remedy(cause), "%s. %s.", full_text(cause), effect);
     else if (used >= size / 100 * STORE_FULL_PERCENT)
         alarm_add(alarms, ALARM("store-nearly-full"),
@@ -271,15 +275,6 @@ static struct alarm_code code_of_delivery(enum cause cause)
     default:
         return ALARM("hq-offline");
     }
-}
-
-static void about_delivery(const struct node *node, struct listing *alarms)
-{
-    struct finding finding = { .cause = CAUSE_NONE };
-
-    if (at_hq_find(node, &finding) && finding.cause != CAUSE_BEHIND &&
-        finding.cause != CAUSE_SLOW)
-        alarm_add(alarms, code_of_delivery(finding.cause), finding.remedy, "%s", finding.text);
 }
 
 /* --- other nodes -------------------------------------------------------------------------- */
@@ -308,8 +303,8 @@ static struct alarm_code code_of_trouble(const struct node *node,
     }
 }
 
-/* Report that a peer's second port is blocked, or that HQ is unreachable. */
-static void about_trouble(const struct node *node, const struct link *link,
+/* Report why the connection, or its second port, does not work.  Return false if it does. */
+static bool about_trouble(const struct node *node, const struct link *link, const char *before,
                           struct listing *alarms)
 {
     const struct path_trouble trouble = path_trouble_of(node, link);
@@ -317,50 +312,77 @@ static void about_trouble(const struct node *node, const struct link *link,
     char remedy[TROUBLE_TEXT_SIZE];
 
     if (trouble.kind == TROUBLE_NONE || trouble.kind == TROUBLE_REFUSED || link->probe)
-        return;
-    if (!trouble.place.second && (strcmp(trouble.place.peer, "hq") != 0 ||
-                                  node->feeds->peers[link->peer]->up || /* at another address */
-                                  turn_now(node) - trouble.since_ms < HQ_AWAY_TOLD_MS))
-        return;
+        return false;
     trouble_explain(trouble.kind, &trouble.place, text, remedy);
-    alarm_add(alarms, code_of_trouble(node, &trouble), remedy, "%s%s",
-              trouble.place.second ? "" : "HQ is unreachable: ", text);
+    alarm_add(alarms, code_of_trouble(node, &trouble), remedy, "%s%s", before, text);
+    return true;
+}
+
+/* Raise at most one alarm about the connection to HQ, with the most specific cause. */
+static void about_hq(const struct node *node, struct listing *alarms)
+{
+    struct finding late = { .cause = CAUSE_NONE };
+    const int64_t now = turn_now(node);
+    char before[FINDING_TEXT_SIZE + 32];
+
+    if (at_hq_say_late(node, &late))
+        finding_adds(&late, " ");
+    (void)snprintf(before, sizeof before, "%sHQ is unreachable: ", late.text);
+    for (size_t i = 0; i < node->links->count; i++) {
+        const struct link *link = &node->links->list[i];
+
+        /* HQ may be connected at another address. */
+        if (!links_is_to_hq(node, link) || link->up || node->feeds->peers[link->peer]->up)
+            continue;
+        if (link->denied)
+            alarm_add(
+                alarms, ALARM("hq-refuses"),
+                "ask HQ whether this chapter was suspended or revoked, or has joined again "
+                "from another machine",
+                "%sHQ refuses the connection because it does not recognize this node's key",
+                late.text);
+        if (link->denied || (now - link->since_ms >= HQ_AWAY_TOLD_MS &&
+                             about_trouble(node, link, before, alarms)))
+            return;
+    }
+    late.text[0] = '\0';
+    if (at_hq_find(node, &late) && late.cause != CAUSE_BEHIND && late.cause != CAUSE_SLOW)
+        alarm_add(alarms, code_of_delivery(late.cause), late.remedy, "%s", late.text);
+    else if (now - node->self->started_ms >= BEAT_FRESH_MS &&
+             !freshness_hq_heard(&node->feeds->hq_beats, now))
+        alarm_add(alarms, ALARM("hq-offline"), "chapterctl explain hq",
+                  "HQ has not been heard from for at least %d seconds. Chapters shown as "
+                  "current may have newer changes that have not arrived.",
+                  BEAT_FRESH_MS / 1000);
 }
 
 static void about_links(const struct node *node, struct listing *alarms)
 {
     const struct roster_node *place = roster_find(node, node->self->code);
-    const int64_t now = turn_now(node);
+    const size_t count = alarms->count;
 
     if (place != NULL && place->entry.state != CHAPTER_ENROLLED)
         return; /* peers refuse this node for that reason, which has its own alarm */
+    if (!node->self->is_hq)
+        about_hq(node, alarms);
+    const bool hq_is_well = alarms->count == count;
+
     for (size_t i = 0; i < node->links->count; i++) {
         const struct link *link = &node->links->list[i];
         char remedy[EXPLAIN_COMMAND_SIZE];
-        const char *code;
 
-        about_trouble(node, link, alarms);
-        if (!link->dialled || !link->denied || link->peer == NO_PEER)
+        if (link->up || link->one_port)
+            (void)about_trouble(node, link, "", alarms);
+        if (!hq_is_well || !link->dialled || !link->denied || link->peer == NO_PEER ||
+            links_is_to_hq(node, link))
             continue;
-        code = node->feeds->peers[link->peer]->code;
-        if (strcmp(code, "hq") == 0)
-            alarm_add(
-                alarms, ALARM("hq-refuses"),
-                "ask HQ whether this chapter was suspended or revoked, or has joined again "
-                "from another machine",
-                "HQ refuses the connection because it does not recognize this node's key");
-        else
-            alarm_add(alarms, of_chapter(node, code, ALARM("chapter-refuses")),
-                      in_sync_explain_command(code, remedy),
-                      "%s refuses the connection because it does not recognize this node's key",
-                      code);
+        const char *code = node->feeds->peers[link->peer]->code;
+
+        alarm_add(alarms, of_chapter(node, code, ALARM("chapter-refuses")),
+                  in_sync_explain_command(code, remedy),
+                  "%s refuses the connection because it does not recognize this node's key",
+                  code);
     }
-    if (!node->self->is_hq && now - node->self->started_ms >= BEAT_FRESH_MS &&
-        !freshness_hq_heard(&node->feeds->hq_beats, now))
-        alarm_add(alarms, ALARM("hq-offline"), "chapterctl explain hq",
-                  "HQ has not been heard from for at least %d seconds. Chapters shown as "
-                  "current may have newer changes that have not arrived.",
-                  BEAT_FRESH_MS / 1000);
 }
 
 static bool somebody_has_more(const struct node *node, uint32_t index)
@@ -462,7 +484,8 @@ static void about_feed(const struct node *node, uint32_t index, struct listing *
                   "this node's copy of the data of %s is damaged", code);
     if (freshness_state(&feed->replica, &node->feeds->hq_beats, node->self->is_hq,
                         turn_now(node)) == STATE_BEHIND &&
-        !somebody_has_more(node, index) && !fetch_progress_is_arriving(node, index))
+        (node->self->is_hq || links_any_up(node)) && !somebody_has_more(node, index) &&
+        !fetch_progress_is_arriving(node, index))
         alarm_add(alarms, of_chapter(node, code, ALARM("chapter-ahead")),
                   in_sync_explain_command(code, remedy),
                   "%s has newer changes, but no connected node has them yet", code);
@@ -492,7 +515,6 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
                   JOIN_FORM_WAITING_MAX);
     about_compaction(node, &alarms);
     about_databases(request->node, &alarms);
-    about_delivery(node, &alarms);
     about_links(node, &alarms);
     for (size_t i = 0; i < count; i++)
         about_feed(node, order[i], &alarms);

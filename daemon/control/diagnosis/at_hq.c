@@ -146,13 +146,20 @@ static bool is_slow_upload(const struct node *node)
            progress_is_slow(node, feeds_find_peer(node, "hq"));
 }
 
-bool at_hq_find(const struct node *node, struct finding *out)
+bool at_hq_say_late(const struct node *node, struct finding *out)
 {
     const int64_t since_ms = delivery_late_ms(node);
 
     if (since_ms == 0 || (turn_now(node) - since_ms < LATE_MS && !is_slow_upload(node)))
         return false;
     say_what(node, out);
+    return true;
+}
+
+bool at_hq_find(const struct node *node, struct finding *out)
+{
+    if (!at_hq_say_late(node, out))
+        return false;
     say_why(node, out);
     return true;
 }

@@ -15,6 +15,8 @@ struct node;
 /* Return whether HQ has been missing changes for longer than a confirmation normally takes.  If
  * so, *out holds the cause and the remedy. */
 bool at_hq_find(const struct node *node, struct finding *out);
+/* Do the same, but only say which changes are waiting. */
+bool at_hq_say_late(const struct node *node, struct finding *out);
 /* Write the "at_hq" value of "status": a map, or nil if this node is HQ. */
 void at_hq_write(struct mp_writer *writer, const struct node *node);
 

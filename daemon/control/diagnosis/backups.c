@@ -24,6 +24,9 @@
 #define OLD_S (35ull * DATE_SECONDS)  /* a monthly backup may be a few days late */
 #define AHEAD_S 3600                  /* a clock may be corrected by this much */
 #define STUCK_MS 3600000
+#define COPIED_REMEDY                                                                          \
+    " If your own job copies the backups away, set backups_copied = yes in chapterd.conf, "    \
+    "and apply it with config reload."
 
 enum reason {
     NOT_DUE,
@@ -115,7 +118,10 @@ static struct verdict judge(struct node *node, const struct backup_record *recor
     const bool roll_unsaved = roll_custody_unsaved(node) != 0;
     struct store_txn *txn = turn_read(node);
     struct backup_facts facts;
-    struct verdict verdict = { .exists = find_facts(node, txn, record, &facts) };
+    struct verdict verdict = {
+        .exists = find_facts(
+            node, txn, last_backup_is_copied(node) ? &node->last_backup->any : record, &facts)
+    };
     char key[AGE_RECIPIENT_SIZE] = "";
     uint64_t edits = 0;
 
@@ -269,7 +275,9 @@ static void add_due(struct node *node, bool is_alarm, struct listing *list)
     if (!is_urgent(verdict.reason))
         return;
     describe(node, &verdict, text);
-    alarm_add(list, ALARM("backup-due", .mild = !is_alarm), BACKUPS_REMEDY, "%s", text);
+    alarm_add(list, ALARM("backup-due", .mild = !is_alarm),
+              verdict.reason == DUE_COPY ? BACKUPS_REMEDY "." COPIED_REMEDY : BACKUPS_REMEDY,
+              "%s", text);
 }
 
 void backups_add_alarms(struct node *node, struct listing *alarms)
@@ -292,11 +300,10 @@ void backups_add_notices(struct node *node, struct listing *notices)
                   "the last automatic backup failed: %s",
                   status_text(node->last_backup->timer_status));
     if (needs_copy(node))
-        alarm_add(
-            notices, ALARM("backup-not-away"),
-            "download a backup under Settings in the web UI, or write one to another disk",
-            "no current backup is known to be anywhere but on this node's disk. "
-            "If your own job copies the backups away, you need not do anything.");
+        alarm_add(notices, ALARM("backup-not-away"),
+                  "download a backup under Settings in the web UI, or write one to another "
+                  "disk." COPIED_REMEDY,
+                  "no current backup is known to be anywhere but on this node's disk");
     if (node->self->config.live_copy && !node->last_backup->of_this_run)
         alarm_add(notices, ALARM("live-copy"), BACKUPS_REMEDY,
                   "this directory is a file copy of a running node. Its shared records are "

@@ -25,10 +25,10 @@
 
 static void remedy_there(const struct subject *subject, struct finding *out)
 {
-    finding_remedy(out,
-                   "at %s: chapterctl status   (if the daemon does not answer, start it with "
-                   "chapterd run --dir DIR)",
-                   subject->code);
+    finding_remedy(
+        out,
+        "at %s: chapterctl status   (check that its computer is on and that chapterd runs)",
+        subject->code);
 }
 
 /* --- problems that do not depend on connections ------------------------------------------- */
@@ -359,12 +359,12 @@ static bool by_start(const struct subject *subject, struct finding *out)
                       finding_span(BEAT_INTERVAL_MS, most));
 }
 
-static void add_silence(const struct subject *subject, int64_t since_ms, struct finding *out)
+static void add_silence(const struct subject *subject, struct finding *out)
 {
     const struct direct_path *direct = &subject->direct;
     char span[SPAN_SIZE];
 
-    (void)finding_span(subject->now_ms - since_ms, span);
+    (void)finding_span(in_sync_silence_ms(subject->node, subject->feed), span);
     if (direct->dialled != NULL && !direct->dialled->up)
         (void)finding_is(
             out, CAUSE_UNREACHABLE,
@@ -414,7 +414,7 @@ static bool by_silence(const struct subject *subject, struct finding *out)
             "copy of its directory, or its updates may be frozen.",
             subject->code, finding_span(subject->now_ms - since_ms, span));
     } else {
-        add_silence(subject, since_ms, out);
+        add_silence(subject, out);
     }
     add_verdict(subject, out);
     return true;
@@ -452,7 +452,8 @@ static bool by_absent_hq(const struct subject *subject, struct finding *out)
                      "here. However, HQ has been silent",
                      subject->code, finding_span(subject->now_ms - subject->heard_ms, span));
     if (hq.lost_ms != 0)
-        finding_adds(out, " for %s", finding_span(subject->now_ms - hq.lost_ms, span));
+        finding_adds(out, " for %s",
+                     finding_span(in_sync_hq_away_ms(subject->node, hq.lost_ms), span));
     finding_adds(out, ". Without HQ, this node cannot confirm that no relaying node is "
                       "withholding newer changes");
     return true;
@@ -521,6 +522,15 @@ static void subject_init(struct node *node, uint32_t index, struct subject *out)
     out->now_ms = turn_now(node);
     out->heard_ms = freshness_heard_ms(&feed->replica);
     path_direct(node, out->code, &out->direct);
+}
+
+bool cause_is_silent(struct node *node, uint32_t index)
+{
+    struct subject subject;
+
+    subject_init(node, index, &subject);
+    return !subject.feed->replica.own && (!subject.direct.met || subject.direct.lost_ms != 0) &&
+           silent_since(&subject) != 0;
 }
 
 enum status cause_find(struct node *node, uint32_t index, struct finding *out)

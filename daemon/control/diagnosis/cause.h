@@ -7,6 +7,7 @@
 #define CHAPTERD_CONTROL_DIAGNOSIS_CAUSE_H
 
 #include "chapterd/status.h"
+#include <stdbool.h>
 #include <stdint.h>
 
 struct finding;
@@ -15,5 +16,7 @@ struct node;
 /* Diagnose the feed with that index.  *out receives the cause, its description and the remedy.
  * The remedy is empty if there is nothing to do. */
 enum status cause_find(struct node *node, uint32_t index, struct finding *out) MUST_CHECK;
+/* Return whether another node is neither connected nor heard from. */
+bool cause_is_silent(struct node *node, uint32_t index);
 
 #endif

@@ -4,6 +4,7 @@
 #include "daemon/control/diagnosis/at_hq.h"
 #include "daemon/control/diagnosis/fetch_report.h"
 #include "daemon/control/diagnosis/finding.h"
+#include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/io/clock.h"
 #include "daemon/recovery/epoch.h"
@@ -33,6 +34,10 @@ bool by_full_disk(const struct subject *subject, struct finding *out)
 
     if (effect == NULL)
         return false;
+    if (cause == FULL_DELETED) {
+        finding_remedy(out, "%s", full_remedy(cause));
+        return finding_is(out, CAUSE_FULL_DISK, "%s. %s.", full_text(cause), effect);
+    }
     finding_remedy(out, "df -h %s   (%s)", node->self->dir, full_remedy(cause));
     return finding_is(out, CAUSE_FULL_DISK, "%s. %s (last failure %s ago).", full_text(cause),
                       effect,
@@ -174,11 +179,19 @@ static size_t count_links(const struct node *node, const struct link **out_diall
 
 static int64_t alone_since(const struct node *node)
 {
-    int64_t since_ms = node->self->started_ms;
+    int64_t since_ms = INT64_MIN;
 
     for (size_t i = 0; i < node->feeds->replica.peer_count; i++)
-        if (node->links->contacts[i].changed_ms > since_ms)
+        if (node->links->contacts[i].seen_ms != 0 &&
+            node->links->contacts[i].changed_ms > since_ms)
             since_ms = node->links->contacts[i].changed_ms;
+    for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        const int64_t heard_ms =
+            turn_now(node) - in_sync_silence_ms(node, node->feeds->list[i]);
+
+        if (i != node->feeds->own && heard_ms > since_ms)
+            since_ms = heard_ms;
+    }
     return since_ms;
 }
 
@@ -252,7 +265,7 @@ static bool by_own_hq_away(const struct subject *subject, struct finding *out)
     return finding_is(out, CAUSE_HQ_AWAY,
                       "HQ has not answered for %s. Edits made here still reach the other "
                       "chapters, and HQ will receive them when it is back",
-                      finding_span(turn_now(node) - hq.lost_ms, span));
+                      finding_span(in_sync_hq_away_ms(node, hq.lost_ms), span));
 }
 
 /* --- this node's feed --------------------------------------------------------------------- */

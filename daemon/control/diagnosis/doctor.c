@@ -72,6 +72,20 @@ static void tell(struct diagnosis *diagnosis, const char *check, const char *rem
 
 /* --- this machine ------------------------------------------------------------------------- */
 
+static void look_start(struct diagnosis *diagnosis)
+{
+    const struct node *node = diagnosis->node;
+    const char *text;
+    const char *remedy;
+
+    if (node->self->config.would_start == NULL)
+        return;
+    if (node->self->config.would_start(node, &text, &remedy))
+        tell(diagnosis, "start", "", "the daemon would start again with what is on the disk");
+    else
+        tell(diagnosis, "start", remedy, "the daemon would not start again: %s", text);
+}
+
 static void look_clock(struct diagnosis *diagnosis)
 {
     struct finding finding = { .cause = CAUSE_NONE };
@@ -462,6 +476,7 @@ enum status control_doctor(struct request *request, struct mp_writer *writer)
     look_applicants(&diagnosis);
     look_backup(&diagnosis);
     look_members(&diagnosis);
+    look_start(&diagnosis);
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "findings");
     mp_write_array(writer, diagnosis.count);

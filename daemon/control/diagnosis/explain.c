@@ -11,6 +11,7 @@
 #include "daemon/control/values.h"
 #include "daemon/core/freshness.h"
 #include "daemon/hq/invitation.h"
+#include "daemon/sync/last_contact.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -46,8 +47,7 @@ static void write_head(struct mp_writer *writer, const struct node *node,
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "epoch", mine->epoch);
     mp_write_key_uint(writer, "seq", mine->seq);
-    mp_write_text(writer, "time");
-    in_sync_write_head_time(writer, node, feed);
+    value_write_key_time(writer, "time", last_contact_s(node, feed));
     mp_map_end(writer, map);
 }
 
@@ -66,15 +66,6 @@ static void write_fresh(struct mp_writer *writer, const struct node *node,
                       (uint64_t)freshness_left_ms(&feed->replica, &node->feeds->hq_beats,
                                                   node->self->is_hq, turn_now(node), &proven) /
                           1000);
-}
-
-static void write_heard(struct mp_writer *writer, const struct node *node,
-                        const struct node_feed *feed)
-{
-    const int64_t heard_ms = freshness_heard_ms(&feed->replica);
-
-    value_write_key_uint_if(writer, "heard_seconds", heard_ms != 0,
-                            (uint64_t)(turn_now(node) - heard_ms) / 1000);
 }
 
 /* Write why the relevant connection is down.  That is the connection to the chapter, or the one
@@ -129,7 +120,8 @@ enum status control_explain(struct request *request, struct mp_writer *writer)
     write_fresh(writer, node, feed);
     mp_write_text(writer, "head");
     write_head(writer, node, feed);
-    write_heard(writer, node, feed);
+    value_write_key_uint_if(writer, "heard_seconds", last_contact_s(node, feed) != 0,
+                            (uint64_t)in_sync_silence_ms(node, feed) / 1000);
     mp_write_key_text(writer, "name", roster_name_of(node, code));
     mp_write_key_bool(writer, "own", feed->replica.own);
     mp_write_text(writer, "path");

@@ -4,6 +4,7 @@
 #include "daemon/control/values.h"
 #include "daemon/core/freshness.h"
 #include "daemon/io/clock.h"
+#include "daemon/sync/last_contact.h"
 #include "daemon/sync/vector.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -54,16 +55,19 @@ void in_sync_write_behind(struct mp_writer *writer, const struct node *node,
                       since == 0 ? 0 : (uint64_t)(turn_now(node) - since) / 1000);
 }
 
-void in_sync_write_head_time(struct mp_writer *writer, const struct node *node,
-                             const struct node_feed *feed)
+int64_t in_sync_silence_ms(const struct node *node, const struct node_feed *feed)
 {
-    const int64_t heard_ms = freshness_heard_ms(&feed->replica);
-    const int64_t age_ms = turn_now(node) - heard_ms;
+    const int64_t since_ms = (int64_t)last_contact_or_wait_s(node, feed) * 1000;
 
-    if (heard_ms == 0)
-        mp_write_nil(writer);
-    else
-        value_write_time(writer, (uint64_t)((clock_wall_ms() - age_ms) / 1000));
+    return since_ms != 0 && since_ms < clock_wall_ms() ? clock_wall_ms() - since_ms : 0;
+}
+
+int64_t in_sync_hq_away_ms(const struct node *node, int64_t lost_ms)
+{
+    const struct node_feed *hq = node->feeds->list[feeds_find(node, "hq")];
+
+    return freshness_heard_ms(&hq->replica) == 0 ? in_sync_silence_ms(node, hq)
+                                                 : turn_now(node) - lost_ms;
 }
 
 const char *in_sync_explain_command(const char *code, char out[EXPLAIN_COMMAND_SIZE])

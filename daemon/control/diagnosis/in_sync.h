@@ -20,11 +20,10 @@ enum feed_state in_sync_state(const struct node *node, const struct node_feed *f
  * because the missing changes cannot be counted then. */
 void in_sync_write_behind(struct mp_writer *writer, const struct node *node,
                           const struct node_feed *feed);
-/* Add to a reply the time of the chapter's last heartbeat, or nil if there was none.  A
- * heartbeat confirms the chapter's newest signed state (its head), which carries no timestamp
- * of its own. */
-void in_sync_write_head_time(struct mp_writer *writer, const struct node *node,
-                             const struct node_feed *feed);
+/* Return for how long the chapter has not been heard from, also before this daemon started. */
+int64_t in_sync_silence_ms(const struct node *node, const struct node_feed *feed);
+/* Return for how long HQ has been away, given when this daemon found the connection down. */
+int64_t in_sync_hq_away_ms(const struct node *node, int64_t lost_ms);
 /* Format the remedy "chapterctl explain CODE". */
 const char *in_sync_explain_command(const char *code, char out[EXPLAIN_COMMAND_SIZE]);
 /* Return whether any peer has reported its state (sent a hello) since startup. */

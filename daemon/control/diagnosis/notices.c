@@ -6,6 +6,7 @@
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/fetch_report.h"
 #include "daemon/control/diagnosis/finding.h"
+#include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/losses.h"
 #include "daemon/control/diagnosis/sources.h"
 #include "daemon/control/federation/dissolve_report.h"
@@ -15,6 +16,7 @@
 #include "daemon/hq/key_change.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/lapse.h"
+#include "daemon/records/census.h"
 #include "daemon/records/restored.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/trust/roster.h"
@@ -23,15 +25,17 @@
 #include "daemon/turn/state.h"
 #include "proto/base/log_queue.h"
 #include "proto/base/words.h"
+#include "proto/members/guard.h"
 
 #include <stdio.h>
 
 #define TOLD_MAX 20 /* notices of each kind */
 #define UNANSWERED_TOLD_S (7 * 86400)
 #define NOWHERE_TOLD_S (TRANSFER_HEARD_MS / 1000)
+#define SILENT_TOLD_DAYS 14
 #define TRANSFERS "chapterctl members transfers"
 
-/* --- chapters that lack HQ's new keys ----------------------------------------------------- */
+/* --- other chapters ----------------------------------------------------------------------- */
 
 static void about_standing(struct node *node, enum key_change_standing standing,
                            struct alarm_code code, const char *text, const char *remedy,
@@ -69,6 +73,35 @@ static void about_new_keys(struct node *node, struct listing *notices)
         "ask their operators to upgrade to chapterd 0.6.0, and send them the line from "
         "chapterctl keys show",
         notices);
+}
+
+static void about_silence(struct node *node, struct listing *notices)
+{
+    struct finding codes = { .cause = CAUSE_NONE };
+    struct finding names = { .cause = CAUSE_NONE };
+    char span[SPAN_SIZE];
+    size_t count = 0;
+
+    for (uint32_t i = 0; node->self->is_hq && i < node->feeds->replica.feed_count; i++) {
+        const struct node_feed *feed = node->feeds->list[i];
+        const char *code = feed->replica.feed.origin;
+        const int64_t silence_ms = in_sync_silence_ms(node, feed);
+
+        if (silence_ms / 1000 < SILENT_TOLD_DAYS * DATE_SECONDS || feed->replica.ended ||
+            in_sync_state(node, feed) == STATE_CURRENT || roster_find(node, code) == NULL ||
+            count++ >= TOLD_MAX)
+            continue;
+        finding_adds(&codes, "%s%s (%s)", count == 1 ? "" : ", ", code,
+                     finding_span(silence_ms, span));
+        finding_adds(&names, "%s%s", count == 1 ? "" : ", ", roster_name_of(node, code));
+    }
+    if (count != 0)
+        alarm_add(notices, ALARM("chapters-silent", .count = count, .name = names.text),
+                  "ask them to switch on their computer and run chapterctl status. If a "
+                  "chapter has closed, use chapters dissolve.",
+                  "%zu %s been silent for weeks: %s%s", count,
+                  words_plural(count, "chapter has", "chapters have"), codes.text,
+                  count > TOLD_MAX ? ", ..." : "");
 }
 
 /* --- terms, transfers and memberships ----------------------------------------------------- */
@@ -153,12 +186,14 @@ static void about_lapses(const struct lapse *lapse, struct listing *notices)
         date_format(lapse->foreseen_date, date), GUARD_PERCENT_MAX);
 }
 
-static void about_grace(const struct node *node, struct listing *notices)
+/* Where memberships end all year round, a few are always in their grace period. */
+static void about_grace(struct node *node, struct listing *notices)
 {
     const uint64_t count = node->lapse->in_grace;
     const int32_t days = year_of(node).grace_days;
 
-    if (count == 0 || days == YEAR_NO_GRACE)
+    if (!guard_is_exceeded(count, census_members(node, feeds_own(node), MEMBER_ACTIVE)) ||
+        days == YEAR_NO_GRACE)
         return;
     alarm_add(notices, ALARM("in-grace", .count = count), "renew the members who have paid",
               "%llu expired %s in the grace period of %d %s and still "
@@ -185,7 +220,7 @@ static void about_year(struct node *node, struct listing *notices)
                   year_day_format(at_hq, day));
     if (node->lapse->suggested_ends == 0 || at_hq != 0)
         return;
-    (void)snprintf(remedy, sizeof remedy, "chapterctl members year ends=%s",
+    (void)snprintf(remedy, sizeof remedy, "chapterctl members year ends=%s   (or ends=none)",
                    year_day_format(node->lapse->suggested_ends, day));
     alarm_add(notices, ALARM("year-suggested"), remedy,
               "most memberships end on %s (month and day). If you set that as the end of "
@@ -237,6 +272,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
     enum status status;
 
     listing_init(&notices);
+    about_silence(node, &notices);
     fetch_report_add_notices(node, &notices);
     while (transfer_walk_next(&walk, &view))
         count_transfer(&counts, &view);

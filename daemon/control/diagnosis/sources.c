@@ -207,6 +207,7 @@ void sources_explain(struct node *node, uint32_t feed, struct finding *finding)
 
     if (finding->cause != CAUSE_NONE || report.state <= LIST_FRESH)
         return;
+    finding->text[0] = '\0';
     finding_remedy(finding, "at %s: chapterctl source show", code);
     (void)finding_is(
         finding, CAUSE_NONE,

@@ -5,6 +5,7 @@
 #include "daemon/control/diagnosis/alarms.h"
 #include "daemon/control/diagnosis/at_hq.h"
 #include "daemon/control/diagnosis/backups.h"
+#include "daemon/control/diagnosis/cause.h"
 #include "daemon/control/diagnosis/fetch_report.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/losses.h"
@@ -17,6 +18,7 @@
 #include "daemon/records/census.h"
 #include "daemon/records/restored.h"
 #include "daemon/sync/fetch_progress.h"
+#include "daemon/sync/last_contact.h"
 #include "daemon/trust/counted.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -222,8 +224,7 @@ static void write_feed(struct mp_writer *writer, struct node *node, uint32_t ind
     mp_write_key_uint(writer, "epoch_records", records);
     mp_write_key_uint(writer, "fetched_bytes", feed->fetched_bytes);
     write_hash_or_empty(writer, "head_hash", known, mine[TIER_FEDERATION].hash);
-    mp_write_text(writer, "head_time");
-    in_sync_write_head_time(writer, node, feed);
+    value_write_key_time(writer, "head_time", last_contact_s(node, feed));
     value_write_key_string(writer, "hold_reason", hold_reason(node, feed));
     mp_write_key_uint(writer, "hq_seq", mine[TIER_HQ].seq);
     value_write_key_string(writer, "left_out", counted_as_name(counted_as(node, index)));
@@ -235,6 +236,8 @@ static void write_feed(struct mp_writer *writer, struct node *node, uint32_t ind
     fetch_report_write(writer, node, &fetch);
     mp_write_key_uint(writer, "refused", feed->refused);
     mp_write_key_uint(writer, "seq", mine[TIER_FEDERATION].seq);
+    value_write_key_time(writer, "silent_since",
+                         cause_is_silent(node, index) ? last_contact_or_wait_s(node, feed) : 0);
     sources_write(node, index, writer);
     mp_write_key_text(writer, "state", freshness_state_name(in_sync_state(node, feed)));
     mp_map_end(writer, map);
@@ -279,6 +282,7 @@ struct peer_view {
 
 static void view_peer(const struct node *node, uint32_t index, struct peer_view *out)
 {
+    const uint32_t feed = feeds_find(node, node->feeds->peers[index]->code);
     bool up = false;
     bool denied = false;
 
@@ -305,6 +309,10 @@ static void view_peer(const struct node *node, uint32_t index, struct peer_view 
     }
     if (!out->has_link)
         out->last_seen_ms = node->links->contacts[index].seen_ms;
+    if (out->last_seen_ms == 0 && feed != NO_PEER &&
+        last_contact_s(node, node->feeds->list[feed]) != 0 &&
+        freshness_heard_ms(&node->feeds->list[feed]->replica) == 0)
+        out->last_seen_ms = turn_now(node) - in_sync_silence_ms(node, node->feeds->list[feed]);
     out->state = up && out->peer->up ? "up"
                  : denied            ? "denied"
                  : out->dialled      ? "connecting"

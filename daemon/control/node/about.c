@@ -115,6 +115,7 @@ enum status control_config(struct request *request, struct mp_writer *writer)
     const size_t settings = mp_map_begin(writer);
     mp_write_key_text(writer, "advertise", node->self->advertise);
     write_setting(writer, node, "backup_dir");
+    write_setting(writer, node, "backups_copied");
     mp_write_key_text(writer, "chapter", node->self->code);
     write_setting(writer, node, "config_file");
     mp_write_key_text(writer, "control_socket", path);

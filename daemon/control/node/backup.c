@@ -158,8 +158,8 @@ static enum status refuse(struct request *request, enum status status)
 static void count_backup(struct node *node, const struct backup_facts *facts, int32_t roll)
 {
     last_backup_note(node, facts);
-    if (!facts->unattended && roll != 0 && roll == roll_custody_unsaved(node) &&
-        full_effect(node) == NULL)
+    if ((!facts->unattended || last_backup_is_copied(node)) && roll != 0 &&
+        roll == roll_custody_unsaved(node) && full_effect(node) == NULL)
         (void)turn_check(node, roll_custody_note_backup(node, roll));
 }
 

@@ -12,6 +12,18 @@
 #define MEBIBYTE (1024ull * 1024)
 #define MAP_SIZE_TRIED_MIN (SIZE_MAX > UINT32_MAX ? 1024 * MEBIBYTE : 128 * MEBIBYTE)
 
+static bool only_examines;
+
+void store_only_examine(void)
+{
+    only_examines = true;
+}
+
+bool env_only_examines(void)
+{
+    return only_examines;
+}
+
 void env_close(MDB_env **env)
 {
     if (*env != NULL)
@@ -30,7 +42,8 @@ static int try_open(const char *path, uint64_t map_size, MDB_env **out_env)
         return code;
     map_watch(env);
     map_begin();
-    code = mdb_env_open(env, path, MDB_NOTLS, 0600);
+    code = mdb_env_open(env, path, MDB_NOTLS | (only_examines ? MDB_RDONLY | MDB_NOLOCK : 0),
+                        0600);
     map_end();
     if (code != 0)
         return code;

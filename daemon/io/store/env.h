@@ -12,5 +12,6 @@
 /* Open the environment in the directory `path`, and create it if there is none. */
 enum status env_open(const char *path, uint64_t map_size, MDB_env **out_env) MUST_CHECK;
 void env_close(MDB_env **env);
+bool env_only_examines(void);
 
 #endif

@@ -16,6 +16,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -167,7 +168,7 @@ static enum status open_parts(struct store *store, const char *path, uint64_t ma
         (status = open_format(store)) != OK)
         return status;
     space_reserve(store);
-    return redo_open(store, path);
+    return env_only_examines() ? OK : redo_open(store, path);
 }
 
 enum status store_open(const char *dir, uint64_t map_size, struct store **out_store)
@@ -207,15 +208,36 @@ enum status open_again(struct store *store, const char *path)
     return OK;
 }
 
-static bool is_at(const struct store *store, const char *path)
+/* Return 0 if the open data file is in its place, ENOENT if it is not, or another errno. */
+static int find_data_file(const struct store *store, char out_path[PATH_MAX])
 {
-    char data[PATH_MAX];
+    const char *directory = "";
     struct stat named;
     struct stat held;
 
-    return file_path(data, path, "data.mdb") == OK && access(data, W_OK) == 0 &&
-           stat(data, &named) == 0 && fstat(store->watch_fd, &held) == 0 &&
-           named.st_dev == held.st_dev && named.st_ino == held.st_ino;
+    (void)mdb_env_get_path(store->env, &directory);
+    if (store->env == NULL || file_path(out_path, directory, "data.mdb") != OK)
+        return EINVAL;
+    if (stat(out_path, &named) != 0 || fstat(store->watch_fd, &held) != 0)
+        return errno;
+    return named.st_dev == held.st_dev && named.st_ino == held.st_ino ? 0 : ENOENT;
+}
+
+bool store_is_gone(const struct store *store)
+{
+    char path[PATH_MAX];
+
+    return find_data_file(store, path) == ENOENT;
+}
+
+enum status store_check_file(const struct store *store)
+{
+    char path[PATH_MAX];
+    const int error = find_data_file(store, path);
+
+    if (error != 0 || access(path, R_OK | W_OK) != 0)
+        return status_of_lmdb(error != 0 ? error : errno);
+    return check_pages(store->watch_fd);
 }
 
 /* Check whether about half of the descriptors are in use, given that the lowest free number is
@@ -230,14 +252,11 @@ static bool descriptors_are_short(void)
 enum status store_give_memory_back(struct store *store)
 {
     char path[PATH_MAX];
-    const char *known = "";
 
-    (void)mdb_env_get_path(store->env, &known);
     if (store->failed || store->writer.handle != NULL || store->snapshots != 0 ||
-        descriptors_are_short() || !slice_copy_text(slice_of_text(known), path, sizeof path) ||
-        !is_at(store, path))
+        descriptors_are_short() || find_data_file(store, path) != 0 || access(path, W_OK) != 0)
         return AGAIN;
-    return open_again(store, path);
+    return open_again(store, dirname(path));
 }
 
 bool store_is_foreign(const char *dir)
