@@ -57,13 +57,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is missing changes from {{ $labels.chapter }}"
-          remedy: "chapterctl explain {{ $labels.chapter }}"
+          remedy: "chapterctl status {{ $labels.chapter }}"
       - alert: ChapterdUndelivered
         expr: chapterd_undelivered_seconds > 600 unless chapterd_delivering == 1
         labels: {severity: warning}
         annotations:
           summary: "changes made at {{ $labels.instance }} have not reached HQ"
-          remedy: "chapterctl explain hq"
+          remedy: "chapterctl status hq"
       - alert: ChapterdAlone
         expr: chapterd_node_state{state="alone"} == 1
         for: 10m
@@ -82,4 +82,4 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "{{ $labels.instance }} has not heard from {{ $labels.chapter }} for a week"
-          remedy: "chapterctl explain {{ $labels.chapter }}"
+          remedy: "chapterctl status {{ $labels.chapter }}"

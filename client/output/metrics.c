@@ -172,12 +172,14 @@ static void write_feeds(FILE *stream, const json_t *feeds)
         write_of_feed(stream, "feed_arriving", json_array_get(feeds, i),
                       json_flag(json_array_get(feeds, i), "arriving"));
     begin(stream, "feed_heard_timestamp_seconds", "gauge",
-          "Time at which the chapter last announced its newest change.");
+          "Time of the last contact with the chapter, or since which one has been awaited.");
     for (size_t i = 0; i < json_array_size(feeds); i++) {
         const json_t *feed = json_array_get(feeds, i);
         int64_t heard;
 
-        if (time_parse(json_text(feed, "head_time"), 0, &heard))
+        if (strcmp(json_text(feed, "state"), "revoked") != 0 &&
+            (time_parse(json_text(feed, "head_time"), 0, &heard) ||
+             time_parse(json_text(feed, "silent_since"), 0, &heard)))
             write_of_feed(stream, "feed_heard_timestamp_seconds", feed, heard);
     }
 }

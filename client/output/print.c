@@ -75,6 +75,13 @@ void print_json(FILE *stream, const json_t *value)
         fputs("chapterctl: out of memory\n", stderr);
 }
 
+static size_t wrapped_lines;
+
+size_t print_wrapped_lines(void)
+{
+    return wrapped_lines;
+}
+
 /* Print text wrapped at width, or on one line if width is 0. */
 static void put_wrapped(FILE *stream, size_t width, const char *first, const char *text)
 {
@@ -92,6 +99,7 @@ static void put_wrapped(FILE *stream, size_t width, const char *first, const cha
 
         if (column > indent && width != 0 && column + 1 + word_width > width) {
             fprintf(stream, "\n%*s", (int)indent, "");
+            wrapped_lines++;
             column = indent;
         } else if (column > indent) {
             fputc(' ', stream);
@@ -102,6 +110,7 @@ static void put_wrapped(FILE *stream, size_t width, const char *first, const cha
     }
     fputc('\n', stream);
     free(escaped);
+    wrapped_lines++;
 }
 
 void print_wrapped(const char *first, const char *text)

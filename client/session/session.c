@@ -16,8 +16,10 @@
 
 #include "chapterd/client.h"
 #include "client/base/interrupt.h"
+#include "client/output/json.h"
 #include "client/output/report.h"
 #include "client/session/json_mp.h"
+#include "client/session/offline.h"
 #include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
@@ -197,46 +199,25 @@ static void denied_remedy(const char *socket_path, char *out, size_t out_size)
 
 /* --- failures -------------------------------------------------------------------------- */
 
-/* Derive the daemon's --dir from the socket path, quoted for a shell.  Use "DIR" if the path
- * does not reveal it. */
-static void quote_directory(const char *path, char *out, size_t out_size)
-{
-    const char *slash = strrchr(path, '/');
-    char directory[SOCKET_PATH_SIZE] = "DIR";
-
-    if (slash != NULL && slash != path && strcmp(slash + 1, CONTROL_SOCKET_NAME) == 0 &&
-        strncmp(path, "/run/", 5) != 0)
-        (void)snprintf(directory, sizeof directory, "%.*s", (int)(slash - path), path);
-    (void)words_quote(out, out_size, directory);
-}
-
-/* Return whether this is the system service's socket and systemd is running (sd_booted(3)). */
-static bool is_of_service(const char *path)
-{
-    return strcmp(path, "/run/chapterd/" CONTROL_SOCKET_NAME) == 0 &&
-           access("/run/systemd/system", F_OK) == 0 && access("/var/lib/chapterd", F_OK) == 0;
-}
-
-/* Report that no daemon answered, and suggest how to start it.  `after` is appended to the
- * client library's message. */
+/* Report that no daemon answered.  `after` is appended to the client library's message.  A
+ * server or a monitor, which has a listener, asks too often to look for the cause each time. */
 static enum exit_code report_unreachable(const struct session *session, const char *after)
 {
+    const struct options *options = &session->options;
     const char *path = chapterd_socket(session->client);
-    char directory[WORDS_QUOTED_SIZE(SOCKET_PATH_SIZE)];
-    char remedy[sizeof directory + 128];
+    json_auto_t *found =
+        options->silent || options->listener != NULL ? NULL : offline_examine(path, NULL);
 
-    quote_directory(path, directory, sizeof directory);
-    (void)snprintf(remedy, sizeof remedy,
-                   "chapterd run --dir %s   to start the daemon (or choose another socket with "
-                   "chapterctl -s SOCKET)",
-                   directory);
-    if (is_of_service(path))
-        (void)snprintf(remedy, sizeof remedy,
-                       "as root, run systemctl start chapterd. If this node has not joined a "
-                       "federation yet, first run chapterd join TOKEN. If the daemon does not "
-                       "start, see journalctl -u chapterd.");
-    report_error(&session->options, remedy, "no answer from a daemon at %s: %s%s", path,
-                 chapterd_error(session->client), after);
+    if (found != NULL && strcmp(json_text(found, "state"), "unknown") != 0)
+        report_error(options, json_text(found, "remedy"),
+                     "no answer from a daemon at %s: %s%s. Cause: %s", path,
+                     chapterd_error(session->client), after, json_text(found, "text"));
+    else
+        report_error(options,
+                     "run chapterctl doctor as root or the daemon's user, or choose another "
+                     "node with --dir DIR",
+                     "no answer from a daemon at %s: %s%s", path,
+                     chapterd_error(session->client), after);
     return EXIT_UNREACHABLE;
 }
 
@@ -482,6 +463,13 @@ json_t *session_look_up(const struct session *session, const char *command, cons
     return session_try(session, command,
                        key == NULL ? json_object()
                                    : json_pack("{s:o*}", key, json_string(value)));
+}
+
+json_t *session_examine_if_down(const struct session *session, const char *file)
+{
+    json_auto_t *version = session_look_up(session, "version", NULL, NULL);
+
+    return version != NULL ? NULL : offline_examine(session_socket(session), file);
 }
 
 json_t *session_try(const struct session *session, const char *command, json_t *args)

@@ -56,6 +56,9 @@ json_t *session_look_up(const struct session *session, const char *command, cons
 /* Do the same with any arguments.  Take ownership of args. */
 json_t *session_try(const struct session *session, const char *command, json_t *args);
 
+/* Return NULL if the daemon answers, and otherwise the result of offline_examine(). */
+json_t *session_examine_if_down(const struct session *session, const char *file);
+
 /* Send requests without waiting for each reply.  At most SESSION_WINDOW requests may be
  * pending, and replies arrive in the order sent.  After EXIT_UNREACHABLE, no requests are
  * pending. */

@@ -134,8 +134,7 @@ static void look_at_hq(struct check *check, const json_t *node)
 static void look_silence(struct check *check, const json_t *node, const json_t *peers)
 {
     const bool is_hq = strcmp(json_text(node, "role"), "hq") == 0;
-    const json_int_t uptime = json_count(node, "uptime_seconds");
-    json_int_t seconds = json_array_size(peers) == 0 && is_hq ? 0 : uptime;
+    json_int_t seconds = json_array_size(peers) == 0 && is_hq ? 0 : -1;
     char span[SPAN_TEXT_SIZE];
     char text[128];
     enum state state;
@@ -149,9 +148,11 @@ static void look_silence(struct check *check, const json_t *node, const json_t *
             continue;
         if (up)
             seconds = 0;
-        else if (json_is_integer(seen) && json_integer_value(seen) < seconds)
+        else if (json_is_integer(seen) && (seconds < 0 || json_integer_value(seen) < seconds))
             seconds = json_integer_value(seen);
     }
+    if (seconds < 0)
+        seconds = json_count(node, "uptime_seconds");
     if ((state = measure_delay(check, "silence", seconds)) == STATE_OK)
         return;
     time_format_span(seconds, span);
@@ -172,6 +173,16 @@ static void look_alarms(struct check *check, const json_t *alarms)
                  json_text(alarm, "text"), json_text(alarm, "remedy"));
     }
     measure(check, "alarms", (json_int_t)json_array_size(alarms), "");
+}
+
+static void look_notices(struct check *check, const json_t *notices)
+{
+    for (size_t i = 0; i < json_array_size(notices); i++) {
+        const json_t *notice = json_array_get(notices, i);
+
+        if (strcmp(json_text(notice, "code"), "chapters-silent") == 0)
+            find(check, STATE_WARNING, json_text(notice, "text"), json_text(notice, "remedy"));
+    }
 }
 
 /* Check for critical states that no alarm covers. */
@@ -239,6 +250,7 @@ static void look(struct check *check, const json_t *status)
     look_at_hq(check, node);
     look_silence(check, node, json_object_get(status, "peers"));
     look_alarms(check, json_object_get(status, "alarms"));
+    look_notices(check, json_object_get(status, "notices"));
     look_node(check, node, feeds);
     measure(check, "feeds", (json_int_t)json_array_size(feeds), "");
     measure(check, "current", (json_int_t)current, "");

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* config.c - Implement `config show`, `config check` and `config reload`.
  *
- * The daemon validates the file, because only the daemon knows the values of each setting. */
+ * chapterd validates the file, because only chapterd knows the values of each setting. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -146,7 +146,7 @@ COMMAND(config_check, "config", "check", "[FILE]",
         "check a configuration file without applying it", COMMAND_READS, WORDS(0, 1),
         "Shows which settings would change and which of them need a restart. If the\n"
         "file has errors, the command shows how to fix each one and the exit code is 1.\n"
-        "Without FILE, it checks the file that the daemon uses.\n");
+        "Without FILE, it checks the file that the daemon uses. The daemon need not run.\n");
 
 static enum exit_code run_config_check(struct session *session, struct arguments arguments)
 {
@@ -162,6 +162,16 @@ static enum exit_code run_config_check(struct session *session, struct arguments
             return EXIT_FAILED;
         (void)json_object_set_new(arguments.args, "lines", lines);
     }
+    json_auto_t *offline = session_examine_if_down(session, file);
+    json_t *settings = json_object_get(offline, "settings");
+
+    if (json_is_object(settings) && options->form == OUTPUT_TEXT &&
+        json_count(settings, "wrong_count") == 0) {
+        print_line("%s is valid", json_text(settings, "file"));
+        return EXIT_OK;
+    }
+    if (json_is_object(settings))
+        return print_report(options, file, settings, false);
     code = session_request(session, "config.check", arguments.args, &result);
     if (code == EXIT_OK)
         code = print_report(options, file, result, false);

@@ -7,6 +7,7 @@
 
 #include "client/base/time.h"
 #include "client/commands/command.h"
+#include "client/commands/status/explain.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -144,8 +145,7 @@ static void print_head(const json_t *result)
         return;
     }
     if (!json_is_integer(json_object_get(result, "heard_seconds"))) {
-        print_line("newest change here: %lld, not heard from since the daemon started",
-                   json_count(head, "seq"));
+        print_line("newest change here: %lld, last contact unknown", json_count(head, "seq"));
         return;
     }
     time_format_span(json_count(result, "heard_seconds"), age);
@@ -197,7 +197,10 @@ static void word_trouble(json_t *result)
         whole = json_sprintf("%s. %s is unreachable: %s", json_text(result, "text"), place.peer,
                              text);
     } else {
-        time_format_span(json_count(trouble, "seconds"), span);
+        time_format_span(json_count(result, "heard_seconds") != 0
+                             ? json_count(result, "heard_seconds")
+                             : json_count(trouble, "seconds"),
+                         span);
         whole = json_sprintf("%s has been unreachable for %s: %s. This node has its data up to "
                              "change %lld",
                              place.peer, span, text,
@@ -207,31 +210,33 @@ static void word_trouble(json_t *result)
     (void)json_object_set_new(result, "remedy", json_string(remedy));
 }
 
-static enum exit_code print_explanation(const struct options *options, const json_t *result)
+void explain_print(const struct options *options, const json_t *result)
 {
-    const char *state = json_text(result, "state");
-    char *remedy = report_remedy_here(options, json_text(result, "remedy"));
     const char *cause = json_text_or(result, "cause_detail", "cause");
-    const bool well = strcmp(cause, "none") == 0;
-    enum exit_code code;
+    char *remedy = report_remedy_here(options, json_text(result, "remedy"));
+    const bool is_dissolved = json_flag(result, "dissolved");
 
-    if (json_flag(result, "dissolved")) {
-        print_line("%s, %s: dissolved", json_text(result, "chapter"),
-                   json_text(result, "name"));
-    } else {
-        print_line("%s, %s: %s%s%s%s", json_text(result, "chapter"), json_text(result, "name"),
-                   state, well ? "" : " (", well ? "" : cause, well ? "" : ")");
+    if (strcmp(cause, "alone") == 0 && !json_flag(result, "own"))
+        cause = "unreachable";
+    print_line("%s, %s: %s", json_text(result, "chapter"), json_text(result, "name"),
+               is_dissolved                 ? "dissolved"
+               : strcmp(cause, "none") == 0 ? json_text(result, "state")
+                                            : cause);
+    if (!is_dissolved)
         print_head(result);
-    }
     fputc('\n', stdout);
     print_wrapped("why:  ", json_text(result, "text"));
     if (remedy != NULL && remedy[0] != '\0')
         print_wrapped("next: ", remedy);
     free(remedy);
-    fputc('\n', stdout);
-    code = print_paths(options, json_object_get(result, "path"));
-    if (code == EXIT_OK && options->verbose)
-        print_causes();
+}
+
+enum exit_code explain_request(struct session *session, json_t *args, json_t **out_result)
+{
+    const enum exit_code code = session_request(session, "explain", args, out_result);
+
+    if (code == EXIT_OK)
+        word_trouble(*out_result);
     return code;
 }
 
@@ -266,14 +271,18 @@ static enum exit_code run_explain(struct session *session, struct arguments argu
     if (!arguments_code(options, arguments.words[0]))
         return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[0]));
-    if ((code = session_request(session, "explain", arguments.args, &result)) != EXIT_OK)
+    if ((code = explain_request(session, arguments.args, &result)) != EXIT_OK)
         return code;
-    word_trouble(result);
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else if (options->form == OUTPUT_CSV)
         code = print_row(options, result);
-    else
-        code = print_explanation(options, result);
+    else {
+        explain_print(options, result);
+        fputc('\n', stdout);
+        if ((code = print_paths(options, json_object_get(result, "path"))) == EXIT_OK &&
+            options->verbose)
+            print_causes();
+    }
     return code;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* status.c - Implement `status`, which prints this node's state, alarms, feeds and peers.
+/* status.c - Implement `status`, which prints a verdict, the problems and the chapters.
  *
  * Problems with a feed or a peer are printed, but do not change the exit code. */
 #include <stdio.h>
@@ -9,111 +9,107 @@
 #include "client/base/time.h"
 #include "client/commands/command.h"
 #include "client/commands/status/alarm.h"
+#include "client/commands/status/explain.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
 #include "client/output/terminal.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
 #define FINGERPRINT_SIZE 16 /* characters of a hash that people compare */
-#define ALARMS_BRIEF 5      /* alarms listed on a small screen */
-#define LINES_AROUND 10     /* lines of output besides the table rows */
+#define SCREEN_LINES 24     /* if the output is not a terminal */
+#define ALARM_LINES 5       /* of a usual alarm with its remedy */
+#define LINES_BELOW 8       /* the table's heading, the footer and the prompt */
+
+static const struct table_column chapter_columns[] = {
+    { "CHAPTER", "chapter", NULL, 0, 0 },
+    { "NAME", "name", NULL, COLUMN_SHRINKS, 4 },
+    { "STATE", "state", NULL, 0, 0 },
+    { "MEMBERS", "members", NULL, COLUMN_RIGHT, 3 },
+    { "LAST HEARD", "head_time", NULL, COLUMN_RIGHT, 2 },
+    { "SOURCE", "source", NULL, COLUMN_IF_USED, 1 },
+};
 
 static const struct table_column feed_columns[] = {
-    { "CHAPTER", "chapter",
-      "the chapter (or hq) that owns this data; each row describes one feed, which is that "
-      "chapter's records and changes",
-      0, 0 },
-    { "NAME", "name", "the chapter's full name", COLUMN_SHRINKS, 8 },
-    { "STATE", "state",
-      "current, behind (changes are missing), stale (no recent news), forked (conflicting "
-      "histories), revoked or dissolved",
-      0, 0 },
-    { "MEMBERS", "members",
-      "members in this node's copy, of any status; if some are not active, the number that "
-      "counts reports follows in parentheses; interest groups and revoked chapters are in no "
-      "total",
-      COLUMN_RIGHT, 4 },
-    { "SEQ", "seq", "sequence number of the newest verified change on this node", COLUMN_RIGHT,
-      5 },
-    { "BEHIND", "behind_changes", "changes that are known to exist but have not arrived yet",
-      COLUMN_RIGHT, 2 },
-    { "SINCE", "behind_seconds", "how long this node has known that those changes are missing",
-      COLUMN_RIGHT, 6 },
-    { "HEARD", "head_time", "time since the chapter last announced its newest change",
-      COLUMN_RIGHT, 3 },
-    { "SOURCE", "source",
-      "state of the chapter's scheduled import, and the time since its list was last read",
-      COLUMN_IF_USED, 1 },
-    { "HOLD", "hold_reason", "why this node is not accepting changes from the chapter", 0, 1 },
-    { "EPOCH", "epoch", "a number that increases each time the feed restarts after a restore",
-      COLUMN_RIGHT | COLUMN_VERBOSE, 13 },
-    { "DIGEST", "digest",
-      "checksum of this copy, which is the same on all nodes that are in sync", COLUMN_VERBOSE,
-      9 },
-    { "HQ SEQ", "hq_seq",
-      "sequence number of this node's copy of the fields shared with HQ (names, e-mail)",
-      COLUMN_RIGHT | COLUMN_VERBOSE, 10 },
-    { "FETCHED", "fetched_bytes", "bytes requested to fill gaps since the daemon started",
-      COLUMN_RIGHT | COLUMN_VERBOSE, 11 },
-    { "REFUSED", "refused",
-      "messages rejected since the daemon started, as invalid or not signed by the chapter",
-      COLUMN_RIGHT | COLUMN_VERBOSE, 12 }
+    { "FEED", "chapter", NULL, 0, 0 },
+    { "EPOCH", "epoch", NULL, COLUMN_RIGHT, 0 },
+    { "SEQ", "seq", NULL, COLUMN_RIGHT, 0 },
+    { "HQ SEQ", "hq_seq", NULL, COLUMN_RIGHT, 3 },
+    { "BEHIND", "behind_changes", NULL, COLUMN_RIGHT, 1 },
+    { "FETCHED", "fetched_bytes", NULL, COLUMN_RIGHT, 4 },
+    { "REFUSED", "refused", NULL, COLUMN_RIGHT, 5 },
+    { "DIGEST", "digest", NULL, COLUMN_SHRINKS, 2 },
 };
 
 static const struct table_column peer_columns[] = {
-    { "PEER", "chapter", "another node with a connection to or from this one", 0, 0 },
-    { "STATE", "state",
-      "state of the connection: up, connecting, denied (the peer refuses this node) or down", 0,
-      0 },
-    { "SENT", "sent", "this node's newest change that was sent to the peer", COLUMN_RIGHT, 5 },
-    { "STORED", "stored", "this node's newest change that the peer reports as stored",
-      COLUMN_RIGHT, 6 },
-    { "VERIFIED", "verified", "this node's newest change that the peer reports as verified",
-      COLUMN_RIGHT, 4 },
-    { "SEEN", "last_seen_seconds", "time since the peer's last message", COLUMN_RIGHT, 3 },
-    { "VERSION", "version", "the peer's version of chapterd, if known", 0, 9 },
-    { "ADDRESS", "address", "the address at which this node connects to the peer",
-      COLUMN_VERBOSE, 7 },
-    { "DIALLED", "dialled", "yes if this node opened the connection", COLUMN_VERBOSE, 8 },
+    { "PEER", "chapter", NULL, 0, 0 },
+    { "STATE", "state", NULL, 0, 0 },
+    { "STORED", "stored", NULL, COLUMN_RIGHT, 2 },
+    { "SEEN", "last_seen_seconds", NULL, COLUMN_RIGHT, 1 },
+    { "VERSION", "version", NULL, 0, 3 },
+    { "ADDRESS", "address", NULL, COLUMN_SHRINKS, 4 },
 };
 
-static enum cell_color color_of(const char *state)
-{
-    static const struct {
-        const char *state;
-        enum cell_color color;
-    } colors[] = { { "ok", CELL_GOOD },       { "current", CELL_GOOD },
-                   { "up", CELL_GOOD },       { "connected", CELL_GOOD },
-                   { "forked", CELL_BAD },    { "diverged", CELL_BAD },
-                   { "revoked", CELL_BAD },   { "quarantined", CELL_BAD },
-                   { "suspended", CELL_BAD }, { "refused", CELL_BAD },
-                   { "denied", CELL_BAD },    { "dissolved", CELL_PLAIN } };
+static const struct table_column csv_columns[] = { { "", "chapter", NULL, 0, 0 },
+                                                   { "", "name", NULL, 0, 0 },
+                                                   { "", "state", NULL, 0, 0 },
+                                                   { "", "members", NULL, 0, 0 },
+                                                   { "", "seq", NULL, 0, 0 },
+                                                   { "", "behind_changes", NULL, 0, 0 },
+                                                   { "", "behind_seconds", NULL, 0, 0 },
+                                                   { "", "head_time", NULL, 0, 0 },
+                                                   { "", "hold_reason", NULL, 0, 0 },
+                                                   { "", "epoch", NULL, COLUMN_VERBOSE, 0 },
+                                                   { "", "digest", NULL, COLUMN_VERBOSE, 0 },
+                                                   { "", "hq_seq", NULL, COLUMN_VERBOSE, 0 },
+                                                   { "", "fetched_bytes", NULL, COLUMN_VERBOSE,
+                                                     0 },
+                                                   { "", "refused", NULL, COLUMN_VERBOSE, 0 } };
 
-    for (size_t i = 0; i < COUNT_OF(colors); i++)
-        if (strcmp(colors[i].state, state) == 0)
-            return colors[i].color;
-    return CELL_WARNING;
+/* --- chapters ----------------------------------------------------------------------------- */
+
+/* The order of the rows. */
+enum rank { RANK_HELD, RANK_LATE, RANK_WELL, RANK_ENDED, RANK_COUNT };
+
+/* Return the one word that says the most about a chapter. */
+static const char *state_of(const json_t *feed)
+{
+    if (json_text(feed, "dissolved")[0] != '\0')
+        return "dissolved";
+    if (json_text(feed, "hold_reason")[0] != '\0')
+        return json_text(feed, "hold_reason");
+    if (json_flag(feed, "arriving") || json_count(feed, "behind_changes") != 0)
+        return "behind";
+    return json_text(feed, "silent_since")[0] != '\0' ? "unreachable"
+                                                      : json_text(feed, "state");
 }
 
-/* Show only the start of a hash. */
-static void cell_hash(struct table *table, const char *key, const char *hash)
+static bool has_stale_list(const json_t *feed)
 {
-    char start[FINGERPRINT_SIZE + 1];
+    const json_t *source = json_object_get(feed, "source");
 
-    (void)snprintf(start, sizeof start, "%s", hash);
-    table_cell(table, key, start);
+    return source != NULL && strcmp(json_text(source, "state"), "fresh") != 0;
 }
 
-static void cell_span(struct table *table, const json_t *object, const char *key)
+static enum rank rank_of(const json_t *feed)
 {
-    char span[SPAN_TEXT_SIZE];
+    if (strcmp(json_text(feed, "state"), "revoked") == 0)
+        return RANK_ENDED;
+    if (json_text(feed, "hold_reason")[0] != '\0')
+        return RANK_HELD;
+    return strcmp(state_of(feed), "current") != 0 || has_stale_list(feed) ? RANK_LATE
+                                                                          : RANK_WELL;
+}
 
-    if (!json_is_integer(json_object_get(object, key)))
-        return;
-    time_format_span(json_count(object, key), span);
-    table_cell(table, key, span);
+static size_t count_unwell(const json_t *feeds)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < json_array_size(feeds); i++)
+        count += rank_of(json_array_get(feeds, i)) < RANK_WELL;
+    return count;
 }
 
 static void cell_members(struct table *table, const json_t *feed)
@@ -130,13 +126,6 @@ static void cell_members(struct table *table, const json_t *feed)
         (void)snprintf(text, sizeof text, "%lld%s", members,
                        left_out && members != 0 ? " (not in total)" : "");
     table_cell(table, "members", text);
-}
-
-static bool has_stale_list(const json_t *feed)
-{
-    const json_t *source = json_object_get(feed, "source");
-
-    return source != NULL && strcmp(json_text(source, "state"), "fresh") != 0;
 }
 
 static void cell_source(struct table *table, const json_t *feed)
@@ -156,219 +145,168 @@ static void cell_source(struct table *table, const json_t *feed)
     table_color(table, "source", has_stale_list(feed) ? CELL_WARNING : CELL_GOOD);
 }
 
-static void add_feed(struct table *table, const json_t *feed)
+static void add_chapter(struct table *table, const json_t *feed)
 {
+    static const enum cell_color colors[RANK_COUNT] = { CELL_BAD, CELL_WARNING, CELL_GOOD,
+                                                        CELL_PLAIN };
     char age[SPAN_TEXT_SIZE];
 
     table_row_of(table, feed);
     cell_members(table, feed);
     cell_source(table, feed);
-    table_color(table, "state", color_of(json_text(feed, "state")));
-    cell_hash(table, "digest", json_text(feed, "digest"));
-    if (json_count(feed, "behind_changes") == 0)
-        table_cell(table, "behind_changes", "");
-    if (json_count(feed, "behind_seconds") == 0)
-        table_cell(table, "behind_seconds", "");
-    else
-        cell_span(table, feed, "behind_seconds");
+    table_cell(table, "state", state_of(feed));
+    table_color(table, "state", colors[rank_of(feed)]);
     time_format_age(json_text(feed, "head_time"), age);
-    table_cell(table, "head_time", age);
+    table_cell(table, "head_time", rank_of(feed) == RANK_ENDED ? "" : age);
 }
 
-static bool is_slow(const json_t *peer)
-{
-    return json_flag(peer, "slow") && strcmp(json_text(peer, "state"), "up") == 0;
-}
-
-static void add_peer(struct table *table, const json_t *peer)
-{
-    table_row_of(table, peer);
-    table_color(table, "state", color_of(json_text(peer, "state")));
-    if (is_slow(peer))
-        table_cell(table, "state", "up, slow");
-    cell_span(table, peer, "last_seen_seconds");
-    if (strcmp(json_text(peer, "state"), "up") != 0) { /* these are unknown while offline */
-        table_cell(table, "sent", "");
-        table_cell(table, "stored", "");
-        table_cell(table, "verified", "");
-    }
-}
-
-/* --- rows, worst state first -------------------------------------------------------------- */
-
-/* The states, worst first.  An unknown state comes from a newer daemon and sorts before them
- * all. */
-static const char *const feed_states[] = { "forked", "revoked",   "behind",
-                                           "stale",  "dissolved", "current" };
-static const char *const peer_states[] = { "denied", "down", "connecting", "up" };
-
-typedef void add_row(struct table *table, const json_t *row);
-
-/* How feeds and peers are listed. */
-struct listing {
-    const char *noun;
-    const char *const *states;
-    size_t state_count;
-    const struct table_column *columns;
-    size_t column_count;
-    add_row *add;
-};
-
-static const struct listing feed_listing = {
-    "feed", feed_states, COUNT_OF(feed_states), feed_columns, COUNT_OF(feed_columns), add_feed
-};
-static const struct listing peer_listing = {
-    "peer", peer_states, COUNT_OF(peer_states), peer_columns, COUNT_OF(peer_columns), add_peer
-};
-
-static size_t rank_of(const struct listing *listing, const json_t *row)
-{
-    for (size_t i = 0; i < listing->state_count; i++)
-        if (strcmp(listing->states[i], json_text(row, "state")) == 0)
-            return i + 1;
-    return 0;
-}
-
-/* Scripts know only the state "revoked", so only people see "dissolved".  The sequence number
- * of such a feed is HQ's, and counts no changes. */
-static void name_dissolved(const json_t *feeds)
-{
-    for (size_t i = 0; i < json_array_size(feeds); i++) {
-        json_t *feed = json_array_get(feeds, i);
-
-        if (json_text(feed, "dissolved")[0] == '\0')
-            continue;
-        if (strcmp(json_text(feed, "state"), "revoked") != 0) {
-            (void)json_object_set_new(feed, "hold_reason", json_string("dissolved"));
-            continue;
-        }
-        (void)json_object_set_new(feed, "state", json_string("dissolved"));
-        (void)json_object_del(feed, "hold_reason");
-        (void)json_object_del(feed, "head_time");
-        (void)json_object_del(feed, "seq");
-    }
-}
-
-/* Return whether a row is healthy.  On a small screen, healthy rows are only counted. */
-static bool is_calm(const struct listing *listing, const json_t *row)
-{
-    return (rank_of(listing, row) == listing->state_count ||
-            strcmp(json_text(row, "state"), "dissolved") == 0) &&
-           json_count(row, "behind_changes") == 0 && json_text(row, "hold_reason")[0] == '\0' &&
-           !has_stale_list(row);
-}
-
-/* Print a summary such as "86 feeds: 1 forked, 85 current (-v lists 83 more without
- * problems)". */
-static void print_tally(const struct listing *listing, const json_t *rows, size_t unlisted)
-{
-    const size_t count = json_array_size(rows);
-    const char *separator = ": ";
-
-    printf("%zu %s%s", count, listing->noun, words_plural(count, "", "s"));
-    for (size_t rank = 0; rank <= listing->state_count; rank++) {
-        size_t of_rank = 0;
-
-        for (size_t i = 0; i < count; i++)
-            of_rank += rank_of(listing, json_array_get(rows, i)) == rank;
-        if (of_rank == 0)
-            continue;
-        printf("%s%zu %s", separator, of_rank,
-               rank == 0 ? "in another state" : listing->states[rank - 1]);
-        separator = ", ";
-    }
-    if (unlisted == count && count > 0)
-        printf(" (-v lists %s)", words_plural(count, "it", "them"));
-    else if (unlisted > 0)
-        printf(" (-v lists %zu more without problems)", unlisted);
-    fputc('\n', stdout);
-}
-
-/* Print all rows, or only those with problems if brief is true. */
-static enum exit_code print_listing(const struct options *options,
-                                    const struct listing *listing, const json_t *rows,
-                                    bool brief)
+/* Print the first `count` chapters.  Of the silent ones, the longest silent comes first. */
+static enum exit_code print_chapters(const struct options *options, const json_t *feeds,
+                                     size_t count)
 {
     CLEANUP(table_free)
-    struct table *table = table_new_for(options, listing->columns, listing->column_count, rows);
-    size_t unlisted = 0;
-    enum exit_code code;
+    struct table *table =
+        table_new_for(options, chapter_columns, COUNT_OF(chapter_columns), feeds);
+    json_auto_t *sorted = json_sorted(feeds, "silent_since", "chapter");
+    const size_t unwell = count_unwell(feeds);
+    size_t left[RANK_COUNT] = { 0 };
+    size_t shown = 0;
 
-    for (size_t rank = 0; rank <= listing->state_count; rank++)
-        for (size_t i = 0; i < json_array_size(rows); i++) {
-            const json_t *row = json_array_get(rows, i);
-
-            if (rank_of(listing, row) != rank)
+    for (enum rank rank = 0; rank < RANK_COUNT; rank++)
+        for (size_t i = 0; i < json_array_size(sorted); i++) {
+            if (rank_of(json_array_get(sorted, i)) != rank)
                 continue;
-            if (brief && is_calm(listing, row))
-                unlisted++;
+            if (shown++ < count)
+                add_chapter(table, json_array_get(sorted, i));
             else
-                listing->add(table, row);
+                left[rank]++;
         }
-    print_tally(listing, rows, unlisted);
-    if ((code = table_print(table)) == EXIT_OK && options->verbose)
-        table_explain(table);
+    fputc('\n', stdout);
+    const enum exit_code code = count == 0 ? EXIT_OK : table_print(table);
+
+    if (count < unwell)
+        printf("Not listed: %zu out of date, %zu current. Use -v to list all.\n",
+               unwell - count, left[RANK_WELL]);
+    else if (count < shown)
+        printf("%zu %s%s current. Use -v to list all.\n", left[RANK_WELL],
+               count == 0 ? "" : "other ",
+               words_plural(left[RANK_WELL], "node is", "nodes are"));
     return code;
 }
 
-/* --- counters ----------------------------------------------------------------------------- */
-
-static const struct {
-    const char *name;
-    const char *meaning;
-} counters[] = {
-#define COUNTER_ROW(name, text) { #name, text },
-    COUNTER_TABLE(COUNTER_ROW)
-        TRAFFIC_TABLE(COUNTER_ROW){ "store_used_bytes", "bytes in use in the database" },
-    { "fetched_bytes", "bytes requested to fill gaps, for all feeds" },
-    { "refused", "messages rejected as invalid or not signed by their chapter, for all feeds" },
-#undef COUNTER_ROW
-};
-
-static void print_counter(const char *name, json_int_t value)
+/* Print feeds or peers for -v. */
+static enum exit_code print_details(const struct options *options,
+                                    const struct table_column *columns, size_t count,
+                                    const json_t *rows)
 {
-    const char *meaning = "";
-    char first[64];
+    CLEANUP(table_free) struct table *table = table_new(options, columns, count);
+    char digest[FINGERPRINT_SIZE + 1];
+    char span[SPAN_TEXT_SIZE];
 
-    for (size_t i = 0; i < COUNT_OF(counters); i++)
-        if (strcmp(counters[i].name, name) == 0)
-            meaning = counters[i].meaning;
-    (void)snprintf(first, sizeof first, "  %-20s %10lld  ", name, value);
-    print_wrapped(first, meaning);
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+
+        table_row_of(table, row);
+        (void)snprintf(digest, sizeof digest, "%s", json_text(row, "digest"));
+        table_cell(table, "digest", digest);
+        time_format_span(json_count(row, "last_seen_seconds"), span);
+        if (json_is_integer(json_object_get(row, "last_seen_seconds")))
+            table_cell(table, "last_seen_seconds", span);
+        if (strcmp(json_text(row, "state"), "up") != 0)
+            table_cell(table, "stored", ""); /* unknown while offline */
+        else if (json_flag(row, "slow"))
+            table_cell(table, "state", "up, slow");
+    }
+    fputc('\n', stdout);
+    return table_print(table);
 }
 
-/* Print the node's counters, and the totals that all feeds fetched and refused. */
-static void print_counters(const json_t *status)
-{
-    const json_t *feeds = json_object_get(status, "feeds");
-    json_int_t fetched = 0;
-    json_int_t refused = 0;
-    const char *name;
-    json_t *value;
+/* --- alarms and notices ------------------------------------------------------------------- */
 
-    for (size_t i = 0; i < json_array_size(feeds); i++) {
-        fetched += json_count(json_array_get(feeds, i), "fetched_bytes");
-        refused += json_count(json_array_get(feeds, i), "refused");
+static const char *chapter_of(const json_t *alarm)
+{
+    return json_text(json_object_get(alarm, "values"), "chapter");
+}
+
+/* Add an alarm, critical ones first.  If it repeats one about another chapter, only name it. */
+static void add_cause(json_t *causes, json_t *alarm, bool merges)
+{
+    for (size_t i = 0; merges && chapter_of(alarm)[0] != '\0' && i < json_array_size(causes);
+         i++) {
+        json_t *first = json_array_get(causes, i);
+
+        if (strcmp(json_text(first, "code"), json_text(alarm, "code")) != 0 ||
+            strcmp(json_text(first, "remedy"), json_text(alarm, "remedy")) != 0)
+            continue;
+        (void)json_object_set_new(
+            first, "also", json_sprintf("%s %s", json_text(first, "also"), chapter_of(alarm)));
+        return;
     }
-    puts("since the daemon started:");
-    json_object_foreach(json_object_get(status, "counters"), name, value)
-        print_counter(name, json_integer_value(value));
-    print_counter("fetched_bytes", fetched);
-    print_counter("refused", refused);
+    (void)json_array_insert(
+        causes,
+        strcmp(json_text(alarm, "level"), "critical") == 0 ? 0 : json_array_size(causes),
+        alarm);
+}
+
+/* Add those of the alarms that concern the chapter, or all for NULL.  Return how many. */
+static size_t add_causes(const struct options *options, json_t *causes, const json_t *alarms,
+                         const char *chapter)
+{
+    const size_t before = json_array_size(causes);
+
+    for (size_t i = 0; i < json_array_size(alarms); i++)
+        if (chapter == NULL || strcmp(chapter_of(json_array_get(alarms, i)), chapter) == 0)
+            add_cause(causes, json_array_get(alarms, i), !options->verbose);
+    return json_array_size(causes) - before;
+}
+
+/* Print the first cause, and the others that fit before that line. */
+static void print_causes(const struct options *options, const json_t *causes, size_t last_line)
+{
+    for (size_t i = 0; i < json_array_size(causes); i++) {
+        if (i != 0 && print_wrapped_lines() + ALARM_LINES > last_line) {
+            print_line("  and %zu more (-v lists them all)", json_array_size(causes) - i);
+            return;
+        }
+        alarm_print(options, json_array_get(causes, i));
+        if (json_text(json_array_get(causes, i), "also")[0] != '\0')
+            print_wrapped("    also:", json_text(json_array_get(causes, i), "also"));
+    }
 }
 
 /* --- the node ----------------------------------------------------------------------------- */
 
-static void print_colored(const struct options *options, enum cell_color color,
-                          const char *text)
+static void add_count(char *text, size_t size, size_t count, const char *one, const char *many)
 {
-    static const char *const sequences[] = { "", "\033[32m", "\033[33m", "\033[31m" };
+    if (count != 0)
+        text_add(text, size, ", %zu %s", count, words_plural(count, one, many));
+}
 
+static void print_verdict(const struct options *options, const json_t *node,
+                          const json_t *feeds, size_t alarms, size_t notices)
+{
+    const char *state = json_text_or(node, "state_detail", "state");
+    const bool is_alone = strcmp(state, "alone") == 0;
+    char text[256] = "";
+
+    if (strcmp(state, "ok") == 0)
+        add_count(text, sizeof text, count_unwell(feeds), "node out of date",
+                  "nodes out of date");
+    else if (!is_alone || json_array_size(feeds) > 1) /* a new HQ has nobody to connect to */
+        text_add(text, sizeof text, ", %s", is_alone ? "not connected to any node" : state);
     if (options->color)
-        fputs(sequences[color], stdout);
-    print_escaped(stdout, text);
+        fputs(alarms != 0 ? "\033[31m" : text[0] != '\0' ? "\033[33m" : "\033[32m", stdout);
+    add_count(text, sizeof text, notices, "notice", "notices");
+    if (alarms != 0)
+        print_line("%s: %zu %s%s", json_text(node, "chapter"), alarms,
+                   words_plural(alarms, "alarm", "alarms"), text);
+    else
+        print_line("%s: %s%s", json_text(node, "chapter"),
+                   text[0] == '\0' ? "all is well" : "no alarm", text);
     if (options->color)
         fputs("\033[0m", stdout);
+    if (alarms == 0 && count_unwell(feeds) != 0)
+        print_line("  For the cause, run %s status CHAPTER.", options->program);
 }
 
 static void print_backup(const char *label, const json_t *backup)
@@ -382,123 +320,83 @@ static void print_backup(const char *label, const json_t *backup)
     else if (backup != NULL) /* not an older daemon */
         print_line("%s: %s", label,
                    json_text(backup, "time")[0] == '\0' ? "none" : "age unknown");
-    if (strcmp(place, "same-disk") == 0 || strcmp(place, "unknown") == 0)
+    if ((strcmp(place, "same-disk") == 0 || strcmp(place, "unknown") == 0) &&
+        strcmp(place, json_text(json_object_get(backup, "away"), "place")) != 0)
         print_backup("last backup away from this disk", json_object_get(backup, "away"));
 }
 
-/* Only a chapter without HQ calls a feed current on such old news. */
-static void print_heard(const json_t *node)
+static void print_node(const struct options *options, const json_t *node)
 {
     char span[SPAN_TEXT_SIZE];
 
+    /* Only a chapter without HQ calls a feed current on such old news. */
     time_format_span(json_count(node, "heard_seconds"), span);
     if (json_count(node, "heard_seconds") > BEAT_FRESH_MS / 1000)
         print_line("without HQ, \"current\" rests on news that is up to %s old", span);
-}
-
-/* Print the node's heading.  The name is shortened so that the state fits on the line. */
-static void print_node(const struct options *options, const json_t *node)
-{
-    const char *state = json_text_or(node, "state_detail", "state");
-    const size_t taken =
-        strlen("node , : ") + strlen(json_text(node, "chapter")) + strlen(state);
-    const size_t width = terminal_width() > taken + 1 ? terminal_width() - taken : 0;
-    char *escaped = print_escaped_copy(json_text(node, "name"));
-    char *name = escaped == NULL || width == 0 ? NULL : terminal_cut_text(escaped, width);
-    char federation[2 * HASH_SIZE + 1];
-
-    fputs("node ", stdout);
-    print_escaped(stdout, json_text(node, "chapter"));
-    fputs(", ", stdout);
-    fputs(name != NULL ? name : escaped != NULL ? escaped : "", stdout);
-    fputs(": ", stdout);
-    print_colored(options, color_of(state), state);
     fputc('\n', stdout);
-    free(name);
-    free(escaped);
-    (void)snprintf(federation, options->verbose ? sizeof federation : FINGERPRINT_SIZE + 1,
-                   "%s", json_text(node, "federation"));
-    print_line("%s of %s (%s)",
+    print_line("%s of %s (%.*s)",
                strcmp(json_text(node, "role"), "hq") == 0 ? "headquarters" : "chapter",
-               json_text(node, "federation_name"), federation);
+               json_text(node, "federation_name"),
+               options->verbose ? 2 * HASH_SIZE : FINGERPRINT_SIZE,
+               json_text(node, "federation"));
     print_backup("last backup", json_object_get(node, "backup"));
-    print_heard(node);
     if (options->verbose)
         print_line("chapterd %s, sandbox: %s", json_text(node, "version"),
                    json_text(node, "sandbox"));
 }
 
-static void print_alarms(const struct options *options, const json_t *alarms, bool brief)
+/* Leave out the healthy chapters unless all fit.  Only a terminal leaves out problems too. */
+static enum exit_code print_overview(const struct options *options, const json_t *status)
 {
-    const size_t count = json_array_size(alarms);
-    const size_t shown = brief && count > ALARMS_BRIEF ? ALARMS_BRIEF : count;
-
-    for (size_t i = 0; i < shown; i++)
-        alarm_print(options, json_array_get(alarms, i));
-    if (shown < count)
-        printf("  ! and %zu more (-v lists them all)\n", count - shown);
-}
-
-/* Print the notices.  Consecutive notices with the same remedy share one remedy line. */
-static void print_notices(const struct options *options, const json_t *notices)
-{
-    for (size_t i = 0; i < json_array_size(notices); i++) {
-        const char *remedy = json_text(json_array_get(notices, i), "remedy");
-        char *here = report_remedy_here(options, remedy);
-
-        print_wrapped("  * ", json_text(json_array_get(notices, i), "text"));
-        if (here != NULL &&
-            strcmp(remedy, json_text(json_array_get(notices, i + 1), "remedy")) != 0)
-            print_wrapped("    see: ", here);
-        free(here);
-    }
-}
-
-/* Return whether the terminal is too short to show all rows at once. */
-static bool is_brief(const struct options *options, const json_t *feeds, const json_t *peers)
-{
-    const size_t height = terminal_height();
-
-    return !options->verbose && height != 0 &&
-           json_array_size(feeds) + json_array_size(peers) + LINES_AROUND > height;
-}
-
-static enum exit_code print_status(const struct options *options, const json_t *status)
-{
+    const json_t *node = json_object_get(status, "node");
     const json_t *feeds = json_object_get(status, "feeds");
-    const json_t *peers = json_object_get(status, "peers");
-    const bool brief = is_brief(options, feeds, peers);
-    enum exit_code code;
+    const bool cuts = terminal_height() > LINES_BELOW && !options->verbose;
+    const size_t last_line =
+        print_wrapped_lines() + (cuts ? terminal_height() : SCREEN_LINES) - LINES_BELOW;
+    json_auto_t *causes = json_array();
+    const size_t alarms = add_causes(options, causes, json_object_get(status, "alarms"), NULL);
+    size_t count = count_unwell(feeds);
 
-    if (options->form == OUTPUT_CSV) {
-        for (size_t i = 0; i < json_array_size(feeds); i++) /* scripts rely on the columns */
-            (void)json_object_del(json_array_get(feeds, i), "source");
-        return table_print_objects(options, feed_columns, COUNT_OF(feed_columns), feeds);
-    }
-    name_dissolved(feeds);
-    print_node(options, json_object_get(status, "node"));
-    print_alarms(options, json_object_get(status, "alarms"), brief);
-    print_notices(options, json_object_get(status, "notices"));
-    fputc('\n', stdout);
-    if ((code = print_listing(options, &feed_listing, feeds, brief)) != EXIT_OK)
-        return code;
-    fputc('\n', stdout);
-    if ((code = print_listing(options, &peer_listing, peers, brief)) != EXIT_OK)
-        return code;
-    if (!options->verbose)
-        return EXIT_OK;
-    fputc('\n', stdout);
-    print_counters(status);
-    return EXIT_OK;
+    print_verdict(options, node, feeds, alarms,
+                  add_causes(options, causes, json_object_get(status, "notices"), NULL));
+    print_causes(options, causes, cuts ? last_line : SIZE_MAX);
+    const size_t room =
+        last_line > print_wrapped_lines() ? last_line - print_wrapped_lines() : 0;
+
+    if (options->verbose || json_array_size(feeds) <= room)
+        count = SIZE_MAX;
+    else if (cuts && count > room)
+        count = room;
+    const enum exit_code code = print_chapters(options, feeds, count);
+
+    print_node(options, node);
+    return code;
+}
+
+/* An explanation that has a cause says the same as the alarm, so only one of them is shown. */
+static enum exit_code print_chapter(const struct options *options, const json_t *status,
+                                    const json_t *why)
+{
+    json_auto_t *causes = json_array();
+
+    if (json_text(why, "remedy")[0] == '\0')
+        (void)add_causes(options, causes, json_object_get(status, "alarms"),
+                         json_flag(why, "own") ? NULL : json_text(why, "chapter"));
+    if (json_array_size(causes) == 0)
+        explain_print(options, why);
+    else
+        print_line("%s, %s: needs attention", json_text(why, "chapter"),
+                   json_text(why, "name"));
+    print_causes(options, causes, SIZE_MAX);
+    return print_chapters(options, json_object_get(status, "feeds"), SIZE_MAX);
 }
 
 COMMAND(status, "status", "", "[CHAPTER] [-v]",
         "show whether this node is working and up to date", COMMAND_READS, WORDS(0, 1),
-        "Shows the state of this node and any alarms. Two tables follow. The first\n"
-        "shows how current this node's copy of each chapter's data is. The second shows\n"
-        "the connections to other nodes. Give a CHAPTER to see only that chapter.\n"
+        "Prints a verdict, then each problem with its remedy, and then the chapters.\n"
+        "Those that need attention come first. With a CHAPTER, explains its state.\n"
         "\n"
-        "  -v  explain the columns, and show more columns and the counters\n"
+        "  -v  list everything, with each copy's position and each connection\n"
         "\n"
         "Example:\n"
         "  chapterctl status\n");
@@ -507,17 +405,30 @@ static enum exit_code run_status(struct session *session, struct arguments argum
 {
     const struct options *options = session_options(session);
     json_auto_t *status = NULL;
+    json_auto_t *why = NULL;
     enum exit_code code;
 
     if (arguments.word_count == 1 && !arguments_code(options, arguments.words[0]))
         return EXIT_USAGE;
     if (arguments.word_count == 1)
         (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[0]));
+    if (arguments.word_count == 1 && options->form == OUTPUT_TEXT &&
+        (code = explain_request(session, arguments.args, &why)) != EXIT_OK)
+        return code;
     if ((code = session_request(session, "status", arguments.args, &status)) != EXIT_OK)
         return code;
-    if (options->form == OUTPUT_JSON)
+    const json_t *feeds = json_object_get(status, "feeds");
+
+    if (options->form == OUTPUT_CSV)
+        return table_print_objects(options, csv_columns, COUNT_OF(csv_columns), feeds);
+    if (options->form == OUTPUT_JSON) {
         print_json(stdout, status);
-    else
-        code = print_status(options, status);
+        return EXIT_OK;
+    }
+    code = why != NULL ? print_chapter(options, status, why) : print_overview(options, status);
+    if (code == EXIT_OK && options->verbose &&
+        (code = print_details(options, feed_columns, COUNT_OF(feed_columns), feeds)) == EXIT_OK)
+        code = print_details(options, peer_columns, COUNT_OF(peer_columns),
+                             json_object_get(status, "peers"));
     return code;
 }
