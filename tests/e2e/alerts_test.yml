@@ -25,7 +25,7 @@ tests:
           - exp_labels: {severity: warning, instance: fr, chapter: lu}
             exp_annotations:
               summary: "fr is missing changes from lu"
-              remedy: "chapterctl explain lu"
+              remedy: "chapterctl status lu"
   # One of two machines is switched off.  Another job's target is not ours to report.
   - interval: 1m
     input_series:

@@ -50,7 +50,7 @@ def test_after_a_dissolution():
         hand_over(f, lu)
 
         status = hq.ctl("status")[1]
-        check("1 dissolved" in status and "revoked" not in status, status)
+        check(status.count(" dissolved ") == 1 and "revoked" not in status, status)
         check("be" not in [peer["chapter"] for peer in hq.status()["peers"]], "be is no peer")
         check("HQ has dissolved be" in hq.ctl("explain", "be")[1], "explain says so")
         check(" of 3 feeds" in hq.ctl("check", check=False)[1], "check does not expect be")

@@ -109,6 +109,10 @@ def corrected_spreadsheet():
 def wait_for_state(node, state):
     wait_until(lambda: node.ask("status")["node"]["state"] == state, HEARD,
                "%s is %s" % (node.code, state))
+    f = node.federation
+    f.hurry_to(f.now() + 7)  # the verdict counts alarms and notices, some of which wait for 5 s
+    f.hurry_until(lambda: "out of date" not in node.ctl("status")[1].splitlines()[0], HEARD,
+                  node.code + " hears from all")
 
 
 def wait_for_transfers(node, count):
@@ -264,6 +268,7 @@ def test_tutorial():
             wait_until(lambda: all(peer["sent"] == peer["stored"] == peer["verified"]
                                    for peer in hq.ask("status")["peers"]),
                        MENDED, "fr confirms HQ's changes")
+            wait_until(lambda: "all is well" in hq.ctl("status")[1], HEARD, "HQ hears from fr")
 
 
 def test_recovery_guide():

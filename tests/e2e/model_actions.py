@@ -484,7 +484,7 @@ class Actions:
             return
         inherit = [HQ, HQ] * (code != HQ)
         settings = {"ends": self.random.choice(["12-31", "12-31", "06-30", None, *inherit])}
-        if not self.nodes[code].options:  # otherwise chapterd.conf has the grace period
+        if code not in self.w.grace_in_file:
             inherit = [HQ] * 4 * (settings["ends"] == HQ)
             settings["grace_days"] = self.random.choice([None, None, 0, 15, 45, *inherit])
         self.configure(code, **settings)

@@ -38,6 +38,21 @@ def equal(what, found, wanted, names=()):
         raise Difference("%s: %r, but the model has %r" % (what, found, wanted), names)
 
 
+def compare_alarms(w, *undecided):
+    """A node whose timer makes its backups has only the alarms and notices that the model
+    explains.  `undecided` are the codes of questions that its operator has not answered yet."""
+    for code in w.online():
+        w.f.nodes[code].ask("backup")
+        status = w.f.nodes[code].status()
+        own = [p.at[code] for p in w.model.people
+               if code in p.at and p.at[code].status == "active"]
+        expected = {*undecided, *["lapses-waiting"] * bool(w.model.overdue_at(code)),
+                    *["in-grace"] * (sum(map(w.model.expired, own)) > 5)}
+        equal("alarms and notices at " + code,
+              [x["text"] for x in status["alarms"] + status["notices"]
+               if x["code"] not in expected], [])
+
+
 def eventually(w, compare, *arguments):
     """Repeat a comparison until it succeeds, or report its last difference."""
     last = None

@@ -117,12 +117,26 @@ class History:
         self.loss.consider()
         if w.all_online():
             checks.eventually(w, checks.compare_total)
+            if not self.loss.happens:
+                checks.eventually(w, checks.compare_alarms, "erased-at-hq", "lapses-foreseen")
             for person in self.random.sample(self.actions.cast, 2):
                 checks.compare_membership_checks(w, person)
             if self.model.today < END and w.chance(0.2):
                 self.switch(self.random.choice(w.chapters()), on=False)
 
+    def answer_questions(self):
+        """Keep the members whom only HQ has erased.  Only a lost roll is beyond repair."""
+        for code in self.w.chapters():
+            node = self.w.f.nodes[code]
+            for member in list(rows(node.control, chapter=code)):
+                if member.get("hq_erased"):
+                    node.ctl("members", "edit", member["id"], "hq_erased=")
+        checks.eventually(self.w, checks.compare_alarms, *["roll-lost"] * bool(self.w.lost_rolls))
+
     def run(self):
+        self.w.configure(self.w.f.hq)
+        self.w.f.hq.stop()
+        self.w.f.hq.start()
         self.w.found_chapter("fr")
         self.w.found_chapter("lu", lapse_after_days=20)
         self.w.found_chapter("lyon")
@@ -149,6 +163,7 @@ class History:
         checks.compare_people(self.w, reader=HQ)
         for count in self.calendar.closed:
             checks.compare_closed_total(self.w, count)
+        self.answer_questions()
         self.w.f.agree()
         self.w.f.verify_all()
         self.w.f.check_logs(self.loss.log_events)

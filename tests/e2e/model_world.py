@@ -45,16 +45,24 @@ class World(contextlib.ExitStack):
         self.features = collections.defaultdict(set)  # by name
         self.names = itertools.product(FAMILY_NAMES, GIVEN_NAMES)
         self.apis = {}
+        self.grace_in_file = set()  # the offices whose chapterd.conf has the grace period
         self.results = {}  # what a lost disk must not change
         self.lost_rolls = set()  # (office, date), as an alarm has named them
+
+    def configure(self, node, lapse_after_days=None):
+        """Keep the file outside the node's directory, which a restore replaces."""
+        with open(node.dir + ".conf", "w") as file:
+            file.write("backups_copied = yes\n")
+            if lapse_after_days is not None:
+                file.write("lapse_after_days = %d\n" % lapse_after_days)
+        node.options = ["--config", file.name]
 
     def found_chapter(self, code, lapse_after_days=None):
         node = self.f.join(code, start=False)
         self.model.offices[code] = Office()
+        self.configure(node, lapse_after_days)
         if lapse_after_days is not None:
-            with open(node.dir + ".conf", "w") as file:
-                file.write("lapse_after_days = %d\n" % lapse_after_days)
-            node.options = ["--config", file.name]
+            self.grace_in_file.add(code)
             self.model.offices[code].grace_days = lapse_after_days
         node.start().wait_roster()
 

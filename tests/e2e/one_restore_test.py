@@ -40,6 +40,7 @@ def test_settings_and_revocations():
         fr.ctl("keys", "backup")
         fr.ctl("source", "set", write_list(f, ("Ida Graf", "2033-01-31")))
         before = settings(fr)
+        f.hurry_to(f.now() + 3)  # the withdrawal of the fields ends with a step of the horizon
         f.hq_has_all()
         f.hq.stop()
         f.pass_to("2031-06-22 12:00")

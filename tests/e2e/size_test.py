@@ -105,6 +105,15 @@ def see_edits(f):
     check(wants <= 0.1 * EDITS * CHAPTERS, "%d wants for %d edits" % (wants, EDITS))
 
 
+def see_one_screen(f):
+    f.hq.ctl("members", "year", "ends=12-31")  # as its notice suggests
+    for node in f.running()[:2]:
+        wait_until(lambda: node.ctl("status")[1].startswith(node.code + ": all is well\n"), HEARD,
+                   "the verdict of " + node.code)
+        lines = node.ctl("status")[1].splitlines()
+        check(len(lines) < 24 and max(map(len, lines)) <= 80, lines)
+
+
 def see_cost(f):
     nodes = f.running()
     costs = idle_minute(nodes)
@@ -152,6 +161,7 @@ def test_federation_at_size():
         f.verify_all()
         see_edits(f)
         see_cost(f)
+        see_one_screen(f)
         f.agree()
         if postgres.available():
             f.hq_has_all()

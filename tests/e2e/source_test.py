@@ -256,6 +256,7 @@ def test_the_schedule_and_what_hq_sees():
         hq_sees("fresh")
         source = feed_of(f.hq, "fr")["source"]
         check(source["every_seconds"] == 7200 and source["last_read"] > "2031-06-20T12:59", source)
+        f.hurry_to(f.now() + 4 * ROUND_S)  # an hour has passed, so HQ stores the last contacts
         turns = f.hq.counters()["turns"]
         f.hurry_to(f.now() + 4 * ROUND_S)
         check(f.hq.counters()["turns"] - turns < 3, "HQ writes in every round")

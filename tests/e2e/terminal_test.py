@@ -210,15 +210,14 @@ def test_a_small_screen_shows_what_matters():
         qc = f.join("qc", listen=False)
         all_current(f.hq)
         text = on_terminal(f.hq, "status", env={"NO_COLOR": "1"}, lines=14)
-        check("9 feeds: 9 current (-v lists them)" in text and "\nfr " not in text, text)
-        check("8 peers: 8 up (-v lists them)" in text, text)
+        check("9 nodes are current" in text and "\nfr " not in text, text)
         text = on_terminal(f.hq, "explain", "hq", env={"NO_COLOR": "1"}, lines=14)
         check("8 working connections (-v lists them)" in text and "\nfr " not in text, text)
         check("\nfr " in f.hq.ctl("explain", "hq")[1], "a pipe has all")
         for whole in (on_terminal(f.hq, "status", lines=40, env={"NO_COLOR": "1"}),
                       on_terminal(f.hq, "status", "-v", lines=14, env={"NO_COLOR": "1"}),
                       f.hq.ctl("status")[1]):
-            check("9 feeds: 9 current\n" in whole and "\nfr " in whole, whole)
+            check(whole.count(" current ") == 9 and "\nfr " in whole, whole)
         # HQ, the next in the ring, two more: who dials knows at once that a link is gone
         all_current(qc)
         gone = sorted(p["chapter"] for p in qc.status()["peers"])[1:3]
@@ -227,12 +226,12 @@ def test_a_small_screen_shows_what_matters():
             f.nodes[code].stop()
         wait_until(lambda: sorted(p["state"] for p in qc.status()["peers"])
                    == 2 * ["connecting"] + 2 * ["up"], 30, "two of qc's links are gone")
+        wait_until(lambda: "2 nodes out of date" in qc.ctl("status")[1], 90, "both are silent")
         text = on_terminal(qc, "status", env={"NO_COLOR": "1"}, lines=14)
-        check("4 peers: 2 connecting, 2 up (-v lists 2 more without problems)" in text, text)
-        check("\n%s   connecting" % gone[0] in text and "\nhq " not in text, text)
-        rows = qc.ctl("status")[1].split("PEER", 1)[1].splitlines()[1:3]
-        check([r.split()[:2] for r in rows] == [[code, "connecting"] for code in gone],
-              "trouble leads")
+        check("7 other nodes are current" in text and len(text.splitlines()) < 14, text)
+        check(text.count("unreachable") == 2 and "\nhq " not in text, text)
+        rows = qc.ctl("status")[1].split("LAST HEARD", 1)[1].splitlines()[1:3]
+        check(sorted(row.split()[0] for row in rows) == gone, "trouble leads")
 
 
 FRAME_END = "\x1b[J\x1b[?7h"
@@ -271,11 +270,11 @@ def test_watch():
         # it goes on while the daemon is away, in the same place
         terminal = Terminal(lu, "status", "-w1", env={"NO_COLOR": "1"})
         try:
-            terminal.read(30, frame_with("1 peer: 1 up"))
+            terminal.read(30, frame_with("lu: all is well"))
             lu.stop()
             terminal.read(30, frame_with("no answer from a daemon"))
             lu.start()
-            terminal.read(30, frame_with("node lu"))
+            terminal.read(30, frame_with("lu: "))
         finally:
             terminal.close()
         # a usage error ends it

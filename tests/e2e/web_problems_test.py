@@ -59,7 +59,8 @@ def test_every_code_has_a_text():
         known = re.findall(r'"([a-z-]+)": (?:_\(|\(count[,)]|\[)', read("client/web/page/" + files))
         check(len(codes) > 20, "the codes are found")
         check(set(codes) <= set(known), "%s lacks %s" % (files, set(codes) - set(known)))
-    rows = re.findall(r'{ "([^"]+)", \.level', read("daemon/control/diagnosis/alarm_code.c"))
+    rows = re.findall(r"(?m)^(\S+) \| (?:critical|warning|passing|notice)(?: or \w+)? \| .+ \| .",
+                      read("daemon/control/diagnosis/alarm_codes.txt"))
     check(sorted(rows) == sorted(set(re.findall(r'ALARM\(\s*"([^"]+)"', sources))),
           "each alarm has one row in the table of levels, and each row is used")
     check('"remedy"' not in read("daemon/control/diagnosis/alarms.c",

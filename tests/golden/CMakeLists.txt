@@ -6,6 +6,7 @@ chapterd_register_test(golden_cli golden /usr/bin/python3 ${CMAKE_CURRENT_SOURCE
 add_custom_target(update-golden
     COMMAND ${CMAKE_COMMAND} -E env ${test_environment} CHAPTERD_UPDATE_GOLDEN=1
         /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/golden_test.py
+    COMMAND ${CMAKE_COMMAND} -E env CHAPTERD_UPDATE_GOLDEN=1 sh ${CMAKE_CURRENT_SOURCE_DIR}/alarms_test.sh
     DEPENDS chapterd chapterctl USES_TERMINAL)
 file(GLOB golden_scripts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.sh)
 foreach(script IN LISTS golden_scripts)
