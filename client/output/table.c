@@ -474,11 +474,14 @@ enum exit_code table_print_objects(const struct options *options,
                                    const struct table_column *columns, size_t count,
                                    const json_t *array)
 {
-    CLEANUP(table_free) struct table *table = table_new_for(options, columns, count, array);
+    struct table *table = table_new_for(options, columns, count, array);
 
     for (size_t i = 0; i < json_array_size(array); i++)
         table_row_of(table, json_array_get(array, i));
-    return table_print(table);
+    const enum exit_code code = table_print(table);
+
+    table_free(&table);
+    return code;
 }
 
 static void print_member(struct table *table, const char *prefix, const char *key,

@@ -2,9 +2,7 @@
 /* download.c - Start chapterd-fetch, and wait for its result. */
 #include "client/source/download.h"
 
-#include <errno.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -20,28 +18,6 @@ static void close_file(const int *fd)
 {
     if (*fd >= 0)
         (void)close(*fd);
-}
-
-/* Run the program with these files.  Return false if it cannot be started. */
-static bool run_program(int input, int output, int list, int *out_status)
-{
-    posix_spawn_file_actions_t actions;
-    char path[PATH_MAX];
-    char *const arguments[] = { path, NULL };
-    bool started;
-    pid_t pid;
-
-    if (!install_paths_resolve(PROGRAM, path, sizeof path) ||
-        posix_spawn_file_actions_init(&actions) != 0)
-        return false;
-    started = posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO) == 0 &&
-              posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO) == 0 &&
-              posix_spawn_file_actions_adddup2(&actions, list, JOB_LIST_FD) == 0 &&
-              posix_spawn(&pid, path, &actions, NULL, arguments, environ) == 0;
-    (void)posix_spawn_file_actions_destroy(&actions);
-    while (started && waitpid(pid, out_status, 0) < 0 && errno == EINTR)
-        continue;
-    return started;
 }
 
 static const char *run_job(struct download *download, const struct session *session,
@@ -64,7 +40,8 @@ static const char *run_job(struct download *download, const struct session *sess
     if (input < 0 || output < 0 || temporary_open(&download->fd) != OK ||
         json_dumpfd(request, input, 0) != 0 || lseek(input, 0, SEEK_SET) != 0)
         return "cannot create a temporary file";
-    if (!run_program(input, output, download->fd, &status))
+    if (!install_paths_run((const char *[]){ PROGRAM, NULL },
+                           (int[]){ input, output, -1, [JOB_LIST_FD] = download->fd }, &status))
         return "cannot start chapterd-fetch, which is installed together with chapterctl";
     if (WIFSIGNALED(status) && WTERMSIG(status) == SIGALRM)
         return "the list did not arrive within the time limit";

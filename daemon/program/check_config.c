@@ -63,7 +63,8 @@ int command_check_config(int argc, char **argv)
         config.status = config_read(config.path, &config.settings, &config.wrong);
     }
     if (config.status == NOT_FOUND && config.path == path) {
-        command_note("%s does not exist, so the default settings apply.", path);
+        if (!json)
+            command_note("%s does not exist, so the default settings apply.", path);
         settings_init(&config.settings);
         config.status = OK;
     }

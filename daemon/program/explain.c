@@ -296,10 +296,10 @@ void explain_open(const char *dir, const char *listen, enum status status,
     explain_say(out_explanation, "%s: %s", dir, status_text(status));
     explain_advise(out_explanation, "check the disk and the directory: df -h %s; ls -la %s",
                    quoted, quoted);
+    if (status == NOT_FOUND && exists(dir, STORE_MARKER_NAME) && !exists(dir, "db"))
+        status = STORE_DAMAGED;
     if (status == LOCKED) {
         explain_locked(dir, out_explanation);
-    } else if (status == NOT_FOUND && exists(dir, STORE_MARKER_NAME) && !exists(dir, "db")) {
-        explain_broken(dir, quoted, status, out_explanation);
     } else if (status == NOT_FOUND) {
         explain_absent(dir, quoted, out_explanation);
     } else if (status == DENIED && full_look(dir) == FULL_READ_ONLY) {
