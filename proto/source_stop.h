@@ -22,7 +22,9 @@
       "chapterctl source run   (after you have checked the link or the file)")                 \
     X(STOP_NOT_A_LIST, "not-a-list",                                                           \
       "the source returned a login page or something else that is not a list",                 \
-      "chapterctl source set URL   (with a link that downloads the file itself)")              \
+      "chapterctl source run   (after you have shared the file itself at that link. For a "    \
+      "new "                                                                                   \
+      "link, use source set with all the options that source show lists.)")                    \
     X(STOP_EMPTY, "empty", "the list has no usable row",                                       \
       "chapterctl source run   (after you have restored the list)")                            \
     X(STOP_OLDER, "older", "the list is dated earlier than the last one",                      \

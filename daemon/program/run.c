@@ -223,7 +223,8 @@ static const char *setting_in_force(const char *name)
                                             : settings_text(&the_run.settings, name);
 }
 
-static bool would_start(const struct node *node, const char **out_text, const char **out_remedy)
+static bool would_start(const struct node *node, bool thorough, const char **out_text,
+                        const char **out_remedy)
 {
     static struct explanation explanation;
     struct config_file config = { .path = the_run.source.file };
@@ -231,7 +232,7 @@ static bool would_start(const struct node *node, const char **out_text, const ch
     config.status = read_settings(&the_run.source, SLICE_NONE, &config.settings, &config.wrong);
     *out_text = explanation.what;
     *out_remedy = explanation.remedy;
-    return start_check(the_run.dir, &config, node, &explanation);
+    return start_check(the_run.dir, &config, node, thorough, &explanation);
 }
 
 /* --- the daemon --------------------------------------------------------------------------- */
@@ -350,11 +351,12 @@ static int turn_until_stopped(struct run *run, struct node *node)
         log_event(LOG_WARNING, "event=versions_not_stored");
     store_abort(&node->turn->txn);
     if (store_end_log(node->turn->store) != OK) {
-        log_event(LOG_ERROR,
-                  "event=log_left remedy=\"do not delete %s/db/" STORE_REDO_NAME
-                  ", because it holds changes that could not be written to the database. Free "
-                  "some disk space, then start and stop chapterd again.\"",
-                  node->self->dir);
+        log_event(
+            LOG_ERROR,
+            "event=log_left remedy=\"do not delete %s/db/" STORE_REDO_NAME
+            ", because it holds changes that could not be written to the database. Free "
+            "some disk space or run chapterctl doctor, then start and stop chapterd again.\"",
+            node->self->dir);
         return COMMAND_FAILED;
     }
     merge_deferred(node);

@@ -77,7 +77,7 @@ static bool check_settings(const struct config_file *config, struct explanation 
 }
 
 bool start_check(const char *dir, const struct config_file *config, const struct node *node,
-                 struct explanation *out)
+                 bool thorough, struct explanation *out)
 {
     CLEANUP(identity_wipe) struct identity identity = { 0 };
     struct membership membership = { .listen = "" };
@@ -89,13 +89,15 @@ bool start_check(const char *dir, const struct config_file *config, const struct
 
     if (status == OK && geteuid() != 0 && place_look(dir, "db", path) == PLACE_FOREIGN)
         status = DENIED;
+    if (!thorough && (status == NO_MEMORY || (status == OK && config->status == OK)))
+        return true; /* a lack of memory or descriptors says nothing about the files */
     if (status == OK && node != NULL)
-        status = store_check_file(node->turn->store);
+        status = thorough ? store_check_file(node->turn->store) : OK;
     else if (status == OK && (status = membership_load(dir, &membership)) == OK)
         status = live_copy_preview(dir);
-    if (node != NULL && status != OK && status != DENIED) {
-        explain_say(out, "%s in %s is %s", keys != OK ? "a key file" : "the database", dir,
-                    status == NOT_FOUND ? "missing" : "damaged");
+    if (node != NULL && status != OK && status != DENIED && status != NO_MEMORY) {
+        explain_say(out, "%s in %s/%s is %s", keys != OK ? "a key file" : "the database", dir,
+                    keys != OK ? "keys" : "db", status == NOT_FOUND ? "missing" : "damaged");
         explain_advise(out, FULL_RESCUE_REMEDY);
         return false;
     }
@@ -125,7 +127,7 @@ static const char *examine(const char *dir, const struct config_file *config,
     }
     store_only_examine();
     /* Look again afterward, because a daemon that has just started makes the checks fail. */
-    const bool starts = directory_holder(dir) == 0 && start_check(dir, config, NULL, out);
+    const bool starts = directory_holder(dir) == 0 && start_check(dir, config, NULL, true, out);
     const long pid = directory_holder(dir);
 
     if (pid == 0 && !starts)

@@ -11,9 +11,10 @@
 
 struct node;
 
-/* Return false and explain why, if a start would fail.  `node` is the running node or NULL. */
+/* Return false and explain why, if a start would fail.  `node` is the running node or NULL.
+ * Unless the check is thorough, it leaves out the pages of the database and the ports. */
 bool start_check(const char *dir, const struct config_file *config, const struct node *node,
-                 struct explanation *out);
+                 bool thorough, struct explanation *out);
 /* Print the errors in the settings and the result of the checks as JSON. */
 bool start_check_print(const char *dir, const struct config_file *config);
 

@@ -14,7 +14,6 @@
 #include "daemon/turn/turn.h"
 
 #define STORE_EVERY_S 3600
-#define PAUSE_MS 90000 /* so that chapters that return together share a write */
 
 uint64_t last_contact_s(const struct node *node, const struct node_feed *feed)
 {
@@ -41,18 +40,13 @@ static uint64_t value_to_store(const struct node_feed *feed, uint64_t now_s)
     return feed->contact_stored != 0 ? feed->contact_stored : 2 * now_s;
 }
 
-static bool is_due(const struct node *node, const struct node_feed *feed, uint64_t now_s,
-                   int64_t now_ms)
+static bool is_due(const struct node_feed *feed, uint64_t now_s, int64_t now_ms)
 {
     const int64_t change = (int64_t)(value_to_store(feed, now_s) - feed->contact_stored);
+    const bool is_first = feed->contact_stored % 2 == 0 && feed->replica.beat.boot != 0;
 
-    if (feed->replica.own || change == 0)
-        return false;
-    if (feed->contact_stored == 0 ||
-        (feed->contact_stored % 2 == 0 && feed->replica.beat.boot != 0))
-        return true; /* a new chapter, or its first heartbeat */
-    return now_ms >= node->feeds->contacts_due_ms &&
-           (llabs(change) / 2 >= STORE_EVERY_S ||
+    return !feed->replica.own && change != 0 &&
+           (is_first || llabs(change) / 2 >= STORE_EVERY_S ||
             now_ms - feed->contact_ms >= STORE_EVERY_S * 1000);
 }
 
@@ -70,11 +64,10 @@ void last_contact_turn(struct node *node, bool is_stopping)
         /* Fix the time now, because the monotonic clock stands still while a laptop sleeps. */
         feed->contact_s = last_contact_s(node, feed);
         feed->contact_ms = freshness_heard_ms(&feed->replica);
-        due |= is_due(node, feed, now_s, now_ms);
+        due |= is_due(feed, now_s, now_ms);
     }
     if (!due || full_effect(node) != NULL || turn_write(node) == NULL)
         return;
-    node->feeds->contacts_due_ms = now_ms + PAUSE_MS;
     for (size_t i = 0; i < node->feeds->replica.feed_count && !node->turn->failed; i++) {
         struct node_feed *feed = node->feeds->list[i];
         char name[META_NAME_SIZE];

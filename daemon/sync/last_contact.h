@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* last_contact.h - Remember when each other node was last heard from, across restarts.
  *
- * node_turn() stores the times at a first contact and once an hour, and the daemon stores
+ * node_turn() stores the times when one of them is an hour out of date, and the daemon stores
  * them when it stops.  After a crash, they can therefore be an hour too early. */
 #ifndef CHAPTERD_SYNC_LAST_CONTACT_H
 #define CHAPTERD_SYNC_LAST_CONTACT_H

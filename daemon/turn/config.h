@@ -68,8 +68,9 @@ struct node_config {
     const char *sandbox;         /* description of the active sandbox; NULL: none */
     settings_function *settings; /* NULL if there is no configuration file */
     const bool *backups_copied;  /* the setting, which a reload can change; NULL: no */
-    /* Return false, with the cause and the remedy, if a restart would fail. May be NULL. */
-    bool (*would_start)(const struct node *node, const char **out_text,
+    /* Return false, with the cause and the remedy, if a restart would fail. Only a thorough
+     * check reads the database and tries the ports. May be NULL. */
+    bool (*would_start)(const struct node *node, bool thorough, const char **out_text,
                         const char **out_remedy);
     /* Return a setting's current value as text, or the file's path for "config_file". May be
      * NULL. */

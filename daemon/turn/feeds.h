@@ -70,7 +70,6 @@ struct feeds {
     struct replica replica;
     uint32_t own; /* index of this node's feed */
     struct hq_beats hq_beats;
-    int64_t contacts_due_ms; /* the earliest time to store the last contacts again */
 };
 
 static inline struct node_feed *feeds_own(const struct node *node)

@@ -118,16 +118,19 @@ class History:
         if w.all_online():
             checks.eventually(w, checks.compare_total)
             if not self.loss.happens:
-                checks.eventually(w, checks.compare_alarms, "erased-at-hq", "lapses-foreseen")
+                checks.eventually(w, checks.compare_alarms, "erased-at-hq", "lapses-foreseen",
+                                  "year-suggested")
             for person in self.random.sample(self.actions.cast, 2):
                 checks.compare_membership_checks(w, person)
             if self.model.today < END and w.chance(0.2):
                 self.switch(self.random.choice(w.chapters()), on=False)
 
     def answer_questions(self):
-        """Keep the members whom only HQ has erased.  Only a lost roll is beyond repair."""
-        for code in self.w.chapters():
+        """Decline a year, and keep those whom only HQ erased.  A lost roll has no remedy."""
+        for code in self.w.online():
             node = self.w.f.nodes[code]
+            if restores.alarm(node, "year-suggested"):
+                node.ctl("members", "year", "ends=none")
             for member in list(rows(node.control, chapter=code)):
                 if member.get("hq_erased"):
                     node.ctl("members", "edit", member["id"], "hq_erased=")

@@ -2,6 +2,7 @@
 """Break ordinary things.  The first screen of status or doctor must name the cause, and the
 remedy must work as it is printed."""
 
+import contextlib
 import json
 import os
 import re
@@ -11,7 +12,7 @@ import socket
 import subprocess
 
 from dated import DAY_S, Dated
-from federation import BIN, HEARD, Federation, check, main, wait_until
+from federation import BIN, HEARD, Failed, Federation, check, main, wait_until
 from metrics_test import MONITORING, promtool
 from terminal_test import on_terminal
 
@@ -35,8 +36,9 @@ def shell(command):
 
 
 def becomes_well(node):
-    wait_until(lambda: node.ctl("status")[1].startswith(node.code + ": all is well\n"), HEARD,
-               node.code + " is well")
+    with contextlib.suppress(Failed):
+        wait_until(lambda: "all is well" in node.ctl("status")[1], HEARD, "")
+    shows(node, "status", "^%s: all is well" % node.code)
 
 
 def configure(node, text):
@@ -126,6 +128,7 @@ def test_files_deleted_under_a_daemon():
 
         fr.add(name="Di", phone="0456")
         os.remove(fr.dir + "/keys/curve")
+        check("cannot-restart" in codes(fr), "status is silent about the key")
         rescue(f, fr, "doctor", "a key file in .* is missing")
         phones = {x["name"]: x.get("phone") for x in fr.json("export")}
         check(phones == {"Ann": "0123", "Di": "0456"}, phones)
@@ -180,8 +183,12 @@ def test_a_silent_chapter():
         shows(hq, "status lu", "^lu, .*: unreachable .*2031-12-21.* for 30 days")
         code, text, _ = hq.ctl("check", check=False)
         check(code == 1 and "lu (30 days)" in text, text)
+        check("out of date: lu" in hq.ctl("counts", "lu")[2], "counts says nothing")
         lu.start()
         becomes_well(hq)
+        hq.kill()
+        lu.kill()
+        check("2032-01-20" in feed(hq.start(), "lu")["head_time"], "a crash forgets the return")
 
         fr.stop()
         hq.stop()
@@ -191,12 +198,23 @@ def test_a_silent_chapter():
         check(figures["silence"] // DAY_S == 3, figures)
 
 
+def test_a_restarted_hq_that_nobody_reaches():
+    with Dated(begins="2025-01-10 12:00") as f:
+        fr = f.join("fr", listen=False)
+        becomes_well(f.hq)
+        fr.stop()
+        f.hq.stop()
+        code, text, _ = f.hq.start().ctl("check", check=False)  # which runs on the real date
+        check(code == 2 and "no chapter has been connected" in text, text)
+
+
 def test_each_cause_once():
     with Dated() as f:
         fr = f.join("fr", listen=False)
         becomes_well(fr)
         f.hq.stop()
         fr.add(name="Ann")
+        ids = [fr.add(name=name)["id"] for name in ("Al", "Bo", "Cy", "Di")]
         shows(fr, "status hq", "^hq, [^(]*: unreachable ")
         f.hurry_to(f.now() + 100)
         check(codes(fr) == ["hq-offline"], codes(fr))
@@ -205,8 +223,17 @@ def test_each_cause_once():
         f.hurry_to(f.now() + 40)
         becomes_well(fr)
 
+        f.hq.ctl("chapters", "edit", "fr", "--records-max", "5")
+        wait_until(lambda: codes(fr) == ["limit-reached"], HEARD, "the limit")
+        f.hq.ctl(*shows(fr, "status", "size limit.*at hq: chapterctl (.*?) N")[1].split(), "99")
+        becomes_well(fr)
+
         f.hq.ctl("chapters", "suspend", "fr")
         wait_until(lambda: codes(fr) == ["suspended"], HEARD, "the suspension")
+        for member in ids:
+            fr.ask("members.erase", id=member)
+        listed = [sum(x in fr.ctl("status", *v)[1] for x in ids) for v in ((), ("-v",))]
+        check(listed == [3, 4], listed)
         shell(shows(f.hq, "status fr", ": suspended .*next: (chapterctl .*? resume fr)")[1])
         f.hurry_to(f.now() + 40)
         becomes_well(fr)
@@ -230,4 +257,5 @@ def test_backup_reminders_end():
 
 if __name__ == "__main__":
     main(test_a_daemon_that_does_not_answer, test_files_deleted_under_a_daemon,
-         test_a_silent_chapter, test_each_cause_once, test_backup_reminders_end)
+         test_a_silent_chapter, test_a_restarted_hq_that_nobody_reaches, test_each_cause_once,
+         test_backup_reminders_end)

@@ -223,16 +223,26 @@ static enum exit_code run_members_count(struct session *session, struct argument
                            "month or class, and neither --at nor --trend");
         return EXIT_USAGE;
     }
-    json_auto_t *node = chapter == NULL ? session_look_up(session, "status", NULL, NULL) : NULL;
+    json_auto_t *status = session_look_up(session, "status", "chapter", chapter);
+    const json_t *feeds = json_object_get(status, "feeds");
+    const bool is_hq = strcmp(json_text(json_object_get(status, "node"), "role"), "hq") == 0;
+    char stale[256] = "";
 
-    if (node != NULL && strcmp(json_text(json_object_get(node, "node"), "role"), "hq") != 0)
+    for (size_t i = 0; i < json_array_size(feeds); i++)
+        if (strcmp(json_text(json_array_get(feeds, i), "state"), "stale") == 0)
+            text_add_item(stale, sizeof stale, ", ",
+                          json_text(json_array_get(feeds, i), "chapter"));
+    if (status != NULL && chapter == NULL && !is_hq)
         report_warning(options, "this counts only this chapter. HQ can count all by class.");
+    else if (stale[0] != '\0')
+        report_notice(options, "The figures of these chapters may be out of date: %s", stale);
     if (strcmp(by, "chapter") == 0)
         (void)json_object_set_new(groups, chapter, json_integer(0));
     (void)json_object_del(arguments.args, "by");
     (void)json_object_set_new(arguments.args, "status", json_string("active"));
     code = by_class ? count_classes(session, arguments.args, groups)
                     : count_pages(session, arguments.args, by, groups);
-    return code == EXIT_OK ? print_groups(options, table_title_by(by), chapter == NULL, groups)
-                           : code;
+    return code == EXIT_OK
+               ? print_groups(options, table_title_by(by), chapter == NULL && is_hq, groups)
+               : code;
 }

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "client/base/time.h"
 #include "client/commands/command.h"
@@ -131,10 +132,11 @@ static void look_at_hq(struct check *check, const json_t *node)
 }
 
 /* Check how long a chapter has been disconnected from HQ, or HQ from all chapters. */
-static void look_silence(struct check *check, const json_t *node, const json_t *peers)
+static void look_silence(struct check *check, const json_t *node, const json_t *peers,
+                         const json_t *feeds)
 {
     const bool is_hq = strcmp(json_text(node, "role"), "hq") == 0;
-    json_int_t seconds = json_array_size(peers) == 0 && is_hq ? 0 : -1;
+    json_int_t seconds = -1;
     char span[SPAN_TEXT_SIZE];
     char text[128];
     enum state state;
@@ -151,8 +153,20 @@ static void look_silence(struct check *check, const json_t *node, const json_t *
         else if (json_is_integer(seen) && (seconds < 0 || json_integer_value(seen) < seconds))
             seconds = json_integer_value(seen);
     }
+    /* A restarted HQ has no peers until one connects. */
+    for (size_t i = 0; is_hq && json_array_size(peers) == 0 && i < json_array_size(feeds);
+         i++) {
+        const json_t *feed = json_array_get(feeds, i);
+        int64_t since;
+
+        if (json_text(feed, "hold_reason")[0] == '\0' &&
+            json_text(feed, "silent_since")[0] != '\0' &&
+            time_parse(json_text(feed, "head_time"), 0, &since) &&
+            (seconds < 0 || time(NULL) - since < seconds))
+            seconds = time(NULL) - since;
+    }
     if (seconds < 0)
-        seconds = json_count(node, "uptime_seconds");
+        seconds = is_hq && json_array_size(peers) == 0 ? 0 : json_count(node, "uptime_seconds");
     if ((state = measure_delay(check, "silence", seconds)) == STATE_OK)
         return;
     time_format_span(seconds, span);
@@ -244,11 +258,15 @@ static void look(struct check *check, const json_t *status)
     const json_t *counters = json_object_get(status, "counters");
     const size_t current = count_in_state(feeds, "current");
     const size_t open = json_array_size(feeds) - count_in_state(feeds, "revoked");
+    size_t heard = 0; /* those that `status` shows as current */
     char text[128];
 
+    for (size_t i = 0; i < json_array_size(feeds); i++)
+        heard += strcmp(json_text(json_array_get(feeds, i), "state"), "current") == 0 &&
+                 json_text(json_array_get(feeds, i), "silent_since")[0] == '\0';
     look_behind(check, feeds);
     look_at_hq(check, node);
-    look_silence(check, node, json_object_get(status, "peers"));
+    look_silence(check, node, json_object_get(status, "peers"), feeds);
     look_alarms(check, json_object_get(status, "alarms"));
     look_notices(check, json_object_get(status, "notices"));
     look_node(check, node, feeds);
@@ -257,8 +275,8 @@ static void look(struct check *check, const json_t *status)
     measure(check, "store", json_count(counters, "store_used_bytes"), "B");
     (void)snprintf(text, sizeof text, "%s is %s, %zu of %zu %s %s current",
                    json_text(node, "chapter"), json_text_or(node, "state_detail", "state"),
-                   current, open, words_plural(open, "feed", "feeds"),
-                   words_plural(current, "is", "are"));
+                   heard, open, words_plural(open, "feed", "feeds"),
+                   words_plural(heard, "is", "are"));
     find(check, STATE_OK, text, "");
     look_backup(check, json_object_get(node, "backup"));
 }

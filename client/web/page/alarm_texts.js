@@ -31,6 +31,8 @@ const connection = {
 
 /* Somebody must act soon, or data or figures may be wrong. */
 const urgent = {
+    "cannot-restart": _("This installation would not start again. Do not switch this computer off, and tell your administrator now."),
+    "limit-reached": _("You cannot add members, because the size limit set by headquarters has been reached. Ask headquarters to raise it."),
     "store-nearly-full": _("The database is nearly full. Your changes are still being saved. Ask your administrator to enlarge it."),
     "clock": _("The date on this computer or another one may be wrong. You can keep working, but expiry and counts may be affected. Ask your administrator to check the clocks."),
     "hq-frozen": _("The data from headquarters is inconsistent and is no longer updated here. Your own data is safe. Tell headquarters."),

@@ -22,6 +22,7 @@
 #include "daemon/hq/token_use.h"
 #include "daemon/members/lapse.h"
 #include "daemon/own/tiers.h"
+#include "daemon/own/write.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/today.h"
@@ -45,6 +46,7 @@
 #include <string.h>
 
 #define STORE_FULL_PERCENT 85 /* a small store is full at 87.5 % (io/store/space.c) */
+#define MEMBER_BYTES 256      /* what a new member usually needs in one tier */
 #define HQ_AWAY_TOLD_MS 5000  /* longer than a restart of HQ takes */
 
 static struct alarm_code of_chapter(const struct node *node, const char *chapter,
@@ -229,6 +231,40 @@ static void about_days(struct node *node, struct listing *alarms)
                   "%s cannot publish its member count for a count date because it has reached "
                   "the size limit set by HQ",
                   node->self->code);
+}
+
+/* The other alarms about the limit say more, so they replace this one. */
+static void about_limit(struct node *node, struct listing *alarms)
+{
+    struct finding late = { .cause = CAUSE_NONE };
+    char remedy[CONTROL_TEXT_SIZE];
+    struct write_usage room;
+
+    if (node->day_start->no_room || node->signing->recovering ||
+        standing_of(node) != STANDING_ENROLLED ||
+        (at_hq_find(node, &late) && late.cause == CAUSE_OVER_LIMIT) ||
+        write_usage(node, &room) != OK)
+        return;
+    room = write_room(node, &room);
+    (void)snprintf(remedy, sizeof remedy, "at hq: chapterctl chapters edit %s %s",
+                   node->self->code,
+                   room.records == 0 ? "--records-max N" : "--bytes-max SIZE");
+    if (room.records == 0 || room.bytes[TIER_FEDERATION] < MEMBER_BYTES ||
+        room.bytes[TIER_HQ] < MEMBER_BYTES)
+        alarm_add(alarms, ALARM("limit-reached"), remedy,
+                  "%s has reached the size limit set by HQ, and cannot add members",
+                  node->self->code);
+}
+
+static void about_restart(const struct node *node, struct listing *alarms)
+{
+    const char *text;
+    const char *remedy;
+
+    if (node->self->config.would_start != NULL && full_effect(node) == NULL &&
+        !node->self->config.would_start(node, false, &text, &remedy))
+        alarm_add(alarms, ALARM("cannot-restart"), remedy,
+                  "the daemon would not start again: %s", text);
 }
 
 static void about_compaction(const struct node *node, struct listing *alarms)
@@ -506,6 +542,8 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
     about_days(request->node, &alarms);
     audit_report_add_alarms(request->node, AUDIT_SHOW_ALL, &alarms);
     about_store(node, &alarms);
+    about_restart(node, &alarms);
+    about_limit(request->node, &alarms);
     backups_add_alarms(request->node, &alarms);
     sources_add_alarms(request->node, &alarms);
     applications_add_alarms(node, &alarms);

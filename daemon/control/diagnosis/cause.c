@@ -17,6 +17,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/date.h"
 #include "proto/base/words.h"
 
 #include <string.h>
@@ -349,6 +350,7 @@ static bool by_start(const struct subject *subject, struct finding *out)
     char most[SPAN_SIZE];
 
     if (subject->heard_ms != 0 || up_ms > BEAT_QUIET_MS ||
+        in_sync_silence_ms(subject->node, subject->feed) > DATE_SECONDS * 1000 ||
         (subject->direct.lost_ms != 0 && subject->now_ms - subject->direct.lost_ms > 2000))
         return false;
     finding_remedy(out, "chapterctl wait --chapter %s", subject->code);

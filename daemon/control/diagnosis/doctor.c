@@ -18,6 +18,7 @@
 #include "daemon/sync/reach_probe.h"
 #include "daemon/turn/backup.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/full.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -80,7 +81,7 @@ static void look_start(struct diagnosis *diagnosis)
 
     if (node->self->config.would_start == NULL)
         return;
-    if (node->self->config.would_start(node, &text, &remedy))
+    if (node->self->config.would_start(node, true, &text, &remedy))
         tell(diagnosis, "start", "", "the daemon would start again with what is on the disk");
     else
         tell(diagnosis, "start", remedy, "the daemon would not start again: %s", text);
@@ -171,7 +172,14 @@ static void look_room(struct diagnosis *diagnosis)
     const uint64_t larger = size < STORE_SIZE_MAX / 2 ? 2 * size : STORE_SIZE_MAX;
     char remedy[PATH_MAX + 128];
 
-    look_disk(diagnosis, used);
+    const enum full_cause cause = full_worst_cause(node);
+
+    /* The other causes have findings of their own. */
+    if (full_effect(node) != NULL && cause != FULL_DISK && cause != FULL_STORE &&
+        cause != FULL_DELETED)
+        tell(diagnosis, "room", full_remedy(cause), "%s", full_text(cause));
+    else
+        look_disk(diagnosis, used);
     if (used < size / 100 * STORE_FULL_PERCENT)
         return;
     if (size < STORE_SIZE_MAX)
