@@ -10,7 +10,7 @@ if(CMAKE_C_FLAGS MATCHES "sanitize|coverage")
     set(slowness 4)
 endif()
 set(test_environment LC_ALL=C.UTF-8 PYTHONDONTWRITEBYTECODE=1
-    CHAPTERD_BIN=${PROJECT_BINARY_DIR}/bin CHAPTERD_TEST_SLOWNESS=${slowness}
+    CHAPTERD_BIN=${PROJECT_BINARY_DIR}/bin JOURNAL_STREAM= CHAPTERD_TEST_SLOWNESS=${slowness}
     http_proxy= https_proxy= HTTPS_PROXY= all_proxy= ALL_PROXY= no_proxy= NO_PROXY=)
 
 include(schedule.cmake)

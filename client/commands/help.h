@@ -8,7 +8,7 @@
 
 #include "client/base/options.h"
 
-/* Print help for the command or noun that starts at argv[0], or the overview if argc is 0. 
+/* Print help for the command or noun that starts at argv[0], or the overview if argc is 0.
  * If there is no such command, report an error and return EXIT_USAGE. */
 enum exit_code help_print(const struct options *options, int argc, char **argv);
 

@@ -205,8 +205,12 @@ static enum exit_code report_unreachable(const struct session *session, const ch
 {
     const struct options *options = &session->options;
     const char *path = chapterd_socket(session->client);
-    json_auto_t *found =
-        options->silent || options->listener != NULL ? NULL : offline_examine(path, NULL);
+    /* A service's sandbox would make the directory look read-only. */
+    const char *journal = getenv("JOURNAL_STREAM");
+    const bool is_service = journal != NULL && journal[0] != '\0' && isatty(STDERR_FILENO) != 1;
+    json_auto_t *found = options->silent || is_service || options->listener != NULL
+                             ? NULL
+                             : offline_examine(path, NULL);
 
     if (found != NULL && strcmp(json_text(found, "state"), "unknown") != 0)
         report_error(options, json_text(found, "remedy"),

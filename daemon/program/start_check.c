@@ -11,7 +11,6 @@
 
 #include "daemon/io/directory.h"
 #include "daemon/io/file.h"
-#include "daemon/io/place.h"
 #include "daemon/program/live_copy.h"
 #include "daemon/program/membership.h"
 #include "daemon/program/service.h"
@@ -62,6 +61,20 @@ static enum status check_ports(const char *listen, const char *held)
     return status;
 }
 
+static enum status check_access(const char *dir)
+{
+    static const char *const names[] = {
+        ".", "lock", "db", "db/data.mdb", "db/lock.mdb", ("db/" STORE_REDO_NAME)
+    };
+    char path[PATH_MAX];
+
+    for (size_t i = 0; i < COUNT_OF(names); i++)
+        if (file_path(path, dir, names[i]) == OK && access(path, R_OK | W_OK) != 0 &&
+            status_of_errno(errno) == DENIED)
+            return DENIED;
+    return OK;
+}
+
 static bool check_settings(const struct config_file *config, struct explanation *out)
 {
     const struct settings_error *first = &config->wrong.list[0];
@@ -84,11 +97,8 @@ bool start_check(const char *dir, const struct config_file *config, const struct
     const char *held = node != NULL ? node->self->listen : "";
     const char *listen = config->settings.listen_text;
     const enum status keys = identity_load(dir, &identity);
-    enum status status = keys;
-    char path[PATH_MAX];
+    enum status status = keys == OK ? check_access(dir) : keys;
 
-    if (status == OK && geteuid() != 0 && place_look(dir, "db", path) == PLACE_FOREIGN)
-        status = DENIED;
     if (!thorough && (status == NO_MEMORY || (status == OK && config->status == OK)))
         return true; /* a lack of memory or descriptors says nothing about the files */
     if (status == OK && node != NULL)

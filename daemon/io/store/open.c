@@ -232,12 +232,7 @@ bool store_is_gone(const struct store *store)
 
 enum status store_check_file(const struct store *store)
 {
-    char path[PATH_MAX];
-    const int error = find_data_file(store, path);
-
-    if (error != 0 || access(path, R_OK | W_OK) != 0)
-        return status_of_lmdb(error != 0 ? error : errno);
-    return check_pages(store->watch_fd);
+    return store_is_gone(store) ? NOT_FOUND : check_pages(store->watch_fd);
 }
 
 /* Check whether about half of the descriptors are in use, given that the lowest free number is
