@@ -302,7 +302,7 @@ bool arguments_parse(const struct options *options, int argc, char **argv,
     }
     if (code != NULL)
         argv[1 + count++] = code;
-    if (ok && count == words_max + 1 && code_valid(slice_of_text(argv[count])) &&
+    if (ok && count - 1 == words_max && code_valid(slice_of_text(argv[count])) &&
         arguments_rule(rules, rule_count, chapter.name) != NULL &&
         json_object_get(args, chapter.key) == NULL)
         ok = put_value(args, &chapter, json_string(argv[count--]));
