@@ -4,6 +4,7 @@
 
 import os
 import shutil
+import time
 
 from clocks import clock_prefix, set_clock
 from dated import Dated
@@ -283,6 +284,7 @@ def test_behind():
         fr, lu = f.join("fr"), f.join("lu", listen=False)
         settled(f)
         lu.stop()
+        stopped = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
         first = fr.add(name="First")["id"]
         for _ in range(3):
             check(all(r["ok"] for r in fr.apply([{"op": "put", "fields": {"name": "M"}}] * 10000)),
@@ -302,7 +304,7 @@ def test_behind():
             result = wait_until(fetches, 30, "lu is behind and fetches", 0.001)
         check("changes behind fr" in result["text"], result)
         # A peer's claim starts the fetch, but only a heartbeat or HQ proves "behind" (R15.7).
-        states = ("behind", "stale") if result["heard_seconds"] is None else ("behind",)
+        states = ("behind", "stale") if (result["head"]["time"] or "") <= stopped else ("behind",)
         check(result["state"] in states and result["behind_changes"] > 0, result)
         check(result["remedy"] == "chapterctl wait --chapter fr", result)
         becomes(lu, "fr", "none", 60)
