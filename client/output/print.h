@@ -27,7 +27,7 @@ void print_line(const char *format, ...) __attribute__((format(printf, 1, 2)));
  * are indented by the width of the prefix.  If stdout is not a terminal, print a single
  * line. */
 void print_wrapped(const char *first, const char *text);
-/* Count the lines of wrapped text so far, to tell how much of the screen is left. */
+/* Return the number of wrapped lines printed, which tells how much of the screen is left. */
 size_t print_wrapped_lines(void);
 /* Like print_wrapped(), but for standard error. */
 void print_wrapped_error(const char *first, const char *text);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* start_check.c - Check the settings, keys, database and ports, in the order of a start. */
+/* start_check.c - Check the settings, keys, database and ports. */
 #include "daemon/program/start_check.h"
 
 #include <errno.h>

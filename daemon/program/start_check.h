@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* start_check.h - Find out whether a daemon would start with what is on the disk.
  *
- * The running daemon does this for "doctor".  If none answers, chapterctl runs `chapterd
- * check-config --json`.  The checks change no data, and do not disturb a starting daemon. */
+ * The running daemon does this for "doctor" and "status".  If none answers, chapterctl runs
+ * `chapterd check-config --json`, which changes no data and does not disturb a start. */
 #ifndef CHAPTERD_PROGRAM_START_CHECK_H
 #define CHAPTERD_PROGRAM_START_CHECK_H
 
