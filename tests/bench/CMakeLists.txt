@@ -4,6 +4,11 @@ add_executable(limit limit.c limit_store.c limit_write.c limit_receive.c)
 target_link_libraries(limit PRIVATE proto PkgConfig::ZMQ PkgConfig::LMDB)
 add_executable(probe probe.c)
 target_link_libraries(probe PRIVATE proto)
+pkg_check_modules(PQ QUIET IMPORTED_TARGET libpq>=14)
+if(PQ_FOUND)
+    add_executable(probe_pg probe_pg.c)
+    target_link_libraries(probe_pg PRIVATE PkgConfig::PQ)
+endif()
 
 # Run the benchmarks on tiny inputs to check that they still work.  The figures are not checked.
 chapterd_register_test(e2e_bench "e2e;slow"

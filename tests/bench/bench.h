@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* bench.h - Provide a clock, number parsing and error checks for the C benchmark programs.
  *
- * The programs limit and probe include this header.  They exit at the first error. */
+ * They exit at the first error. */
 #ifndef CHAPTERD_BENCH_H
 #define CHAPTERD_BENCH_H
 
@@ -11,6 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+
+#define WRITE_PAUSE_US 2000 /* between single writes */
+#define WAIT_MS 20000
 
 #define MUST(condition)                                                                        \
     do {                                                                                       \

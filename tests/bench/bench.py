@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """chapterd and the physical limit of the same work (limit.h), side by side, on the same disk.
 
-bench.py                                 the full form: 1,000,000 members, 5 runs
+bench.py                                 the full form: 1,000,000 members, 3 runs
 bench.py --members 20000 --runs 1 --seconds 2     a quick run
 bench.py --only write,counts             some measures alone
 bench.py --peers                         also PostgreSQL's logical replication (peers.py)
@@ -26,7 +26,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
 
 from figures import FIGURES, MEASURES, Results, as_markdown, as_text  # noqa: E402
-from measures import BIN, DATE, foreign_series, free_bytes, new_federation, one_run  # noqa: E402
+from measures import BIN, DATE, free_bytes, new_federation, one_run, shared_series  # noqa: E402
 from postgres import TOOLS  # noqa: E402
 from rows import write_rows  # noqa: E402
 from usage import OtherWork  # noqa: E402
@@ -41,9 +41,9 @@ def parse_arguments():
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--members", type=int, default=1000000)
-    parser.add_argument("--runs", type=int, default=5)
+    parser.add_argument("--runs", type=int, default=3)
     parser.add_argument("--writes", type=int, default=1000, help="single writes a run")
-    parser.add_argument("--seconds", type=int, default=60, help="of updates, per number of clients")
+    parser.add_argument("--seconds", type=int, default=15, help="of updates, per number of clients")
     parser.add_argument("--max-load", type=float, default=0.25, metavar="CORES",
                         help="the most other work on the machine that --write accepts")
     parser.add_argument("--only", default=",".join(MEASURES), help="of: " + ", ".join(MEASURES))
@@ -154,7 +154,7 @@ def main():
         csv = os.path.join(directory, "members.csv")
         write_rows(csv, max(options.members, options.writes))
         foreign_csv = os.path.join(directory, "foreign.csv")
-        if foreign_series(options.measures):
+        if shared_series(options.measures):
             write_rows(foreign_csv, options.members, foreign=True)
         for run in range(options.runs):
             with OtherWork() as other:

@@ -11,7 +11,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
 
 from figures import FIGURES  # noqa: E402
-from measures import SLOW, check  # noqa: E402
+from measures import BIN, SLOW, check  # noqa: E402
 from federation import main  # noqa: E402
 from network import MISSING  # noqa: E402
 from postgres import TOOLS  # noqa: E402
@@ -53,7 +53,7 @@ def test_beside_postgresql():
         [sys.executable, os.path.join(HERE, "bench.py"), "--members", "1000", "--runs", "1",
          "--writes", "10", "--seconds", "2", "--peers", "--only", "write,catchup,used,update"],
         capture_output=True, text=True, timeout=200)
-    check(run.returncode == 0 and run.stdout.count("of PostgreSQL's") == 8, run.stdout + run.stderr)
+    check(run.returncode == 0 and run.stdout.count("of PostgreSQL's") == 9, run.stdout + run.stderr)
 
 
 def test_a_loaded_machine_gets_no_results():
@@ -87,6 +87,13 @@ def test_erasure():
     check(run.returncode == 0 and "second erasure" in run.stdout, run.stdout + run.stderr)
 
 
+def test_writes():
+    run = subprocess.run(
+        [sys.executable, os.path.join(HERE, "writes.py"), BIN, "--members", "100", "--runs", "1",
+         "--seconds", "1"], capture_output=True, text=True, timeout=200 * SLOW)
+    check(run.returncode == 0 and run.stdout.count("| 1.00 |") >= 2, run.stdout + run.stderr)
+
+
 def test_what_is_refused():
     for args, words in ((["--only", "speed"], "no measure speed"), (["--runs", "0"], "at least 1"),
                         (["--members", "1000000000000"], "GB free")):
@@ -97,4 +104,4 @@ def test_what_is_refused():
 
 if __name__ == "__main__":
     main(test_what_is_refused, test_a_loaded_machine_gets_no_results, test_a_small_run,
-         test_beside_postgresql, test_lines, test_erasure)
+         test_beside_postgresql, test_lines, test_erasure, test_writes)

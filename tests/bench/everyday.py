@@ -6,8 +6,9 @@ everyday.py             28,000 and 280,000 members
 everyday.py 500 5000    any other numbers of members
 
 The store is a used one: a second import has changed every member.  The Markdown table gives the
-daemon's processor time for the first call after a start, and the median of the later calls.  The
-calls take turns, so each one follows other changes.  Needs a release build."""
+daemon's processor time for the first call after a start, and the median of the later calls.  It
+also gives the longest wait of another request during the first call.  The calls take turns, so each
+one follows other changes.  Needs a release build."""
 
 import argparse
 import os
@@ -20,7 +21,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from commands import PATIENCE, daemon_ms  # noqa: E402
 from federation import Federation, Node  # noqa: E402
 from rows import write_rows  # noqa: E402
-from usage import settle  # noqa: E402
+from usage import LongestWait, settle  # noqa: E402
 
 ROUNDS = 4
 
@@ -85,8 +86,13 @@ def measure(f: Federation, fr: Node) -> dict[str, list[float]]:
         settle(f, 2)
         for name, call in operations(fr, member["id"], n).items():
             before = daemon_ms(fr)
-            call()
-            times.setdefault(name, []).append(daemon_ms(fr) - before)
+            if n == 0:
+                with LongestWait(fr) as wait:
+                    call()
+                times[name] = [wait.ms]
+            else:
+                call()
+            times[name].append(daemon_ms(fr) - before)
             settle(f)
     return times
 
@@ -98,9 +104,10 @@ def main() -> None:
     for count in parser.parse_args().sizes:
         with Federation() as f:
             times = measure(f, fill(f, count))
-        print(f"| {count:,} members | First, ms | Later, ms |\n|---|--:|--:|")
-        for name, (first, *later) in times.items():
-            print(f"| {name} | {first:.1f} | {statistics.median(later):.1f} |")
+        print(f"| {count:,} members | First, ms | Others wait, ms | Later, ms |")
+        print("|---|--:|--:|--:|")
+        for name, (wait, first, *later) in times.items():
+            print(f"| {name} | {first:.1f} | {wait:.0f} | {statistics.median(later):.1f} |")
         print()
 
 

@@ -17,7 +17,7 @@ sys.path.insert(0, os.path.join(HERE, "..", "e2e"))
 from dated import Dated  # noqa: E402
 from federation import BIN, SLOW, check, die_with_parent, task_seconds, wait_until  # noqa: E402
 from rows import COLUMNS, active_of, batches  # noqa: E402
-from usage import Usage, settle  # noqa: E402
+from usage import LongestWait, Usage, settle  # noqa: E402
 from wire import received_bytes  # noqa: E402
 
 PROGRAMS = os.path.join(BIN, "..", "tests", "bench")
@@ -27,6 +27,7 @@ ID_SIZE = 16
 DATE = "2031-06-26 12:00"
 SHORT_SECONDS = 10  # the limit for idling and pipelined updates, which PostgreSQL does not run
 QUIET_SECONDS = 2  # the audit of all members begins within this time after a start
+MERGE_SECONDS = 2.5  # and the merge of deferred writes within this time after a burst
 
 
 def new_federation():
@@ -118,6 +119,7 @@ class Loaded:
                                           if name not in ("kind", "status")))
         self.federation.agree()
         before = received_bytes(self.hq.process.pid)
+        os.sync()
         with Usage() as used:
             begun = time.monotonic()
             client_memory = self.import_all()
@@ -176,25 +178,34 @@ class Loaded:
             self.add(key, 1e3 * (task_seconds(pid) - before) / result["requests"])
             self.add(key + "_elapsed", 1e3 * result["seconds"] / result["requests"])
 
-    def sync_seconds(self, code="lu"):
-        self.lu = self.federation.join(code, start=False)
+    def sync_seconds(self):
+        self.lu = self.federation.join("lu", start=False)
         begun = time.monotonic()
         self.lu.start()
         self.wait_for(self.lu)
         return time.monotonic() - begun
 
-    def foreign(self):
-        self.load(False)
-        self.add("foreign_rate", self.options.members / self.import_seconds)
-        self.add("foreign_memory", self.hq.private_memory() / 1e6)
-        self.add("foreign_sync", self.options.members / self.sync_seconds())
-
     def shared(self):
-        """Like foreign(), but every field goes to every node."""
+        """Import members with ids in random order, and send every field to every node."""
         self.load(False, every_field=True)
         self.add("shared_rate", self.options.members / self.import_seconds)
-        self.add("shared_sync", self.options.members / self.sync_seconds())
-        self.add("shared_memory", self.lu.private_memory() / 1e6)
+        self.add("shared_memory", self.hq.private_memory() / 1e6)
+
+    def pair(self):
+        """Update members while only HQ follows, and make no checkpoint.  Then add a chapter."""
+        ids = self.write_ids()
+        for key, clients in (("pair_single", 1), ("pair_many", 32)):
+            with Usage() as used:
+                done = program("probe", "update", self.fr.socket, "fr", self.options.seconds,
+                               clients, 1, 1, self.hq.socket, ids)["updates"]
+                self.wait_for(self.hq)
+            self.add(key, done / used.seconds)
+            used.report(self.add, key, done)
+        settle(self.federation, MERGE_SECONDS)
+        times = program("probe", "write", self.fr.socket, "fr", self.options.writes, self.hq.socket)
+        self.add("pair_write", statistics.median(times["visible_ns"][0]) / 1e6)
+        self.add("pair_sync", self.options.members / self.sync_seconds())
+        self.add("pair_memory", self.lu.private_memory() / 1e6)
         member = self.lu.json("members", "list", "--chapter", "fr", "--limit", "1")[0]
         check(set(COLUMNS.split(",")) <= set(member), "the new chapter lacks fields: %s" % member)
 
@@ -211,7 +222,7 @@ class Loaded:
             return time.monotonic() - begun
 
     def used(self):
-        """Apply one batch while lu follows and one while it is offline.  Then sync a new chapter."""
+        """Apply one batch while lu follows and one while it is offline."""
         members = self.options.members
         followed, missed = batches(members)
         self.add("used_apply", self.apply_seconds(followed, "Followed"))
@@ -222,10 +233,14 @@ class Loaded:
         self.add("used_disk", self.stop_and_weigh(self.lu) / members)
         self.apply_seconds(missed, "Missed")
         self.wait_for(self.hq)
-        self.add("used_catchup", self.catchup_seconds())
+        begun = time.monotonic()
+        with LongestWait(self.lu.start()) as wait:
+            self.wait_for(self.lu)
+            self.add("used_catchup", time.monotonic() - begun)
+            settle(self.federation, MERGE_SECONDS, 0.1)
+        self.add("used_catchup_wait", wait.ms)
         self.add("used_catchup_disk", self.stop_and_weigh(self.lu) / members)
-        self.add("used_sync", members / self.sync_seconds("ch"))
-        self.add("used_sync_disk", disk_bytes(os.path.join(self.lu.dir, "db")) / members)
+        self.lu.start()
 
     def stop_and_weigh(self, node):
         """Return the size of the store after a clean stop, which merges the deferred writes."""
@@ -250,12 +265,19 @@ class Loaded:
                  ceiling["disk"][1] / members)
         self.add("sync_memory", self.lu.private_memory() / 1e6)
 
+    def write_ids(self):
+        """Return the path of a file with all members' ids, for `probe update`."""
+        path = os.path.join(self.federation.dir, "ids")
+        with open(self.list, "rb") as rows, open(path, "wb") as ids:
+            next(rows)
+            ids.writelines(row.partition(b",")[0] + b"\0" for row in rows)
+        os.sync()
+        return path
+
     def update(self):
         """Change members that are drawn evenly from the whole list."""
         seconds = self.options.seconds
-        ids = os.path.join(self.federation.dir, "ids")
-        found = program("probe", "ids", self.fr.socket, "fr", ids)["members"]
-        check(found >= self.options.members, "only %d members would be updated" % found)
+        ids = self.write_ids()
         self.add("update_single", self.update_rate("update_single", ids, seconds, 1, 1, 1))
         self.add("update_many", self.update_rate("update_many", ids, seconds, 32, 1, 1))
         seconds = min(seconds, SHORT_SECONDS)
@@ -335,8 +357,6 @@ def write(options, csv, results):
     ceiling = limit("write", csv, options.writes, 2)["latency_ns"]
     with new_federation() as federation:
         fr = federation.join("fr")
-        federation.agree()
-        alone = program("probe", "write", fr.socket, "fr", options.writes, federation.hq.socket)
         lu = federation.join("lu")
         federation.agree()
         ours = program("probe", "write", fr.socket, "fr", options.writes, federation.hq.socket,
@@ -344,7 +364,6 @@ def write(options, csv, results):
         federation.agree()
     everywhere = [max(pair) for pair in zip(*ours["visible_ns"])]
     least = [max(pair) for pair in zip(*ceiling)]
-    results.add("write_one", quantile(alone["visible_ns"][0], 0.5) / 1e6)
     results.add("write_p50", quantile(everywhere, 0.5) / 1e6, quantile(least, 0.5) / 1e6)
     results.add("write_p99", quantile(everywhere, 0.99) / 1e6, quantile(least, 0.99) / 1e6)
     results.add("write_ack_p50", quantile(ours["acknowledged_ns"], 0.5) / 1e6)
@@ -360,17 +379,18 @@ def one_run(options, csv, foreign_csv, results):
             loaded.load("import" in measures)
             for measure in loaded_measures:
                 getattr(loaded, measure)()
-    for series in foreign_series(measures):
+    if series := shared_series(measures):
         with Loaded(options, csv, results, foreign_csv) as loaded:
             for measure in series:
                 getattr(loaded, measure)()
 
 
-def foreign_series(measures):
-    """List the measures with random ids.  Each series shares the import of its first measure."""
-    return [[first] + [measure for measure in others if measure in measures]
-            for first, *others in (("foreign",), ("shared", "used", "update"))
-            if {first, *others} & set(measures)]
+def shared_series(measures):
+    """List the measures with random ids.  All need the import, and the last two a third node."""
+    later = [measure for measure in ("used", "update") if measure in measures]
+    if later or "pair" in measures:
+        return ["shared", "pair", *later]
+    return ["shared"] if "shared" in measures else []
 
 
 def free_bytes(directory):

@@ -8,15 +8,16 @@ publisher flushes before it answers, a subscriber shows a change before it flush
 import contextlib
 import ctypes
 import ctypes.util
+import itertools
 import os
 import re
 import secrets
-import select
 import statistics
+import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from measures import LONG, check, foreign_series, wait_until
+from measures import LONG, check, program, shared_series, wait_until
 from federation import free_port_pair
 from postgres import Server
 from rows import COLUMNS, batches
@@ -32,6 +33,7 @@ CREATE FUNCTION tell() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NOTIFY marked;
 MARK = ("INSERT INTO marks (name, email, country, joined)"
         " VALUES ('Probe', 'probe@example.org', 'FR', '2001-02-03')")
 COMMAND_OK, TUPLES_OK = 1, 2
+ROWS_PER_COMMIT = 10000  # in one large transaction, the replica could only begin at its end
 
 
 class Site(Server):
@@ -46,15 +48,16 @@ class Site(Server):
         self.connection = None
         self.pq = ctypes.CDLL(ctypes.util.find_library("pq"))
         self.pq.PQconnectdb.restype = self.pq.PQexec.restype = ctypes.c_void_p
-        self.pq.PQnotifies.restype = ctypes.c_void_p
         self.pq.PQgetvalue.restype = self.pq.PQerrorMessage.restype = ctypes.c_char_p
 
     def start(self):
         with open(os.path.join(self.data, "pg_hba.conf"), "a") as file:
             file.write("host all postgres 127.0.0.1/32 scram-sha-256\n")
         super().start()
-        self.connection = ctypes.c_void_p(self.pq.PQconnectdb(
-            b"host='%s' port=%d user=postgres dbname=postgres" % (self.dir.encode(), self.port)))
+        self.connection = ctypes.c_void_p(self.pq.PQconnectdb(self.address().encode()))
+
+    def address(self):
+        return "host='%s' port=%d user=postgres dbname=postgres" % (self.dir, self.port)
 
     def stop(self):
         self.pq.PQfinish(self.connection)
@@ -73,18 +76,12 @@ class Site(Server):
     def wait(self, question):
         wait_until(lambda: self.sql(question) == "t", LONG, question, 0.01)
 
-    def wait_notified(self):
-        while not (notice := self.pq.PQnotifies(self.connection)):
-            check(select.select([self.pq.PQsocket(self.connection)], [], [], LONG)[0] and
-                  self.pq.PQconsumeInput(self.connection), "the change does not arrive")
-        self.pq.PQfreemem(ctypes.c_void_p(notice))
-
     def received(self):
         return received_bytes(int(self.sql("SELECT pid FROM pg_stat_subscription")))
 
 
 class Peers(contextlib.ExitStack):
-    """The counterpart of measures.Loaded, for the measure "import", "foreign" or "shared"."""
+    """The counterpart of measures.Loaded, for the measure "import" or "shared"."""
 
     def __init__(self, options, results, measure):
         super().__init__()
@@ -122,25 +119,23 @@ class Peers(contextlib.ExitStack):
 
     def write(self):
         self.hq.sql("CREATE TRIGGER tell AFTER INSERT ON marks FOR EACH ROW EXECUTE FUNCTION tell();"
-                    "ALTER TABLE marks ENABLE ALWAYS TRIGGER tell; LISTEN marked")
-        self.fr.sql("PREPARE mark AS " + MARK)
-        times = []
-        for _ in range(self.options.writes):
-            time.sleep(0.002)
-            begun = time.perf_counter()
-            self.fr.sql("EXECUTE mark")
-            self.hq.wait_notified()
-            times.append(time.perf_counter() - begun)
+                    "ALTER TABLE marks ENABLE ALWAYS TRIGGER tell")
+        times = program("probe_pg", self.fr.address(), self.hq.address(), self.options.writes, MARK)
         self.hq.sql("DROP TRIGGER tell ON marks")
-        self.add("write_one", 1e3 * statistics.median(times))
+        self.add("pair_write", statistics.median(times) / 1e6)
 
     def load(self, csv):
         members = self.options.members
         before = self.hq.received()
-        with Usage() as used, open(csv, "rb") as file:
-            self.fr.tool("psql", "-Xc", "COPY members (%s) FROM STDIN (FORMAT csv, HEADER)" % (
-                "id," * self.foreign + COLUMNS), stdin=file)
-            self.hq.wait(self.marked())
+        with open(csv, "rb") as rows, tempfile.TemporaryFile() as script:
+            copy = b"COPY members (%s) FROM STDIN (FORMAT csv);\n" % next(rows).strip()
+            while part := list(itertools.islice(rows, ROWS_PER_COMMIT)):
+                script.writelines([copy, *part, b"\\.\n"])
+            script.seek(0)
+            os.sync()
+            with Usage() as used:
+                self.fr.tool("psql", "-Xq", "-vON_ERROR_STOP=1", stdin=script)
+                self.hq.wait(self.marked())
         self.add(self.measure + "_rate", members / used.seconds)
         if not self.foreign:
             used.report(self.add, "import", members)
@@ -148,16 +143,16 @@ class Peers(contextlib.ExitStack):
             self.add("import_wire", (self.hq.received() - before) / members)
         check(int(self.hq.sql("SELECT count(*) FROM members")) >= members, "members are missing")
 
-    def sync_rate(self, name="lu"):
+    def sync_rate(self):
         self.lu = self.site()
         begun = time.monotonic()
-        self.subscribe(self.lu, name, FEDERATION)
+        self.subscribe(self.lu, "lu", FEDERATION)
         self.lu.wait("SELECT srsubstate IN ('f', 's', 'r') FROM pg_subscription_rel"
                      " WHERE srrelid = 'members'::regclass")
         return self.options.members / (time.monotonic() - begun)
 
     def sync(self):
-        self.add(self.measure + "_sync" if self.foreign else "sync_rate", self.sync_rate())
+        self.add("sync_rate", self.sync_rate())
 
     def apply_seconds(self, ids, word):
         """Rename the members in transactions of 256, the size of a request of `members apply`."""
@@ -185,35 +180,42 @@ class Peers(contextlib.ExitStack):
         self.apply_seconds(missed, "Missed")
         self.add("used_catchup", self.catchup_seconds())
         self.add("used_catchup_disk", self.size_per_member(self.lu))
-        self.lu.sql("DROP SUBSCRIPTION lu")
-        self.lu.stop()
-        self.add("used_sync", self.sync_rate("ch"))
-        self.add("used_sync_disk", self.size_per_member(self.lu))
 
-    def update(self):
+    def update_rates(self, prefix, replicas, checkpoint):
         script = ("\\set n random(0, %d)\nUPDATE members SET name = 'Probe ' || random()"
                   " WHERE id = md5(:n)::uuid;\n" % (self.options.members - 1))
-        self.settle(self.lu)
-        self.at_all_sites("VACUUM ANALYZE")  # finish the import's work before the time runs
+        self.at_all_sites("VACUUM ANALYZE")  # finish the earlier work before the time runs
         self.at_all_sites("CHECKPOINT")
-        for key, clients in (("update_single", 1), ("update_many", 32)):
+        os.sync()
+        for key, clients in ((prefix + "_single", 1), (prefix + "_many", 32)):
             with Usage() as used:
                 said = self.fr.tool("pgbench", "-nf-", "-Mprepared", "-c%d" % clients,
                                     "-T%d" % self.options.seconds, input=script).stdout
                 there = self.marked()
-                self.hq.wait(there)
-                self.lu.wait(there)
-                self.at_all_sites("CHECKPOINT")
+                for site in replicas:
+                    site.wait(there)
+                if checkpoint:
+                    self.at_all_sites("CHECKPOINT")
             done = re.search(r"actually processed: ([1-9][0-9]*)", said)
             check(done, "pgbench made no update. Use more --seconds, or a quiet machine.")
-            check(self.lu.sql("SELECT 1 FROM members WHERE name LIKE 'Probe %' LIMIT 1"),
+            check(replicas[-1].sql("SELECT 1 FROM members WHERE name LIKE 'Probe %' LIMIT 1"),
                   "pgbench's ids match no member")
             self.add(key, int(done.group(1)) / used.seconds)
             used.report(self.add, key, int(done.group(1)))
 
+    def pair(self):
+        self.update_rates("pair", [self.hq], checkpoint=False)
+        self.write()
+        self.add("pair_sync", self.sync_rate())
+
+    def update(self):
+        self.settle(self.lu)
+        self.update_rates("update", [self.hq, self.lu], checkpoint=True)
+
     def at_all_sites(self, statement):
+        sites = [site for site in (self.fr, self.hq, self.lu) if site]
         with ThreadPoolExecutor() as pool:
-            list(pool.map(lambda site: site.sql(statement), (self.fr, self.hq, self.lu)))
+            list(pool.map(lambda site: site.sql(statement), sites))
 
     def catchup(self):
         changes = min(10000, self.options.members)
@@ -238,19 +240,16 @@ class Peers(contextlib.ExitStack):
 def one_run(options, csv, foreign_csv, results):
     for name in [name for name in os.environ if name.startswith("PG")]:
         del os.environ[name]  # libpq would follow them to another server
-    if {"write", "import", "sync", "catchup"} & set(options.measures):
+    if {"import", "sync", "catchup"} & set(options.measures):
         with Peers(options, results, "import") as peers:
             peers.begin()
-            if "write" in options.measures:
-                peers.write()
             peers.load(csv)
             for measure in ("sync", "catchup"):
                 if measure in options.measures:
                     getattr(peers, measure)()
-    for first, *others in foreign_series(options.measures):
-        with Peers(options, results, first) as peers:
+    if series := shared_series(options.measures):
+        with Peers(options, results, "shared") as peers:
             peers.begin()
             peers.load(foreign_csv)
-            peers.sync()
-            for measure in others:
+            for measure in series[1:]:
                 getattr(peers, measure)()

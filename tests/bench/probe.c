@@ -6,9 +6,9 @@
  *   probe write SOCKET CHAPTER WRITES WATCHED...   one change at a time at SOCKET, of that
  *       chapter; `log` waits at each WATCHED.  From before the request to after the reply: both
  *       hops of the control protocol are in it.
- *   probe ids SOCKET CHAPTER IDS                   write all members' ids to the file IDS
  *   probe update SOCKET CHAPTER SECONDS CLIENTS WINDOW OPS WATCHED IDS   change members that
- *       are drawn evenly from IDS.  Each client keeps WINDOW requests of OPS changes in flight.
+ *       are drawn evenly from the file IDS, in which a NUL follows each id.
+ *       Each client keeps WINDOW requests of OPS changes in flight.
  *       Ten times a second, note how far WATCHED is behind the acknowledged changes.
  *   probe counts SOCKET REQUESTS WINDOW [BY]       `counts`, with WINDOW requests under way
  *
@@ -29,8 +29,6 @@
 #define OPS_MAX 256
 #define WATCHED_MAX 8
 #define WRITES_MAX 100000
-#define WRITE_PAUSE_US 2000
-#define WAIT_MS 20000
 #define SAMPLE_MS 100
 #define SAMPLES_MAX 36000
 #define SAMPLES_MIN 3 /* a first, a last third */
@@ -313,34 +311,6 @@ struct update {
     int64_t next_sample;
 };
 
-static void probe_ids(char **argv)
-{
-    struct zmtp *socket = dial(argv[2]);
-    FILE *file = fopen(argv[4], "wb");
-    uint64_t seq = 0;
-    uint64_t total = 0;
-
-    MUST(file != NULL);
-    for (size_t count = 1; count > 0; total += count) {
-        struct mp_reader reader;
-
-        ask_log(socket, argv[3], seq, CONTROL_PAGE_ROWS_MAX, 0);
-        mp_reader_init(&reader, mp_map_get(receive_result(socket), "changes"));
-        count = mp_read_array(&reader, SIZE_MAX);
-        for (size_t i = 0; i < count; i++) {
-            const struct slice change = mp_read_raw(&reader, CONTROL_SIZE_MAX);
-            char text[UUID_TEXT_SIZE];
-            struct slice id;
-
-            MUST(mp_map_get_uint(change, "seq", &seq) && mp_map_get_text(change, "id", &id));
-            MUST(slice_copy_text(id, text, sizeof text) &&
-                 fwrite(text, sizeof text, 1, file) == 1);
-        }
-    }
-    MUST(fclose(file) == 0);
-    printf("{\"members\": %" PRIu64 "}\n", total);
-}
-
 static void read_ids(struct update *update, const char *path)
 {
     FILE *file = fopen(path, "rb");
@@ -485,8 +455,6 @@ int main(int argc, char **argv)
 {
     if (argc >= 6 && argc <= 5 + WATCHED_MAX && strcmp(argv[1], "write") == 0)
         probe_writes(argc, argv);
-    else if (argc == 5 && strcmp(argv[1], "ids") == 0)
-        probe_ids(argv);
     else if (argc == 10 && strcmp(argv[1], "update") == 0)
         probe_updates(argv);
     else if (argc >= 5 && argc <= 6 && strcmp(argv[1], "counts") == 0)
@@ -495,7 +463,6 @@ int main(int argc, char **argv)
         (void)fprintf(stderr, "usage: probe write SOCKET CHAPTER WRITES WATCHED...\n"
                               "       probe update SOCKET CHAPTER SECONDS CLIENTS WINDOW OPS"
                               " WATCHED IDS\n"
-                              "       probe ids SOCKET CHAPTER IDS\n"
                               "       probe counts SOCKET REQUESTS WINDOW [BY]\n");
         return 2;
     }

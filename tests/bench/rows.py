@@ -43,10 +43,12 @@ def foreign_row(n):
 
 
 def batches(members):
-    """Return two lists of ids to update: 102,400 and 77,600 of a million, drawn with repeats."""
+    """Return two lists of ids to update, each as long as a tenth of the members.
+
+    Some ids repeat, so a node that has missed them cannot verify the changes in small steps."""
     draw = random.Random(1)
-    return [[foreign_id(draw.randrange(members)) for _ in range(max(1, members * share // 10000))]
-            for share in (1024, 776)]
+    return [[foreign_id(draw.randrange(members)) for _ in range(max(1, members // 10))]
+            for _ in range(2)]
 
 
 def row(n):

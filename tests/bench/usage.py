@@ -6,7 +6,10 @@ import contextlib
 import glob
 import os
 import time
+from concurrent.futures import ThreadPoolExecutor
+from threading import Event
 
+from control import Control
 from federation import Federation, Node, check, task_seconds
 
 TICKS = os.sysconf("SC_CLK_TCK")
@@ -53,20 +56,42 @@ class Usage:
         add(key + "_written", self.written / count)
 
 
+class LongestWait:
+    """with LongestWait(node) as wait: ...; wait.ms is the longest that another request took."""
+
+    def __init__(self, node: Node):
+        self.node, self.ms, self.stop = node, 0.0, Event()
+
+    def ask_until_stopped(self) -> None:
+        with Control(self.node.socket) as control:
+            while not self.stop.wait(0.01):
+                begun = time.monotonic()
+                control.ask("version", SETTLE_MAX_S)
+                self.ms = max(self.ms, 1e3 * (time.monotonic() - begun))
+
+    def __enter__(self):
+        self.asking = ThreadPoolExecutor().submit(self.ask_until_stopped)
+        return self
+
+    def __exit__(self, *_):
+        self.stop.set()
+        self.asking.result()
+
+
 def is_waiting(node: Node) -> bool:
     with open("/proc/%d/stat" % node.process.pid) as file:
         return file.read().split()[2] == "S"
 
 
-def settle(f: Federation, quiet_s: float = 0.05) -> None:
-    """Wait until no daemon has worked for that long."""
+def settle(f: Federation, quiet_s: float = 0.05, share: float = 0.02) -> None:
+    """Wait until the daemons have used less than that share of a core for that long."""
     def seconds() -> float:
         return sum(task_seconds(node.process.pid) for node in f.running())
 
     for _ in range(int(SETTLE_MAX_S / quiet_s)):
         before = seconds()
         time.sleep(quiet_s)
-        if seconds() - before < 0.02 * quiet_s and all(map(is_waiting, f.running())):
+        if seconds() - before < share * quiet_s and all(map(is_waiting, f.running())):
             return
     check(False, "the daemons keep working")
 
