@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MPL-2.0
 cmake_minimum_required(VERSION 3.22)
-project(chapterd VERSION 1.6.0 LANGUAGES C)
+project(chapterd VERSION 1.7.0 LANGUAGES C)
 
 option(CHAPTERD_WERROR "Treat warnings as errors (continuous integration)" OFF)
 if(PROJECT_IS_TOP_LEVEL)
@@ -30,6 +30,8 @@ add_compile_options(
     -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes
     -Wpointer-arith -Wwrite-strings -Wundef -Wvla -Wformat=2 -Wcast-align
     $<$<BOOL:${CHAPTERD_WERROR}>:-Werror>
+    # Without this, position-independent code inlines no function that a header declares.
+    -fno-semantic-interposition
     # __FILE__ in messages is relative to the sources
     -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 
@@ -82,7 +84,7 @@ endif()
 pkg_check_modules(CZMQ REQUIRED IMPORTED_TARGET libczmq>=4.2.1)
 pkg_check_modules(LMDB REQUIRED IMPORTED_TARGET lmdb>=0.9.24 lmdb<1.0) # 1.0 has other pages
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd>=1.4)
-pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson>=2.13)
+pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson>=2.14)
 pkg_check_modules(SECCOMP IMPORTED_TARGET libseccomp>=2.5) # optional: it strengthens the sandbox
 pkg_check_modules(XLSXWRITER REQUIRED IMPORTED_TARGET xlsxwriter>=1.1.4) # export --for excel
 pkg_check_modules(ZIP REQUIRED IMPORTED_TARGET libzip>=1.7)

@@ -32,9 +32,11 @@ const struct field_rule *field_rules(size_t *out_count)
 
 const struct field_rule *field_rule_of(struct slice name)
 {
+
+#pragma GCC unroll 32 /* the names then become constants in the code */
     for (size_t i = 0; i < COUNT_OF(rules); i++)
-        if (rules[i].name_size == name.size && (uint8_t)rules[i].name[0] == name.data[0] &&
-            memcmp(rules[i].name, name.data, name.size) == 0)
+        if (rules[i].name_size == name.size &&
+            memcmp(rules[i].name, name.data, rules[i].name_size) == 0)
             return &rules[i];
     return NULL;
 }

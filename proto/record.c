@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* record.c - Encode changes and roster entries, and extract the facts for the member counts. */
 #include "proto/record.h"
+#include "proto/base/mp_fields.h"
 
 #include <sodium.h>
 #include <string.h>
@@ -130,7 +131,6 @@ static bool country_shaped(struct slice text)
            text.data[1] >= 'A' && text.data[1] <= 'Z';
 }
 
-/* Make only one pass over the map, because this runs for every change on every node. */
 static const char *const link_names[HQ_LINK_COUNT] = {
     [HQ_LINK_HOME] = "home", [HQ_LINK_EXTRA] = "extra", [HQ_LINK_ENDED] = "ended"
 };
@@ -148,44 +148,36 @@ enum hq_link hq_link_of(struct slice name)
     return HQ_LINK_NONE;
 }
 
+/* Make only one pass over the map, because this runs for every change on every node.  The
+ * text was checked when it arrived. */
 void member_facts_of(struct slice value, struct member_facts *out_facts)
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
+    struct mp_fields field = mp_fields_of_validated(value, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
     struct member_facts facts;
-    size_t count;
 
     memset(&facts, 0, sizeof facts);
     memset(out_facts, 0, sizeof *out_facts);
-    mp_reader_init_validated(&reader, value); /* the text was checked when it arrived */
-    count = mp_read_map(&reader, RECORD_FIELDS_MAX);
-    for (size_t i = 0; i < count && reader.status == OK; i++) {
-        const struct slice previous = last;
-        const struct slice key = mp_read_key(&reader, &last);
-        struct slice text;
+    for (struct slice last = SLICE_NONE; mp_fields_next(&field); last = field.name) {
+        const struct slice text = slice_of(field.raw.data + 1, field.raw.size - 1);
 
-        if (i != 0 && slice_compare(previous, key) >= 0)
+        if (last.data != NULL && slice_compare(last, field.name) >= 0)
             return;
-        if (mp_peek(&reader) != MP_STR) {
-            (void)mp_read_raw(&reader, RECORD_SIZE_MAX);
+        if (!mp_is_short_str(field.raw.data[0])) /* every fact is one */
             continue;
-        }
-        text = mp_read_str(&reader, RECORD_SIZE_MAX);
-        if (slice_is_text(key, "kind"))
+        if (slice_is_text(field.name, "kind"))
             facts.kind = member_kind_of(text);
-        else if (slice_is_text(key, "status"))
+        else if (slice_is_text(field.name, "status"))
             facts.status = member_status_of(text);
-        else if (slice_is_text(key, "country") && country_shaped(text))
+        else if (slice_is_text(field.name, "country") && country_shaped(text))
             memcpy(facts.country, text.data, 2);
-        else if (slice_is_text(key, "joined"))
+        else if (slice_is_text(field.name, "joined"))
             facts.joined_month = month_of(text);
-        else if (slice_is_text(key, "hq_link"))
+        else if (slice_is_text(field.name, "hq_link"))
             facts.hq_link = hq_link_of(text);
     }
-    if (mp_reader_finish(&reader) != OK || facts.kind == KIND_NONE ||
-        facts.status == MEMBER_NONE)
-        return;
-    *out_facts = facts;
+    if (mp_reader_finish(&field.reader) == OK && facts.kind != KIND_NONE &&
+        facts.status != MEMBER_NONE)
+        *out_facts = facts;
 }
 
 /* --- roster entries ----------------------------------------------------------------------- */

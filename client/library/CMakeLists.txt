@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 # Build libchapterd-client (chapterd/client.h), which chapterctl and third-party programs link.
 file(GLOB sources CONFIGURE_DEPENDS *.c)
-foreach(name base/mp base/mp_map base/mp_write base/status
+foreach(name base/mp base/mp_fields base/mp_map base/mp_write base/status
         digest envelope head record text wire_read zmtp)
     list(APPEND sources ${PROJECT_SOURCE_DIR}/proto/${name}.c)
 endforeach()

@@ -159,7 +159,8 @@ enum status ended_note(struct node *node, const struct write_op *op,
         ended.entered = changed;
     }
     /* An import, a punctual lapse and a renewal need no note. */
-    if (ended.day == expires && today == today_by_clock() && !(was_former && is_former) &&
+    if ((ended.day == expires || (op->source == FROM_LIST && !scratch->exists)) &&
+        today == today_by_clock() && !(was_former && is_former) &&
         !(is_former && scratch->exists && ended_is_backdated(shown)))
         return scratch->exists ? store_delete_meta(&node->turn->txn, key_of(result->id, key))
                                : OK;

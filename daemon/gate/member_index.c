@@ -104,7 +104,11 @@ static enum status add_all(struct node *node, struct member_index *index, enum m
     CLEANUP(member_scan_close) struct member_scan scan = member_scan_own(node, TIERS_BOTH);
     struct slice values[TIERS_ALL];
     uint8_t key[ID_SIZE];
+    struct head head;
 
+    if (feeds_head(feeds_own(node), &head) &&
+        id_table_reserve(&index->table, head.count[TIER_FEDERATION]) != OK)
+        return NO_MEMORY;
     while (member_scan_next(&scan))
         if ((scan.status = store_get_values(&node->turn->txn, &scan.row, values)) == OK &&
             member_index_key(by, values, key))

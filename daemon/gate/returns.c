@@ -66,6 +66,7 @@ static enum status load_released(struct node *node, struct returns_cache *cache)
     if (cache->knows_feed)
         return OK;
     cache->knows_feed = true;
+    cache->no_erasures = typed_records_none(node, node->feeds->own, RECORD_ERASURE);
     cache->any_departures = !typed_records_none(node, node->feeds->own, RECORD_DEPARTURE);
     while (status == OK && typed_records_next(&records, &record)) {
         uint8_t departure[ID_SIZE];
@@ -212,7 +213,8 @@ enum status returns_check_id(struct node *node, const struct write_op *op,
     if (!op->has_id || op->source == FROM_ERASURE ||
         (op->recovered != NULL && (present || op->remove)))
         return OK;
-    if ((status = erased_find(node, ERASED_ID, slice_of(op->id, ID_SIZE), &erased)) != OK)
+    if ((node->erased->any || !op->cache->no_erasures) &&
+        (status = erased_find(node, ERASED_ID, slice_of(op->id, ID_SIZE), &erased)) != OK)
         return status;
     /* R13.20: a row that a peer returns refutes a presumed erasure. */
     if ((op->recovered != NULL ? erased == ERASED_HERE : erased != ERASED_NOT) &&

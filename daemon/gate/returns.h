@@ -15,7 +15,7 @@
 struct returns_cache {
     struct adoption adoption;
     bool knows_notes, any_notes;
-    bool knows_feed, any_departures;
+    bool knows_feed, any_departures, no_erasures;
     struct id_table released; /* id of the future departure -> code of the new chapter */
 };
 

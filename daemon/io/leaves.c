@@ -12,15 +12,21 @@
 
 _Static_assert(RECORD_SIZE_MAX <= LEAVES_VALUES_SIZE, "a pile must fit the largest value");
 
-static void *work_off(void *context)
+/* Process up to `max` leaves from the top of the pile. */
+static void work_off_some(struct leaves_pile *pile, size_t max)
 {
-    struct leaves_pile *pile = context;
+    for (; pile->count > 0 && max > 0; max--) {
+        const struct leaf *leaf = &pile->list[--pile->count];
 
-    for (size_t i = 0; i < pile->count; i++)
-        digest_add_lanes(&pile->sum[pile->list[i].tier], pile->origin, pile->list[i].tier,
-                         &pile->list[i].change, pile->list[i].sign);
-    pile->count = 0;
-    pile->values_size = 0;
+        digest_add_lanes(&pile->sum[leaf->tier], pile->origin, leaf->tier, &leaf->change,
+                         leaf->sign);
+        pile->values_size -= leaf->change.value[leaf->tier].size;
+    }
+}
+
+static void *work_off(void *pile)
+{
+    work_off_some(pile, SIZE_MAX);
     return NULL;
 }
 
@@ -31,8 +37,8 @@ static void wait_for_thread(struct leaves *leaves)
     leaves->running = false;
 }
 
-/* Hand the full pile to a thread. If the previous thread is still running, it has no processor
- * to itself, so do the work here instead. */
+/* Hand the full pile to a thread. If the previous thread is still running, do a little of the
+ * work here instead. */
 static void hand_over(struct leaves *leaves)
 {
     struct leaves_pile *pile = &leaves->pile[leaves->filled];
@@ -40,7 +46,7 @@ static void hand_over(struct leaves *leaves)
     sigset_t before;
 
     if (leaves->running && pthread_tryjoin_np(leaves->thread, NULL) != 0) {
-        (void)work_off(pile);
+        work_off_some(pile, LEAVES_FEW / 2);
         return;
     }
     (void)sigfillset(&all); /* signals must go to the event loop's thread */
@@ -73,7 +79,8 @@ void leaves_add(struct leaves *leaves, enum tier tier, const struct change *chan
         digest_add_lanes(&leaves->sums[tier], pile->origin, tier, change, sign);
         return;
     }
-    if (pile->count == LEAVES_AT_ONCE || pile->values_size + value.size > sizeof pile->values) {
+    while (pile->count == LEAVES_AT_ONCE ||
+           pile->values_size + value.size > sizeof pile->values) {
         hand_over(leaves);
         pile = &leaves->pile[leaves->filled];
     }

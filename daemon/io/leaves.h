@@ -20,7 +20,7 @@ struct leaves_pile {
     size_t count;
     size_t values_size;
     struct digest_sum sum[TIERS_PUBLISHED]; /* of the leaves processed so far */
-    struct {
+    struct leaf {
         struct change change;
         enum tier tier;
         int sign;

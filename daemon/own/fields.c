@@ -57,44 +57,40 @@ struct refusal fields_refusal(const struct write_result *result)
     return refusal;
 }
 
+static struct write_field *find_among(struct write_scratch *scratch, size_t count,
+                                      struct slice name)
+{
+    for (struct write_field *field = scratch->fields; field < scratch->fields + count; field++)
+        if (field->name.size == name.size && slice_compare(field->name, name) == 0)
+            return field;
+    return NULL;
+}
+
 static struct write_field *find_field(struct write_scratch *scratch, struct slice name)
 {
-    for (size_t i = 0; i < scratch->field_count; i++)
-        if (scratch->fields[i].name.size == name.size &&
-            slice_compare(scratch->fields[i].name, name) == 0)
-            return &scratch->fields[i];
-    return NULL;
+    return find_among(scratch, scratch->field_count, name);
 }
 
 /* After a recovery, a record's tiers may come from different versions, so a field may be in two
  * of them.  The more widely shared tier wins, as it does for readers. */
 static void take_old(struct write_scratch *scratch, enum tier tier)
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
-    size_t count;
-
-    if (scratch->old[tier].size == 0 || value_is_removal(scratch->old[tier]))
+    if (scratch->old[tier].size == 0)
         return;
-    mp_reader_init_validated(&reader, scratch->old[tier]);
-    count = mp_read_map(&reader, RECORD_FIELDS_MAX);
-    for (size_t i = 0; i < count && reader.status == OK; i++) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
-        struct write_field *field;
 
-        if (tier != TIER_FEDERATION && find_field(scratch, name) != NULL)
-            continue;
-        field = &scratch->fields[scratch->field_count++];
-        field->name = name;
-        field->rule = field_rule_of(name);
-        field->raw = raw;
-        field->tier = tier;
-        field->dropped = false;
-        field->given = false;
-        field->old_raw = field->raw;
-        field->old_tier = tier;
-    }
+    struct mp_fields old =
+        mp_fields_of_validated(scratch->old[tier], RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
+    const size_t earlier = scratch->field_count;
+
+    while (mp_fields_next(&old))
+        if (find_among(scratch, earlier, old.name) == NULL)
+            scratch->fields[scratch->field_count++] =
+                (struct write_field){ .name = old.name,
+                                      .rule = field_rule_of(old.name),
+                                      .raw = old.raw,
+                                      .tier = tier,
+                                      .old_raw = old.raw,
+                                      .old_tier = tier };
 }
 
 static struct write_field *new_field(struct write_scratch *scratch, struct slice name,
@@ -113,6 +109,10 @@ static bool text_of(struct slice raw, struct slice *out_text)
 {
     struct mp_reader reader;
 
+    if (raw.size != 0 && mp_is_short_str(raw.data[0])) {
+        *out_text = slice_of(raw.data + 1, raw.size - 1);
+        return true;
+    }
     mp_reader_init_validated(&reader, raw);
     *out_text = mp_read_str(&reader, RECORD_SIZE_MAX);
     return mp_reader_finish(&reader) == OK;
@@ -138,10 +138,10 @@ bool fields_is_supplied(struct slice name)
 }
 
 /* Apply one new field on top of the old one.  nil deletes the field. */
-static bool take_new(struct write_scratch *scratch, struct slice name, struct slice raw,
-                     struct write_result *result)
+static bool take_new(struct write_scratch *scratch, size_t old_count, struct slice name,
+                     struct slice raw, struct write_result *result)
 {
-    struct write_field *field = find_field(scratch, name);
+    struct write_field *field = find_among(scratch, old_count, name);
     const struct field_rule *rule = field != NULL ? field->rule : field_rule_of(name);
     const char *reason = NULL;
     struct slice text;
@@ -315,7 +315,7 @@ bool fields_merge(struct write_scratch *scratch, struct slice fields,
     if ((count = mp_read_map(&reader, SIZE_MAX)) > RECORD_FIELDS_MAX)
         return fields_refuse(out_result, REFUSAL("too-many-fields"), TOO_LARGE, SLICE_NONE,
                              "the change has too many fields for one member");
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0, old_count = scratch->field_count; i < count; i++) {
         const struct slice key = mp_read_key(&reader, &last);
         const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
 
@@ -324,7 +324,7 @@ bool fields_merge(struct write_scratch *scratch, struct slice fields,
                                  "is too long");
         if (reader.status != OK)
             break;
-        if (!take_new(scratch, key, raw, out_result))
+        if (!take_new(scratch, old_count, key, raw, out_result))
             return false;
     }
     if (mp_reader_finish(&reader) != OK)
@@ -340,23 +340,18 @@ bool fields_merge(struct write_scratch *scratch, struct slice fields,
     return true;
 }
 
-static int compare_fields(const void *a, const void *b)
-{
-    const struct write_field *left = a;
-    const struct write_field *right = b;
-
-    return slice_compare(left->name, right->name);
-}
-
-/* A request's fields are sorted, but adding the old fields and the defaults may break the
- * order. */
+/* A request's fields are sorted, and so are the old ones of each tier, so few have to move. */
 static void sort_fields(struct write_scratch *scratch)
 {
+    struct write_field *fields = scratch->fields;
+
     for (size_t i = 1; i < scratch->field_count; i++)
-        if (compare_fields(&scratch->fields[i - 1], &scratch->fields[i]) > 0) {
-            qsort(scratch->fields, scratch->field_count, sizeof *scratch->fields,
-                  compare_fields);
-            return;
+        for (size_t at = i; at > 0 && slice_compare(fields[at - 1].name, fields[at].name) > 0;
+             at--) {
+            const struct write_field later = fields[at - 1];
+
+            fields[at - 1] = fields[at];
+            fields[at] = later;
         }
 }
 

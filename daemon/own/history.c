@@ -107,26 +107,31 @@ struct version {
     struct version_field fields[TIERS_ALL * RECORD_FIELDS_MAX];
 };
 
-static bool has(const struct version *version, size_t count, struct slice name)
+/* Add a field in the order of the names, unless an earlier tier has it. */
+static void insert(struct version *version, struct version_field field)
 {
-    for (size_t i = 0; i < count; i++)
-        if (version->fields[i].name.size == name.size &&
-            slice_compare(version->fields[i].name, name) == 0)
-            return true;
-    return false;
+    size_t at = version->count;
+    int order = -1;
+
+    while (at > 0 && (order = slice_compare(version->fields[at - 1].name, field.name)) > 0)
+        at--;
+    if (order == 0)
+        return;
+    for (size_t i = version->count++; i > at; i--)
+        version->fields[i] = version->fields[i - 1];
+    version->fields[at] = field;
 }
 
 static void gather(const struct slice values[TIERS_ALL], struct version *out)
 {
     out->count = 0;
     for (int tier = 0; tier < TIERS_ALL; tier++) {
-        const size_t before = out->count;
         struct mp_fields field =
             mp_fields_of_validated(values[tier], RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
 
         while (mp_fields_next(&field))
-            if (!slice_is_text(field.name, "updated") && !has(out, before, field.name))
-                out->fields[out->count++] = (struct version_field){ field.name, field.raw };
+            if (!slice_is_text(field.name, "updated"))
+                insert(out, (struct version_field){ field.name, field.raw });
     }
 }
 
@@ -155,14 +160,6 @@ struct slice history_text(const struct slice values[TIERS_ALL], const char *name
     return text;
 }
 
-static int compare(const void *a, const void *b)
-{
-    const struct version_field *left = a;
-    const struct version_field *right = b;
-
-    return slice_compare(left->name, right->name);
-}
-
 static enum status write_version(const struct slice values[TIERS_ALL], bool with_hidden,
                                  struct mp_writer *writer)
 {
@@ -173,7 +170,6 @@ static enum status write_version(const struct slice values[TIERS_ALL], bool with
     for (size_t i = 0; i < version.count; i++)
         if (with_hidden || !layers_is_hidden(version.fields[i].name))
             version.fields[count++] = version.fields[i];
-    qsort(version.fields, count, sizeof version.fields[0], compare);
     mp_write_map(writer, count);
     for (size_t i = 0; i < count; i++) {
         mp_write_str(writer, version.fields[i].name);
@@ -221,12 +217,11 @@ void history_write_edit(const struct slice before[TIERS_ALL],
 
     gather(history_chapter_view(before, &old.room), &old);
     gather(history_chapter_view(after, &new.room), &new);
-    qsort(old.fields, old.count, sizeof old.fields[0], compare);
-    qsort(new.fields, new.count, sizeof new.fields[0], compare);
     for (size_t i = 0, j = 0; i < old.count || j < new.count;) {
-        const int order = i == old.count   ? 1
-                          : j == new.count ? -1
-                                           : compare(&old.fields[i], &new.fields[j]);
+        const int order = i == old.count ? 1
+                          : j == new.count
+                              ? -1
+                              : slice_compare(old.fields[i].name, new.fields[j].name);
         const struct slice name = order <= 0 ? old.fields[i].name : new.fields[j].name;
         const struct slice was = order <= 0 ? old.fields[i++].raw : SLICE_NONE;
         const struct slice is = order >= 0 ? new.fields[j++].raw : slice_of_text("\xc0");
@@ -272,7 +267,6 @@ void history_hash(const struct slice values[TIERS_ALL], uint8_t out[VERSION_HASH
     struct version version;
 
     gather_edited(values, &version);
-    qsort(version.fields, version.count, sizeof version.fields[0], compare);
     hash_fields(version.fields, version.count, out);
 }
 
@@ -280,7 +274,7 @@ _Static_assert(VERSION_SHORT_HASH_SIZE == crypto_shorthash_siphash24_BYTES &&
                    VERSION_SHORT_HASH_SIZE == STORE_ADDITION_HASH_SIZE,
                "VERSION_SHORT_HASH_SIZE");
 
-/* A sum needs no sorting.  The key can be public, because a person who can edit a member could
+/* The key can be public, because a person who can edit a member could
  * as well remove that member. */
 void history_short_hash(const struct slice values[TIERS_ALL],
                         uint8_t out[VERSION_SHORT_HASH_SIZE])

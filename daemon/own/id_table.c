@@ -7,6 +7,7 @@
 #include <string.h>
 
 #define CAPACITY_MIN 64
+#define CAPACITY_MAX (1u << 31)
 
 struct id_bucket {
     uint32_t first;  /* 1 + the index of the first entry; 0: none */
@@ -42,12 +43,20 @@ static uint32_t first_of(const struct id_table *table, const uint8_t key[ID_SIZE
     return bucket->filter & bit ? bucket->first : 0;
 }
 
-static enum status grow(struct id_table *table)
+enum status id_table_reserve(struct id_table *table, uint64_t more)
 {
-    const uint32_t capacity = table->capacity == 0 ? CAPACITY_MIN : 2 * table->capacity;
+    uint32_t capacity = CAPACITY_MIN;
+
+    if (more <= table->capacity - table->count)
+        return OK;
+    if (more > CAPACITY_MAX - table->count)
+        return NO_MEMORY;
+    while (capacity < table->count + more)
+        capacity *= 2;
+
     struct id_bucket *buckets = calloc(capacity, sizeof *buckets);
     struct id_entry *entries =
-        buckets == NULL ? NULL : realloc(table->entries, capacity * sizeof *entries);
+        buckets == NULL ? NULL : reallocarray(table->entries, capacity, sizeof *entries);
 
     if (entries == NULL) {
         free(buckets);
@@ -72,7 +81,7 @@ void id_table_done(struct id_table *table)
 enum status id_table_add(struct id_table *table, const uint8_t key[ID_SIZE],
                          const uint8_t id[ID_SIZE])
 {
-    if (table->count == table->capacity && grow(table) != OK)
+    if (id_table_reserve(table, 1) != OK)
         return NO_MEMORY;
     memcpy(table->entries[table->count].key, key, ID_SIZE);
     memcpy(table->entries[table->count].id, id, ID_SIZE);

@@ -22,6 +22,8 @@ struct id_table {
 
 /* Free the entries and leave an empty table. */
 void id_table_done(struct id_table *table);
+/* Make room for this many more entries, so that adding them rehashes nothing. */
+enum status id_table_reserve(struct id_table *table, uint64_t more) MUST_CHECK;
 enum status id_table_add(struct id_table *table, const uint8_t key[ID_SIZE],
                          const uint8_t id[ID_SIZE]) MUST_CHECK;
 /* Return the key's next entry after `after`, or its first if `after` is NULL.  Returns NULL at

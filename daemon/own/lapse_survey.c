@@ -53,7 +53,8 @@ bool lapse_survey_dates(struct store_txn *txn, const struct change *row,
         return false;
     /* The chapter may keep the end date in any tier. */
     if (out->expires == LAPSE_NEVER &&
-        store_get_private(txn, row->id, &values[TIER_CHAPTER]) == OK)
+        store_get_private(txn, row->id, &values[TIER_CHAPTER]) == OK &&
+        mp_map_get(values[TIER_CHAPTER], "expires").size != 0)
         (void)read_dates(row->type, values, out);
     return true;
 }

@@ -34,6 +34,12 @@ static enum status read_tier(struct node *node, uint32_t feed, enum tier tier,
     record->value[tier] = row.value[tier];
     if (tier == TIER_FEDERATION)
         record->seq = row.seq[tier];
+    /* Both tiers are usually in this row, which saves the second search. */
+    if (row.tiers == TIERS_BOTH && generation == generation_of(node, feed, TIER_HQ) &&
+        !value_is_removal(row.value[TIER_HQ])) {
+        record->tiers = TIERS_BOTH;
+        record->value[TIER_HQ] = row.value[TIER_HQ];
+    }
     return OK;
 }
 
@@ -45,7 +51,8 @@ enum status typed_records_read(struct node *node, uint32_t feed, enum record_typ
 
     memcpy(record.id, id, ID_SIZE);
     if ((status = read_tier(node, feed, TIER_FEDERATION, &record)) != OK ||
-        ((status = read_tier(node, feed, TIER_HQ, &record)) != OK && status != NOT_FOUND))
+        (record.tiers != TIERS_BOTH &&
+         (status = read_tier(node, feed, TIER_HQ, &record)) != OK && status != NOT_FOUND))
         return status;
     *out_record = record;
     return OK;

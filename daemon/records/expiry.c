@@ -78,9 +78,10 @@ static uint64_t earlier(uint64_t a_s, uint64_t b_s)
 uint64_t expiry_stamp_s(struct node *node)
 {
     struct expiry *expiry = node->expiry;
-    const uint64_t stamp_s = today_stamp_s(node);
+    uint64_t stamp_s = today_trusted_s(node);
 
-    if (today_doubt(node) != TODAY_TRUSTED) {
+    if (stamp_s == 0) {
+        stamp_s = today_stamp_s(node);
         expiry->doubt_s = earlier(expiry->doubt_s, stamp_s);
     } else if (expiry->first_s == 0) {
         expiry->first_s = stamp_s;

@@ -381,10 +381,12 @@ uint64_t today_stamp_s(struct node *node)
 {
     int64_t time_ms;
     const enum today_doubt doubt = look(node, &time_ms);
-    const int64_t known_ms = node->today->known_offset_ms + clock_boot_ms();
 
     if (doubt == TODAY_TRUSTED)
         return (uint64_t)time_ms / 1000;
+
+    const int64_t known_ms = node->today->known_offset_ms + clock_boot_ms();
+
     time_ms = suggested_ms(node->today, doubt, time_ms);
     return (uint64_t)(time_ms > known_ms ? time_ms : known_ms) / 1000;
 }

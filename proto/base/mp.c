@@ -45,8 +45,8 @@ static uint64_t big_endian(const uint8_t *at, size_t size)
 }
 
 /* Read a first byte and `wide` more bytes.  The number must not fit a shorter encoding. */
-static struct lead long_lead(const struct mp_reader *reader, enum mp_type type, size_t wide,
-                             uint64_t least)
+INLINED struct lead long_lead(const struct mp_reader *reader, enum mp_type type, size_t wide,
+                              uint64_t least)
 {
     struct lead lead = { MP_BAD, 0, 0 };
 
@@ -319,16 +319,17 @@ static bool characters_valid(struct slice text)
     return true;
 }
 
-/* This runs for every string of every row.  Most are short and ASCII, and two overlapping loads
+/* This runs for every string of every row.  Most are short and ASCII, and overlapping loads
  * check those without a loop. */
 static inline bool text_valid(struct slice text)
 {
     uint8_t ends[8];
 
-    if (text.size < 4 || text.size > 16)
+    if (text.size < 4 || text.size > 24)
         return characters_valid(text);
     if (text.size > 8)
-        return (eight_plain(text.data) && eight_plain(text.data + text.size - 8)) ||
+        return (eight_plain(text.data) && eight_plain(text.data + text.size / 2 - 4) &&
+                eight_plain(text.data + text.size - 8)) ||
                characters_valid(text);
     memcpy(ends, text.data, 4);
     memcpy(ends + 4, text.data + text.size - 4, 4);
@@ -341,7 +342,7 @@ INLINED bool take_short_str(struct mp_reader *reader, size_t size_max, struct sl
 {
     struct slice text;
 
-    if (reader->status != OK || reader->at == reader->end || (*reader->at & 0xe0) != 0xa0)
+    if (reader->status != OK || reader->at == reader->end || !mp_is_short_str(*reader->at))
         return false;
     text = slice_of(reader->at + 1, *reader->at & 0x1fu);
     if (text.size > size_max || text.size > (size_t)(reader->end - text.data) ||
@@ -395,8 +396,8 @@ void mp_read_text(struct mp_reader *reader, char *out, size_t out_size)
 }
 
 /* Every element takes at least one byte, so a count cannot exceed the remaining bytes. */
-static size_t take_count(struct mp_reader *reader, enum mp_type type, size_t count_max,
-                         size_t bytes_each)
+INLINED size_t take_count(struct mp_reader *reader, enum mp_type type, size_t count_max,
+                          size_t bytes_each)
 {
     struct lead lead;
 
@@ -460,6 +461,19 @@ INLINED void skip(struct mp_reader *reader, unsigned depth)
         skip_any(reader, depth);
 }
 
+/* Skip a key and its value, and return the size of the key. */
+INLINED size_t skip_field(struct mp_reader *reader, struct slice *last, unsigned depth)
+{
+    struct slice name;
+    struct slice raw;
+
+    if (!reader->validated || !mp_take_short_field(reader, &name, &raw)) {
+        name = take_key(reader, last);
+        skip(reader, depth);
+    }
+    return name.size;
+}
+
 static void skip_bytes(struct mp_reader *reader, const struct lead *lead)
 {
     const struct slice bytes = slice_of(reader->at, (size_t)lead->number);
@@ -485,11 +499,11 @@ static void skip_elements(struct mp_reader *reader, const struct lead *lead, uns
         mp_fail(reader, INVALID);
         return;
     }
-    for (uint64_t i = 0; i < lead->number && reader->status == OK; i++) {
+    for (uint64_t i = 0; i < lead->number && reader->status == OK; i++)
         if (map)
-            (void)take_key(reader, &last);
-        skip(reader, depth + 1);
-    }
+            (void)skip_field(reader, &last, depth + 1);
+        else
+            skip(reader, depth + 1);
 }
 
 static void skip_any(struct mp_reader *reader, unsigned depth)
@@ -545,9 +559,8 @@ struct slice mp_read_raw_map(struct mp_reader *reader, size_t size_max, size_t c
     struct slice last = SLICE_NONE;
 
     for (size_t i = 0; i < count && reader->status == OK; i++) {
-        if (take_key(reader, &last).size > key_size_max)
+        if (skip_field(reader, &last, 1) > key_size_max)
             mp_fail(reader, TOO_LARGE);
-        skip(reader, 1);
     }
     return raw_since(reader, start, size_max);
 }

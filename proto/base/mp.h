@@ -116,6 +116,31 @@ size_t mp_read_map(struct mp_reader *reader, size_t count_max);
 /* Read the next key of a map.  The caller sets *last to SLICE_NONE before the first key, and
  * keeps it between calls. */
 struct slice mp_read_key(struct mp_reader *reader, struct slice *last);
+/* Check for the one-byte header of a string of up to 31 bytes. */
+static inline bool mp_is_short_str(uint8_t first)
+{
+    return (first & 0xe0) == 0xa0;
+}
+
+/* Consume a key and its encoded value if both are such strings, as nearly all fields
+ * are.  This checks only the bounds, so it is a shortcut for validated maps. */
+static inline bool mp_take_short_field(struct mp_reader *reader, struct slice *out_name,
+                                       struct slice *out_raw)
+{
+    const uint8_t *const at = reader->at;
+    const size_t left = (size_t)(reader->end - at);
+    size_t name;
+    size_t value;
+
+    if (left == 0 || (name = at[0] ^ 0xa0u) > 31 || 2 + name > left ||
+        (value = at[1 + name] ^ 0xa0u) > 31 || 2 + name + value > left)
+        return false;
+    *out_name = slice_of(at + 1, name);
+    *out_raw = slice_of(at + 1 + name, 1 + value);
+    reader->at = at + 2 + name + value;
+    return true;
+}
+
 /* Validate one complete value of any permitted type, and return its encoded bytes. */
 struct slice mp_read_raw(struct mp_reader *reader, size_t size_max);
 /* Do the same for a map with at most count_max keys of at most key_size_max bytes each. */

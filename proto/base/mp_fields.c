@@ -19,13 +19,10 @@ struct mp_fields mp_fields_of_validated(struct slice map, size_t count_max, size
     return fields;
 }
 
-bool mp_fields_next(struct mp_fields *fields)
+bool mp_fields_read(struct mp_fields *fields)
 {
     struct slice last = fields->name;
 
-    if (fields->left == 0)
-        return false;
-    fields->left--;
     fields->name = mp_read_key(&fields->reader, &last);
     fields->raw = mp_read_raw(&fields->reader, fields->raw_size_max);
     return fields->reader.status == OK;

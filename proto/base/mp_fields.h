@@ -25,7 +25,18 @@ struct mp_fields mp_fields_of(struct slice map, size_t count_max, size_t raw_siz
 /* Do the same for a map that was validated earlier, as mp_reader_init_validated() does. */
 struct mp_fields mp_fields_of_validated(struct slice map, size_t count_max,
                                         size_t raw_size_max);
+/* The general case of mp_fields_next(). */
+bool mp_fields_read(struct mp_fields *fields);
+
 /* Go to the next field.  Returns false at the end or after an error. */
-bool mp_fields_next(struct mp_fields *fields);
+static inline bool mp_fields_next(struct mp_fields *fields)
+{
+    if (fields->left == 0)
+        return false;
+    fields->left--;
+    return (fields->reader.validated && fields->raw_size_max >= 32 &&
+            mp_take_short_field(&fields->reader, &fields->name, &fields->raw)) ||
+           mp_fields_read(fields);
+}
 
 #endif

@@ -5,9 +5,9 @@
 #include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 static bool cut_prefix(struct slice *name, const char *prefix)
 {
@@ -42,7 +42,7 @@ bool layers_is_link(struct slice name)
 struct layer_field *layers_at(struct layers *layers, struct slice name)
 {
     for (size_t i = 0; i < layers->count; i++)
-        if (slice_equal(layers->fields[i].name, name))
+        if (slice_compare(layers->fields[i].name, name) == 0)
             return &layers->fields[i];
     layers->count += layers->count < COUNT_OF(layers->fields);
     layers->fields[layers->count - 1] = (struct layer_field){ .name = name };
@@ -59,14 +59,14 @@ struct layer_field layers_get(const struct layers *layers, const char *name)
     const struct slice wanted = slice_of_text(name);
 
     for (size_t i = 0; i < layers->count; i++)
-        if (slice_equal(layers->fields[i].name, wanted))
+        if (slice_compare(layers->fields[i].name, wanted) == 0)
             return layers->fields[i];
     return (struct layer_field){ .name = wanted };
 }
 
 static void read_value(struct slice value, bool with_hidden, struct layers *layers)
 {
-    struct mp_fields stored = mp_fields_of(value, SIZE_MAX, RECORD_SIZE_MAX);
+    struct mp_fields stored = mp_fields_of_validated(value, SIZE_MAX, RECORD_SIZE_MAX);
     struct mp_reader reader;
 
     while (mp_fields_next(&stored)) {
@@ -123,8 +123,8 @@ static struct entry entry_of(const char *prefix, struct slice name, struct slice
 {
     struct entry entry = { .text = text.size != 0 ? text : slice_of_text("") };
 
-    (void)snprintf(entry.name, sizeof entry.name, "%s%.*s", prefix, (int)name.size,
-                   (const char *)name.data);
+    if (name.size != 0)
+        memcpy(stpcpy(entry.name, prefix), name.data, MIN(name.size, FIELD_NAME_MAX));
     return entry;
 }
 

@@ -22,6 +22,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 /* A burst begins with one write since the last checkpoint for each such part of the redo
@@ -33,6 +34,7 @@
 #define LIST_MAX (2 * MERGE_AT_MAX - 65536) /* leaves space for deferred_settle() */
 #define WRITES_PER_CHUNK 127                /* one page */
 #define PAGES_PER_WRITE 8                   /* the most free space that a merged write needs */
+#define GROUPS 256
 #define PREFIX_SIZE (sizeof META_DEFERRED - 1)
 
 enum action {
@@ -64,7 +66,7 @@ struct deferred {
     /* A hash table of 2 * capacity slots. Each is 0, or 1 + the index of a key's last write. */
     uint32_t *slots;
     uint8_t hash_key[crypto_shorthash_KEYBYTES]; /* secret, because peers choose the ids */
-    uint64_t groups; /* the bits of group_of() that occur, which spares most searches */
+    uint64_t highest[GROUPS]; /* of position_of() in each group, which spares most searches */
     /* The indexes of the inserts among the first `sorted` writes, in key order. */
     uint32_t *inserts;
     size_t insert_count;
@@ -90,10 +92,16 @@ static struct target target_of(unsigned table, struct slice key)
     return target;
 }
 
-/* Return a bit that stands for the table and the generation, with which every key begins. */
-static uint64_t group_of(unsigned table, const uint8_t *key)
+/* Return a number that stands for the table and the generation, with which every key begins. */
+static size_t group_of(unsigned table, const uint8_t *key)
 {
-    return UINT64_C(1) << (2u * key[3] + (table == TABLE_BY_ID)) % 64;
+    return (2u * key[3] + (table == TABLE_BY_ID)) % GROUPS;
+}
+
+/* Return the sequence number or the start of the id, but never 0. */
+static uint64_t position_of(const uint8_t *key)
+{
+    return unpack_u64(&(struct unpacker){ .at = key + 4, .end = key + ROW_KEY_SIZE }) | 1;
 }
 
 /* Find the target's slot, or the empty one that it would get. */
@@ -118,7 +126,7 @@ static const struct write *find(const struct deferred *list, unsigned table, str
     uint32_t slot;
 
     if (list == NULL || list->count == 0 || key.size != key_size_of(table) ||
-        !(list->groups & group_of(table, key.data)))
+        position_of(key.data) > list->highest[group_of(table, key.data)])
         return NULL;
     target = target_of(table, key);
     slot = *slot_of(list, &target);
@@ -149,9 +157,11 @@ static bool grow(struct deferred *list)
 
 static int append(struct deferred *list, const struct write *write)
 {
+    uint64_t *highest = &list->highest[group_of(write->target.table, write->target.key)];
+
     if (list->count == list->capacity && !grow(list))
         return ENOMEM;
-    list->groups |= group_of(write->target.table, write->target.key);
+    *highest = MAX(*highest, position_of(write->target.key));
     list->writes[list->count++] = *write;
     *slot_of(list, &write->target) = (uint32_t)list->count;
     return 0;
