@@ -29,10 +29,9 @@
 #include <string.h>
 
 #define ASCENDING_IDS_MIN 8
-#define MERGE_SHARE 4 /* a feed is worth copying if one row in this many has changed */
-/* To avoid copying a feed, a turn applies up to this multiple of the usual changes. The store
- * can defer the scattered writes of that many. */
-#define LONG_TURN_FACTOR 14
+#define MERGE_SHARE 16 /* a feed is worth copying if one row in this many has changed */
+/* To avoid copying a large feed, a turn applies up to this multiple of the usual changes. */
+#define LONG_TURN_FACTOR 4
 #define COMPACT_SHARE 16 /* compact after replacing one byte in this many of the store */
 
 /* --- staging chunks ----------------------------------------------------------------------- */

@@ -7,8 +7,8 @@ import uuid
 
 from federation import MENDED, Federation, check, main, wait_until
 
-MEMBERS = 70000
-MISSED = 17000  # more than an ordinary turn applies
+MEMBERS = 280000
+MISSED = 17000  # more than an ordinary turn applies, but less than a sixteenth of the feed
 BATCH = 4000
 
 
@@ -28,6 +28,7 @@ def file_size(node):
 def test_catching_up_costs_what_was_missed():
     draw = random.Random(1)
     with Federation() as f:
+        f.hq.ask("chapters.edit", chapter="hq", records_max=2 * MEMBERS)
         rename(f.hq, range(MEMBERS), "First")
         be = f.join("be", listen=False)
         f.agree(2 * MENDED, origins=2)
@@ -42,8 +43,9 @@ def test_catching_up_costs_what_was_missed():
         check(MISSED <= work["changes_applied"] < MISSED + 100, work)
         be.stop()
 
-        # With so many changes a copy is worthwhile, and its space is given back.
-        rename(f.hq, draw.sample(range(MEMBERS), MEMBERS // 3), "Again")
+        # One turn with so many changes would keep other requests waiting.  The feed is copied in
+        # slices instead, and its space is given back.
+        rename(f.hq, draw.sample(range(MEMBERS), MEMBERS // 10), "Again")
         be.start()
         f.agree(2 * MENDED)
         check(be.counters()["snapshots_applied"] == 1, be.counters())

@@ -40,6 +40,8 @@ static void put_canary(struct hq *hq, char out_id[UUID_TEXT_SIZE])
     assert_true(slice_copy_text(id, out_id, UUID_TEXT_SIZE));
 }
 
+#define ROWS_PER_TURN 1024 /* more would keep other requests waiting */
+
 static void test_made_in_the_background(void **state)
 {
     struct hq *hq = *state;
@@ -47,8 +49,8 @@ static void test_made_in_the_background(void **state)
     for (int i = 0; i < 13; i++)
         put_many(hq, 1000, NULL);
     assert_int_equal(entries_held(hq), 0); /* an import pays nothing */
-    assert_in_range(uint_of(find_by(hq, "wait_ms", 0), "found"), 1, ROWS_PER_SLICE);
-    turns(hq, 10);
+    assert_in_range(uint_of(find_by(hq, "wait_ms", 0), "found"), 1, ROWS_PER_TURN);
+    turns(hq, 13000 / ROWS_PER_TURN + 1);
     assert_int_equal(entries_held(hq), 13000);
     assert_int_equal(length_of(find_by(hq, "limit", 0), "members"), 0);
     assert_text(element_of(find_by(hq, "limit", 5000), "members", 999), "name", "N 000076");
@@ -138,7 +140,7 @@ static void test_list_uses_the_index(void **state)
     assert_int_equal(listed(hq, ""), 1000);
     assert_int_equal(entries_held(hq), 0);
     assert_int_equal(listed(hq, "000500"), 20); /* as far as one page reads */
-    turns(hq, 10);
+    turns(hq, CONTROL_VISITS_MAX / ROWS_PER_TURN + 2);
     page = ask_ok(hq, "members.list", "search", "000500", NULL, NULL);
     assert_int_equal(length_of(page, "members"), 21);
     assert_int_equal(mp_map_get(page, "cursor").size, 0);

@@ -16,6 +16,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define ROWS_PER_BATCH (ROWS_PER_SLICE / 4) /* indexing a row costs more than copying it */
+
 /* The state of one batch of indexing work. */
 struct reading {
     struct node *node;
@@ -195,7 +197,7 @@ static enum status update(struct reading *reading, uint32_t index)
 
 enum status search_index_update(struct node *node, uint32_t only)
 {
-    struct reading reading = { .node = node, .rows_left = ROWS_PER_SLICE };
+    struct reading reading = { .node = node, .rows_left = ROWS_PER_BATCH };
     bool behind = false;
 
     node->search_index->asked_ms = turn_now(node);
@@ -296,7 +298,7 @@ int64_t search_index_next_ms(const struct node *node)
 
 bool search_index_turn(struct node *node)
 {
-    struct reading reading = { .node = node, .rows_left = ROWS_PER_SLICE };
+    struct reading reading = { .node = node, .rows_left = ROWS_PER_BATCH };
     struct search_index *search_index = node->search_index;
     bool more = false;
 
