@@ -9,7 +9,6 @@
 #include "daemon/erasure/erase.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
-#include "daemon/gate/membership.h"
 #include "daemon/gate/merges.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/typed_records.h"
@@ -25,6 +24,7 @@
 #include "proto/members/guard.h"
 
 #include <sodium.h>
+#include <sys/param.h>
 
 #define PASS_SPACING_MS 1000
 #define READS_PER_MS 16 /* the spacing grows by 1 ms for this many members */
@@ -32,6 +32,12 @@
 #define DAY_S (24 * 3600)
 
 /* --- one member --------------------------------------------------------------------------- */
+
+static bool has_heard_all(struct node *node)
+{
+    node->endings->awaits_intake |= !intake_is_current(node);
+    return intake_is_current(node);
+}
 
 static enum status erase(struct node *node, const uint8_t id[ID_SIZE], bool by_rule)
 {
@@ -64,7 +70,7 @@ static enum status judge_absent(struct node *node, struct id_entry *entry,
     enum status status;
 
     if (!person->erased)
-        return intake_is_current(node) && !typed_records_get_member(node, entry->key, values)
+        return has_heard_all(node) && !typed_records_get_member(node, entry->key, values)
                    ? reviews_forget(node, entry->key, NULL)
                    : OK;
     if ((status = reviews_forget(node, entry->key, &found)) != OK ||
@@ -130,7 +136,7 @@ static enum status end_lost_link(struct node *node, const uint8_t id[ID_SIZE])
     struct slice values[TIERS_ALL];
     struct member_facts facts;
 
-    if (!intake_is_current(node) || !typed_records_get_member(node, id, values))
+    if (!has_heard_all(node) || !typed_records_get_member(node, id, values))
         return OK;
     member_facts_of(values[TIER_FEDERATION], &facts);
     if (!hq_link_is_linked(facts.hq_link) || history_text(values, HQ_ID_FIELD).size != 0)
@@ -163,6 +169,8 @@ static enum status judge(struct node *node, struct id_entry *entry)
         endings->due = node->intake->asks_after_pass = true;
         return LINK_UPDATE(node, member.id, { HQ_VERSION_FIELD, "" });
     }
+    endings->awaits_intake |= !member.state.known && !intake_is_current(node);
+
     const bool waits = member.state.held && refresh_waiting(node, member.id, changes);
 
     if (waits && !endings->releases) {
@@ -319,33 +327,89 @@ static enum status end_pass(struct node *node)
 
 /* --- the pass ----------------------------------------------------------------------------- */
 
+/* Check whether a new row of HQ's feed may change a member of this chapter. */
+static bool needs_pass(struct node *node, const struct change *row)
+{
+    struct linked_member member;
+
+    return row->type != RECORD_MEMBER || value_is_removal(row->value[TIER_FEDERATION]) ||
+           (hq_links_find(node, node->feeds->own, row->id, &member) &&
+            !refresh_is_current(node, &member));
+}
+
+/* HQ rewrites a record for each answer of any chapter, so most of its changes need no pass.
+ * Return AGAIN if more remain. */
+static enum status read_hq_changes(struct node *node)
+{
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    const uint32_t hq = feeds_find(node, "hq");
+    const struct feed_basis basis = feed_basis_of(node, hq, TIER_FEDERATION);
+    const struct feed_mark *mark = feeds_mark(node, hq, TIER_FEDERATION);
+    struct endings *endings = node->endings;
+    struct change row;
+
+    endings->due |= node->linked->changed || !feed_basis_equal(endings->hq_basis, basis) ||
+                    endings->hq_horizon != mark->horizon || endings->hq_seq > mark->seq;
+    if (!endings->due && endings->hq_seq != mark->seq) {
+        enum status status = store_cursor_open(&node->turn->txn, basis.generation,
+                                               TIERS_FEDERATION, endings->hq_seq, &cursor);
+
+        for (size_t left = node->self->config.rows_per_slice;
+             status == OK && (status = store_cursor_next(&cursor, &row)) == OK &&
+             !needs_pass(node, &row);
+             endings->hq_seq = row.seq)
+            if (left-- == 0)
+                return AGAIN;
+        endings->due = status != NOT_FOUND;
+    }
+    endings->hq_basis = basis;
+    endings->hq_horizon = mark->horizon;
+    endings->hq_seq = mark->seq;
+    return OK;
+}
+
+/* Judge the members who have not been in a pass yet, or not in this one. */
+static enum status judge_slice(struct node *node)
+{
+    struct id_table *people = &node->hq_links->feeds[node->feeds->own].people;
+    struct endings *endings = node->endings;
+    enum status status;
+
+    for (size_t left = node->self->config.rows_per_slice / 8 + 1; endings->next < people->count;
+         left--, endings->next++)
+        if ((status = left == 0 ? AGAIN : judge(node, &people->entries[endings->next])) != OK)
+            return status;
+    return OK;
+}
+
 int64_t endings_next_ms(const struct node *node)
 {
     const struct endings *endings = node->endings;
 
-    return endings->due || node->linked->changed || endings->hq_epoch != node->intake->epoch ||
-                   endings->fetched != node->intake->since ||
-                   endings->hq_seq !=
-                       feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION)->seq
-               ? endings->at_ms
+    return endings->due || node->linked->changed ||
+                   (endings->awaits_intake && intake_is_current(node))
+               ? MAX(endings->at_ms, node->intake->busy_until_ms)
                : INT64_MAX;
 }
 
 enum status endings_turn(struct node *node)
 {
-    struct id_table *people = &node->hq_links->feeds[node->feeds->own].people;
     struct endings *endings = node->endings;
     enum status status = OK;
 
-    const int32_t ended_before = membership_dates(node).ended_before;
+    const struct link_terms terms = link_facts_own_terms(node);
 
-    endings->due |= endings->ended_before != ended_before || endings->fee != year_of(node).fee;
-    endings->ended_before = ended_before;
-    endings->fee = year_of(node).fee;
-    if (!endings->passing && turn_now(node) < endings_next_ms(node))
-        return OK;
+    endings->due |= endings->terms.ended_before != terms.ended_before ||
+                    endings->terms.fee != terms.fee ||
+                    endings->terms.has_classes != terms.has_classes;
+    endings->terms = terms;
     if (turn_read(node) == NULL)
         return node->turn->error;
+    if ((status = read_hq_changes(node)) != OK)
+        return status;
+    /* A long list puts the pass off, but its questions must be asked before anyone approves. */
+    if (!endings->passing && turn_now(node) < endings_next_ms(node))
+        return node->intake->busy_until_ms != 0 ? judge_slice(node) : OK;
     if (!endings->knows_gone && (status = find_gone(node)) != OK)
         return status;
     if (!endings->passing) {
@@ -354,17 +418,12 @@ enum status endings_turn(struct node *node)
                                           &endings->void_above)) != OK)
             return status;
         endings->counting = (struct endings_found){ .due = 0 };
-        endings->hq_epoch = node->intake->epoch;
-        endings->fetched = node->intake->since;
-        endings->hq_seq = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION)->seq;
-        endings->due = node->linked->changed = false;
+        endings->due = endings->awaits_intake = node->linked->changed = false;
         endings->passing = true;
         endings->next = 0;
     }
-    for (size_t left = node->self->config.rows_per_slice / 8 + 1; endings->next < people->count;
-         left--, endings->next++)
-        if ((status = left == 0 ? AGAIN : judge(node, &people->entries[endings->next])) != OK)
-            return status;
+    if ((status = judge_slice(node)) != OK)
+        return status;
     status = matching_check_keys(node, &node->intake->unmatched);
     if (status == OK && endings->void_above != 0)
         status = turn_write(node) == NULL

@@ -4,10 +4,11 @@
  *
  * A pass compares every linked member with this chapter's copy of HQ's feed, so it does not
  * matter when or how that copy changed.  It counts before it acts, and too many erasures wait
- * for the operator.  applications.c runs it in slices. */
+ * for the operator.  applications.c runs it in slices.  Most edits at HQ need no pass. */
 #ifndef CHAPTERD_APPLICATIONS_ENDINGS_H
 #define CHAPTERD_APPLICATIONS_ENDINGS_H
 
+#include "daemon/turn/feed_basis.h"
 #include "proto/members/link_rule.h"
 #include "proto/record.h"
 
@@ -26,14 +27,14 @@ struct endings {
     bool held;                  /* `found.due` members wait for the operator */
     /* The rest belongs to endings.c. */
     struct endings_found counting;
-    uint64_t allowed;          /* how many the current pass may erase */
-    uint64_t hq_epoch, hq_seq; /* HQ's feed when the last pass began */
-    uint64_t fetched;          /* how far intake.h had got then */
-    int32_t ended_before;      /* the terms at that time */
-    uint64_t void_above;       /* META_VOID_VERSIONS at that time, or 0 */
-    enum fee fee;
-    bool releases; /* the operator has confirmed `found.changes` */
-    bool due;      /* another pass must follow */
+    uint64_t allowed; /* how many the current pass may erase */
+    struct feed_basis hq_basis;
+    uint64_t hq_seq, hq_horizon; /* how far HQ's feed has been dealt with */
+    bool awaits_intake;          /* a member can be judged only once intake.h is current */
+    struct link_terms terms;     /* when the last pass began */
+    uint64_t void_above;         /* META_VOID_VERSIONS at that time, or 0 */
+    bool releases;               /* the operator has confirmed `found.changes` */
+    bool due;                    /* another pass must follow */
     bool passing;
     uint32_t next;           /* the next entry of the index */
     bool knows_gone;         /* the index has the links in the history and in review */

@@ -27,6 +27,7 @@
 #include <stdio.h>
 
 #define ASK_SPACING_MS 500
+#define NEXT_PART_MS 5000
 #define PAUSE_MS_MAX 60000
 
 /* An entry, taken apart. */
@@ -262,6 +263,8 @@ static enum status write_answer(struct node *node)
     enum status status =
         applicants_read(mp_writer_bytes(&intake->answer), WIRE_APPLICANTS, &answer);
 
+    const bool is_long = status == OK && answer.entries.count >= APPLICANTS_MAX / 4;
+
     while (status == OK && applicant_next(&answer.entries, &entry)) {
         const struct arrival arrival = arrival_of(entry);
 
@@ -271,8 +274,11 @@ static enum status write_answer(struct node *node)
         return status;
     if (!declined)
         intake->since = answer.range.until;
-    intake->at_ms = turn_now(node) +
-                    (!declined && intake->since + 1 < intake->asked.until ? 0 : ASK_SPACING_MS);
+
+    const bool goes_on = !declined && intake->since + 1 < intake->asked.until;
+
+    intake->at_ms = turn_now(node) + (goes_on ? 0 : ASK_SPACING_MS);
+    intake->busy_until_ms = goes_on || is_long ? turn_now(node) + NEXT_PART_MS : 0;
     intake->asked.request = 0;
     mp_writer_done(&intake->answer);
     intake->answer = (struct mp_writer){ .size = 0 };
@@ -293,6 +299,9 @@ int64_t intake_next_ms(const struct node *node)
         return INT64_MAX;
     if (is_new_link(node, link) || node->linked->ask_again)
         return 0;
+    /* One request covers all that is being fetched. */
+    if (node->feeds->list[feeds_find(node, "hq")]->replica.pull[TIER_FEDERATION].active)
+        return INT64_MAX;
     return node->intake->asked.request != 0 || !intake_is_current(node) ? node->intake->at_ms
                                                                         : INT64_MAX;
 }

@@ -20,6 +20,7 @@ struct intake {
     int64_t link_ms;               /* when the link of the last request came up */
     int64_t at_ms;                 /* the earliest time for the next request */
     int64_t pause_ms;              /* before the request is repeated */
+    int64_t busy_until_ms;         /* the next part of a long list is expected until then */
     struct mp_writer answer;       /* a verified answer that has yet to be written */
     struct id_table unmatched;     /* the keys of HQ's entries that no member had */
 };

@@ -33,7 +33,10 @@ static bool read_row(struct node *node, const uint8_t id[ID_SIZE], struct stored
 
 static bool is_current(struct stored_row *row, struct link_state state)
 {
-    const struct layers stored = row->layers;
+    struct layers stored; /* large, so copy only the part that is in use */
+
+    stored.count = row->layers.count;
+    memcpy(stored.fields, row->layers.fields, stored.count * sizeof *stored.fields);
 
     (void)link_derive(&row->layers, state, &row->terms);
     for (size_t i = 0; i < stored.count; i++) {
@@ -64,6 +67,14 @@ bool refresh_waiting(struct node *node, const uint8_t id[ID_SIZE],
     if (cut != NULL)
         out_changes[(const char *)cut - out_changes] = '\0';
     return true;
+}
+
+bool refresh_is_current(struct node *node, const struct linked_member *member)
+{
+    struct stored_row row;
+
+    return member->state.known && !member->state.held && read_row(node, member->id, &row) &&
+           is_current(&row, member->state);
 }
 
 enum status refresh_member(struct node *node, const struct linked_member *member, bool releases)

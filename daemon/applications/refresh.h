@@ -10,6 +10,9 @@
 
 #define REFRESH_CHANGES_SIZE 512
 
+/* Check whether the member is an ordinary one whom refresh_member() would leave alone. */
+bool refresh_is_current(struct node *node, const struct linked_member *member);
+
 /* With `releases`, the operator has confirmed the changes to a held member.  Return REFUSED if
  * members may not change now. */
 enum status refresh_member(struct node *node, const struct linked_member *member,

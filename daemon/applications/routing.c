@@ -9,6 +9,7 @@
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/gone.h"
+#include "daemon/sync/serve.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -17,6 +18,11 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
+
+#include <sys/param.h>
+
+#define SLICES_PER_ANSWER 16
+#define PARSE_COST 4 /* of a row, relative to skipping it */
 
 /* An answer that is being written. */
 struct reply {
@@ -221,11 +227,26 @@ static enum status consider(struct node *node, struct reply *reply, const struct
     return add_entry(reply, entry, NULL, told, NULL);
 }
 
+static bool has_taken_over(const struct node *node, const char *code)
+{
+    for (size_t i = 0; i < node->roster->count; i++)
+        if (strcmp(node->roster->list[i]->entry.into, code) == 0)
+            return true;
+    return false;
+}
+
+/* Each answer makes the chapter sign a head, which every node then fetches.  So send few. */
 static enum status answer(struct node *node, uint32_t feed, size_t *rows_left)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     struct routing_request *request = &node->routing->requests[feed];
     struct reply reply = { .feed = feed, .layers = request->layers, .range = request->range };
+    const char *code = request->range.code;
+    /* Otherwise a record concerns the chapter only if it contains the code. */
+    const bool reads_all = has_taken_over(node, code) || BUG(APPLICANT_TOLD_TO_ALL);
+    const size_t fill_size = serve_is_fast(node, feeds_find_peer(node, code))
+                                 ? SERVE_FILL_SIZE
+                                 : APPLICANTS_FILL_SIZE;
     uint64_t reached = request->range.since;
     struct change row;
     enum status status =
@@ -233,18 +254,24 @@ static enum status answer(struct node *node, uint32_t feed, size_t *rows_left)
                           TIERS_BOTH, reached, &cursor);
 
     request->open = false;
-    mp_writer_init_heap(&reply.entries, APPLICANTS_FILL_SIZE + 2 * APPLICANT_SIZE_MAX);
+    mp_writer_init_heap(&reply.entries, fill_size + 2 * APPLICANT_SIZE_MAX);
     for (size_t rows = 0; status == OK && (status = store_cursor_next(&cursor, &row)) == OK &&
-                          row.seq <= request->range.until;
-         rows++) {
-        if (rows == 4 * (size_t)node->self->config.rows_per_slice ||
-            reply.count + 2 > APPLICANTS_MAX || reply.entries.size >= APPLICANTS_FILL_SIZE) {
+                          row.seq <= request->range.until;) {
+        const struct slice value = row.value[TIER_HQ];
+        const bool parses =
+            row.type == RECORD_MEMBER && row.tiers == TIERS_BOTH &&
+            (reads_all || memmem(value.data, value.size, code, strlen(code)) != NULL);
+        const size_t cost = parses ? PARSE_COST : 1;
+
+        if (rows >= SLICES_PER_ANSWER * (size_t)node->self->config.rows_per_slice ||
+            reply.count + 2 > APPLICANTS_MAX || reply.entries.size >= fill_size) {
             reply.range.until = reached;
             break;
         }
-        *rows_left -= *rows_left != 0;
+        rows += cost;
+        *rows_left -= MIN(*rows_left, cost);
         reached = row.seq;
-        if (row.type == RECORD_MEMBER && row.tiers == TIERS_BOTH)
+        if (parses)
             status = consider(node, &reply, &row);
     }
     /* A later row may have left the range, so the chapter must not think that it knows all. */
@@ -266,7 +293,7 @@ static enum status answer(struct node *node, uint32_t feed, size_t *rows_left)
 enum status routing_serve(struct node *node)
 {
     const uint32_t count = (uint32_t)node->feeds->replica.feed_count;
-    size_t rows_left = 4 * (size_t)node->self->config.rows_per_slice;
+    size_t rows_left = SLICES_PER_ANSWER * (size_t)node->self->config.rows_per_slice;
     struct routing *routing = node->routing;
     const char *error;
     const char *remedy;

@@ -57,20 +57,26 @@ static enum member_status status_at_hq(struct node *node, const struct linked_pe
     return facts.status == MEMBER_LAPSED ? MEMBER_LAPSED : MEMBER_ACTIVE;
 }
 
+struct link_terms link_facts_own_terms(struct node *node)
+{
+    return (struct link_terms){ .fee = year_of(node).fee,
+                                .ended_before = year_of(node).unconfirmed
+                                                    ? 0
+                                                    : membership_dates(node).ended_before,
+                                .has_classes = member_class_in_use(node) };
+}
+
 struct link_terms link_facts_terms(struct node *node, const struct linked_person *person,
                                    const struct slice values[TIERS_ALL])
 {
-    struct link_terms terms = { .at_hq = status_at_hq(node, person, values),
-                                .fee = year_of(node).fee,
-                                .ended_before = membership_dates(node).ended_before,
-                                .has_classes = member_class_in_use(node) };
+    struct link_terms terms = link_facts_own_terms(node);
+
+    terms.at_hq = status_at_hq(node, person, values);
 
     /* A row that already stands alone lapses like any other member (own/lapse_rule.h). */
     if (link_is_gone(&terms) &&
         hq_link_of(history_text(values, HQ_LINK_FIELD)) == HQ_LINK_ENDED &&
         history_text(values, LAYER_OWN "status").size == 0)
-        terms.ended_before = 0;
-    if (year_of(node).unconfirmed)
         terms.ended_before = 0;
     return terms;
 }

@@ -25,6 +25,8 @@ struct linked_person link_facts_person(struct node *node, const uint8_t hq_id[ID
 /* Return the terms for a member of this chapter, who has these stored values. */
 struct link_terms link_facts_terms(struct node *node, const struct linked_person *person,
                                    const struct slice values[TIERS_ALL]);
+/* Return the part of the terms that is the same for all of this chapter's members. */
+struct link_terms link_facts_own_terms(struct node *node);
 
 /* Return the chapter that takes the applications to `code` now, or "". */
 const char *link_facts_receiver(const struct node *node, const char *code);

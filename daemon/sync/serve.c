@@ -285,6 +285,13 @@ bool serve_hq_falls_behind(const struct node *node, uint64_t seq)
            seq >= node->walks->hq_behind_seq;
 }
 
+bool serve_is_fast(const struct node *node, uint32_t peer)
+{
+    const struct peer_walks *walks = &node->walks->peers[peer];
+
+    return walks->stepped && !pace_seems_slow(&walks->outflow.pace);
+}
+
 static bool is_deferred(const struct node *node, const struct link *link, uint32_t index,
                         const struct wire_want *want)
 {

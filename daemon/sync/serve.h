@@ -71,6 +71,9 @@ bool serve_describe(const struct node *node, uint32_t peer, uint32_t feed,
                     struct serve_state *out_state);
 bool serve_turn(struct node *node); /* returns true if more chunks are ready */
 int64_t serve_next_ms(const struct node *node);
+
+/* Check whether both ends have taken the link to this peer for a fast one (R12.20). */
+bool serve_is_fast(const struct node *node, uint32_t peer);
 void serve_drop_all(struct node *node);
 
 #endif

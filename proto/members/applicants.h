@@ -12,7 +12,7 @@
 #include "proto/wire.h"
 
 #define APPLICANTS_MAX 512               /* entries in one answer */
-#define APPLICANTS_FILL_SIZE (16 * 1024) /* HQ stops adding entries at this size */
+#define APPLICANTS_FILL_SIZE (16 * 1024) /* on a slow link, HQ adds no more entries */
 #define APPLICANT_SIZE_MAX (TIERS_ALL * RECORD_SIZE_MAX)
 
 struct applicants_range {

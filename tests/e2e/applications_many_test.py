@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: MPL-2.0
+"""A long list of applicants arrives in few signed steps, and skips none of the checks."""
+
+from applying import becomes, sign_up
+from federation import MENDED, Federation, check, main, wait_until
+
+PEOPLE = 9000  # more than one slice of HQ's feed
+EVERY = 6  # one person in this many applies to fr
+
+
+def put_all(node, operations):
+    return [result["id"] for at in range(0, len(operations), 1000)
+            for result in node.ask("members.apply", 60, ops=operations[at:at + 1000])["results"]]
+
+
+def person(number):
+    fields = {"name": f"Person {number}", "email": f"p{number}@example.org"}
+    return {"op": "put", "fields": fields if number % EVERY else {**fields, "applies_to": "fr"}}
+
+
+def members_of(fr):
+    return fr.json("members", "list", "--chapter", "fr")
+
+
+def test_a_long_list():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        fr.wait_roster()
+        fr.add(name="Ada Lovelace", email="ada@example.org")
+        f.agree()
+        fr.stop()
+        # One has a member's address.  The other has the chapter's code only in another field.
+        people = put_all(hq, [person(number) for number in range(PEOPLE)])
+        sign_up(hq, "Ada King", "fr", email="ada@example.org")
+        hq.add(name="Alfred", email="alfred@example.fr")
+        applicants = PEOPLE // EVERY
+
+        fr.start()
+        wait_until(lambda: len(members_of(fr)) == applicants + 2, 2 * MENDED, "all arrive", 0.1)
+        heads = fr.counters()["heads_signed"]
+        check(heads <= 8, f"every node has to fetch {heads} heads")
+        outcome = fr.json("members", "applications", "approve", "all")
+        check(len(set(outcome["answered"])) == applicants, len(outcome["answered"]))
+        check([row["name"] for row in fr.json("members", "applications")] == ["Ada King"],
+              "the near match waits for the secretary")
+        wait_until(lambda: sum(m.get("hq_link") == "home" for m in members_of(fr)) == applicants,
+                   2 * MENDED, "all have their home", 0.3)
+
+        # The one change that matters follows many that do not.
+        member = next(m["id"] for m in members_of(fr) if m.get("hq_id") == people[0])
+        for status in "lapsed", "active":
+            put_all(hq, [{"op": "put", "id": other, "fields": {"name": f"{status} {other}"}}
+                         for other in people[1::2]]
+                    + [{"op": "put", "id": people[0], "fields": {"status": status}}])
+            becomes(fr, member, status=status)
+
+
+if __name__ == "__main__":
+    main(test_a_long_list)
