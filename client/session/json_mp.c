@@ -30,17 +30,6 @@ static json_t *read_array(struct mp_reader *reader, bool hex)
     return array;
 }
 
-static bool read_member(struct mp_reader *reader, struct slice key, json_t *object, bool hex)
-{
-    char *name = malloc(key.size + 1); /* strndup may look beyond the slice */
-    const bool copied = name != NULL && slice_copy_text(key, name, key.size + 1);
-    json_t *value = copied ? read_value(reader, hex) : NULL;
-    const bool ok = value != NULL && json_object_set_new(object, name, value) == 0;
-
-    free(name);
-    return ok;
-}
-
 /* `left_out` is a key to skip, or NULL. */
 static json_t *read_map(struct mp_reader *reader, bool hex, const char *left_out)
 {
@@ -53,7 +42,8 @@ static json_t *read_map(struct mp_reader *reader, bool hex, const char *left_out
 
         if (left_out != NULL && slice_is_text(key, left_out)) {
             (void)mp_read_raw(reader, SIZE_MAX);
-        } else if (!read_member(reader, key, object, hex)) {
+        } else if (json_object_setn_new_nocheck(object, (const char *)key.data, key.size,
+                                                read_value(reader, hex)) != 0) {
             json_decref(object);
             return NULL;
         }
@@ -102,7 +92,7 @@ static json_t *read_value(struct mp_reader *reader, bool hex)
         return json_integer((json_int_t)mp_read_int(reader));
     case MP_STR:
         text = mp_read_str(reader, SIZE_MAX);
-        return json_stringn((const char *)text.data, text.size);
+        return json_stringn_nocheck((const char *)text.data, text.size);
     case MP_ARRAY:
         return read_array(reader, hex);
     case MP_MAP:
@@ -135,8 +125,6 @@ json_t *json_mp_read_without(struct slice map, const char *key)
 {
     struct mp_reader reader;
 
-    if (!mp_valid(map))
-        return NULL;
     mp_reader_init_validated(&reader, map);
     return mp_peek(&reader) == MP_MAP ? read_map(&reader, false, key) : NULL;
 }

@@ -18,7 +18,7 @@ json_t *json_mp_read(struct slice value);
 /* Like json_mp_read(), but decode binary data, which records may contain, as hexadecimal
  * text. */
 json_t *json_mp_read_any(struct slice value);
-/* Like json_mp_read(), but decode a map and leave out `key`, unless that is NULL. */
+/* Like json_mp_read(), but decode a validated map and leave out `key`, unless that is NULL. */
 json_t *json_mp_read_without(struct slice map, const char *key);
 /* Encode a value.  Return false if the protocol cannot represent it or memory runs out. */
 bool json_mp_write(struct mp_writer *writer, const json_t *value);

@@ -6,6 +6,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "client/commands/command.h"
 #include "client/commands/written.h"
@@ -27,18 +28,28 @@ static const struct table_column columns[] = { { "ID", "id", NULL, 0, 0 },
 struct waiting {
     struct list rows;
     const char *own;
-    bool approves;        /* the rows are about to be approved */
+    json_t *ids; /* the members to answer; NULL if `rows` are listed instead */
+    bool approves;
     json_t *chapters;     /* the reply to "chapters.list" */
     json_t *in_review;    /* the set of the ids with an open question */
     json_t *not_received; /* the set of the chapters that lack an applicant */
 };
 
-static void add_row(struct waiting *waiting, const json_t *member, const char *chapter,
+static json_t *text_or_null(struct slice member, const char *name)
+{
+    struct slice text;
+
+    return mp_map_get_text(member, name, &text)
+               ? json_stringn((const char *)text.data, text.size)
+               : json_null();
+}
+
+static void add_row(struct waiting *waiting, struct slice member, const char *chapter,
                     const char *state)
 {
     json_auto_t *row =
-        json_pack("{s:s, s:O?, s:O?, s:s, s:s}", "id", json_text(member, "id"), "name",
-                  json_object_get(member, "name"), "email", json_object_get(member, "email"),
+        json_pack("{s:o, s:o, s:o, s:s, s:s}", "id", text_or_null(member, "id"), "name",
+                  text_or_null(member, "name"), "email", text_or_null(member, "email"),
                   "chapter", chapter, "state", state);
 
     list_add(&waiting->rows, row);
@@ -65,14 +76,14 @@ static const char *receiver_of(const json_t *chapters, const char *code)
 }
 
 /* Add a row for each chapter that has not answered an active member of HQ. */
-static void add_unanswered(struct waiting *waiting, const json_t *member)
+static void add_unanswered(struct waiting *waiting, struct slice member)
 {
-    const struct slice answers = slice_of_text(json_text(member, ANSWERS_FIELD));
+    const struct slice answers = mp_map_text(member, ANSWERS_FIELD);
     struct applies_to named = { .count = 0 };
     struct applies_to stored;
 
-    if (json_object_get(member, HQ_VERSION_FIELD) == NULL ||
-        applies_to_parse(slice_of_text(json_text(member, APPLIES_TO_FIELD)), &stored) != OK)
+    if (mp_map_get(member, HQ_VERSION_FIELD).size == 0 ||
+        applies_to_parse(mp_map_text(member, APPLIES_TO_FIELD), &stored) != OK)
         return;
     for (size_t i = 0; i < stored.count; i++) {
         const char *code =
@@ -90,23 +101,33 @@ static void add_unanswered(struct waiting *waiting, const json_t *member)
 }
 
 /* Approving a second record of a member would count and bill the person twice. */
-static void add_pending(struct waiting *waiting, const json_t *member)
+static void add_pending(struct waiting *waiting, struct slice member)
 {
-    const bool is_known = strstr(json_text(member, "tags"), KNOWN_ADDRESS_TAG) != NULL;
-    const bool is_asked = json_object_get(waiting->in_review, json_text(member, "id")) != NULL;
+    const struct options *options = session_options(waiting->rows.session);
+    const struct slice tags = mp_map_text(member, "tags");
+    const struct slice name = mp_map_text(member, "name");
+    char id[UUID_TEXT_SIZE];
+
+    (void)slice_copy_text(mp_map_text(member, "id"), id, sizeof id);
+
+    const bool is_known = tags.size != 0 && memmem(tags.data, tags.size, KNOWN_ADDRESS_TAG,
+                                                   strlen(KNOWN_ADDRESS_TAG)) != NULL;
+    const bool is_asked = json_object_get(waiting->in_review, id) != NULL;
 
     if (is_known)
-        report_warning(session_options(waiting->rows.session),
+        report_warning(options,
                        "%s has the e-mail address of another member. Merge the two, or approve "
                        "this applicant by id",
-                       json_text(member, "id"));
+                       id);
     if (is_asked)
-        report_warning(
-            session_options(waiting->rows.session),
-            "%s (%s) may already be a member, and was left out. See: chapterctl import review",
-            json_text(member, "name"), json_text(member, "id"));
-    if (!(is_known || is_asked) || !waiting->approves)
+        report_warning(options,
+                       "%.*s (%s) may already be a member, and was left out. See: chapterctl "
+                       "import review",
+                       (int)name.size, name.size != 0 ? (const char *)name.data : "", id);
+    if (waiting->ids == NULL)
         add_row(waiting, member, waiting->own, "pending");
+    else if (!(is_known || is_asked) || !waiting->approves)
+        (void)json_array_append_new(waiting->ids, json_string(id));
 }
 
 static enum exit_code find_questions(struct waiting *waiting)
@@ -133,17 +154,17 @@ static enum exit_code find_waiting(struct waiting *waiting, const char *status)
                                   "private", true, "status", status);
     CLEANUP(pages_done)
     struct pages pages = pages_of(waiting->rows.session, "members.list", args);
-    const json_t *member;
-    size_t at;
+    struct mp_reader members;
 
-    while (waiting->rows.code == EXIT_OK && pages_next(&pages))
-        json_array_foreach(json_object_get(pages.reply, "members"), at, member)
-        {
+    pages.rows_key = "members";
+    while (waiting->rows.code == EXIT_OK && pages_next(&pages)) {
+        mp_reader_init_validated(&members, pages.rows);
+        for (size_t left = mp_read_array(&members, SIZE_MAX); left > 0; left--)
             if (strcmp(status, "pending") == 0)
-                add_pending(waiting, member);
+                add_pending(waiting, mp_read_raw(&members, SIZE_MAX));
             else
-                add_unanswered(waiting, member);
-        }
+                add_unanswered(waiting, mp_read_raw(&members, SIZE_MAX));
+    }
     return pages.code != EXIT_OK ? pages.code : waiting->rows.code;
 }
 
@@ -192,25 +213,42 @@ static enum exit_code list_waiting(struct waiting *waiting)
 
 /* --- answers ------------------------------------------------------------------------------ */
 
-/* Answer the next members of `rows` in one request, and add them to `outcome`. */
-static enum exit_code answer_some(struct list *rows, uint64_t left, const char *status,
-                                  json_t *outcome)
+static void write_answer(struct mp_writer *writer, const char *id, const char *status)
 {
-    const struct options *options = session_options(rows->session);
-    json_auto_t *args =
-        json_pack("{s:O, s:[]}", "bulk", json_object_get(outcome, "bulk"), "ops");
+    mp_write_map(writer, 4);
+    mp_write_text(writer, "expect");
+    mp_write_map(writer, 1);
+    mp_write_key_text(writer, "status", "pending");
+    mp_write_text(writer, "fields");
+    mp_write_map(writer, 1);
+    mp_write_key_text(writer, "status", status);
+    mp_write_key_text(writer, "id", id);
+    mp_write_key_text(writer, "op", "put");
+}
+
+/* Answer some members from `first` on in one request, and add them to `outcome`. */
+static enum exit_code answer_some(struct session *session, const json_t *ids, size_t first,
+                                  const char *status, json_t *outcome)
+{
+    const struct options *options = session_options(session);
+    const size_t count = MIN(json_array_size(ids) - first, CONTROL_RENEWALS_MAX);
+    CLEANUP(mp_writer_done) struct mp_writer args = { 0 };
     json_auto_t *reply = NULL;
     enum exit_code code;
     json_t *result;
     size_t at;
 
-    for (at = 0; at < left && at < CONTROL_RENEWALS_MAX; at++)
-        (void)json_array_append_new(json_object_get(args, "ops"),
-                                    json_pack("{s:s, s:s, s:{s:s}, s:{s:s}}", "op", "put", "id",
-                                              json_text(list_next(rows), "id"), "fields",
-                                              "status", status, "expect", "status", "pending"));
-    if ((code = rows->code) != EXIT_OK ||
-        (code = session_request(rows->session, "members.apply", args, &reply)) != EXIT_OK)
+    mp_writer_init_heap(&args, CONTROL_SIZE_MAX);
+    mp_write_map(&args, 2);
+    mp_write_key_uint(&args, "bulk", (uint64_t)json_count(outcome, "bulk"));
+    mp_write_text(&args, "ops");
+    mp_write_array(&args, count);
+    for (at = first; at < first + count; at++)
+        write_answer(&args, json_string_value(json_array_get(ids, at)), status);
+    if ((code = report_temporary(options, args.status)) != EXIT_OK ||
+        (code = session_send_raw(session, "members.apply", mp_writer_bytes(&args))) !=
+            EXIT_OK ||
+        (code = session_receive(session, &reply)) != EXIT_OK)
         return code;
     json_array_foreach(json_object_get(reply, "results"), at, result)
     {
@@ -230,19 +268,20 @@ static enum exit_code answer_some(struct list *rows, uint64_t left, const char *
     return EXIT_OK;
 }
 
-static enum exit_code answer(struct list *rows, const char *word)
+static enum exit_code answer(struct session *session, const json_t *ids, const char *word)
 {
-    const struct options *options = session_options(rows->session);
+    const struct options *options = session_options(session);
     const bool approves = strcmp(word, "approve") == 0;
     json_auto_t *args = json_pack("{s:s, s:s}", "kind", "edit", "name", word);
     json_auto_t *outcome = NULL;
-    enum exit_code code = session_request(rows->session, "bulk.begin", args, &outcome);
+    enum exit_code code = session_request(session, "bulk.begin", args, &outcome);
 
     if (code != EXIT_OK)
         return code;
     (void)json_object_update_new(outcome, json_pack("{s:[], s:[]}", "answered", "failed"));
-    for (uint64_t at = 0; at < rows->count && code == EXIT_OK; at += CONTROL_RENEWALS_MAX)
-        code = answer_some(rows, rows->count - at, approves ? "active" : "left", outcome);
+    for (size_t at = 0; at < json_array_size(ids) && code == EXIT_OK;
+         at += CONTROL_RENEWALS_MAX)
+        code = answer_some(session, ids, at, approves ? "active" : "left", outcome);
     const size_t answered = json_array_size(json_object_get(outcome, "answered"));
 
     if (options->form == OUTPUT_JSON)
@@ -252,7 +291,7 @@ static enum exit_code answer(struct list *rows, const char *word)
     if (answered != 0)
         report_notice(options, "to undo this, run: %s members applications --undo",
                       options->program);
-    if (code != EXIT_OK || answered == rows->count)
+    if (code != EXIT_OK || answered == json_array_size(ids))
         return code;
     return answered == 0 ? EXIT_FAILED : EXIT_DIFFERENCES;
 }
@@ -338,6 +377,7 @@ COMMAND(members_applications, "members", "applications", "[approve|decline ID...
 static void waiting_done(struct waiting *waiting)
 {
     list_done(&waiting->rows);
+    json_decref(waiting->ids);
     json_decref(waiting->chapters);
     json_decref(waiting->in_review);
     json_decref(waiting->not_received);
@@ -353,6 +393,7 @@ static enum exit_code run_members_applications(struct session *session,
     CLEANUP(waiting_done)
     struct waiting waiting = { .rows = { .session = session, .sort = { "chapter", "name" } },
                                .own = own.code,
+                               .ids = arguments.word_count != 0 ? json_array() : NULL,
                                .not_received = json_object() };
     enum exit_code code;
 
@@ -363,11 +404,10 @@ static enum exit_code run_members_applications(struct session *session,
         return EXIT_USAGE;
     }
     for (int i = 1; i < arguments.word_count && !all; i++) {
-        json_auto_t *row = json_pack("{s:s}", "id", arguments.words[i]);
 
         if (!arguments_id(options, arguments.words[i]))
             return EXIT_USAGE;
-        list_add(&waiting.rows, row);
+        (void)json_array_append_new(waiting.ids, json_string(arguments.words[i]));
     }
     if (undoes)
         return undo_latest(session);
@@ -378,6 +418,6 @@ static enum exit_code run_members_applications(struct session *session,
     waiting.approves = strcmp(arguments.words[0], "approve") == 0;
     if (all && waiting.approves && (code = find_questions(&waiting)) != EXIT_OK)
         return code;
-    code = all ? find_waiting(&waiting, "pending") : waiting.rows.code;
-    return code == EXIT_OK ? answer(&waiting.rows, arguments.words[0]) : code;
+    code = all ? find_waiting(&waiting, "pending") : EXIT_OK;
+    return code == EXIT_OK ? answer(session, waiting.ids, arguments.words[0]) : code;
 }
