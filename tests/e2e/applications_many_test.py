@@ -1,10 +1,14 @@
 # SPDX-License-Identifier: MPL-2.0
 """A long list of applicants arrives in few signed steps, and skips none of the checks."""
 
+import signal
+import time
+
 from applying import becomes, sign_up
 from federation import MENDED, Federation, check, main, wait_until
 
 PEOPLE = 9000  # more than one slice of HQ's feed
+REST_S = 6  # the pass that follows a long list is over by then
 EVERY = 6  # one person in this many applies to fr
 
 
@@ -24,14 +28,14 @@ def members_of(fr):
 
 def test_a_long_list():
     with Federation() as f:
-        hq, fr = f.hq, f.join("fr")
+        hq, de, fr = f.hq, f.join("de"), f.join("fr")
         fr.wait_roster()
         fr.add(name="Ada Lovelace", email="ada@example.org")
         f.agree()
         fr.stop()
         # One has a member's address.  The other has the chapter's code only in another field.
         people = put_all(hq, [person(number) for number in range(PEOPLE)])
-        sign_up(hq, "Ada King", "fr", email="ada@example.org")
+        ada = sign_up(hq, "Ada King", "fr", email="ada@example.org")
         hq.add(name="Alfred", email="alfred@example.fr")
         applicants = PEOPLE // EVERY
 
@@ -46,13 +50,17 @@ def test_a_long_list():
         wait_until(lambda: sum(m.get("hq_link") == "home" for m in members_of(fr)) == applicants,
                    2 * MENDED, "all have their home", 0.3)
 
-        # The one change that matters follows many that do not.
-        member = next(m["id"] for m in members_of(fr) if m.get("hq_id") == people[0])
-        for status in "lapsed", "active":
-            put_all(hq, [{"op": "put", "id": other, "fields": {"name": f"{status} {other}"}}
-                         for other in people[1::2]]
-                    + [{"op": "put", "id": people[0], "fields": {"status": status}}])
-            becomes(fr, member, status=status)
+        # The one change that matters follows many that do not.  HQ is gone before fr can ask.
+        member = next(m["id"] for m in members_of(fr) if m.get("hq_id") == ada)
+        time.sleep(REST_S)
+        fr.process.send_signal(signal.SIGSTOP)
+        put_all(hq, [{"op": "put", "id": other, "fields": {"name": "Renamed " + other}}
+                     for other in people[1::2]]
+                + [{"op": "put", "id": ada, "fields": {"status": "left"}}])
+        f.agree(nodes=[hq, de])
+        hq.stop()
+        fr.process.send_signal(signal.SIGCONT)
+        becomes(fr, member, status="left", hq_link="ended")
 
 
 if __name__ == "__main__":
