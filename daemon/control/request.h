@@ -182,6 +182,7 @@ struct request {
     char remedy[CONTROL_TEXT_SIZE];
     struct refusal_copy refusal;
     /* State of a request that waits for a background job or a peer. */
+    bool awaits_index; /* other clients' writes may overtake it meanwhile */
     bool job_asked;
     bool job_done;
     struct verify_result *verified;

@@ -7,6 +7,7 @@
 #include "chapterd/control.h"
 #include "daemon/control/parse.h"
 #include "daemon/control/request.h"
+#include "daemon/gate/member_index.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/lapse.h"
 #include "daemon/records/day_start.h"
@@ -320,7 +321,9 @@ static bool must_queue(struct request *request)
 
     for (const struct request *other = request->node->server->first;
          other != NULL && other != request; other = other->next) {
-        if (other->stage == REQUEST_PARKED && other->command->kind == COMMAND_WRITES) {
+        if (other->stage == REQUEST_PARKED && other->command->kind == COMMAND_WRITES &&
+            (!other->awaits_index || other->link == request->link)) {
+            request->awaits_index = other->awaits_index;
             request->due_ms = other->due_ms;
             return true;
         }
@@ -353,6 +356,19 @@ static enum status await_count(struct request *request)
     }
     request->due_ms = turn_now(node) + DAY_START_RETRY_MS;
     return AGAIN;
+}
+
+/* The first member number after a start is compared with those of all members. */
+static bool must_await_index(struct request *request)
+{
+    struct node *node = request->node;
+
+    request->awaits_index = node->turn->full_since_ms == 0 &&
+                            node->server->crowded_turn != node->turn->number &&
+                            member_index_prepare(node, slice_of(request->bytes, request->size));
+    if (request->awaits_index)
+        request->due_ms = turn_now(node);
+    return request->awaits_index;
 }
 
 /* Name the cause of a failure of signing_ready_for(), which returned status. */
@@ -397,7 +413,7 @@ enum status server_may_write_for(struct request *request, enum signing_purpose p
         return AGAIN;
     status = signing_ready_for(node, purpose, &error, &remedy);
     if (status == OK)
-        return await_count(request);
+        return must_await_index(request) ? AGAIN : await_count(request);
     /* Wait only during startup.  After that, HQ's roster could take a long time to arrive. */
     if (status != AGAIN || turn_now(node) >= signing_wait_end_ms(node))
         return request_refuse(request, why_not_signing(node, status), REFUSED, remedy, "%s",

@@ -17,6 +17,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#define ROWS_PER_TURN 16384
 #define OUTDATED_MIN 4096 /* fewer outdated entries are not worth a new index */
 
 _Static_assert(sizeof(struct text_key) == ID_SIZE, "a hash is a key of the table");
@@ -99,22 +100,25 @@ bool member_index_key(enum member_key by, const struct slice values[TIERS_ALL],
                   has_name(by) ? history_text(values, name_field(by)) : SLICE_NONE, out_key);
 }
 
-static enum status add_all(struct node *node, struct member_index *index, enum member_key by)
+static enum status add_stored(struct node *node, struct member_index *index, enum member_key by,
+                              size_t rows_max)
 {
     CLEANUP(member_scan_close) struct member_scan scan = member_scan_own(node, TIERS_BOTH);
     struct slice values[TIERS_ALL];
     uint8_t key[ID_SIZE];
     struct head head;
 
-    if (feeds_head(feeds_own(node), &head) &&
+    if (!index->has[by] && feeds_head(feeds_own(node), &head) &&
         id_table_reserve(&index->table, head.count[TIER_FEDERATION]) != OK)
         return NO_MEMORY;
+    member_scan_limit(&scan, &index->reached[by], UINT64_MAX, rows_max);
     while (member_scan_next(&scan))
         if ((scan.status = store_get_values(&node->turn->txn, &scan.row, values)) == OK &&
             member_index_key(by, values, key))
             scan.status = id_table_add(&index->table, key, scan.row.id);
     index->has[by] = true;
-    if (member_scan_result(&scan) != OK)
+    index->is_complete[by] = member_scan_result(&scan) == OK;
+    if (!index->is_complete[by] && member_scan_result(&scan) != AGAIN)
         member_index_done(index);
     return member_scan_result(&scan);
 }
@@ -135,13 +139,24 @@ struct sketches *member_index_sketches(struct node *node)
     return feeds_own(node)->replica.feed.recovering ? NULL : &current(node)->sketches;
 }
 
-static enum status update(struct node *node, enum member_key by)
+static enum status update(struct node *node, enum member_key by, size_t rows_max)
 {
     struct member_index *index = current(node);
 
     if (turn_read(node) == NULL)
         return node->turn->error;
-    return index->basis.generation == 0 || index->has[by] ? OK : add_all(node, index, by);
+    return index->basis.generation == 0 || index->is_complete[by]
+               ? OK
+               : add_stored(node, index, by, rows_max);
+}
+
+bool member_index_prepare(struct node *node, struct slice request)
+{
+    const char *name = key_fields[BY_NUMBER];
+
+    return !current(node)->is_complete[BY_NUMBER] && request.size != 0 &&
+           memmem(request.data, request.size, name, strlen(name)) != NULL &&
+           update(node, BY_NUMBER, ROWS_PER_TURN) == AGAIN;
 }
 
 void member_index_search(struct node *node, enum member_key by, struct slice fields,
@@ -155,15 +170,16 @@ void member_index_search(struct node *node, enum member_key by, struct slice fie
     out_search->entry = NULL;
     out_search->status =
         member_index_key(by == BY_COVERED ? BY_PERSON : by, values, out_search->key)
-            ? update(node, by)
+            ? update(node, by, SIZE_MAX)
             : NOT_FOUND;
 }
 
 void member_index_search_hash(struct node *node, const uint8_t key[ID_SIZE],
                               struct member_search *out_search)
 {
-    *out_search =
-        (struct member_search){ .node = node, .by = BY_HASH, .status = update(node, BY_HASH) };
+    *out_search = (struct member_search){ .node = node,
+                                          .by = BY_HASH,
+                                          .status = update(node, BY_HASH, SIZE_MAX) };
     memcpy(out_search->key, key, ID_SIZE);
 }
 

@@ -25,7 +25,9 @@ enum member_key {
 struct member_index {
     struct id_table table; /* key -> a member who has or had it */
     uint64_t outdated;     /* an estimate of the stale entries */
-    bool has[MEMBER_KEYS];
+    bool has[MEMBER_KEYS]; /* the gate adds keys of this kind */
+    bool is_complete[MEMBER_KEYS];
+    uint64_t reached[MEMBER_KEYS]; /* the stored rows are indexed up to here */
     struct sketches sketches;
     struct feed_basis basis;
 };
@@ -47,6 +49,9 @@ void member_index_done(struct member_index *index);
 /* Compute a key of a record.  Return false if the record lacks one of its fields. */
 bool member_index_key(enum member_key by, const struct slice values[TIERS_ALL],
                       uint8_t out_key[ID_SIZE]);
+/* Index a slice of the members by number, if this request mentions one.  Return true if more
+ * remain, which a search would have to index at once. */
+bool member_index_prepare(struct node *node, struct slice request);
 /* Begin a search for the members who have the same key as this map of fields. */
 void member_index_search(struct node *node, enum member_key by, struct slice fields,
                          struct member_search *out_search);

@@ -45,7 +45,8 @@ def operations(fr: Node, member: str, n: int) -> dict[str, Callable[[], object]]
     saved = {"external_id": f"api{n}", "name": f"Api {n}", "email": f"api{n}@example.org"}
     return {
         "members history": members("history", member),
-        "members add": members("add", f"name=New {n}", f"email=new{n}@example.org"),
+        "members add": members("add", f"name=New {n}", f"email=new{n}@example.org",
+                               f"external_id=new{n}"),
         "members edit": members("edit", member, "expires=2099-12-31"),
         "members renew": members("renew", member),
         "Tag a member": lambda: fr.ask("members.tag", ids=[member], name=f"tag{n}"),

@@ -5,7 +5,7 @@
 # These files run only with tests/run --full.
 set(slow_files merger churn claims crash hostile_peer idle long_line outside parents pg_once pg_stalls
     api_generated container host model gate_model source_fetch hq_keys_recovery catch_up
-    applications_many
+    applications_many first_number
     dissolve_aftermath pg_chapters pg_classes same_answer silence size trouble unreachable upgrade
     web_actions web_applications web_classes web_days web_download web_federation web_frame
     web_import web_member web_merge web_new_year web_problems web_proxy web_settings web_signin

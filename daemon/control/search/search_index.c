@@ -6,6 +6,7 @@
 #include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
 #include "daemon/own/history.h"
+#include "daemon/records/census.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -171,6 +172,8 @@ static enum status open_feed_index(struct reading *reading, uint32_t index)
     /* The current contents of the other tiers are read along with the federation tier's
      * rows. */
     feed_index->tier[TIER_HQ].reached = feeds_mark(node, index, TIER_HQ)->seq;
+    feed_index->table.expected =
+        (size_t)census_members(node, node->feeds->list[index], MEMBER_NONE);
     randombytes_buf(&feed_index->version, sizeof feed_index->version);
     return store_last_history(reading->txn, &feed_index->history);
 }

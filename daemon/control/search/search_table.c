@@ -86,7 +86,11 @@ static void link_entry(struct search_table *table, struct search_entry *item)
 
 static bool grow(struct search_table *table)
 {
-    const size_t capacity = table->capacity == 0 ? CAPACITY_MIN : 2 * table->capacity;
+    size_t capacity = CAPACITY_MIN;
+
+    while (capacity <= table->capacity || capacity < table->expected)
+        capacity *= 2;
+
     struct search_entry **list =
         reallocarray(table->list, capacity, sizeof(struct search_entry *));
     struct search_entry **buckets;

@@ -20,6 +20,7 @@ struct trait_slot {
 
 /* A zeroed table is empty. */
 struct search_table {
+    size_t expected;               /* entries; growing rehashes all of them in one turn */
     struct search_entry **list;    /* in no order */
     struct traits *traits;         /* in the order of list */
     struct search_entry **buckets; /* by id */
