@@ -32,7 +32,6 @@ const struct field_rule *field_rules(size_t *out_count)
 
 const struct field_rule *field_rule_of(struct slice name)
 {
-
 #pragma GCC unroll 32 /* the names then become constants in the code */
     for (size_t i = 0; i < COUNT_OF(rules); i++)
         if (rules[i].name_size == name.size &&

@@ -172,8 +172,12 @@ static enum status open_feed_index(struct reading *reading, uint32_t index)
     /* The current contents of the other tiers are read along with the federation tier's
      * rows. */
     feed_index->tier[TIER_HQ].reached = feeds_mark(node, index, TIER_HQ)->seq;
-    feed_index->table.expected =
-        (size_t)census_members(node, node->feeds->list[index], MEMBER_NONE);
+
+    /* A damaged counter must not decide the size of the table. */
+    const uint64_t members = census_members(node, node->feeds->list[index], MEMBER_NONE);
+
+    if (members <= feeds_mark(node, index, TIER_FEDERATION)->seq && members <= INT32_MAX)
+        feed_index->table.expected = (size_t)members;
     randombytes_buf(&feed_index->version, sizeof feed_index->version);
     return store_last_history(reading->txn, &feed_index->history);
 }
