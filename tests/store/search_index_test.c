@@ -49,7 +49,8 @@ static void test_made_in_the_background(void **state)
     for (int i = 0; i < 13; i++)
         put_many(hq, 1000, NULL);
     assert_int_equal(entries_held(hq), 0); /* an import pays nothing */
-    assert_in_range(uint_of(find_by(hq, "wait_ms", 0), "found"), 1, ROWS_PER_TURN);
+    assert_in_range(uint_of(find_by(hq, "wait_ms", 0), "found"), 4000, ROWS_PER_SLICE);
+    assert_in_range(entries_held(hq), 1, ROWS_PER_SLICE + ROWS_PER_TURN);
     turns(hq, 13000 / ROWS_PER_TURN + 1);
     assert_int_equal(entries_held(hq), 13000);
     assert_int_equal(length_of(find_by(hq, "limit", 0), "members"), 0);

@@ -17,7 +17,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ROWS_PER_BATCH (ROWS_PER_SLICE / 4) /* indexing a row costs more than copying it */
+/* A new request indexes a whole slice, which is enough for most chapters.  Later batches are
+ * smaller, so that other requests need not wait long. */
+#define ROWS_PER_BATCH (ROWS_PER_SLICE / 4)
 
 /* The state of one batch of indexing work. */
 struct reading {
@@ -202,9 +204,9 @@ static enum status update(struct reading *reading, uint32_t index)
     return status;
 }
 
-enum status search_index_update(struct node *node, uint32_t only)
+static enum status update_feeds(struct node *node, uint32_t only, size_t rows_max)
 {
-    struct reading reading = { .node = node, .rows_left = ROWS_PER_BATCH };
+    struct reading reading = { .node = node, .rows_left = rows_max };
     bool behind = false;
 
     node->search_index->asked_ms = turn_now(node);
@@ -220,10 +222,17 @@ enum status search_index_update(struct node *node, uint32_t only)
     return behind ? AGAIN : OK;
 }
 
+enum status search_index_update(struct node *node, uint32_t only)
+{
+    return update_feeds(node, only, ROWS_PER_SLICE);
+}
+
 enum status search_index_await(struct request *request, uint32_t only, bool *out_complete)
 {
     const struct argument *wait = ARGUMENT(request, wait_ms);
-    const enum status status = search_index_update(request->node, only);
+    const enum status status =
+        update_feeds(request->node, only,
+                     request->stage == REQUEST_PARKED ? ROWS_PER_BATCH : ROWS_PER_SLICE);
 
     if (status != OK && status != AGAIN)
         return request_store_error(request, status);
