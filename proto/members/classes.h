@@ -10,6 +10,7 @@
 
 #define CLASSES_MAX 16
 #define CLASS_NAME_SIZE CODE_SIZE
+#define CLASS_LABEL_SIZE 81
 #define CLASS_FIELD "member_class"
 
 struct classes {
@@ -18,11 +19,17 @@ struct classes {
     struct member_class {
         char name[CLASS_NAME_SIZE];
         bool votes;
-    } list[CLASSES_MAX]; /* sorted by name */
+        char label[CLASS_LABEL_SIZE]; /* the name as it was typed, or "" */
+    } list[CLASSES_MAX];              /* sorted by name */
 };
 
 /* A name has the form of a chapter's code, and is not "none", "chapter" or a kind. */
 bool class_name_is_valid(struct slice name);
+/* Derive a name from a typed text: "etudiant" from "Étudiant".  A text that gives no code is
+ * shortened and gets a hash.  Members keep the result, so it must not change between versions. */
+struct slice class_name_of(struct slice text, char out_name[CLASS_NAME_SIZE]);
+/* Return what people call a class. */
+const char *class_label(const struct member_class *entry);
 /* Return the class with this name, or NULL. */
 const struct member_class *classes_find(const struct classes *classes, struct slice name);
 /* Return the class of a member with this value in tier hq, or NULL.  A member whose class is
@@ -32,6 +39,8 @@ const struct member_class *classes_of_member(const struct classes *classes,
 
 /* Add a class with a valid name, or change its vote.  Returns false if the list is full. */
 bool classes_set(struct classes *classes, struct slice name, bool votes) MUST_CHECK;
+/* Label a class of the list.  Returns false if the text is too long or not one line. */
+bool classes_set_label(struct classes *classes, struct slice name, struct slice label);
 void classes_drop(struct classes *classes, struct slice name);
 
 /* HQ's feed has one record of type classes, with this id and this value in tier federation. */

@@ -27,7 +27,7 @@ def test_the_list():
         check(declared(fr) == declared(f.hq) == wanted, str(declared(fr)))
 
         is_refused(fr, "only HQ", "classes", "set", "fellow=vote")
-        for name in ("none", "chapter", "affiliate", "Fellow", "1st", "a" * 16):
+        for name in ("none", "chapter", "affiliate", "None", "a\x01b"):
             is_refused(f.hq, "cannot be the name", "classes", "set", "b=vote", name + "=vote")
         is_refused(f.hq, "must be vote or no-vote", "classes", "set", "senior=", "student=yes")
         many = ["c%d=vote" % i for i in range(15)]
@@ -36,6 +36,24 @@ def test_the_list():
         f.hq.ctl("classes", "set", *many, "student=")
         f.agree()
         check(list(declared(fr)) == sorted(declared(f.hq)) and len(declared(fr)) == 16, "full")
+
+
+def test_a_class_has_the_typed_name():
+    with Federation() as f:
+        fr = f.join("fr")
+        names = ["Étudiant", "Honorary member", "Part-time student A", "Part-time student B",
+                 "学生", "<25", ">25"]
+        f.hq.ctl("classes", "set", "honorary-member=vote")
+        f.hq.ctl("classes", "set", *(name + "=vote" for name in names))
+        f.hq.ctl("classes", "set", "etudiant=no-vote", "<25=")
+        names.remove("<25")
+        f.agree()
+        codes = {x["label"]: x["name"] for x in fr.json("classes")}
+        equal(sorted(codes), sorted(names))
+        import_text(fr, "name,member_class\n" + "".join(
+            "Member %d,%s\n" % (at, name.upper()) for at, name in enumerate(names)))
+        equal([x["member_class"] for x in fr.ask("members.find")["members"]],
+              [codes[name] for name in names])
 
 
 def add(node, name, *fields):
@@ -134,5 +152,6 @@ def test_an_earlier_custom_field():
 
 
 if __name__ == "__main__":
-    main(test_the_list, test_a_members_class, test_a_dropped_class_stays,
+    main(test_a_class_has_the_typed_name,
+         test_the_list, test_a_members_class, test_a_dropped_class_stays,
          test_an_earlier_custom_field)

@@ -70,6 +70,13 @@ static void as_classes(const struct change *change)
     struct classes classes;
 
     classes_read(change->value[TIER_FEDERATION], &classes);
+    for (size_t i = 0; i < classes.count; i++) {
+        char code[CLASS_NAME_SIZE];
+        const struct slice name =
+            class_name_of(slice_of_text(class_label(&classes.list[i])), code);
+
+        ASSERT(name.size == 0 || code_valid(name));
+    }
     classes_write(writer, &classes);
     ASSERT(classes.count == 0 ||
            slice_equal(mp_map_get(mp_writer_bytes(writer), "classes"),

@@ -63,11 +63,51 @@ static void test_a_dropped_class_makes_room(void **state)
     assert_string_equal(classes.list[2].name, "xc");
 }
 
+/* Members store these names, so they must stay the same. */
+static void test_names_of_typed_texts(void **state)
+{
+    static const char *const cases[][2] = { { "", "" },
+                                            { "a--1", "a--1" },
+                                            { "Étudiant", "etudiant" },
+                                            { "Membre d'honneur", "membre-dhonneur" },
+                                            { "Membre d’honneur", "membre-dhonneur" },
+                                            { "Membre bienfaiteur", "membre-45e810" },
+                                            { "Corporate member A", "corporat-47ac77" },
+                                            { "<25", "class-67ee40" },
+                                            { "学生", "class-ffdc60" } };
+    char name[CLASS_NAME_SIZE];
+
+    (void)state;
+    for (size_t i = 0; i < COUNT_OF(cases); i++) {
+        (void)class_name_of(slice_of_text(cases[i][0]), name);
+        assert_string_equal(name, cases[i][1]);
+    }
+}
+
+static void test_a_malformed_label_is_ignored(void **state)
+{
+    struct classes classes = {
+        .count = 3, .list = { { "a", true, "Ä" }, { "b", true, "\033[2J" }, { "c", true, "" } }
+    };
+    uint8_t bytes[512];
+    struct mp_writer writer;
+
+    (void)state;
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    classes_write(&writer, &classes);
+    classes_read(mp_writer_bytes(&writer), &classes);
+    assert_string_equal(class_label(&classes.list[0]), "Ä");
+    assert_string_equal(class_label(&classes.list[1]), "b");
+    assert_string_equal(class_label(&classes.list[2]), "c");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_malformed_list_declares_nothing),
         cmocka_unit_test(test_a_dropped_class_makes_room),
+        cmocka_unit_test(test_names_of_typed_texts),
+        cmocka_unit_test(test_a_malformed_label_is_ignored),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

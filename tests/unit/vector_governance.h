@@ -149,8 +149,9 @@ static inline void check_rules(const struct vector *vector)
 
 static inline void make_classes(struct vector *vector)
 {
-    const struct classes classes = { .count = 2,
-                                     .list = { { "senior", true }, { "student", false } } };
+    const struct classes classes = {
+        .count = 2, .list = { { "senior", true, "" }, { "student", false, "" } }
+    };
     struct shelved record;
 
     begin_shelved(&record, RECORD_CLASSES);

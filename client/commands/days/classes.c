@@ -14,9 +14,9 @@ COMMAND(classes, "classes", "", "[set NAME=vote|no-vote...]",
         "A class, such as student, can have its own rate of dues, and may lack the right\n"
         "to vote. A member has at most one class, in the field member_class.\n"
         "\n"
-        "HQ can declare up to 16 classes. A name has up to 15 lowercase letters, digits\n"
-        "and hyphens. To drop a class, give it no value (NAME=). Its members keep the\n"
-        "value, and count as having no class.\n"
+        "HQ can declare up to 16 classes. The web UI shows each name as you type it here.\n"
+        "Other commands and the API take the code in the column CLASS. To drop a class,\n"
+        "give it no value (NAME=). Its members keep the code, and count as having no class.\n"
         "\n"
         "Example:\n"
         "  chapterctl classes set student=no-vote senior=vote\n");
@@ -39,7 +39,8 @@ static bool read_classes(const struct options *options, struct arguments *argume
 static enum exit_code run_classes(struct session *session, struct arguments arguments)
 {
     static const struct table_column columns[] = { { "CLASS", "name", NULL, 0, 0 },
-                                                   { "VOTES", "votes", NULL, 0, 0 } };
+                                                   { "VOTES", "votes", NULL, 0, 0 },
+                                                   { "NAME", "label", NULL, 0, 0 } };
     const struct options *options = session_options(session);
     json_auto_t *result = NULL;
     const json_t *rows;

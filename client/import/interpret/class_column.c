@@ -21,10 +21,12 @@ static bool is_declined(const struct reading *reading)
 static const char *class_of(const struct reading *reading, struct slice word)
 {
     const char *given = word.size == 0 ? NULL : map_class(reading->map, word);
+    const struct member_class *named;
+    char name[CLASS_NAME_SIZE];
 
-    for (size_t i = 0; i < count_of(reading) && given == NULL; i++)
-        if (claims_is_named(word, reading->classes->list[i].name))
-            given = reading->classes->list[i].name;
+    if (given == NULL && count_of(reading) > 0 &&
+        (named = classes_find(reading->classes, class_name_of(word, name))) != NULL)
+        return named->name;
     return given == NULL && claims_is_named(word, MAP_NONE) ? MAP_NONE : given;
 }
 
@@ -148,7 +150,8 @@ bool class_column_ask(const struct reading *reading, bool by_person)
                   "Headquarters sorts members into classes, which can decide dues and the "
                   "right to vote. Which column has the class?");
     for (size_t i = 0; i < count_of(reading); i++)
-        questions_sample(reading->questions, slice_of_text(reading->classes->list[i].name));
+        questions_sample(reading->questions,
+                         slice_of_text(class_label(&reading->classes->list[i])));
     for (size_t i = 0; i < reading->survey->count; i++) {
         const struct slice name = claims_label(reading->survey, i, label);
 
@@ -179,7 +182,7 @@ void class_column_ask_word(const struct reading *reading, struct slice word,
     questions_sample(questions, word);
     for (size_t i = 0; i < count_of(reading); i++) {
         (void)snprintf(key, sizeof key, MAP_CLASS_PREFIX "%s", reading->classes->list[i].name);
-        questions_choice(questions, key, word, "%s", reading->classes->list[i].name);
+        questions_choice(questions, key, word, "%s", class_label(&reading->classes->list[i]));
     }
     questions_choice(questions, MAP_CLASS_PREFIX MAP_NONE, word, "No class");
     questions_only_rejects(questions);

@@ -102,11 +102,13 @@ enum exit_code own_classes(struct session *session, struct classes *out_classes)
         return exit_code;
     mp_reader_init(&reader, mp_map_get(reply, "rows"));
     for (size_t left = mp_read_array(&reader, CLASSES_MAX); left > 0; left--) {
+        const struct slice row = mp_read_raw(&reader, SIZE_MAX);
         struct slice name;
 
-        if (!mp_map_get_text(mp_read_raw(&reader, SIZE_MAX), "name", &name) ||
-            !class_name_is_valid(name) || !classes_set(&classes, name, true))
+        if (!mp_map_get_text(row, "name", &name) || !class_name_is_valid(name) ||
+            !classes_set(&classes, name, true))
             return own_malformed(session);
+        (void)classes_set_label(&classes, name, own_field(row, "label"));
     }
     *out_classes = classes;
     return EXIT_OK;

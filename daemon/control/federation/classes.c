@@ -18,39 +18,50 @@ enum status control_classes(struct request *request, struct mp_writer *writer)
     mp_write_text(writer, "rows");
     mp_write_array(writer, classes.count);
     for (size_t i = 0; i < classes.count; i++) {
-        mp_write_map(writer, 2);
+        mp_write_map(writer, 3);
+        mp_write_key_text(writer, "label", class_label(&classes.list[i]));
         mp_write_key_text(writer, "name", classes.list[i].name);
         mp_write_key_bool(writer, "votes", classes.list[i].votes);
     }
     return OK;
 }
 
-static enum status set_class(struct request *request, struct slice name, struct slice raw,
+static enum status refuse_name(struct request *request, struct slice typed)
+{
+    char quote[CONTROL_QUOTE_SIZE];
+
+    return request_refuse(request, REFUSAL("bad-class-name", .field = "name"), USAGE,
+                          "use one line of up to 80 bytes. The names none, chapter, "
+                          "individual, organization and affiliate are reserved",
+                          "\"%s\" cannot be the name of a class. Nothing was changed.",
+                          request_quote(typed, quote));
+}
+
+static enum status set_class(struct request *request, struct slice typed, struct slice raw,
                              struct classes *classes)
 {
     char quote[CONTROL_QUOTE_SIZE];
+    char code[CLASS_NAME_SIZE];
+    const struct slice name = class_name_of(typed, code);
     struct mp_reader reader;
 
     mp_reader_init_validated(&reader, raw);
     const struct slice right = mp_read_str(&reader, CONTROL_SIZE_MAX);
 
     if (!class_name_is_valid(name))
-        return request_refuse(
-            request, REFUSAL("bad-class-name", .field = "name"), USAGE,
-            "use up to 15 lowercase letters, digits and hyphens, and start with a letter. The "
-            "names none, chapter, individual, organization and affiliate are reserved",
-            "\"%s\" cannot be the name of a class. Nothing was changed.",
-            request_quote(name, quote));
+        return refuse_name(request, typed);
     if (value_is_removal(raw))
         return OK;
     if (!slice_is_text(right, "vote") && !slice_is_text(right, "no-vote"))
-        return form_wrong(request, request_quote(name, quote), "must be vote or no-vote");
+        return form_wrong(request, request_quote(typed, quote), "must be vote or no-vote");
     if (!classes_set(classes, name, slice_is_text(right, "vote")))
         return request_refuse(request, REFUSAL("too-many-classes", .limit = CLASSES_MAX),
                               TOO_LARGE, "drop a class first: chapterctl classes set NAME=",
                               "there can be at most %d classes. Nothing was changed.",
                               CLASSES_MAX);
-    return OK;
+    return slice_equal(typed, name) || classes_set_label(classes, name, typed)
+               ? OK
+               : refuse_name(request, typed);
 }
 
 /* Apply the argument "fields".  Dropping comes first, so that a request can replace a class of
@@ -58,13 +69,13 @@ static enum status set_class(struct request *request, struct slice name, struct 
 static enum status edit_classes(struct request *request, struct classes *classes)
 {
     const struct slice fields = ARGUMENT(request, fields)->text;
-    const struct classes before = *classes;
+    char code[CLASS_NAME_SIZE];
     struct mp_fields field = mp_fields_of_validated(fields, SIZE_MAX, CONTROL_SIZE_MAX);
     enum status status = OK;
 
-    for (size_t i = 0; i < before.count; i++)
-        if (value_is_removal(mp_map_get(fields, before.list[i].name)))
-            classes_drop(classes, slice_of_text(before.list[i].name));
+    for (struct mp_fields drop = field; mp_fields_next(&drop);)
+        if (value_is_removal(drop.raw))
+            classes_drop(classes, class_name_of(drop.name, code));
     while (status == OK && mp_fields_next(&field))
         status = set_class(request, field.name, field.raw, classes);
     return status;
