@@ -26,6 +26,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/json_mp.h"
+#include "proto/members/application.h"
 #include "proto/members/classes.h"
 
 struct export
@@ -51,6 +52,7 @@ struct export
     size_t *by_name;             /* column indexes, sorted by name */
     struct slice *values;        /* of one member, by column */
     struct workbook_cell *cells; /* the same, in a workbook for people; else NULL */
+    struct classes classes;      /* for their labels in such a workbook */
     struct export_summary summary;
 };
 
@@ -264,7 +266,8 @@ static enum exit_code write_workbook_row(struct export *export)
     enum status status;
 
     for (size_t i = 0; export->cells != NULL && i < export->column_count; i++)
-        export->cells[i].text = page_value_of(export->columns[i], export->values[i]);
+        export->cells[i].text =
+            page_value_of(export->columns[i], export->values[i], &export->classes);
     status = export->cells != NULL ? workbook_add_cells(export->workbook, export->cells)
                                    : workbook_add_row(export->workbook, export->values);
     return status == OK ? EXIT_OK : report_workbook(export, status);
@@ -365,6 +368,16 @@ static enum status finish_workbook(struct export *export)
     return size == 0 ? OK : IO;
 }
 
+/* An import needs these columns to recognize an outdated file, but people do not. */
+static bool is_internal(const struct export *export, const char *name)
+{
+    const char *mark = strncmp(name, "hq_", 3) == 0 ? name : APPLIES_TO_FIELD;
+
+    return application_has_field(slice_of_text(name)) && strcmp(name, APPLIES_TO_FIELD) != 0 &&
+           json_object_get(export->extra, HQ_VERSION_FIELD) != NULL &&
+           json_object_get(export->extra, mark) != NULL;
+}
+
 /* A workbook from the web UI is for people.  It has the pages' words, and dates as dates. */
 static enum exit_code begin_for_people(struct export *export)
 {
@@ -377,11 +390,14 @@ static enum exit_code begin_for_people(struct export *export)
             export->values[i] = page_heading_of(export->columns[i], headings[i]);
             if (is_date(export->columns[i]))
                 export->cells[i].kind = WORKBOOK_DATE;
+            if (is_internal(export, export->columns[i]))
+                workbook_hide_column(export->workbook, i);
         }
         status = workbook_add_row(export->workbook, export->values);
     }
     free(headings);
-    return status == OK ? EXIT_OK : report_workbook(export, status);
+    return status == OK ? own_classes(export->session, &export->classes)
+                        : report_workbook(export, status);
 }
 
 static enum exit_code begin_rows(struct export *export)

@@ -132,7 +132,6 @@ static enum status make_sheet(struct workbook *workbook, const char *name)
 {
     lxw_workbook_options options = { .constant_memory = LXW_TRUE,
                                      .tmpdir = (char *)temporary_directory() };
-    const lxw_col_t last = (lxw_col_t)(workbook->column_count - 1);
 
     errno = 0;
     if ((workbook->book = workbook_new_opt(workbook->path, &options)) == NULL ||
@@ -149,8 +148,18 @@ static enum status make_sheet(struct workbook *workbook, const char *name)
     (void)worksheet_ignore_errors(workbook->sheet, LXW_IGNORE_NUMBER_STORED_AS_TEXT,
                                   "A1:XFD1048576");
     /* Treat anything typed into an empty cell as text too. */
-    return status_of(
-        worksheet_set_column(workbook->sheet, 0, last, COLUMN_WIDTH, workbook->text));
+    for (lxw_col_t i = 0; i < workbook->column_count; i++)
+        if (worksheet_set_column(workbook->sheet, i, i, COLUMN_WIDTH, workbook->text) !=
+            LXW_NO_ERROR)
+            return NO_MEMORY;
+    return OK;
+}
+
+void workbook_hide_column(struct workbook *workbook, size_t column)
+{
+    (void)worksheet_set_column_opt(workbook->sheet, (lxw_col_t)column, (lxw_col_t)column,
+                                   COLUMN_WIDTH, workbook->text,
+                                   &(lxw_row_col_options){ .hidden = LXW_TRUE });
 }
 
 enum status workbook_open(int fd, const char *sheet_name, size_t column_count,

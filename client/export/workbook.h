@@ -29,6 +29,7 @@ struct workbook_cell {
  * with errno. */
 enum status workbook_open(int fd, const char *sheet_name, size_t column_count,
                           struct workbook **out_workbook) MUST_CHECK;
+void workbook_hide_column(struct workbook *workbook, size_t column);
 /* Add a row.  The first row is the header.  Return TOO_LARGE beyond WORKBOOK_ROWS_MAX. */
 enum status workbook_add_row(struct workbook *workbook, const struct slice *cells) MUST_CHECK;
 /* Add a row that may also have numbers and dates. */

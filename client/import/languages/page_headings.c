@@ -17,12 +17,14 @@ static const struct {
     const char *heading;
 } headings[] = {
     { "id", ID_HEADING },
+    { "applies_to", N_("Chapters applied to") },
     { "chapter", N_("Chapter") },
     { "city", N_("City") },
     { "country", N_("Country") },
     { "email", N_("E-mail") },
     { "expires", N_("Paid until") },
     { "external_id", N_("Member number") },
+    { "hq_number", N_("Member number at headquarters") },
     { "joined", N_("Member since") },
     { "kind", N_("Type") },
     { "language", N_("Language") },
@@ -69,7 +71,7 @@ struct slice page_heading_of(const char *field, char buffer[PAGE_HEADING_SIZE])
     return slice_of_text(buffer);
 }
 
-struct slice page_value_of(const char *field, struct slice value)
+struct slice page_value_of(const char *field, struct slice value, const struct classes *classes)
 {
     static const char *const statuses[MEMBER_STATUS_COUNT] = {
         [MEMBER_ACTIVE] = N_("Active"), [MEMBER_PENDING] = N_("Pending"),
@@ -77,7 +79,7 @@ struct slice page_value_of(const char *field, struct slice value)
         [MEMBER_LEFT] = N_("Left"),
     };
     static const char *const kinds[KIND_COUNT] = {
-        [KIND_INDIVIDUAL] = N_("Person"),
+        [KIND_INDIVIDUAL] = N_("Individual"),
         [KIND_ORGANIZATION] = N_("Organization"),
         [KIND_AFFILIATE] = N_("Affiliate"),
     };
@@ -85,6 +87,8 @@ struct slice page_value_of(const char *field, struct slice value)
                        : strcmp(field, "kind") == 0 ? kinds[member_kind_of(value)]
                                                     : NULL;
 
+    if (strcmp(field, CLASS_FIELD) == 0 && classes_find(classes, value) != NULL)
+        return slice_of_text(class_label(classes_find(classes, value)));
     return word != NULL ? slice_of_text(_(word)) : value;
 }
 

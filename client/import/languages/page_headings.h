@@ -8,6 +8,7 @@
 #define CHAPTERCTL_PAGE_HEADINGS_H
 
 #include "client/csv/row.h"
+#include "proto/members/classes.h"
 #include "proto/record.h"
 
 #define PAGE_HEADING_SIZE (2 * FIELD_NAME_MAX)
@@ -17,7 +18,8 @@
 struct slice page_heading_of(const char *field, char buffer[PAGE_HEADING_SIZE]);
 /* Return a status or a kind in the pages' words, which the importer's vocabulary has.  Return
  * any other value unchanged. */
-struct slice page_value_of(const char *field, struct slice value);
+struct slice page_value_of(const char *field, struct slice value,
+                           const struct classes *classes);
 /* Return the code of the language in which the web UI has written this header row, or NULL. */
 const char *page_headings_language(const struct csv_row *header);
 /* Return the field that a heading stands for.  If `language` is NULL, that is the heading. */

@@ -4,6 +4,7 @@
 
 #include "client/base/language.h"
 #include "client/import/questions/recall.h"
+#include "proto/members/application.h"
 
 static const char *const answers[] = {
     [SHEET_SKIP] = "skip", [SHEET_IMPORT] = "import", [SHEET_LEFT] = "left"
@@ -178,6 +179,9 @@ static void ask_hidden_columns(struct import *import, const struct sheet_head *h
 
         if (!findings->hidden_values[i] || head->holds[i] == HOLDS_NOTHING || label.size == 0)
             continue;
+        if (findings->hidden_columns_answer != SHEET_SKIP && application_has_field(label) &&
+            !slice_is_text(label, APPLIES_TO_FIELD))
+            continue; /* the web UI's export hides these */
         if (findings->hidden_columns_answer == SHEET_SKIP)
             notices_add(&import->notices, 0, NULL, "hidden-column",
                         "the hidden column \"%.*s\" is skipped", (int)label.size,
