@@ -157,8 +157,8 @@ def test_actions():
         for offer in lu.ask("transfers.list")["transfers"]:
             check("phone" in offer["fields"] and "notes" not in offer["fields"], offer)
         with browser_of(lu) as browser:
-            browser.sees(".waiting-transfers", "3 transfers are waiting for your answer.")
-            browser.press("View transfers")
+            browser.sees(".tasks")
+            browser.press("3 open transfers")
             browser.press("Accept all 3 from Chapter fr")
             browser.sees("#message", "2 transfers were accepted.")
             browser.sees("#message", "already has this e-mail address")
@@ -217,8 +217,8 @@ def test_undo_after_a_restore():
             browser.press("Undo", ".recent-changes button")
             is_refused("#message", members)
 
-            browser.open("lists")
-            browser.press("Undo", ".past-imports button:enabled")
+            browser.driver.refresh()
+            browser.press("Undo import", ".recent-changes button:enabled")
             browser.sees("dialog")
             members = restore_and_reuse("third")
             browser.press("Undo import", "dialog button")

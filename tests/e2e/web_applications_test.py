@@ -27,8 +27,7 @@ def select(browser, member):
 
 def answer_applicants(browser, fr):
     browser.open("federation")
-    browser.sees(".waiting-applicants", "3 applications are waiting")
-    browser.press("Show applicants")
+    browser.press("3 applicants", ".tasks a")
     browser.sees(".review", "Is Cyril Known the same person")
     select(browser, own(fr)["Bob Roy"])
     browser.sees(".selection button", "Approve")
@@ -77,6 +76,7 @@ def choose_who_charges(browser, hq, fr):
     until(lambda: "expires" in own(fr)["Ann Lee"], "the date arrives")
     browser.open("member/" + ann)
     browser.sees(".member-summary", "Renews at headquarters")
+    browser.press("More actions")
     check(not {"Renew", "Transfer"} & {x.text for x in browser.all("main button")}, "dead buttons")
     browser.open("members?status=active&renews=here")
     browser.sees(".count", "1 member")
@@ -110,6 +110,7 @@ def see_answers(browser, hq):
     browser.sees(".history")
     shows_no_internals(browser)
     browser.fits("applications-at-hq")
+    browser.press("More actions")
     browser.press("Choose chapters")
     browser.choose("#field-choice-1", "")
     browser.fits("choose-chapters")
@@ -174,7 +175,7 @@ def test_apply_and_approve():
             hq.ask("members.erase", id=own(hq)["Cyril Known"]["id"])
             alarm = until(lambda: told(fr, "erased-at-hq"), "the alarm")
             browser.open("member/" + alarm["values"]["member"])
-            browser.sees(".caution", "Headquarters has erased this person")
+            browser.sees(".notice", "Headquarters has erased this person")
             browser.press("Keep the member")
             until(lambda: not told(fr, "erased-at-hq"), "the alarm ends")
         if lu.bin != BIN:

@@ -12,8 +12,8 @@ FIELD = "#field-member_class"
 
 
 def change_the_list(hq, browser):
-    browser.open("days")
-    browser.sees(".classes", "There are no classes")
+    browser.open("settings")
+    browser.sees(".classes:not(:has(table))")
     browser.press("Add a class")
     browser.type("#field-name", "Life Member")
     finish_dialog(browser, "Add the class")
@@ -52,15 +52,15 @@ def test_classes():
         browser.fits("class-form")
         save(browser)
         browser.sees(".member-details tr", "student")
-        browser.sees(".history", "Member class")
+        browser.sees(".history", "Class")
         browser.fits("class-member")
         equal(class_of(f.hq, ann), "student")
 
         f.hq.ctl("classes", "set", "life-member=")
-        browser.open("days")
+        browser.open("settings")
         browser.press("", ".classes [aria-label*=Remove][aria-label*=student]")
         finish_dialog(browser, "Remove the class")
-        browser.sees(".classes", "There are no classes")
+        browser.sees(".classes:not(:has(table))")
         f.hq.ctl("classes", "set", "senior=vote")
         edit(browser, ann)
         browser.sees(FIELD, "not in use")

@@ -9,14 +9,13 @@ from year_test import DUES, END, NEXT_END, end_of
 
 
 def read_the_warnings(browser: Browser) -> None:
+    browser.sees(".tasks", "32 have not renewed\nSet the membership year")
+    browser.fits("expiring-members")
+    browser.open("days")
     browser.sees(".expiring", "32 memberships will have expired by the count on Jan 4, 2032")
     browser.sees(".expiring", "come to €320.00. 30 will still be counted, unless you mark them")
     browser.sees(".expiring", "Jan 5, 2032. Only paid-up members count")
     browser.sees(".expiring", "first. If they renew in time, their dues come to €224.00.")
-    browser.sees(".suggestion", "December 31")
-    browser.fits("expiring-members")
-    browser.open("days")
-    browser.sees(".dues")
     browser.press("Show these members")
     browser.sees(".count", "32 members")
 
@@ -51,13 +50,14 @@ def mark_as_lapsed(browser: Browser, fr: Node) -> None:
 def set_the_year(browser: Browser, fr: Node) -> None:
     browser.open("settings")
     browser.sees("#year h3", "no common end")
-    browser.press("Use this day")
+    browser.press("Edit", "#year button")
+    browser.sees("dialog", "end on December 31")
     browser.type("#field-grace_days", "14")
     browser.choose("#field-month", "11")
-    browser.press("Save", "#year button.main")
-    browser.sees("#year .field-error", "does not have this day")
+    browser.press("Save", "dialog button.main")
+    browser.sees("dialog .field-error", "does not have this day")
     browser.choose("#field-month", "12")
-    browser.press("Save", "#year button.main")
+    browser.press("Save", "dialog button.main")
     browser.sees("#year h3", "Memberships end on December 31")
     browser.fits("year")
     equal(fr.json("members", "year")["grace_days"], 14)

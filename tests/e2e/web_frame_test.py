@@ -24,7 +24,7 @@ def visit(browser, path):
 
 def test_frame():
     with Federation() as f:
-        ann = f.hq.add(name="Ann", email="ann@example.org")["id"]
+        ann = f.hq.add(name="Ann", email="ann@example.org", expires="2099-12-31")["id"]
         f.join("fr")
         with browser_of(f.hq, "--read-only") as browser:
             browser.driver.execute_cdp_cmd("Network.enable", {})
@@ -45,6 +45,7 @@ def test_press_while_the_page_moves():
     """The other tests rely on this, because a banner can appear at any moment."""
     with Federation() as f, browser_of(f.hq) as browser:
         browser.open("member/" + f.hq.add(name="Ann")["id"])
+        browser.press("More actions")
         browser.driver.execute_script(MOVE_DURING_CLICK)
         browser.press("Erase permanently", "main button")
         browser.sees("dialog label", "I understand")

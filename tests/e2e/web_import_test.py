@@ -30,10 +30,13 @@ Petit,Nora,nora@example.org,FR
 }
 
 
-def undo(browser):
-    browser.press("Undo", ".past-imports button:enabled")
+def undo(browser, name):
+    browser.press("Recent changes")
+    browser.sees(".recent-changes li:first-child", name)
+    browser.press("Undo", ".recent-changes button:enabled")
     browser.press("Undo import", "dialog button")
-    browser.sees(".past-imports tbody tr:first-child", "Undone")
+    browser.sees(".recent-changes li:first-child", "Undone")
+    browser.open("lists")
 
 
 def check_preview_and_undo(node, browser):
@@ -69,19 +72,19 @@ def check_preview_and_undo(node, browser):
     browser.press("Import 2 changes")
     browser.sees(".receipt h2", "list.csv was imported")
     browser.sees(".review h3", "Is Rob Known the same person as this member?")
-    browser.sees(".past-imports")
     browser.fits("import-done")
     browser.press("Skip this row")
     wait_until(lambda: not browser.all(".review"), 60, "the question is answered")
 
-    browser.press("Undo", ".past-imports button:enabled")
+    browser.press("Recent changes")
+    browser.press("Undo", ".recent-changes button:enabled")
     browser.sees("dialog", "1 member that it added will be removed.")
     check(state() == ("Dublin", 3), "undo asks first")
     browser.press("Undo import", "dialog button")
     browser.sees("#message", "was undone for 2 members")
-    browser.sees(".past-imports", "Undone")
+    browser.sees(".recent-changes", "Undone")
     check(state() == ("Cork", 2) and not browser.all(".receipt"), "undone, with its message")
-    browser.press("Redo", ".past-imports button:enabled")
+    browser.press("Redo", ".recent-changes button:enabled")
     browser.sees("dialog", "1 member will be added again.")
     browser.press("Redo import", "dialog button")
     browser.sees("#message", "was applied again to 2 members")
@@ -89,13 +92,14 @@ def check_preview_and_undo(node, browser):
 
     new, = [x["id"] for x in node.json("members", "list") if not x["name"].endswith("Known")]
     node.ctl("members", "edit", new, "city=Galway")
-    browser.press("Undo", ".past-imports button:enabled")
+    browser.press("Undo", ".recent-changes button:enabled")
     promise = browser.sees("dialog", "1 member stays, because they were changed").text
     check("will be removed" not in promise and "1 member will get" in promise, promise)
     browser.fits("import-undo")
     browser.press("Undo import", "dialog button")
-    browser.sees(".past-imports", "Partly undone")
+    browser.sees(".recent-changes", "Partly undone")
     check(state() == ("Cork", 3), "the edited member stays")
+    browser.open("lists")
 
 
 def check_older_file(node, browser):
@@ -253,8 +257,7 @@ def check_other_programs(node, browser):
         member, = node.json("members", "list")
         check((member["name"], member["email"], member["country"]) ==
               ("Nora Petit", "nora@example.org", "FR"), member)
-        browser.sees(".past-imports tbody tr:first-child", name)
-        undo(browser)
+        undo(browser, name)
         check(not node.json("members", "list"), "the import is undone")
 
 

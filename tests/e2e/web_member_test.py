@@ -79,7 +79,7 @@ def check_untouched_values(node, browser):
     before = stored(node, ann)
     check(odd.items() <= before.items(), before)
     browser.open("removed")
-    browser.sees("main", "No members were removed recently")
+    browser.sees("main", "Recent changes")
     browser.open("member/" + ann)
     browser.press("Edit", "main a")
     browser.type("#field-email", "nowhere")
@@ -104,7 +104,7 @@ def check_untouched_values(node, browser):
                                 "status": "active"}, stored(node, ann))
     is_saved(browser)
     browser.driver.back()
-    browser.sees("h1", "Recently removed")  # and not the form
+    browser.sees("h1", "Recent changes")  # and not the form
 
     edit(browser, ann)
     browser.sees(control(browser, "Address")).send_keys("\nUK")
@@ -229,7 +229,7 @@ def check_data_request(node, browser, member):
     check(not browser.all(".history li", "Paris → Lyon"), "the history comes in pages")
     browser.press("Show older changes")
     browser.fits("member")
-    browser.press("Download personal data")
+    browser.press("Who sees these details")
     check("cursor" in node.ask("members.history", id=member), "the report has several pages")
     _, data = browser.download(lambda: browser.press("Download JSON"))
     report = node.json("members", "history", member)

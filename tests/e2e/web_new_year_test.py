@@ -53,7 +53,7 @@ def visit(f: Dated, node: Node) -> Iterator[Browser]:
 
 
 def declare_classes(browser: Browser) -> None:
-    browser.press("Dues and elections", "#menu a")
+    browser.press("Settings", "#menu a")
     for name, right in ("student", "no-vote"), ("senior", "vote"):
         browser.press("Add a class")
         browser.type("#field-name", name)
@@ -63,6 +63,7 @@ def declare_classes(browser: Browser) -> None:
 
 
 def declare_dates(browser: Browser) -> None:
+    browser.press("Dues and elections", "#menu a")
     browser.press("Declare a count date")
     browser.choose("#field-date", DUES)
     browser.choose("#field-purpose", "dues")
@@ -118,20 +119,20 @@ def import_luxembourg(browser: Browser) -> None:
 
 def set_the_year(browser: Browser, grace_days: str) -> None:
     browser.press("Set the membership year")
-    browser.press("Use this day")
+    browser.press("Edit", "#year button")
     browser.type("#field-grace_days", grace_days)
-    browser.press("Save", "#year button.main")
+    browser.press("Save", DIALOG_BUTTON)
     browser.sees("#year h3", "Memberships end on December 31")
 
 
 def read_the_notice(browser: Browser, expired: int, cost: int, outlook: str) -> None:
-    for page, shown in ("Dues", ".dues"), ("Members", ".count"):
-        browser.press(page, "#menu a")
-        browser.sees(shown)
-        notice = browser.sees(
-            ".expiring", "%d memberships will have expired by the count on Jan 4" % expired).text
-        check(euros(cost) in notice and outlook in notice, notice)
-        browser.sees(".expiring", "Jan 5, 2032. Only paid-up members count")
+    browser.press("Members", "#menu a")
+    browser.sees(".tasks", "%d have not renewed" % expired)
+    browser.press("Dues", "#menu a")
+    notice = browser.sees(
+        ".expiring", "%d memberships will have expired by the count on Jan 4" % expired).text
+    check(euros(cost) in notice and outlook in notice, notice)
+    browser.sees(".expiring", "Jan 5, 2032. Only paid-up members count")
 
 
 def renew_in_time(browser: Browser, expired: int, paid: int) -> None:

@@ -14,15 +14,17 @@ PRIVATE = {"phone": "+33 1 23 45 67 89", "notes": "Two\nlines", "Team": "Choir"}
 
 def check_backup(node, browser):
     folder = os.path.join(os.path.realpath(node.dir), "backups")
-    browser.sees("#backup h3", "No backup yet")
+    browser.press("Backups on this computer")
+    browser.sees("#backup", "No backup yet")
     with open(folder, "w"):  # a file in the way
         pass
     browser.press("Back up now")
     browser.sees("#backup .trouble", "No backup was made.")
     os.unlink(folder)
     browser.press("Back up now")
-    browser.sees("#backup h3", "Last backup: ")
-    check("No backup is due" not in browser.all("#backup")[0].text, "the same disk seems safe")
+    browser.press("Backups on this computer", "details:not([open]) summary")
+    browser.sees("#backup", "Last backup: ")
+    browser.sees("#backup h3", "No copy somewhere else")
     name, = os.listdir(folder)
     browser.sees("#backup code", os.path.join(folder, name))
     check(not browser.all("#backup .trouble"), "the failure is no longer shown")
@@ -90,10 +92,11 @@ def check_access(node, browser):
 
     revoke(browser, "Paul", "Revoke the link for <b>Paul?")
     browser.sees("#message", "was revoked")
-    browser.choose("#field-language", "fr")
+    browser.choose("#language", "fr")
+    browser.press("Sauvegardes sur cet ordinateur")
     browser.press("Sauvegarder maintenant")
     browser.sees("#message", "La sauvegarde")
-    browser.choose("#field-language", "en")
+    browser.choose("#language", "en")
     revoke(browser, "Marie", "Revoke your own link?")
     wait_until(lambda: browser.all("main h1") and not browser.all("#menu a"), 60, "signing out")
     check(not node.ask("web.list")["links"], "both links are revoked")
@@ -128,12 +131,12 @@ def check_guide_links(browser):
 
 def download_backup(node, browser):
     """Return the saved file and the secret key."""
-    browser.sees("#away", "you need a backup key")
-    check(not browser.all("#away button"), "a download is offered without a key")
+    browser.sees("#backup", "you need a backup key")
+    check(not browser.all("button", "Download backup"), "a download is offered without a key")
     key = node.ctl("keys", "backup")[1]
     browser.driver.refresh()
     name, data = browser.download(lambda: browser.press("Download backup"))
-    browser.sees("#away dd", "Downloaded")
+    browser.sees("#backup h3", "Last copy somewhere else")
     browser.fits("backup")
     with open(os.path.join(node.federation.dir, name), "wb") as file:
         file.write(data)
@@ -141,16 +144,13 @@ def download_backup(node, browser):
 
 
 def test_handover():
-    """An administrator follows the checklist, and the chapter moves to the successor's computer."""
+    """An administrator follows the guide, and the chapter moves to the successor's computer."""
     with Federation() as f:
         fr = f.join("fr")
         fr.add(name="Ann", **PRIVATE)
         with browser_of(fr) as browser:
             browser.press("Settings")
-            browser.sees("#handover", "The link works only on this computer")
-            browser.sees("#handover", "You have no personal link to revoke")
-            browser.sees("#access", "you are not listed here")
-            browser.fits("handover")
+            browser.sees("#access a", "Hand over to a successor")
             invite(browser, "Marie", "Full access")
             token = take_link(browser).split("token=")[1]
             backup, key = download_backup(fr, browser)
@@ -163,7 +163,6 @@ def test_handover():
         with browser_of(fr) as browser:
             sign_in(browser, "http://%s/#/?token=%s" % (browser.host, token))
             browser.sees("footer", "Signed in as Marie")
-            browser.sees("#handover", "beside your own name")
             check(fr.add(name="Bob")["ok"], "the chapter can be edited again")
 
 

@@ -61,9 +61,11 @@ def check_mirrored_pages(node, browser, listed, other, removed):
     browser.open("member/" + removed)
     check_offers(browser, ".former-member", ["Erase"], ["Restore"])
     browser.open("member/" + other)
+    browser.press("More actions")
     check_offers(browser, "main", ["Renew", "Remove"], [])
     browser.open("member/" + listed)
     browser.sees(".mirror", NOTE)
+    browser.press("More actions")
     check_offers(browser, "main", ["Erase", "Transfer"], ["Renew", "Remove"])
     browser.press("Edit")
     for field in ("name", "email", "city", "expires"):
@@ -100,10 +102,8 @@ def check_a_mirror(node, server, browser):
     send("--mode", "mirror", "--apply")
     browser.open("members")
     browser.sees(".members")
-    browser.open("lists")
-    browser.sees(".past-imports")
-    check([x.text
-           for x in browser.all(".past-imports tbody tr:first-child .figure")][:2] == ["0", "0"],
+    browser.open("changes")
+    check("·" not in browser.sees(".recent-changes li", "Import of").text,
           "a first mirror is listed with updated members")
     check_warning(node, True, "edit", listed, "city=Nice")
     node.ctl("import", "undo", str(node.ask("import.list")["imports"][0]["import"]))
@@ -132,6 +132,7 @@ def check_a_mirror(node, server, browser):
     check_the_steps(node, server, browser)
     node.ctl("source", "remove")
     browser.open("member/" + listed)
+    browser.press("More actions")
     check_offers(browser, "main", ["Renew", "Remove"], [])
 
 

@@ -94,7 +94,7 @@ def check_filters_in_the_address(browser):
 def check_last_names_and_phones(browser):
     browser.open("members")
     shows(browser, "1,131", MARKUP)
-    browser.press("Last name", "th button")
+    browser.press("by last name", "th button")
     shows(browser, "1,131", "Member 0000")
     browser.resize(390)
     check(browser.driver.execute_script(ALL_IN_SIGHT), "the table scrolls sideways on a phone")
@@ -180,7 +180,7 @@ def check_classes(browser, hq, fr):
     browser.sees("tbody td", "student")
     browser.fits("members-by-class")
     browser.open("members?chapter=all&class=none")
-    browser.sees(".caution", "Only your own members")
+    browser.sees(".list-note", "Only your own members")
     browser.choose("#field-chapter", "hq")
     wait_until(lambda: len(browser.all("tbody tr")) == 1, 60, "the member of HQ")
     check(not browser.all("#field-class") and not browser.all("th", "Member class"),
@@ -201,7 +201,7 @@ def check_headquarters(browser):
     browser.press("", "#pick-all")
     browser.sees(".selection button", "Renew")
     browser.open("members?tag=board")
-    browser.sees(".caution", "keep their tags private")
+    browser.sees(".list-note", "keep their tags private")
 
 
 def test_table():

@@ -89,6 +89,7 @@ def open_member(browser, name):
 
 def answer_a_data_request(browser):
     open_member(browser, "Due Member 39")
+    browser.press("More actions")
     browser.press("Download personal data")
     _, document = browser.download(lambda: browser.press("Download document"))
     check(b"due39@example.org" in document and b"due38@" not in document, document)
@@ -102,6 +103,7 @@ def erase(f, browser):
     f.hq_has_all()
     check(f.files_contain("hq", ERASED), "headquarters never had the name")
     open_member(browser, ERASED)
+    browser.press("More actions")
     browser.press("Erase permanently", "main button")
     browser.press("I understand", "dialog label")
     browser.press("Erase permanently", DIALOG_BUTTON)
@@ -111,8 +113,9 @@ def erase(f, browser):
 
 def back_up(node, browser):
     browser.press("Settings")
+    browser.press("Backups on this computer")
     browser.press("Back up now")
-    browser.sees("#backup h3", "Last backup: ")
+    browser.sees("#message", "The backup was saved")
     check(not node.status()["node"]["backup"]["due"], "a backup is still due")
 
 

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* access.js - List the personal links to the web UI, invite a colleague, and revoke a link. */
 import { openDialog } from "./dialog.js";
-import { button, el, fill, fillText, replace } from "./dom.js";
+import { rowButton } from "./dialog_button.js";
+import { button, el, fill, replace } from "./dom.js";
 import { field } from "./forms.js";
 import { _, time } from "./language.js";
 import { say, trouble } from "./message.js";
 import { guardLeaving } from "./navigation.js";
 import { guideLink } from "./pieces.js";
 import { ask } from "./server.js";
-import { table } from "./table.js";
+import { actionColumn, table } from "./table.js";
 
 const levelOf = (readOnly) => readOnly ? _("Read-only") : _("Full access");
 
@@ -96,12 +97,6 @@ export async function drawAccess(place, page) {
             await redraw();
         }
     };
-    const drawRevoke = (link) => {
-        const control = button(_("Revoke"), () => revoke(link, page, redraw), "danger");
-
-        control.ariaLabel = fillText(_("Revoke: {name}"), { name: link.name });
-        return control;
-    };
 
     replace(place, el("div", { class: "card" },
         el("div", { class: "apart" }, el("h3", {}, _("Personal links")),
@@ -112,8 +107,6 @@ export async function drawAccess(place, page) {
                                            name === page.who && [" ", el("span", { class: "badge" }, _("You"))]]],
                 [_("Access"), (link) => levelOf(link.read_only)],
                 [_("Created"), (link) => time(link.created)],
-                !page.readOnly && [_("Action"), drawRevoke, "figure screen-only"],
-            ], links, { download: false }),
-        page.who === "" && el("p", { class: "hint" }, _("You are signed in as an administrator, without a personal"
-          + " link, so you are not listed here."))));
+                !page.readOnly && actionColumn((link) => rowButton(_("Revoke"), link.name, () => revoke(link, page, redraw), "danger")),
+            ], links, { download: false })));
 }

@@ -10,7 +10,7 @@ import { ask } from "./server.js";
 
 const reasons = {
     unsubscribed: (count) => n_("{count} has unsubscribed", "{count} have unsubscribed", count),
-    resigned: (count) => n_("{count} has resigned", "{count} have resigned", count),
+    resigned: (count) => n_("{count} has left", "{count} have left", count),
     no_address: (count) => n_("{count} has no e-mail address on record here", "{count} have no e-mail address on record here", count),
     sharing: (count) => n_("{count} shares an address that is already included", "{count} share addresses that are already included", count),
     revoked: (count) => n_("{count} belongs to a closed chapter", "{count} belong to closed chapters", count),

@@ -2,7 +2,7 @@
 /* chapter.js - Show one chapter: its figures, its connection, its health and its officers. */
 import { drawExplanation } from "./alarms.js";
 import { editChapter, resumeChapter, suspendChapter } from "./chapter_dialogs.js";
-import { askChapters, markState } from "./chapters.js";
+import { askChapters, drawParts, markState } from "./chapters.js";
 import { dissolveChapter, mergeChapter } from "./dissolve_dialog.js";
 import { drawDissolution } from "./dissolve_progress.js";
 import { dialogButton } from "./dialog_button.js";
@@ -32,16 +32,11 @@ function drawFacts(chapter) {
     ].filter(Boolean).map((fact) => el("span", {}, fact)));
 }
 
-function drawFigures(chapter) {
-    const parts = figures([_("Individuals"), chapter.individuals], [_("Organizations"), chapter.organizations],
-                          [_("Affiliates"), chapter.affiliates || null]);
-
-    parts.classList.add("sum");
-    return el("section", { class: "card" },
-        el("div", { class: "key-figures" }, figures([_("Active members"), chapter.memberships]), parts,
-           figures([_("Not active"), Math.max(0, chapter.members - chapter.memberships)])),
-        chapter.left_out && el("p", { class: "small" }, _("These members are not in the federation's total.")));
-}
+const drawFigures = (chapter) => el("section", { class: "card" },
+    el("div", { class: "key-figures" },
+       figures([_("Active members"), chapter.memberships], [_("Not active"), Math.max(0, chapter.members - chapter.memberships)]),
+       drawParts(chapter)),
+    chapter.left_out && el("p", { class: "small" }, _("These members are not in the federation's total.")));
 
 /* Draw the actions that limit or end the chapter's part in the federation. */
 function drawManagement({ entry, dissolved }, act) {

@@ -6,7 +6,7 @@ import { markHealth } from "./health.js";
 import { _, ago, locale, number } from "./language.js";
 import { follow } from "./live.js";
 import { addressOf, record } from "./navigation.js";
-import { heading, mark, verdict } from "./pieces.js";
+import { figures, heading, mark, verdict } from "./pieces.js";
 import { directMembers, markGroup, regionColumn, regionNames } from "./regions.js";
 import { drawCopyContacts } from "./seats.js";
 import { ask } from "./server.js";
@@ -107,6 +107,15 @@ export function inStep({ chapters_current: current, chapters_total: total, incom
     return total > 0 && verdict(current === total, current === total ? _("All chapters are up to date.") : some);
 }
 
+/* Draw the figures whose sum is the number of members, unless that is a single figure.  extra is the number of
+ * memberships beyond each person's first. */
+export function drawParts({ individuals, organizations, affiliates }, extra = 0) {
+    const parts = [[extra > 0 ? _("Distinct people") : _("Individuals"), individuals - extra], [_("Organizations"), organizations],
+                   [_("Affiliates"), affiliates], [_("Extra memberships"), extra]].filter(([, count]) => count > 0);
+
+    return parts.length > 1 && Object.assign(figures(...parts), { className: "figures sum" });
+}
+
 /* Draw a number of active members.  At HQ, which knows their names, it links to their list. */
 export function drawMembers(page, count, filter) {
     return page.isHq && count > 0 && filter
@@ -183,8 +192,8 @@ export async function showChapters(main, page) {
         draw();
     });
     replace(main,
-            heading(_("Chapters"), el("a", { class: "button", href: "#/regions" }, _("Regions")),
-                    page.isHq && drawCopyContacts((row) => region === "" || row.region === region),
+            heading(_("Chapters"), all.chapters.length > 0 && el("a", { class: "button", href: "#/regions" }, _("Regions")),
+                    page.isHq && all.chapters.length > 0 && drawCopyContacts((row) => region === "" || row.region === region),
                     page.isHq && el("a", { class: "button main", href: "#/invitations" },
                                     page.readOnly ? _("Invitations") : _("Invite a chapter"))),
             el("div", { class: "apart above-table" }, summary, filter), list);

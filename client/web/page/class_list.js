@@ -5,12 +5,9 @@ import { openDialog } from "./dialog.js";
 import { dialogButton, rowButton } from "./dialog_button.js";
 import { el, fill, update } from "./dom.js";
 import { field, FieldError } from "./forms.js";
-import { _ } from "./language.js";
-import { follow } from "./live.js";
+import { _, locale } from "./language.js";
 import { ask } from "./server.js";
-import { actionColumn, noRows, table } from "./table.js";
-
-const LOOK_MS = 10000;
+import { actionColumn, table } from "./table.js";
 
 const setClass = (name, right) => ask("classes.set", { fields: { [name]: right } });
 
@@ -19,30 +16,29 @@ const rightField = (votes) => field("right", _("May vote in elections"), { value
 
 const addClass = () => openDialog({
     title: _("Add a class"),
-    content: [field("name", _("Name"), { required: true, maxlength: 15, autocapitalize: "off",
-                                         hint: _("For example student, senior or life-member.") }),
+    content: [field("name", _("Name"), { required: true, maxlength: 40 }),
               rightField(true)],
     confirm: _("Add the class"),
-    run: async ({ name: typed = "", right }) => {
-        const name = typed.toLowerCase().replace(/\s+/g, "-");
+    run: async ({ name = "", right }) => {
+        const { compare } = new Intl.Collator(locale, { sensitivity: "base", ignorePunctuation: true });
 
-        if ((await fetchClasses()).some((other) => other.name === name)) {
+        if ((await fetchClasses()).some(({ label }) => compare(label, name) === 0)) {
             throw new FieldError("name", _("There is already a class with this name."));
         }
         await setClass(name, right);
     },
 });
 
-const editClass = ({ name, votes }) => openDialog({
-    title: fill(_("Edit the class {name}"), { name }),
+const editClass = ({ name, label, votes }) => openDialog({
+    title: fill(_("Edit the class {name}"), { name: label }),
     content: [rightField(votes),
               el("p", { class: "hint" }, _("The change does not apply to an election that can no longer be edited."))],
     confirm: _("Save"),
     run: ({ right }) => setClass(name, right),
 });
 
-const dropClass = ({ name }) => openDialog({
-    title: fill(_("Remove the class {name}?"), { name }),
+const dropClass = ({ name, label }) => openDialog({
+    title: fill(_("Remove the class {name}?"), { name: label }),
     content: el("p", {}, _("Its members will count as having no class, until you add it again. Figures that are"
       + " already signed do not change.")),
     confirm: _("Remove the class"),
@@ -50,30 +46,18 @@ const dropClass = ({ name }) => openDialog({
     run: () => setClass(name, null),
 });
 
-/* Draw the section, which keeps itself up to date. */
-export async function drawClassList(page) {
-    const shown = el("div", {});
-    const thenRedraw = (work, row) => async () => {
-        await work(row);
-        await redraw();
-    };
-    const redraw = async () => {
-        const classes = await fetchClasses();
+export async function drawClassList(place, page) {
+    const classes = await fetchClasses();
+    const thenRedraw = (work, row) => () => work(row).then(() => drawClassList(place, page));
 
-        update(shown, classes.length === 0 ? noRows(_("There are no classes.")) : table(_("Member classes"), [
-            [_("Class"), ({ name }) => name],
+    update(place, el("div", { class: "card classes" },
+        el("div", { class: "apart" }, el("p", {}, _("A class, such as Student, can have its own dues or no vote.")),
+           !page.readOnly && dialogButton(_("Add a class"), thenRedraw(addClass))),
+        classes.length > 0 && table(_("Classes"), [
+            [_("Class"), ({ label }) => el("bdi", {}, label)],
             [_("May vote in elections"), ({ votes }) => votes ? _("Yes") : _("No")],
             !page.readOnly && actionColumn((row) => [
-                rowButton(_("Edit"), row.name, thenRedraw(editClass, row)),
-                rowButton(_("Remove"), row.name, thenRedraw(dropClass, row))]),
-        ], classes, { download: false }));
-    };
-
-    await follow(shown, page, redraw, LOOK_MS);
-    return el("section", { class: "classes" },
-        el("div", { class: "heading" }, el("h2", {}, _("Member classes")),
-           !page.readOnly && dialogButton(_("Add a class"), thenRedraw(addClass))),
-        el("p", { class: "lead" }, _("A class, such as student, can have its own rate of dues or no vote. Each"
-          + " chapter says which of its members are in a class.")),
-        shown);
+                rowButton(_("Edit"), row.label, thenRedraw(editClass, row)),
+                rowButton(_("Remove"), row.label, thenRedraw(dropClass, row))]),
+        ], classes, { download: false })));
 }

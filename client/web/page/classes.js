@@ -6,11 +6,15 @@ import { ask } from "./server.js";
 
 let latest = [];
 
-/* Resolve to [{name, votes}], sorted by name. */
+/* Resolve to [{name, label, votes}], sorted by name. */
 export async function fetchClasses() {
     latest = (await ask("classes")).rows;
     return latest;
 }
+
+/* Return what people call a class.  A class that was dropped has only its code. */
+export const className = (code) => !code || code === "none" ? _("No class")
+    : latest.find(({ name }) => name === code)?.label ?? code;
 
 export const hasClasses = () => latest.length > 0;
 
@@ -18,6 +22,6 @@ export const hasClasses = () => latest.length > 0;
 export function classChoices(stored) {
     const names = ["", ...latest.map(({ name }) => name)];
 
-    return [...names.map((name) => [name, name || _("No class")]),
+    return [...names.map((name) => [name, className(name)]),
             ...names.includes(stored) ? [] : [[stored, fillText(_("{name} (not in use)"), { name: stored })]]];
 }

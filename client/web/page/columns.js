@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* columns.js - Show how a file's columns, countries, dates and characters are read, and let the
  * user correct that. */
+import { className } from "./classes.js";
 import { el, fill } from "./dom.js";
-import { fieldName, fieldValue, statuses } from "./fields.js";
+import { fieldName, fieldValue, statuses, withoutLinkFields } from "./fields.js";
 import { _, countries, country, n_, number } from "./language.js";
 import { table } from "./table.js";
 
@@ -54,7 +55,7 @@ function storedText({ field }, stored) {
     /* The importer lists a value's effects as "status=left, mail=no". */
     const effects = stored.replace("mail=no", _("Unsubscribed")).replace(
         field === "status" ? /^(\w+)/ : /\bstatus=(\w+)/, (all, word) => Object.hasOwn(statuses, word) ? statuses[word] : all)
-        .replace(/member_class=none$/, _("No class")).replace(/applies_to=none$/, _("No chapter")).replace(/(member_class|applies_to)=/, "")
+        .replace(/member_class=(.*)$/, (all, code) => className(code)).replace(/applies_to=none$/, _("No chapter")).replace("applies_to=", "")
         .replace(/\bkind=(\w+)/, (all, kind) => fieldValue("kind", kind));
 
     return effects === stored ? fieldValue(field, stored) : effects;
@@ -103,8 +104,9 @@ function drawFormat(list, picture) {
 }
 
 export function drawColumns(list, picture) {
+    const shown = withoutLinkFields(picture.preview?.columns.map(({ field }) => field ?? "") ?? []);
     const columns = (picture.columns ?? []).map((column, at) => ({ ...column, at, read: picture.preview?.columns[at] }))
-        .filter(({ name }) => name !== "");
+        .filter(({ name, read }) => name !== "" && (!read?.field || shown.includes(read.field)));
 
     return columns.length > 0 && el("section", { class: "columns" },
         el("h2", { id: "columns", tabindex: "-1" }, _("How the file is read")), drawFormat(list, picture),

@@ -134,8 +134,7 @@ async function drawSummary(day, page, nameOf, redraw) {
         drawNotes(noteClosedTwice(day), day.for === "election" && notesOfVoters(day),
                   !day.opened && noteWithoutClasses(day.without_classes, nameOf, false), await notesOfRates(day),
                   page.isHq && day.large_rates && note(_("A chapter with an older version of chapterd cannot"
-                    + " show rates this large. It is counted as usual, and sees its dues after an upgrade."))),
-        await drawReview(day, nameOf, page.isHq)];
+                    + " show rates this large. It is counted as usual, and sees its dues after an upgrade.")))];
 }
 
 export async function showDay(main, page, when) {
@@ -149,15 +148,17 @@ export async function showDay(main, page, when) {
         const day = await ask("days.show", { date: when });
         const above = await drawSummary(day, page, nameOf, redraw);
         const dues = day.currency && await drawDues(day, page).catch(trouble);
-        const state = day.for === "election" ? `${day.opened} ${day.closed} ${hasRoll(day, page)}` : "";
+        const review = await drawReview({ ...day, review: day.review?.filter((row) => page.isHq || row.chapter === page.chapter) },
+                                        nameOf, page.isHq);
+        const mustReview = page.isHq && !day.closed;
+        const state = day.for === "election" ? `${day.opened} ${day.closed} ${hasRoll(day, page)} ${day.missing.length > 0}` : "";
 
         if (turn !== newest) {
             return;
         }
-        update(summary, above);
-        update(tables, dues, day.opened && [drawCounts(day, nameOf),
-                                            el("div", { class: "two-tables" }, drawClasses(day), drawDayRegions(day),
-                                               drawGroups(day))]);
+        update(summary, above, mustReview && review);
+        update(tables, dues, !mustReview && review, day.opened && [
+            drawCounts(day, nameOf), el("div", { class: "two-tables" }, drawClasses(day), drawDayRegions(day), drawGroups(day))]);
         /* The election has fields, so it is drawn again only when its parts change. */
         if (state !== electionState) {
             electionState = state;

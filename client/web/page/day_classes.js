@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_classes.js - Show the figures by class of a count date or a detailed certificate. */
+import { className } from "./classes.js";
 import { note } from "./day_notes.js";
 import { el, fillText } from "./dom.js";
 import { _, number } from "./language.js";
 import { figureColumn, table } from "./table.js";
 
-const titleOf = (row) => row.class ?? _("No class");
+const titleOf = (row) => className(row.class);
 
 export const hasClasses = ({ classes }) => Boolean(classes?.some((row) => row.class));
 

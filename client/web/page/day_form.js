@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_form.js - Draw and read the fields for a count date's terms: who counts, the rates and how to pay. */
 import { moneyOf, readAmount, typedAmount } from "./amounts.js";
+import { className, fetchClasses } from "./classes.js";
 import { rateNamed, types } from "./day_terms.js";
 import { el, fillText } from "./dom.js";
 import { field, FieldError } from "./forms.js";
 import { _ } from "./language.js";
-import { ask } from "./server.js";
 
 const kinds = types.map(({ kind }) => kind);
 
@@ -39,7 +39,7 @@ function drawRates(names, currency, typed) {
     const rates = names.map((name) => field(fieldOf(name), "", { value: typed.get(name) }));
     const relabel = (code) => names.forEach((name, at) => {
         rates[at].querySelector("label").textContent =
-            fillText(rateNamed(name).per, { amount: code?.length === 3 ? code.toUpperCase() : _("Amount"), name });
+            fillText(rateNamed(name).per, { amount: code?.length === 3 ? code.toUpperCase() : _("Amount"), name: className(name) });
     });
     /* A class without a rate of its own pays the rate of each member's type. */
     const showEffective = () => {
@@ -82,7 +82,7 @@ export function readPayment(day, { due, payment = "" }) {
 /* Resolve to {drawn, read(values)}.  purpose is the field for the purpose.  The rates are shown only if the
  * date has dues. */
 export async function drawTerms(day, purpose, currency) {
-    const names = [...kinds, ...(await ask("classes")).rows.map(({ name }) => name), "chapter"];
+    const names = [...kinds, ...(await fetchClasses()).map(({ name }) => name), "chapter"];
     const { decimals } = day.currency ? await moneyOf(day.currency) : {};
     const typed = new Map(Object.entries(day.rates ?? {}).map(
         ([name, amount]) => [name, amount === 0 ? "0" : typedAmount(amount, decimals)]));

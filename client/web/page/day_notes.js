@@ -3,6 +3,7 @@
  *
  * These are the warnings that the CLI prints with the same figures.  Each function returns a list
  * of notes for drawNotes(). */
+import { className } from "./classes.js";
 import { describeRates } from "./day_terms.js";
 import { el, fill } from "./dom.js";
 import { _, date, n_, number, time } from "./language.js";
@@ -57,7 +58,7 @@ export const noteWithoutClasses = (codes, nameOf, counted = true) => noteChapter
                                                                                   codes, nameOf);
 
 export const notesOfVoters = ({ no_vote: classes, paid_up: paidUp }) => [
-    classes?.length > 0 && note(_("Classes without a vote: {names}."), { names: classes.join(", ") }),
+    classes?.length > 0 && note(_("Classes without a vote: {names}."), { names: classes.map(className).join(", ") }),
     paidUp && note(_("Members whose paid-until date is before the count date have no vote."))];
 
 export const notesOfRates = (day) => Promise.all([...day.former_rates ?? []].reverse().map(async (former) =>

@@ -42,14 +42,13 @@ export async function drawReview(day, nameOf, isHq) {
     const terms = isHq && rows.length > 0 ? await askSeats(undefined, { deep: true }) : [];
     const contact = (row) => drawContact(contactOf(terms, row.chapter));
     const money = day.currency && await moneyOf(day.currency);
-    const count = (title, key) => rows.some((row) => row[key] > 0) &&
-        [title, (row) => row[key] > 0 && number(row[key]), "figure"];
+    const count = (title, key) => [title, (row) => row[key] > 0 && number(row[key]), "figure"];
 
     return [rows.length > 0 && el("section", { class: "day-review" },
         el("h2", {}, _("Chapters that need a look")),
         table(`${_("Chapters that need a look")} ${day.date}`, [
             [_("Chapter"), (row) => el("bdi", {}, nameOf(row.chapter))],
-            rows.some((row) => row.reasons.length > 0) && [_("Problem"), sayWhy],
+            [_("Problem"), sayWhy],
             count(_("Expired"), "expired"), count(_("No end date"), "undated"), count(_("May count twice"), "twice"),
             figureColumn(_("Members in doubt"), "members"),
             money && [_("Dues in doubt"), ({ amount }) => amount !== null && money.format(amount), "figure",

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_terms.js - Describe a count date's purpose, state and rates, for all pages about count dates. */
 import { moneyOf } from "./amounts.js";
+import { className } from "./classes.js";
 import { fillText } from "./dom.js";
 import { _, locale, n_, number } from "./language.js";
 import { mark } from "./pieces.js";
@@ -10,7 +11,7 @@ export const purposes = { dues: _("Dues"), election: _("Election"), report: _("R
 
 /* The types of members: the daemon's word, the key of their number, and their title. */
 export const types = [
-    { kind: "individual", key: "individuals", title: _("Individuals"), per: _("{amount} per person") },
+    { kind: "individual", key: "individuals", title: _("Individuals"), per: _("{amount} per individual") },
     { kind: "organization", key: "organizations", title: _("Organizations"),
       per: _("{amount} per organization") },
     { kind: "affiliate", key: "affiliates", title: _("Affiliates"), per: _("{amount} per affiliate") },
@@ -19,7 +20,7 @@ export const types = [
 /* Describe the rate of a type, a class or the chapter itself. */
 export const rateNamed = (name) => types.find(({ kind }) => kind === name) ?? (name === "chapter"
     ? { title: _("Fixed amount"), per: _("{amount} per chapter") }
-    : { title: fillText(_("Class {name}"), { name }), per: _("{amount} per member of the class {name}") });
+    : { title: className(name), per: _("{amount} per member of the class {name}") });
 
 export const titleOfDays = (page) => page.isHq ? _("Dues and elections") : _("Dues");
 
@@ -50,7 +51,7 @@ export function markDay(day) {
         { count: number(missing) }));
 }
 
-/* Resolve to a text such as "€12.50 per person, €300.00 per organization". */
+/* Resolve to a text such as "€12.50 per individual, €300.00 per organization". */
 export async function describeRates({ currency, rates, paid_up: paidUp }) {
     if (!currency) {
         return _("No dues");
@@ -62,7 +63,7 @@ export async function describeRates({ currency, rates, paid_up: paidUp }) {
     const unbroken = (amount) => format(amount).replace("-", "-\u2060"); /* keep the sign on its line */
 
     return [...(charged.length > 0 ? charged : kinds.slice(0, 1))
-        .map((name) => fillText(rateNamed(name).per, { amount: unbroken(rates[name]), name })),
+        .map((name) => fillText(rateNamed(name).per, { amount: unbroken(rates[name]), name: className(name) })),
             ...paidUp ? [_("only for paid-up members")] : []].join(", ");
 }
 

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* days.js - List the count dates.  A chapter sees its own dues first, and headquarters declares dates. */
-import { drawClassList } from "./class_list.js";
 import { declareDay, editDay } from "./day_dialogs.js";
 import { drawNotes, note, noteClosedTwice, notesOfExpired, notesOfRates, noteWithoutClasses } from "./day_notes.js";
 import { describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
@@ -12,7 +11,7 @@ import { _, date, number } from "./language.js";
 import { follow } from "./live.js";
 import { trouble } from "./message.js";
 import { go } from "./navigation.js";
-import { heading, mark } from "./pieces.js";
+import { guideLink, heading, mark } from "./pieces.js";
 import { ask } from "./server.js";
 import { actionColumn, noRows, table } from "./table.js";
 
@@ -40,8 +39,7 @@ async function drawOwnDues(days, page) {
         .filter(Boolean);
 
     return cards.length === 0 ? noRows(_("No dues have been set for this chapter."))
-        : [el("div", { class: "cards" }, cards),
-           el("p", { class: "hint" }, _("Payments are not tracked here. An amount is still shown after it has been paid."))];
+        : el("div", { class: "cards" }, cards);
 }
 
 async function drawDates(label, days, edit) {
@@ -71,17 +69,13 @@ export async function showDays(main, page) {
         const monthly = days.filter((day) => !day.for && isMonthly(day));
         const declared = days.filter((day) => !monthly.includes(day));
 
-        update(shown, await drawExpiring(page),
-               !page.isHq && [await drawOwnDues(days, page), el("h2", {}, _("Count dates"))],
-               el("p", { class: "lead" }, _("At 00:00 UTC on each count date, every chapter counts its members"
-                 + " and signs the result. Dues, elections and reports are based on these counts.")),
+        update(shown, !page.isHq && [await drawOwnDues(days, page), el("h2", {}, _("Count dates"))],
                declared.length > 0 ? el("div", { class: "declared" }, await drawDates(_("Count dates"), declared, edit))
                    : noRows(_("Headquarters has not declared a count date yet.")),
+               await drawExpiring(page),
                monthly.length > 0 && el("details", { class: "monthly" },
                   el("summary", {},
                      fillText(_("Automatic monthly counts ({count})"), { count: number(monthly.length) })),
-                  el("p", { class: "detail" }, _("Members are also counted on the first of each month. These"
-                    + " counts do not need to be closed.")),
                   await drawDates(_("Monthly counts"), monthly, edit)));
     };
     const declare = async () => {
@@ -94,5 +88,6 @@ export async function showDays(main, page) {
 
     await follow(shown, page, redraw, LOOK_MS);
     replace(main, heading(titleOfDays(page), mayChange && dialogButton(_("Declare a count date"), declare, "main")), shown,
-            page.isHq && await drawClassList(page));
+            el("p", { class: "detail screen-only" }, guideLink(_("How count dates work"),
+                ...page.isHq ? ["hq", "count-dates"] : ["guide", "dues-and-elections"])));
 }

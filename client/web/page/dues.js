@@ -40,7 +40,7 @@ export const explainState = ({ state }) => ({
 })[state];
 
 const itemOf = (row, name) => row.items.find((item) => item.name === name);
-const isUsed = (item) => item.count > 0 || item.rate !== 0;
+const isUsed = (item) => item.count > 0;
 
 const amountColumn = (money, currency) =>
     [`${_("Amount")} (${currency})`, (row) => money.format(row.amount), "figure", (row) => money.raw(row.amount)];
@@ -79,7 +79,7 @@ export function drawDuesCard(title, dues, notes = false) {
         drawOwed(dues, row),
         dues.state === "final" && row.amount > 0 && el("p", {}, fill(_("Due on {date}"), { date: date(dues.due) })),
         drawItems(dues, row), drawNotes(noteElsewhere(row), noteShare(row)),
-        el("p", { class: "hint" }, explainState(dues)), notes,
+        notes,
         el("p", { class: "screen-only" },
            el("a", { href: `#/day/${dues.date}/statements/${row.chapter}` }, _("View statement"))));
 }
@@ -94,7 +94,7 @@ export function drawAllDues(day, dues) {
     return el("section", { class: "dues" },
         el("div", { class: "heading" }, el("h2", {}, _("Dues"), " ", markDues(dues)), rows.length > 0 &&
            el("a", { class: "button", href: `#/day/${dues.date}/statements` }, _("All statements"))),
-        el("p", { class: "detail" }, explainState(dues), " ",
+        el("p", { class: "detail" },
            unbilled > 0 && [day.linked > 0
                ? _("A person who joined through headquarters is billed only to their home chapter.")
                : fill(_("Direct members of headquarters ({count}) are not billed."), { count: number(unbilled) }), " "],
@@ -106,8 +106,8 @@ export function drawAllDues(day, dues) {
             regionColumn(rows),
             day.opened && rows.some((row) => row.counted_by !== "chapter") &&
                 [_("Counted by"), (row) => counters[row.counted_by]],
-            rows.some((row) => row.not_billed > 0) && figureColumn(_("Expired, not billed"), "not_billed"),
-            rows.some((row) => row.billed_elsewhere > 0) && figureColumn(_("Not billed here"), "billed_elsewhere"),
+            figureColumn(_("Expired, not billed"), "not_billed"),
+            figureColumn(_("Not billed here"), "billed_elsewhere"),
             ...dues.items.filter(isUsed).map((item) => [`${rateNamed(item.name).title} × ${money.format(item.rate)}`,
                 (row) => number(itemOf(row, item.name).count), "figure", (row) => itemOf(row, item.name).count]),
             amount,

@@ -66,12 +66,13 @@ export async function drawElectionSteps(day, page, nameOf) {
     const list = page.isHq && day.closed && (await ask("days.show", { date: day.date, deep: true })).voter_list;
     const asked = (list?.chapters ?? []).filter((row) => row.withholds).map((row) => row.chapter);
     const isGroup = day.groups?.some((row) => row.chapter === page.chapter);
-    const steps = (page.isHq ? stepsOfHq : stepsOfChapter)[stageOf(day)];
+    const isComplete = stageOf(day) === "open" && day.missing.length === 0;
+    const steps = (page.isHq ? stepsOfHq : stepsOfChapter)[stageOf(day)].slice(isComplete ? -1 : 0);
 
     return !isGroup && el("section", { class: "card election-steps screen-only" },
         el("div", {}, el("h2", {}, _("What to do next")),
            el(steps.length > 1 ? "ol" : "ul", {}, steps.map((step) => el("li", {}, step)))),
-        page.isHq && (!day.closed || asked.length > 0) && el("div", { class: "letter" },
+        page.isHq && !isComplete && (!day.closed || asked.length > 0) && el("div", { class: "letter" },
             el("h2", {}, el("label", { for: "letter" }, _("Letter to the secretaries"))),
             day.closed && el("p", {}, fill(_("Send it only to: {names}."), { names: asked.map(nameOf).join(", ") })),
             el("p", {}, drawCopyContacts(({ chapter, type }) =>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* expiring.js - Warn of the memberships that expire before a count date, on Members and Dues.
+/* expiring.js - Warn of the memberships that expire before a count date, on the page of the dues.
  *
  * The daemon chooses the dates, and counts by the rule that it will apply on them. */
 import { moneyOf } from "./amounts.js";
@@ -41,7 +41,7 @@ function sayCounted({ in_grace: inGrace, waiting }, { paidUp, cost }) {
 function drawWarning(day, terms, page) {
     const list = { status: "active", to: day.expires_to, chapter: page.isHq && page.chapter, renews: !page.isHq && "here" };
 
-    return el("p", { class: "caution expiring screen-only" },
+    return el("p", { class: "expiring" },
         el("strong", {}, fill(n_("{count} membership will have expired by the count on {date}.",
                                  "{count} memberships will have expired by the count on {date}.", day.expired),
                               { count: number(day.expired), date: date(day.date) })),
@@ -49,20 +49,13 @@ function drawWarning(day, terms, page) {
         el("a", { href: addressOf("members", list) }, _("Show these members")));
 }
 
-async function drawSuggestion(day) {
-    const { saySuggestion } = await import("./year.js");
-
-    return el("p", { class: "suggestion screen-only" }, saySuggestion(day), " ",
-              el("a", { href: "#/settings" }, _("Set the membership year")));
-}
-
 export async function drawExpiring(page) {
-    const { count_dates: days, suggested_ends: suggested } = await ask("members.year");
+    const { count_dates: days } = await ask("members.year");
     const key = JSON.stringify([days, Math.floor(Date.now() / TERMS_KEPT_MS)]);
 
     if (kept.key !== key || kept.page !== page) {
         kept = { key, page, terms: await Promise.all(days.map((day) => askTerms(day, page))) };
     }
-    return [days.map((day, at) => drawWarning(day, kept.terms[at], page)),
-            suggested && !page.readOnly && await drawSuggestion(suggested)];
+    return days.length > 0 &&
+        el("div", { class: "notice screen-only" }, days.map((day, at) => drawWarning(day, kept.terms[at], page)));
 }

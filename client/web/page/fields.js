@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* fields.js - what is known of a member, as people say it. */
+import { className } from "./classes.js";
 import { el } from "./dom.js";
 import { _, country, date, locale } from "./language.js";
 
@@ -8,7 +9,7 @@ const names = {
     name: _("Name"),
     kind: _("Type"),
     status: _("Status"),
-    member_class: _("Member class"),
+    member_class: _("Class"),
     email: _("E-mail"),
     phone: _("Phone"),
     city: _("City"),
@@ -36,7 +37,7 @@ const linkNames = new Map([
 const links = new Map([["home", _("Billed here")], ["extra", _("Not billed here")], ["ended", _("Link ended")]]);
 
 export const kinds = {
-    individual: _("Person"),
+    individual: _("Individual"),
     organization: _("Organization"),
     affiliate: _("Affiliate"),
 };
@@ -47,12 +48,6 @@ export const statuses = {
     lapsed: _("Lapsed"),
     suspended: _("Suspended"),
     left: _("Left"),
-};
-
-export const tiers = {
-    federation: _("Every chapter"),
-    hq: _("This chapter and headquarters"),
-    chapter: _("This chapter only"),
 };
 
 /* Set by the daemon, or no matter for people. */
@@ -91,6 +86,8 @@ export function fieldValue(field, value) {
         return kinds[value] ?? value;
     case "status":
         return value === "overdue" ? _("Overdue") : statuses[value] ?? value;
+    case "member_class":
+        return value && className(value);
     case "hq_link":
         return links.get(value) ?? value;
     case "mail":

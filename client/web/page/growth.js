@@ -86,10 +86,11 @@ export function drawGrowth(place, trend, counts) {
         figureColumn(_("Members"), "members"),
         points.some((point) => point.groups > 0) && figureColumn(_("In interest groups"), "groups")];
 
+    place.hidden = points.length < 2;
     update(place,
            el("div", { class: "apart" }, el("h2", {}, _("Growth")),
-              points.length > 1 && el("span", { class: "gain" }, sayGain(points))),
-           points.length < 2 ? el("p", { class: "detail" }, _("The chart appears from the second month on.")) : [
+              el("span", { class: "gain" }, sayGain(points))),
+           !place.hidden && [
                drawLine(points), trend.points.at(-1).missing > 0 && el("p", { class: "small" },
                 _("Some chapters have not signed the latest count yet. They are shown with their previous figures.")),
                el("div", { class: "below-chart screen-only" },

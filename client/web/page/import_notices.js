@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* import_notices.js - Show the importer's notices: warnings above the rows, and the rest below. */
 import { button, el, fill } from "./dom.js";
-import { fieldName } from "./fields.js";
+import { fieldName, withoutLinkFields } from "./fields.js";
 import { _, language, n_, number } from "./language.js";
 import { warnings } from "./written.js";
 
@@ -83,9 +83,10 @@ function drawReverts(list, picture) {
 }
 
 function drawColumnFindings(picture) {
+    const shown = withoutLinkFields(picture.preview.columns.map(({ field }) => field ?? ""));
     const custom = picture.preview.columns
         .filter(({ holds, extra, field }, at) => holds === "own" && extra && fieldName(field) === field &&
-                                                 at !== picture.class_column && at !== picture.chapter_column)
+                                                 shown.includes(field) && at !== picture.class_column && at !== picture.chapter_column)
         .map(({ column }) => column);
     const dropped = picture.preview.columns.filter(({ holds, filled }) => holds === "nothing" && filled > 0)
         .map(({ column }) => column || _("(empty)"));

@@ -1,35 +1,42 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* lists.js - Show the import page: the preview of the current draft, or else the drop zone, the
- * rows that wait for an answer and the recent imports. */
-import { el, replace } from "./dom.js";
+/* lists.js - Show the import page: the preview of the current draft, or else the drop zone and the
+ * rows that wait for an answer. */
+import { setCountry } from "./actions.js";
+import { dialogButton } from "./dialog_button.js";
+import { el, fill, replace } from "./dom.js";
 import { currentDraft } from "./draft.js";
 import { drawDropZone } from "./drop.js";
 import { showPreview } from "./import.js";
-import { _ } from "./language.js";
+import { _, n_, number } from "./language.js";
 import { hush } from "./message.js";
 import { drawMirrorNote, isMirrored } from "./mirror.js";
-import { drawPastImports } from "./past_imports.js";
 import { heading } from "./pieces.js";
 import { drawReviews } from "./reviews.js";
 import { drawOwnTool, drawSource } from "./source.js";
+import { idsOf } from "./table_requests.js";
 
-/* receipt tells what the last import did.  It goes as soon as an undo makes it untrue. */
+/* A member may live abroad, so the chapter's country is offered and never assumed. */
+async function offerCountry(place, page) {
+    const ids = await idsOf({ chapter: page.chapter, country: "" }, page.signal);
+    const changed = () => page.signal.aborted || offerCountry(place, page);
+
+    replace(place, ids.length > 0 && el("p", { class: "card apart no-country" },
+        el("span", {}, fill(n_("{count} member has no country.", "{count} members have no country.", ids.length),
+                            { count: number(ids.length) })),
+        dialogButton(_("Set country"), () => setCountry({ page, ids, expect: { country: null }, changed }))));
+}
+
+/* receipt tells what the last import did. */
 async function showStart(main, page, receipt) {
     const mirrored = await isMirrored().catch(() => false); /* the receipt must still be shown */
-    const reviews = el("section", { tabindex: "-1" });
-    const source = el("section", {});
-    const pasts = el("section", {});
-    const redrawPasts = () => drawPastImports(pasts, page, () => {
-        receipt?.remove();
-        return redraw();
-    });
-    const redraw = () => Promise.all([!page.readOnly && drawReviews(reviews, redrawPasts), redrawPasts(),
-                                      !page.readOnly && drawSource(source, page)]);
+    const [reviews, source, offer] = [el("section", { tabindex: "-1" }), el("section", {}), el("div", {})];
 
-    replace(main, heading(_("Import members")), receipt, mirrored && drawMirrorNote(), source, reviews,
-            drawDropZone(page.signal, () => showLists(main, page)), drawOwnTool(), pasts);
+    replace(main, heading(_("Import members"), el("a", { href: "#/changes" }, _("Recent changes"))),
+            receipt, offer, mirrored && drawMirrorNote(), source, reviews,
+            drawDropZone(page.signal, () => showLists(main, page)), drawOwnTool());
     receipt?.querySelector("h2").focus();
-    await redraw();
+    await Promise.all(page.readOnly ? []
+        : [drawReviews(reviews, () => {}), drawSource(source, page), receipt && !page.isHq && offerCountry(offer, page)]);
 }
 
 export async function showLists(main, page) {

@@ -4,6 +4,7 @@
  *
  * A part receives `page`: {chapter, name, federation, isHq, readOnly, who, query, signal}.  query holds
  * the address's parameters, and signal is aborted when the user leaves the part. */
+import { fetchClasses } from "./classes.js";
 import { button, el, fill, fillText, replace } from "./dom.js";
 import { _, chooseLanguage, language, languages } from "./language.js";
 import { drawPause } from "./live.js";
@@ -96,7 +97,7 @@ async function begin() {
     try {
         await signIn(main);
         const [about, { node }] = await Promise.all([ask("page"), ask("status", { chapter: "hq" }),
-                                                     ask("effects").then(learnEffects)]);
+                                                     ask("effects").then(learnEffects), fetchClasses()]);
         const page = { readOnly: about.read_only, chapter: node.chapter, name: node.name,
                        isHq: node.role === "hq", federation: node.federation, who: about.who };
 

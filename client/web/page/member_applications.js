@@ -40,8 +40,8 @@ export async function drawApplications(member, nameOf) {
     const codes = new Set([...appliedTo(member), ...answers.keys()]);
     const drawRow = (code) => el("tr", {},
         el("th", { scope: "row" }, el("bdi", {}, nameOf(code))),
-        el("td", {}, sayEnding(code) ?? answerNames.get(answers.get(code)) ?? fieldValue("status", answers.get(code))),
-        el("td", { class: "audience" }, code === member.home && _("Home chapter, billed for this member")));
+        el("td", {}, sayEnding(code) ?? answerNames.get(answers.get(code)) ?? fieldValue("status", answers.get(code)),
+           code === member.home && el("div", { class: "small" }, _("Home chapter, billed for this member"))));
 
     return codes.size > 0 && el("section", { class: "card applications" },
         el("h2", {}, _("Chapters applied to")), el("table", { class: "member-details" }, el("tbody", {}, [...codes].map(drawRow))));
@@ -58,7 +58,7 @@ export function drawLinkNotes(member, editable, changed) {
     };
 
     return [Boolean(text) && el("p", { class: "detail" }, text),
-            member.hq_erased && el("p", { class: "caution" },
+            member.hq_erased && el("p", { class: "notice" },
                 _("Headquarters has erased this person. If their request covers this chapter too, use \"Erase permanently\"."), " ",
                 editable && action(_("Keep the member"), keep))];
 }

@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* member_history.js - Describe the changes to a member in words: who, when, from what to what. */
 import { button, el, fill } from "./dom.js";
-import { fieldName } from "./fields.js";
-import { _, number, time } from "./language.js";
+import { fieldName, withoutLinkFields } from "./fields.js";
+import { _, time } from "./language.js";
 import { drawValue, groupsOf } from "./member_fields.js";
 
 const PAGE_SIZE = 8;
+
+/* The daemon gives these two kinds of import a word in place of a file's name. */
+export const fileOf = ({ who, file }) => who === "source" ? _("the connected list")
+    : file === "import review" ? _("reviewed rows") : file || _("an unnamed file");
 
 function titleOf({ op, who, bulk }) {
     if (who === "transfer" && op !== "edit") {
@@ -33,8 +37,8 @@ function authorOf({ who, automatic }) {
 }
 
 function drawDifferences({ op, fields: all }) {
-    const links = all.some(({ field }) => field === "hq_link");
-    const fields = all.filter(({ field }) => field !== "hq_version" && !(links && field === "hq_id"));
+    const shown = withoutLinkFields(all.map(({ field }) => field));
+    const fields = all.filter(({ field }) => shown.includes(field) || field === "hq_link");
     const order = groupsOf(fields.map(({ field }) => field)).flatMap((group) => group.fields);
     const drawDifference = ({ field, before, after }) => el("div", {},
         el("dt", {}, el("bdi", {}, fieldName(field))),
@@ -52,14 +56,11 @@ export function drawChange(change, { brief = false } = {}) {
     return el("li", {},
         el("p", {}, el("strong", {}, titleOf(change)), change.who !== "transfer" && [" ", authorOf(change)]),
         el("p", { class: "hint" }, el("time", { datetime: change.time }, time(change.time)),
-           change.import && [" · ", change.file ? fill(_("Import of {file}"), { file: change.file }) : _("Part of an import")]),
+           change.import && [" · ", fill(_("Import of {file}"), { file: fileOf(change) })]),
         change.gap && el("p", { class: "hint" }, _("Some later changes are missing from the history, and may be included here.")),
         brief && differences && change.op !== "edit"
             ? el("details", {}, el("summary", {}, _("Details")), differences) : differences);
 }
-
-export const describeRetention = ({ history_days: days }) =>
-    fill(_("Changes and former values are kept for {days} days."), { days: number(days) });
 
 export function drawHistory(report) {
     /* The member's page shows the chapters' answers in words. */
@@ -76,6 +77,5 @@ export function drawHistory(report) {
     const more = button(_("Show older changes"), () => Object.assign(showMore(), { tabIndex: -1 }).focus());
 
     showMore();
-    return [changes.length === 0 ? el("p", {}, _("No changes are on record.")) : list, more,
-            el("p", { class: "hint" }, describeRetention(report))];
+    return [changes.length === 0 ? el("p", {}, _("No changes are on record.")) : list, more];
 }

@@ -3,7 +3,7 @@
 import { approveMembers, chooseChapters, declineMembers, removeMembers, renewMembers, transferMembers } from "./actions.js";
 import { el, fill, replace } from "./dom.js";
 import { askToErase, erasedHere, showErasure } from "./erasure.js";
-import { drawStatus, fieldName, fieldsOf, isLinked, isTagsField, shownStatus, splitTags, tiers } from "./fields.js";
+import { drawStatus, fieldName, fieldsOf, isLinked, isTagsField, shownStatus, splitTags } from "./fields.js";
 import { _, date, time } from "./language.js";
 import { follow } from "./live.js";
 import { drawApplications, drawLinkNotes } from "./member_applications.js";
@@ -38,18 +38,13 @@ function drawDetail(field, value) {
     return field === "email" ? mailLink(value, drawValue(field, value)) : drawValue(field, value);
 }
 
-function drawDetails(member, seen, page) {
+function drawDetails(member, page) {
     const shown = fieldsOf(member).filter((field) => !member.hq_version || isPlainField(field, page));
-    const tierOf = new Map(seen.fields.map(({ field, tier }) => [field, tier]));
     const drawRow = (field) => el("tr", {},
-        el("th", { scope: "row" }, el("bdi", {}, fieldName(field))),
-        el("td", {}, drawDetail(field, member[field])),
-        el("td", { class: "audience" }, el("span", { class: "audience-label" }, _("Who sees it"), " "), tiers[tierOf.get(field)]));
+        el("th", { scope: "row" }, el("bdi", {}, fieldName(field))), el("td", {}, drawDetail(field, member[field])));
 
     return groupsOf(shown).filter(({ fields }) => fields.length > 0).map(({ title, fields }) =>
-        el("section", { class: "card" },
-           el("div", { class: "apart" }, el("h2", {}, title),
-              el("span", { class: "audience-title", "aria-hidden": "true" }, _("Who sees it"))),
+        el("section", { class: "card" }, el("h2", {}, title),
            el("table", { class: "member-details" }, el("tbody", {}, fields.map(drawRow)))));
 }
 
@@ -70,7 +65,7 @@ function drawPendingTransfer(report, nameOf) {
         el("a", { href: "#/transfers" }, _("View transfers")));
 }
 
-function drawMember(main, page, { member, revoked, link_note: linkNote, today, applications, question }, seen, nameOf) {
+function drawMember(main, page, { member, revoked, link_note: linkNote, today, applications, question }, nameOf) {
     const { id, name = _("(no name)") } = member;
     const own = member.chapter === page.chapter;
     const editable = own && !page.readOnly;
@@ -95,9 +90,10 @@ function drawMember(main, page, { member, revoked, link_note: linkNote, today, a
                               : !linkNote && !listRenews(member) && act(_("Renew"), renewMembers, "main"))),
         notes,
         el("div", { class: "member-page" },
-           el("div", {}, applications, drawDetails(member, seen, page)),
+           el("div", {}, applications, drawDetails(member, page),
+                  el("p", { class: "screen-only" }, el("a", { href: `#/member/${id}/data` }, _("Who sees these details")))),
            el("div", {},
-              el("section", { class: "card screen-only" }, el("h2", {}, _("More actions")),
+              el("details", { class: "card screen-only" }, el("summary", {}, _("More actions")),
                  el("div", { class: "more-actions" }, drawDataLink(id),
                     editable && page.isHq && !member[LISTED]?.has("applies_to") && act(_("Choose chapters"), chooseChapters),
                     editable && [!isLinked(member) && act(_("Transfer"), transferMembers), !member[LISTED] && act(_("Remove"), removeMembers)],
@@ -161,15 +157,13 @@ export async function showMember(main, page, id) {
         await showErasure(main, page, { id, own: true }, await chapterNames());
         return;
     }
-    /* The second request fails whenever the first finds nobody, so its error counts only later. */
-    const [found, [seen], nameOf] = await Promise.all([
-        lookUp(id), Promise.allSettled([ask("members.who_sees", { id })]), chapterNames()]);
+    const [found, nameOf] = await Promise.all([lookUp(id), chapterNames()]);
 
     if (found.member !== undefined) {
         const [applications] = await Promise.all([drawApplications(found.member, nameOf), markListed([found.member])]);
         const question = found.member.status === "pending" && !page.readOnly && (await fetchReviews(true)).find((review) => review.id === id);
 
-        drawMember(main, page, { ...found, applications, question }, seen.value ?? await ask("members.who_sees", { id }), nameOf);
+        drawMember(main, page, { ...found, applications, question }, nameOf);
         await watchMember(main, page, found);
         return;
     }

@@ -3,19 +3,18 @@
  *
  * The daemon searches, filters and sorts.  The page holds one page of rows, and the address holds the
  * rest of the state (table_state.js). */
+import { fetchClasses } from "./classes.js";
 import { button, el, fill, replace, update } from "./dom.js";
-import { drawExpiring } from "./expiring.js";
 import { drawOwnEnding } from "./endings.js";
 import { withoutLinkFields } from "./fields.js";
 import { _, n_, number } from "./language.js";
 import { follow } from "./live.js";
 import { action, trouble } from "./message.js";
 import { drawMirrorNote, isMirrored, markListed } from "./mirror.js";
-import { drawWaitingApplicants, drawWaitingTransfers } from "./moves.js";
 import { go, record } from "./navigation.js";
 import { heading } from "./pieces.js";
 import { ask } from "./server.js";
-import { chooseColumns, columnsOf, drawHeaderCell, drawOrderChoice, drawRow } from "./table_columns.js";
+import { chooseColumns, columnsOf, drawHeaderCell, drawOrderChoice, drawRow, filledFields } from "./table_columns.js";
 import { drawFilters } from "./table_filters.js";
 import { drawNotes } from "./table_notes.js";
 import { drawPager, pageCount } from "./table_pager.js";
@@ -23,6 +22,7 @@ import { askComplete, idsOf, pageOf, positionOf, requestOf } from "./table_reque
 import { Selection } from "./table_selection.js";
 import { chapterOf, FILTERS, isFiltered, LAST_NAME, pageNumber, readState, rememberState, seesClasses, sortOf }
     from "./table_state.js";
+import { drawTasks } from "./tasks.js";
 
 const REFRESH_MS = 5000;
 
@@ -37,8 +37,9 @@ class MemberTable {
         event.target.matches(".loading .pick input") && event.preventDefault() });
     #questions = el("section", { tabindex: "-1", hidden: true });
     #summary = el("p", { class: "count", role: "status" });
-    #exportButton = action(_("Export this list"), async () =>
-        this.#run("exportMembers", { ids: await idsOf(this.#request(), this.#page.signal) }), "quiet");
+    #listButtons = [[_("Copy e-mail addresses"), "copyAddresses"], [_("Export"), "exportMembers"]].map(([text, name]) =>
+        action(text, async () => this.#run(name, { ids: await idsOf(this.#request(), this.#page.signal) }), "quiet"));
+    #filled = new Set(); /* the fields that any row has had, so that no column goes during a search */
     #loads = 0;     /* counts the requests, so that a late answer is dropped */
     #drawn = null;  /* the answer on the screen, as JSON */
     #position = null;
@@ -62,7 +63,7 @@ class MemberTable {
         return [this.#filters.element, this.#questions,
                 el("div", { class: "table-bar" },
                    el("div", { class: "summary" }, this.#summary, el("div", { class: "tools" },
-                      action(_("Columns"), choose, "quiet"), this.#exportButton)),
+                      this.#listButtons, action(_("Columns"), choose, "quiet"))),
                    this.#selection.bar),
                 this.#results];
     }
@@ -101,6 +102,7 @@ class MemberTable {
                 return;
             }
             this.#filters.redraw(state, this.#lists, false);
+            reply.members.flatMap(filledFields).forEach((field) => this.#filled.add(field));
             this.#drawResults(reply, request);
         } catch (error) {
             if (ticket !== this.#loads) {
@@ -179,7 +181,7 @@ class MemberTable {
     #columns() {
         const inUse = [sortOf(this.#state).field, this.#state.field, this.#state.class && "member_class"];
 
-        return columnsOf(this.#page, inUse, this.#chapter() === undefined, this.#hasClasses());
+        return columnsOf(this.#page, inUse, this.#chapter() === undefined, this.#hasClasses(), this.#filled);
     }
 
     #hasClasses() {
@@ -221,7 +223,7 @@ class MemberTable {
         const rows = el("div", { class: "rows" }, table);
 
         this.#drawn = content;
-        this.#exportButton.hidden = found === 0;
+        this.#listButtons.forEach((control) => { control.hidden = found === 0; });
         replace(this.#summary, [
             (counted > 0 || found === 0) && [n_("{count} member", "{count} members", counted), counted],
             overdue > 0 && [n_("{count} overdue", "{count} overdue", overdue), overdue],
@@ -243,7 +245,6 @@ function drawHeading(page) {
 
     return heading(_("Members"),
                    link("changes", _("Recent changes")), link("transfers", _("Transfers")),
-                   link("removed", _("Recently removed")),
                    !page.readOnly && link("add", _("Add a member"), "button main"));
 }
 
@@ -254,31 +255,30 @@ async function isEmpty(page) {
 }
 
 /* Greet an empty chapter.  The table takes over when the first members arrive. */
-async function showEmpty(main, page, transfers, lookForTransfers) {
+async function showEmpty(main, page, tasks, lookForTasks) {
     const welcome = el("div", {});
     const [{ showWelcome }, removed] = await Promise.all([
         import("./welcome.js"), ask("members.removed", { limit: 1 })]);
 
     showWelcome(welcome, page);
-    replace(main, removed.members.length > 0 && drawHeading(page), transfers, welcome);
-    await follow(transfers, page, async () => await isEmpty(page) ? lookForTransfers() : go("#/members", { replace: true }),
+    replace(main, removed.members.length > 0 && drawHeading(page), tasks, welcome);
+    await follow(tasks, page, async () => await isEmpty(page) ? lookForTasks() : go("#/members", { replace: true }),
                  REFRESH_MS);
 }
 
 export async function showMembers(main, page) {
     const [{ chapters }, classes, empty, mirrored] = await Promise.all([
-        ask("chapters.list"), ask("classes"), !isFiltered(readState(page.query)) && isEmpty(page), isMirrored()]);
-    const transfers = el("div", {});
-    const lookForTransfers = async () => update(transfers, await Promise.all([
-        drawWaitingApplicants(page), drawWaitingTransfers(page), drawExpiring(page)]));
+        ask("chapters.list"), fetchClasses(), !isFiltered(readState(page.query)) && isEmpty(page), isMirrored()]);
+    const tasks = el("div", {});
+    const lookForTasks = async () => update(tasks, await drawTasks(page));
 
     main.className = "members-page";
     if (empty) {
-        await showEmpty(main, page, transfers, lookForTransfers);
+        await showEmpty(main, page, tasks, lookForTasks);
         return;
     }
-    const table = new MemberTable({ ...page, mirrored }, chapters, classes.rows.map(({ name }) => name));
+    const table = new MemberTable({ ...page, mirrored }, chapters, classes.map(({ name }) => name));
 
-    replace(main, drawHeading(page), drawOwnEnding(page, chapters), mirrored && drawMirrorNote(), transfers, table.draw());
-    await follow(transfers, page, () => Promise.all([table.refresh(), lookForTransfers()]), REFRESH_MS);
+    replace(main, drawHeading(page), drawOwnEnding(page, chapters), mirrored && drawMirrorNote(), tasks, table.draw());
+    await follow(tasks, page, () => Promise.all([table.refresh(), lookForTasks()]), REFRESH_MS);
 }

@@ -1,21 +1,18 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* past_imports.js - List the recent imports, and undo or redo one after asking.
+/* past_imports.js - Undo or redo an import after asking.
  *
  * An undo is itself an import, so a redo is the undo of that undo. */
-import { counted, drawGroup, drawState, sumOf } from "./bulk.js";
+import { counted, drawGroup, sumOf } from "./bulk.js";
 import { openDialog } from "./dialog.js";
-import { el, fill, replace } from "./dom.js";
+import { el, fill } from "./dom.js";
 import { fieldName } from "./fields.js";
 import { _, n_, number, time } from "./language.js";
-import { action, say, technicalDetails, trouble, warn } from "./message.js";
-import { ask, pages } from "./server.js";
-import { table } from "./table.js";
+import { fileOf } from "./member_history.js";
+import { action, say, technicalDetails, warn } from "./message.js";
+import { pages } from "./server.js";
 
 const LEFT_SHOWN = 100;
 
-const fileOf = (past) => past.who === "source" ? _("Scheduled import") : past.file || _("Unnamed file");
-/* Without a personal link, the daemon knows only an account's number, as "uid 1000". */
-const authorOf = ({ who }) => who && who !== "source" && !who.startsWith("uid ") ? who : null;
 const drawCount = (count, text) => count > 0 && el("li", {}, fill(text, { count: number(count) }));
 
 /* These two take the numbers of a dry run. */
@@ -121,28 +118,12 @@ async function reverse(target, file, describe) {
     return finished || done > 0;
 }
 
-/* changed() is called after an undo or a redo. */
-export async function drawPastImports(place, page, changed) {
-    const { days, imports } = await ask("import.list");
-    const pasts = imports.filter((one) => !one.undoes);
-    const title = fill(n_("Imports in the last day", "Imports in the last {count} days", days),
-                       { count: number(days) });
-    const drawButton = (past) => action(past.state === "done" ? _("Undo import") : _("Redo import"), async () => {
-        /* The undo is newer, so it is listed. */
+/* past is one of imports, which also has its undo, because that is newer. */
+export const importButton = (past, imports, changed) =>
+    action(past.state === "done" ? _("Undo import") : _("Redo import"), async () => {
         const undo = past.state === "done" ? null : imports.find((one) => one.import === past.undone_by);
 
         if (await reverse(undo ?? past, fileOf(past), undo ? describeRedo : describeUndo)) {
-            await changed().catch((error) => place.prepend(trouble(error)));
+            await changed();
         }
     });
-
-    replace(place, pasts.length > 0 && el("div", { class: "past-imports" }, el("h2", {}, title),
-        table(_("Recent imports"), [
-            [_("File"), (past) => [el("bdi", {}, fileOf(past)), " ", drawState(past)]],
-            [_("Date"), (past) => time(past.time)],
-            pasts.some(authorOf) && [_("Imported by"), (past) => authorOf(past) && el("bdi", {}, authorOf(past))],
-            [_("Members added"), (past) => number(past.added), "figure"],
-            [_("Members updated"), (past) => number(past.changed), "figure"],
-            !page.readOnly && [_("Action"), drawButton, "figure screen-only"],
-        ], pasts, { download: false })));
-}

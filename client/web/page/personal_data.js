@@ -5,9 +5,9 @@
  * The document has the same content as the report of `chapterctl members history`. */
 import { button, el, fill, replace } from "./dom.js";
 import { fieldName, fieldValue } from "./fields.js";
-import { _, date, language, locale, number, time } from "./language.js";
+import { _, date, locale, number, time } from "./language.js";
 import { drawValue, groupsOf } from "./member_fields.js";
-import { describeRetention, drawChange } from "./member_history.js";
+import { drawChange } from "./member_history.js";
 import { describeAbsence, fetchReport, isErased, nameIn, watchErasure } from "./member_record.js";
 import { go } from "./navigation.js";
 import { officerTitle } from "./officer_titles.js";
@@ -121,7 +121,8 @@ function drawDocument(report, nameOf) {
         !report.own && report.chapter && el("p", {}, fill(_("This report covers only what {chapter} shares. That chapter may hold"
           + " further details, former values and election rolls. Ask it for its own report."), { chapter })),
         drawSections(report, nameOf),
-        el("p", { class: "hint" }, report.own && [describeRetention(report), " "],
+        el("p", { class: "hint" }, report.own && [
+            fill(_("Changes and former values are kept for {days} days."), { days: number(report.history_days) }), " "],
            _("This report covers the membership database. It does not cover backups, spreadsheets or other files.")));
 }
 

@@ -8,9 +8,9 @@ export const headline = (members) => el("h1", {}, el("strong", {}, number(member
 
 export const verdict = (well, text) => el("p", { class: well ? "well" : "waiting" }, el("span", {}, text));
 
-/* [label, number] each; a number that is not known is left out. */
+/* [label, number] each; a number that is not known is left out, and so is a zero after the first. */
 export function figures(...pairs) {
-    return el("dl", { class: "figures" }, pairs.filter(([, value]) => value !== null).map(
+    return el("dl", { class: "figures" }, pairs.filter(([, value], at) => value || (value === 0 && at === 0)).map(
         ([label, value]) => el("div", {}, el("dt", {}, label), el("dd", {}, number(value)))));
 }
 

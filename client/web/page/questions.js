@@ -3,6 +3,7 @@
  *
  * The server supplies each question's text, samples and choices.  Every answer is a line of the
  * import's map, and import.js sends the list again with that line. */
+import { className } from "./classes.js";
 import { drawRowCount, mapLine, meanings } from "./columns.js";
 import { busy, button, el, fillText } from "./dom.js";
 import { kinds, statuses } from "./fields.js";
@@ -15,7 +16,6 @@ const NO_CLASS = "none";
 const ABOUT_A_WORD = ["unknown-chapter", "unknown-class", "unknown-value", "which-country", "unknown-country"];
 
 const capitalized = (text) => text.replace(/^\p{Ll}/u, (letter) => letter.toUpperCase());
-const className = (name) => name === NO_CLASS ? _("No class") : name;
 const labelOf = (code, { label }) => code === "unknown-class" ? label : capitalized(label);
 
 /* Add a question for each country that is not recognized.  The importer asks none, since it would have

@@ -1,14 +1,18 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* recent_changes.js - List the recent changes to members, each with its members and its undo. */
+/* recent_changes.js - List the recent changes, imports and removed members.  All undoing is here. */
 import { counted, drawName, drawState, undoButton } from "./bulk.js";
 import { el, fill, replace } from "./dom.js";
 import { fieldName, fieldsOf } from "./fields.js";
 import { _, locale, n_, time } from "./language.js";
+import { fileOf } from "./member_history.js";
 import { action, trouble } from "./message.js";
+import { importButton } from "./past_imports.js";
 import { backLink, heading } from "./pieces.js";
+import { makeRemoved } from "./removed.js";
 import { ask, chapterNames } from "./server.js";
+import { lastTableAddress } from "./table_state.js";
 
-const PAGE_ROWS = 25;
+const PAGE_ROWS = 10;
 const PAGE_NAMES = 500;
 
 function describe({ kind, name, members, member_name: member }, nameOf) {
@@ -56,30 +60,42 @@ function drawAccepted({ accepted, members }) {
         : counted(n_("{count} accepted", "{count} accepted", accepted), accepted));
 }
 
-function drawChange(change, page, nameOf, changed) {
-    const { bulk, state, who, fields = [] } = change;
-    const title = el("span", { id: `change-${bulk}` }, describe(change, nameOf));
-    const edited = fieldsOf(Object.fromEntries(fields.map((field) => [field, true]))).map(fieldName);
-    const control = change.undoable && !page.readOnly &&
-        undoButton(change, changed, state === "done" && !change.accepted ? _("Undo") : _("Undo the rest"));
+/* "uid 1000" stands for anyone who used the computer's own account. */
+function drawEntry(entry, title, facts, control, ...more) {
+    const details = [time(entry.time), !/^(uid \d+|source)$/.test(entry.who) && entry.who, ...facts].filter(Boolean);
 
     if (control) {
         control.setAttribute("aria-describedby", title.id);
     }
     return el("li", {},
-              /* "uid 1000" stands for anyone who used the computer's own account. */
-              el("div", {}, title, el("span", { class: "detail" }, time(change.time),
-                                      !/^uid \d+$/.test(who) && [" · ", el("bdi", {}, who)],
-                                      edited.length > 0 && [" · ", el("bdi", {}, edited.join(", "))])),
-              drawAccepted(change), drawState(change), control, drawMembers(change, title.id));
+        el("div", {}, title, el("span", { class: "detail" }, details.map((text, at) => [at > 0 && " · ", el("bdi", {}, text)]))),
+        drawAccepted(entry), drawState(entry), control, more);
 }
 
-async function drawRecentChanges(page) {
-    const place = el("div", { class: "recent-changes" });
-    const nameOf = await chapterNames();
+function drawChange(change, page, nameOf, changed) {
+    const { bulk, state, fields = [] } = change;
+    const title = el("span", { id: `change-${bulk}` }, describe(change, nameOf));
+
+    return drawEntry(change, title, [fieldsOf(Object.fromEntries(fields.map((field) => [field, true]))).map(fieldName).join(", ")],
+        change.undoable && !page.readOnly &&
+            undoButton(change, changed, state === "done" && !change.accepted ? _("Undo") : _("Undo the rest")),
+        drawMembers(change, title.id));
+}
+
+const drawImport = (past, control) => drawEntry(past,
+    el("span", { id: `import-${past.import}` }, fill(_("Import of {file}"), { file: fileOf(past) })),
+    [past.added > 0 && counted(n_("{count} new member", "{count} new members", past.added), past.added),
+     past.changed > 0 && counted(n_("{count} updated", "{count} updated", past.changed), past.changed),
+     past.removed > 0 && counted(n_("{count} removed", "{count} removed", past.removed), past.removed)], control);
+
+export async function showChanges(main, page) {
+    const [place, removed] = [el("div", { class: "recent-changes" }), el("section", { class: "removed" })];
+    const redraw = () => Promise.all([draw(), drawRemoved()]);
+    const [nameOf, drawRemoved] = await Promise.all([chapterNames(), makeRemoved(removed, page)]);
     let wanted = PAGE_ROWS;
 
     async function draw() {
+        const { imports } = await ask("import.list");
         const changes = [];
         let answer = {};
 
@@ -87,23 +103,17 @@ async function drawRecentChanges(page) {
             answer = await ask("bulk.list", { limit: wanted - changes.length, cursor: answer.cursor });
             changes.push(...answer.changes);
         } while (answer.cursor && changes.length < wanted);
-        replace(place,
-                el("p", { class: "lead" }, counted(
-                    n_("A change can be undone for {count} day. Later edits are kept.",
-                       "A change can be undone for {count} days. Later edits are kept.", answer.days), answer.days)),
-                changes.length === 0 ? el("p", { class: "card" }, _("There are no recent changes."))
-                    : el("ul", { class: "pasts" }, changes.map(
-                        (change) => drawChange(change, page, nameOf, draw))),
-                answer.cursor && el("div", { class: "tools" }, action(_("Show more"), () => {
-                    wanted += 4 * PAGE_ROWS;
-                    return draw();
-                })));
+        const entries = [...changes, ...imports.filter((one) => !one.undoes)].sort((a, b) => b.time.localeCompare(a.time));
+
+        replace(place, entries.length === 0 ? el("p", { class: "card" }, _("There are no recent changes."))
+            : el("ul", { class: "pasts" }, entries.slice(0, wanted).map((entry) => "bulk" in entry
+                ? drawChange(entry, page, nameOf, redraw) : drawImport(entry, !page.readOnly && importButton(entry, imports, redraw)))),
+            (answer.cursor || entries.length > wanted) && el("div", { class: "tools" }, action(_("Show more"), () => {
+                wanted += 10 * PAGE_ROWS;
+                return draw();
+            })));
     }
 
-    await draw();
-    return place;
-}
-
-export async function showChanges(main, page) {
-    replace(main, backLink("#/members", _("Members")), heading(_("Recent changes")), await drawRecentChanges(page));
+    await redraw();
+    replace(main, backLink(lastTableAddress(), _("Members")), heading(_("Recent changes")), place, removed);
 }

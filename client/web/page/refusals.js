@@ -72,7 +72,7 @@ const texts = new Map(Object.entries({
     "term-ended": _("This term of office has already ended."),
 
     /* A class */
-    "bad-class-name": _("Use up to 15 lowercase letters, digits and hyphens, and start with a letter. The names none, chapter, individual, organization and affiliate are reserved."),
+    "bad-class-name": _("Use a short name with letters or digits. The names none, chapter, individual, organization and affiliate are reserved."),
     "class-in-use": _("This class is still needed for the count date {date}. Remove its rate there, or wait until that date is closed."),
     "unknown-class": _("Headquarters does not have this class. Choose another one."),
     "too-many-classes": _("There can be at most {limit} classes."),

@@ -31,7 +31,7 @@ export function drawRegionTotals(page, nodes, more = false) {
         [_("Region"), ({ region, name }) => name ??
             el("a", { href: addressOf("chapters", { region }) }, el("bdi", {}, region))],
         figureColumn(_("Chapters"), "chapters"),
-        figureColumn(_("Individuals"), "individuals"),
+        total.organizations + total.affiliates > 0 && figureColumn(_("Individuals"), "individuals"),
         figureColumn(_("Organizations"), "organizations"),
         total.affiliates > 0 && figureColumn(_("Affiliates"), "affiliates"),
         ...memberColumns(nodes, ({ counted, region }) => drawMembers(page, counted, isListed(region) && { region })),

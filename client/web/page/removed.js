@@ -2,15 +2,14 @@
 /* removed.js - List the members whom this chapter has removed, to restore or erase them.
  *
  * The search is not part of the address, where a name would outlast its erasure. */
-import { el, fill, fillText, replace } from "./dom.js";
+import { rowButton } from "./dialog_button.js";
+import { el, fill, replace } from "./dom.js";
 import { askToErase } from "./erasure.js";
 import { _, time } from "./language.js";
 import { action, say, trouble } from "./message.js";
 import { drawMirrorNote, isMirrored, LISTED, markListed } from "./mirror.js";
-import { backLink, heading } from "./pieces.js";
 import { ask } from "./server.js";
-import { table } from "./table.js";
-import { lastTableAddress } from "./table_state.js";
+import { actionColumn, table } from "./table.js";
 import { drawConsequences } from "./written.js";
 
 const PAGE_SIZE = 50;
@@ -50,11 +49,9 @@ function drawButtons(member, redraw) {
             el("a", { href: `#/member/${id}` }, _("Show the member")));
         await redraw();
     };
-    const labeled = (text, work, look) => Object.assign(action(text, work, look),
-        { ariaLabel: fillText("{text}: {name}", { text, name }) });
 
-    return el("div", { class: "row-actions" }, member.restorable && !member[LISTED] && labeled(_("Restore"), restore),
-              labeled(_("Erase permanently"), () => askToErase(id, name), "danger"));
+    return [member.restorable && !member[LISTED] && rowButton(_("Restore"), name, restore),
+            rowButton(_("Erase permanently"), name, () => askToErase(id, name), "danger")];
 }
 
 function drawTable(results, count, page, redraw) {
@@ -63,16 +60,17 @@ function drawTable(results, count, page, redraw) {
         : kept ? el("a", { href: `#/member/${kept}` }, _("Merged into another record"))
         : who && !who.startsWith("uid ") ? fill(_("Removed by {name}"), { name: who }) : _("Removed");
 
-    return table(_("Recently removed"), [
+    return table(_("Removed members"), [
         [_("Name"), ({ id, name }) => el("a", { href: `#/member/${id}` }, el("bdi", {}, name ?? _("(no name)")))],
         [_("E-mail"), ({ email }) => email && el("bdi", {}, email)],
         [_("Date"), ({ removed }) => removed && time(removed), null, ({ removed }) => removed?.slice(0, 10)],
         [_("Reason"), (member) => el("span", {}, reasonOf(member))],
-        !page.readOnly && [_("Actions"), (member) => drawButtons(member, redraw), "figure"],
+        !page.readOnly && actionColumn((member) => drawButtons(member, redraw)),
     ], results.members.slice(0, count), { download });
 }
 
-export async function showRemoved(main, page) {
+/* Resolve to a function that loads the list into place. */
+export async function makeRemoved(place, page) {
     const search = el("input", { type: "search", id: "removed-search", autocomplete: "off", spellcheck: "false",
                                  "aria-label": _("Search removed members"), placeholder: _("Search removed members") });
     const empty = el("div", { role: "status" });
@@ -93,8 +91,9 @@ export async function showRemoved(main, page) {
             list.querySelectorAll("tbody th a")[count]?.focus();
         };
 
+        place.hidden = !failure && asked.members.length === 0 && search.value === "";
         replace(empty, !failure && asked.members.length === 0 && el("p", { class: "nobody" },
-                search.value === "" ? _("No members were removed recently.") : _("No removed member matches your search.")));
+                _("No removed member matches your search.")));
         replace(list, failure ? trouble(failure) : asked.members.length > 0 && [
             drawTable(asked, count, page, () => start(count)),
             asked.members.length > count && el("div", { class: "tools" }, action(_("Show more"), showMore))]);
@@ -108,9 +107,6 @@ export async function showRemoved(main, page) {
         clearTimeout(timer);
         timer = setTimeout(start, TYPING_PAUSE_MS);
     });
-    await start();
-    replace(main, backLink(lastTableAddress(), _("Members")), heading(_("Recently removed")), mirrored && drawMirrorNote(),
-            el("p", { class: "lead" }, _("You can restore a removed member for up to 30 days. Their details stay in the history"
-              + " for longer. If someone asks you to delete their data, erase them permanently.")),
-            el("div", { class: "removed" }, search, empty, list));
+    replace(place, el("h2", {}, _("Removed members")), mirrored && drawMirrorNote(), search, empty, list);
+    return start;
 }

@@ -15,13 +15,12 @@ export const routes = [
     [/^funding$/, "funding", "showFunding", "funding"],
 
     [/^members$/, "members", "showMembers", "members"],
-    [/^changes$/, "recent_changes", "showChanges", "members"],
+    [/^(?:changes|removed)$/, "recent_changes", "showChanges", "members"],
     [/^transfers$/, "transfers", "showTransfers", "members"],
     [/^member\/([0-9a-f-]{36})$/, "member_page", "showMember", "members"],
     [/^member\/([0-9a-f-]{36})\/data$/, "personal_data", "showPersonalData", "members"],
     [/^member\/([0-9a-f-]{36})\/edit$/, "member_form", "showForm", "members", true],
     [/^add$/, "member_form", "showForm", "members", true],
-    [/^removed$/, "removed", "showRemoved", "members"],
 
     [/^lists$/, "lists", "showLists", "lists"],
     [/^settings$/, "settings", "showSettings", "settings"],

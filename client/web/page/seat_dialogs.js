@@ -69,7 +69,7 @@ export function editTerm(term, required, page) {
     };
 
     return openDialog({
-        title: term.id ? _("Edit term of office") : page.isHq ? _("Add a board member") : _("Add an officer"),
+        title: term.id ? _("Edit term of office") : _("Add an officer"),
         confirm: _("Save"), run,
         content: [
             drawSeatFields(term.seat, required, usual),

@@ -90,7 +90,6 @@ export function drawSeats(terms, actions = false, label = _("Officers")) {
 }
 
 export async function showSeats(main, page) {
-    const title = page.isHq ? _("Board") : _("Officers");
     const own = el("div", {});
     let required = [];
 
@@ -120,14 +119,14 @@ export async function showSeats(main, page) {
         const past = terms.filter((term) => term.state === "ended").reverse();
 
         required = wanted;
-        update(own, drawSeats([...vacant, ...present], actions, title), page.isHq && drawNext(present),
+        update(own, drawSeats([...vacant, ...present], actions), page.isHq && drawNext(present),
                past.length > 0 && el("details", { class: "past-terms" }, el("summary", {}, _("Past terms")),
                                      drawTerms(_("Past terms"), past, actions)));
     };
     const [board] = await Promise.all([page.isHq ? [] : askSeats("hq"), redraw()]);
 
-    replace(main, heading(title, !page.readOnly && dialogButton(page.isHq ? _("Add a board member") : _("Add an officer"),
+    replace(main, heading(_("Officers"), !page.readOnly && dialogButton(_("Add an officer"),
                                                                 change(() => editTerm({}, required, page)), "main")),
-            own, board.length > 0 && el("section", { class: "board" }, el("h2", {}, _("Board of the federation")),
-                                        drawSeats(board, false, _("Board")), drawNext(board)));
+            own, board.length > 0 && el("section", { class: "board" }, el("h2", {}, _("Officers of the federation")),
+                                        drawSeats(board, false, _("Officers of the federation")), drawNext(board)));
 }

@@ -7,7 +7,6 @@ import { askOwnHealth, drawHealth } from "./health.js";
 import { _, ago, number } from "./language.js";
 import { follow } from "./live.js";
 import { action } from "./message.js";
-import { drawMirrorNote, isMirrored } from "./mirror.js";
 import { heading } from "./pieces.js";
 import { drawReceiving, drawSending } from "./progress.js";
 import { ask } from "./server.js";
@@ -23,10 +22,10 @@ function drawFacts({ node, peers }, summary, page) {
     const drawBackup = (backup) => el("a", { href: "#/settings" },
         (backup?.age_seconds ?? null) === null ? _("None recorded") : sayAge(backup.age_seconds));
     const facts = [
-        !page.isHq && [_("Changes waiting to be sent"), summary.unsent === null ? _("Unknown") : number(summary.unsent)],
+        !page.isHq && summary.unsent !== 0 && [_("Changes waiting to be sent"), summary.unsent === null ? _("Unknown") : number(summary.unsent)],
         !page.isHq && [_("Last contact with headquarters"), seen === null ? _("Unknown") : sayAge(seen)],
         !page.isHq && !summary.hears_hq && heard !== null && [_("Oldest news from online chapters"), sayAge(heard)],
-        page.isHq && [_("Chapters offline"), el("a", { href: "#/chapters" }, number(summary.offline))],
+        page.isHq && summary.offline > 0 && [_("Chapters offline"), el("a", { href: "#/chapters" }, number(summary.offline))],
         [_("Last backup"), drawBackup(node.backup)],
         [_("Last copy somewhere else"), drawBackup(node.backup?.away)],
     ];
@@ -43,12 +42,12 @@ export function showStatus(main, page) {
     const section = (title, problems) => problems.length > 0 && [el("h2", {}, title), drawProblems(problems, toolsOf)];
 
     async function look() {
-        const [state, status, health, mirrored] = await Promise.all([
-            refreshSync(), ask("status", { chapter: "hq" }), askOwnHealth(page), isMirrored()]);
+        const [state, status, health] = await Promise.all([
+            refreshSync(), ask("status", { chapter: "hq" }), askOwnHealth(page)]);
         const problems = problemsOf([...status.alarms, ...status.notices]);
 
         update(main, el("div", { class: "status-page" },
-            heading(_("Sync status")), mirrored && drawMirrorNote(),
+            heading(_("Sync status")),
             el("section", { class: "card" },
                el("p", { class: `sync ${state.tone}` }, el("span", {}, state.word)),
                status.node.at_hq && drawSending(status.node), drawReceiving(status.node),

@@ -80,9 +80,12 @@ export const noRows = (text) => el("p", { class: "nobody" }, text);
 
 /* Draw a table.  total is a last row that is set apart.  download is false for no button, or all
  * the rows (as for downloadButton) if the table shows only some.  On a phone, each row becomes a card,
- * unless the table is compact: it then only loses the columns of the class "wide-only". */
+ * unless the table is compact: it then only loses the columns of the class "wide-only".  A column with
+ * nothing but zeros or empty cells is only in the spreadsheet. */
 export function table(label, columns, rows, { total = null, download: all = true, compact = false } = {}) {
-    const shown = columns.filter(Boolean);
+    const saysSomething = (content) => content.querySelector(CONTROLS) || !["", "0"].includes(content.textContent.trim());
+    const shown = columns.filter(Boolean).filter(([, cell], at) =>
+        at === 0 || [...rows, ...total ? [total] : []].some((row) => saysSomething(el("div", {}, cell(row)))));
     const drawRow = (row) => el("tr", {}, shown.map(([title, cell, look], at) =>
         el(at === 0 ? "th" : "td", { scope: at === 0 && "row", class: look, "data-title": title }, cell(row))));
     const saved = all === true ? rows : all;
@@ -95,5 +98,5 @@ export function table(label, columns, rows, { total = null, download: all = true
               el("tbody", {}, rows.map(drawRow)),
               total && el("tfoot", {}, drawRow(total)))),
         saved && rows.length > 0 &&
-        downloadButton(label, shown, total && Array.isArray(saved) ? [...saved, total] : saved));
+        downloadButton(label, columns, total && Array.isArray(saved) ? [...saved, total] : saved));
 }

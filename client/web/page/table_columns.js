@@ -23,10 +23,16 @@ function readChoice() {
 const usualOf = (page) =>
     ["status", "member_class", "expires", "email", ...page.isHq ? ["kind", "country"] : ["city", "country", "tags"]];
 
+/* The type says something only if it is not the usual one. */
+export const filledFields = (member) => Object.keys(member)
+    .filter((field) => member[field] && (field !== "kind" || member.kind !== "individual"))
+    .map((field) => isTagsField(field) ? "tags" : field);
+
 /* The fields to show.  Those that are in use for the order or a filter are always among them. */
-export const columnsOf = (page, inUse, severalChapters, hasClasses) =>
+export const columnsOf = (page, inUse, severalChapters, hasClasses, filled) =>
     [...new Set(["name", ...severalChapters ? ["chapter"] : [],
-                 ...(chosen ?? usualOf(page)).filter((field) => hasClasses || field !== "member_class"),
+                 ...(chosen ?? usualOf(page).filter((field) => filled.has(field)))
+                     .filter((field) => hasClasses || field !== "member_class"),
                  ...inUse.filter((field) => field && field !== LAST_NAME)])];
 
 /* Let the user choose among the standard fields and ownFields.  Resolve to whether they did. */
@@ -64,7 +70,7 @@ export function drawHeaderCell(field, sort, onSort) {
     const drawButton = (order) => el("button", {
         type: "button", id: `sort-${encodeURIComponent(order)}`, class: order === sort.field && directionOf(sort),
         onclick: () => onSort(nextSort(order, sort)),
-    }, el("bdi", {}, orderName(order)));
+    }, el("bdi", {}, order === LAST_NAME ? _("(by last name)") : fieldName(order)));
 
     return el("th", { scope: "col", "aria-sort": ordersOf(field).includes(sort.field) && directionOf(sort) },
               el("div", {}, ordersOf(field).map(drawButton)));

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* table_filters.js - Draw the member table's search box and filters. */
+import { className } from "./classes.js";
 import { el, fillText, replace } from "./dom.js";
 import { fieldName, fieldValue, isTagsField, kinds, statuses } from "./fields.js";
 import { field, markField, unmarkFields } from "./forms.js";
@@ -81,10 +82,11 @@ function drawChoices(state, page, { facets, chapters, classes }, change) {
     return [
         choice("status", fieldName("status"), [...Object.entries(statuses), ["overdue", _("Overdue")]]),
         (state.class !== "" || (classes.length > 0 && seesClasses(state, page))) &&
-            choice("class", fieldName("member_class"), [...classes.map((name) => [name, name]), ["none", _("No class")]]),
+            choice("class", fieldName("member_class"), [...classes, "none"].map((name) => [name, className(name)])),
         drawExpiry(state, change),
         choice("country", fieldName("country"),
-               byText(facets.countries.filter((row) => row.country).map((row) => [row.country, country(row.country)]))),
+               byText(facets.countries.filter((row) => row.country).map((row) => [row.country, country(row.country)]))
+                   .concat([[BLANK, _("No country")]])),
         choice("tag", _("Tag"), byText(facets.tags.map(({ tag }) => [tag, tag]))),
         (page.isHq || state.kind !== "") && choice("kind", fieldName("kind"), Object.entries(kinds)),
         wide && drawChoice("chapter", fieldName("chapter"), listed,

@@ -29,7 +29,7 @@ export function requestOf(state, page, { chapters, facets }) {
                   by: field === LAST_NAME && "last_name", order: orderOf(field, chapters), once: true,
                   ...status === "overdue" && { status: "active", overdue: true } };
 
-    return Object.fromEntries(Object.entries(all).filter(([, value]) => value));
+    return { ...Object.fromEntries(Object.entries(all).filter(([, value]) => value)), ...country && { country: country.trim() } };
 }
 
 /* Ask until the daemon has looked at every member. */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* table_selection.js - Keep the members that are selected in the table, and offer actions on them. */
+import { hasClasses } from "./classes.js";
 import { button, el, fill, update } from "./dom.js";
 import { isLinked, isTagsField, LINK_NOTE } from "./fields.js";
 import { _, n_, number } from "./language.js";
@@ -12,6 +13,8 @@ const ANSWERS = [[_("Approve"), "approveMembers", true], [_("Decline"), "decline
 const ACTIONS = [
     [_("Renew"), "renewMembers", true],
     [_("Edit tags"), "tagMembers", true],
+    [_("Set country"), "setCountry", true],
+    [_("Set class"), "setClass", true],
     [_("Copy e-mail addresses"), "copyAddresses", false],
     [_("Export"), "exportMembers", false],
     [_("Transfer"), "transferMembers", true],
@@ -176,6 +179,9 @@ export class Selection {
         const pending = listed.some(isPending) ? 0 : [...this.#members.values()].filter(isPending).length;
         const actions = pending === count ? [...ANSWERS, ...ACTIONS] : [...ACTIONS, ...pending > 0 ? ANSWERS : []];
         const useless = { transferMembers: [...this.#members.values()].every(isLinked), removeMembers: listed.length > 0,
+                          setCountry: listed[0]?.[LISTED].has("country"),
+                          setClass: !hasClasses() || listed[0]?.[LISTED].has("member_class") ||
+                              (!this.#page.isHq && [...this.#members.values()].every(isLinked)),
                           tagMembers: [...listed[0]?.[LISTED].keys() ?? []].some(isTagsField),
                           renewMembers: listed.some(listRenews) || [...this.#members.values()].every((member) => member[LINK_NOTE]) };
         const offered = actions.filter(([, name, changes, needed = count]) => !useless[name] &&

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* understood.js - Show what an import does with each row, and the totals. */
+import { className } from "./classes.js";
 import { button, el, fill, replace } from "./dom.js";
 import { drawStatus, fieldName, fieldValue, fieldsOf, textOf } from "./fields.js";
 import { _, country, n_, number } from "./language.js";
@@ -22,7 +23,7 @@ export const waitingCount = (picture) => questionsOf(picture).length > 0 ? pictu
 
 export const drawOutcome = ({ members, never_expire: endless, classes }) => el("div", { class: "card outcome" },
     figures([_("Active members after the import"), members], [_("Of these, never expiring"), endless],
-            ...Object.entries(classes).map(([name, count]) => [name === "none" ? _("No class") : name, count])));
+            ...Object.entries(classes).map(([name, count]) => [className(name), count])));
 
 export function drawSums(picture) {
     const { added, changed, same, repeated, doubtful, rejected } = picture;
