@@ -18,7 +18,7 @@
 
 struct proxy_config {
     struct proxy_address address;
-    char bypass[ADDRESS_SIZE];            /* the hosts that are dialled directly (bypass.h) */
+    char bypass[ADDRESS_SIZE];            /* the hosts to dial directly (proxy_bypass.h) */
     char credentials_file[PATH_MAX];      /* "" if there is none */
     struct proxy_credentials credentials; /* used if there is no file */
 };
