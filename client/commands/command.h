@@ -2,8 +2,8 @@
 /* command.h - List chapterctl's commands, and find and run a command.
  *
  * main.c calls command_split(), command_find() and command_run() for the command line.  Help,
- * shell completion and "did you mean" read the same definitions.  To add a command, define it
- * with COMMAND() in the folder of its heading, and add its name to COMMAND_LIST. */
+ * the manual, completion and "did you mean" read the same definitions.  Define a new command
+ * with COMMAND() in its heading's folder, and add it to COMMAND_LIST and chapterctl.1.md. */
 #ifndef CHAPTERCTL_COMMAND_H
 #define CHAPTERCTL_COMMAND_H
 

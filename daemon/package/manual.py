@@ -11,6 +11,8 @@ import re
 import subprocess
 from pathlib import Path
 
+from command_help import insert_help
+
 VOLUMES = {"1": "User Commands", "8": "System Administration"}
 FENCED_CODE = re.compile(r"(^```.*?^```\n)", re.MULTILINE | re.DOTALL)
 LINK = re.compile(r"\[([^\[\]]+)\]\(([^()\s]+)\)")
@@ -33,7 +35,8 @@ def replace_link(text: str, target: str, folder: Path) -> str:
 
 def replace_table(table: str) -> str:
     """Turn a table into a definition list, which fits a terminal of any width."""
-    header, _, *rows = ([cell.strip() for cell in line.strip("|").split("|")]
+    header, _, *rows = ([cell.strip().replace(r"\|", "|")
+                         for cell in re.split(r"(?<!\\)\|", line)[1:-1]]
                         for line in table.splitlines())
     entries = []
     for term, *cells in rows:
@@ -89,10 +92,11 @@ def main() -> None:
     arguments = parser.parse_args()
 
     name, section = arguments.source.stem.rsplit(".", 1)
-    markdown = adapt_markdown(arguments.source.read_text("utf-8"), arguments.source.parent)
+    markdown = adapt_markdown(insert_help(arguments.source.read_text("utf-8")),
+                              arguments.source.parent)
     roff = subprocess.run(
         [arguments.lowdown, "-s", "-tman", "--out-no-smarty", "--parse-no-autolink",
-         "--parse-no-metadata", "--parse-no-super",
+         "--parse-no-metadata", "--parse-no-super", "--parse-no-intraemph",
          "-M", f"title={name.upper()}", "-M", f"section={section}",
          "-M", f"source=chapterd {arguments.version}", "-M", f"volume={VOLUMES[section]}"],
         input=markdown, stdout=subprocess.PIPE, encoding="utf-8", check=True).stdout

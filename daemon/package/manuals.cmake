@@ -6,6 +6,7 @@ if(NOT CHAPTERD_LOWDOWN)
     message(FATAL_ERROR "lowdown is needed to generate the man pages.  Install the package lowdown.")
 endif()
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
+file(GLOB_RECURSE help_sources CONFIGURE_DEPENDS client/commands/*.[ch] daemon/package/command_help.py)
 
 # chapterd_manual(SOURCE [COMPONENT name]): generate and install a man page.
 # SOURCE is a file NAME.SECTION.md, relative to the project's root.  The page is written to
@@ -17,10 +18,10 @@ function(chapterd_manual source)
     set(page ${PROJECT_BINARY_DIR}/share/man/${section}/${name})
     file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/man/${section})
     add_custom_command(OUTPUT ${page}
-        COMMAND Python3::Interpreter ${script} --lowdown ${CHAPTERD_LOWDOWN}
+        COMMAND Python3::Interpreter -B ${script} --lowdown ${CHAPTERD_LOWDOWN}
             --version ${PROJECT_VERSION} ${source} ${page}
         WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
-        DEPENDS ${script} ${PROJECT_SOURCE_DIR}/${source} VERBATIM)
+        DEPENDS ${script} ${PROJECT_SOURCE_DIR}/${source} ${help_sources} VERBATIM)
     add_custom_target(man-${name} ALL DEPENDS ${page})
     install(FILES ${page} DESTINATION ${CMAKE_INSTALL_MANDIR}/${section} ${ARGN})
 endfunction()
@@ -32,9 +33,9 @@ set(copies_dir ${PROJECT_BINARY_DIR}/share/doc/chapterd)
 list(TRANSFORM pages PREPEND ${copies_dir}/ OUTPUT_VARIABLE copies)
 add_custom_command(OUTPUT ${copies}
     COMMAND ${CMAKE_COMMAND} -E rm -rf ${copies_dir}
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_LIST_DIR}/pages.py ${copies_dir} ${pages}
+    COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_LIST_DIR}/pages.py ${copies_dir} ${pages}
     WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
-    DEPENDS ${CMAKE_CURRENT_LIST_DIR}/pages.py ${pages}
+    DEPENDS ${CMAKE_CURRENT_LIST_DIR}/pages.py ${pages} ${help_sources}
     COMMENT "Copying the Markdown pages" VERBATIM)
 add_custom_target(pages ALL DEPENDS ${copies})
 install(DIRECTORY ${copies_dir}/ DESTINATION ${CMAKE_INSTALL_DOCDIR})

@@ -11,6 +11,8 @@ import re
 import shutil
 from pathlib import Path
 
+from command_help import insert_help
+
 RELATIVE_LINK = re.compile(r"!?\[([^\[\]]+)\]\(([^()\s:#]+)(#[^()\s]*)?\)")
 
 
@@ -19,7 +21,7 @@ def drop_dead_links(page: Path, installed: list[Path]) -> str:
         target = Path(os.path.normpath(page.parent / link[2]))
         return link[0] if target in installed else link[1]
 
-    return RELATIVE_LINK.sub(replace, page.read_text("utf-8"))
+    return RELATIVE_LINK.sub(replace, insert_help(page.read_text("utf-8")))
 
 
 def main() -> None:

@@ -1,10 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
-# Check that the manual's table of alarms is the one that alarm_codes.txt gives.  With
+# Check that the table in alarms.md is the one that alarm_codes.txt gives.  With
 # CHAPTERD_UPDATE_GOLDEN=1, write it.
 set -eu
 cd "$(dirname "$0")/../.."
-manual=client/doc/chapterctl.1.md
+manual=client/doc/alarms.md
 heading='| Code | Level | Meaning | Remedy |'
 grep -qxF "$heading" $manual
 new=$(awk -v heading="$heading" '

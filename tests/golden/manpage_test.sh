@@ -1,8 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
-# Checks the generated man pages.  chapterctl(1) must describe every command and option that
-# `chapterctl help` lists, and every cause that `explain` can report.  man(1) must format all
-# pages without warnings.
+# Checks the generated man pages.  chapterctl(1) must have the help of every command, and every
+# cause that `explain` can report.  man(1) must format all pages without warnings.
 set -u
 here=$(dirname "$0")
 bin=${CHAPTERD_BIN:-$here/../../build/release/bin}
@@ -24,17 +23,15 @@ section() {
     printf '%s\n' "$text" | awk -v title="$1" '/^\.S[HS] / { inside = substr($0, 5) == title; next } inside'
 }
 
-# has TEXT WORD: succeed if TEXT contains WORD as a whole word
-has() {
-    case " $1 " in
-    *[!a-z-]"$2"[!a-z-]*) ;;
-    *) return 1 ;;
-    esac
+# Drop roff's requests, and keep only what no layout changes.
+letters() {
+    sed -e '/^\./d' -e 's/\\(..//g' | tr -cd '[:alnum:]=_-' | tr '[:upper:]' '[:lower:]'
 }
 
-# Print the options that occur in standard input.
-options() {
-    grep -oE -- '(^|[][ |(])--?[a-z]+(-[a-z]+)*' | sed 's/^[^-]//' | sort -u
+# includes TITLE TEXT: fail unless that section has the whole text
+includes() {
+    section "$1" | letters | grep -qF -- "$(printf '%s\n' "${2:?}" | letters)" ||
+        fail "The section $1 in $page differs from the help."
 }
 
 # The help has rows "  NAME  summary" under group headings, and then the global options.
@@ -47,30 +44,15 @@ if [ "$(printf '%s\n' "$commands" | wc -l)" -lt 80 ]; then
 fi
 
 while read -r command; do
-    description=$(section "$command")
-    has "$description" "chapterctl $command" || fail "$page has no section for $command."
-    printf '%s\n' "$description" | grep -qiE 'example|by hand' ||
-        fail "$page has no example for $command."
+    section "$command" | grep -qiE 'example|by hand' || fail "$page has no example for $command."
+    # The manual has the summary before the usage.
     # shellcheck disable=SC2086 # a command can be two words
-    usage=$("$bin/chapterctl" help $command)
-    synopsis=$(printf '%s\n' "$usage" | grep -E -m 1 "chapterctl (\[OPTIONS\] )?$command( |\$)") ||
-        fail "chapterctl help $command prints no synopsis."
-    for option in $(printf '%s\n' "$synopsis" | options); do
-        has "$description" "$option" || fail "The section for $command in $page lacks $option."
-    done
-    # Indented lines describe options, or continue a long synopsis.
-    for option in $(printf '%s\n' "$usage" | grep '^  *[-[]' | options); do
-        has "$text" "$option" || fail "$page lacks $option, which the help for $command lists."
-    done
+    includes "$command" "$("$bin/chapterctl" help $command |
+        sed '1{s/Usage: \(.*\)\[OPTIONS\]/\1/;h;d;}; 2G; /^Subcommands:/,$d')"
 done <<END
 $commands
 END
-
-global=$(printf '%s\n' "$help" | sed -n '/^[Oo]ptions.*:$/,/^$/p' | options)
-[ -n "$global" ] || fail "Found no options in the output of chapterctl help."
-for option in $global; do
-    has "$(section OPTIONS)" "$option" || fail "$page lacks the global option $option."
-done
+includes OPTIONS "$(printf '%s\n' "$help" | grep '^  -')"
 
 # The causes, and the other words that explain reports.  The JSON reference lists the latter.
 table() {

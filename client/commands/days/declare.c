@@ -67,7 +67,7 @@ COMMAND(days_declare, "days", "declare",
         "                      date is closed.\n"
         "\n"
         "Examples:\n"
-        "  chapterctl days declare 2027-07-01 --currency EUR --rate individual=12.50\n"
+        "  chapterctl days declare 2027-07-01 --currency EUR --rate individual=12\n"
         "  chapterctl days declare 2027-09-15 --for election\n",
         RULES({ "--for", "purpose", ARGUMENT_TEXT },
               { "--currency", "currency", ARGUMENT_TEXT }, { "--rate", "rates", ARGUMENT_LIST },

@@ -116,7 +116,7 @@ COMMAND(funding_add, "funding", "add", "FIELD=VALUE...", "record income (HQ)",
         "Give the fields source, year, amount and currency.\n"
         "\n"
         "Example:\n"
-        "  chapterctl funding add source=meetings year=2026 amount=950.50 currency=EUR\n");
+        "  chapterctl funding add source=gifts year=2026 amount=95.50 currency=EUR\n");
 
 static enum exit_code run_funding_add(struct session *session, struct arguments arguments)
 {

@@ -159,7 +159,7 @@ COMMAND(members_add, "members", "add", "[--again] FIELD=VALUE...",
         "  --again  add the person even if this chapter erased them earlier\n"
         "\n"
         "Example:\n"
-        "  chapterctl members add name='Zoé Durand' country=FR email=zoe@example.fr\n",
+        "  chapterctl members add name='Zoé Roy' country=FR email=zoe@example.fr\n",
         RULES({ "--again", "again", ARGUMENT_FLAG }));
 
 static enum exit_code run_members_add(struct session *session, struct arguments arguments)

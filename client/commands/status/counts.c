@@ -273,7 +273,8 @@ COMMAND(counts, "counts", "",
         "              (see chapterctl days list)\n"
         "  --trend     show growth by month and year. This also works with --by\n"
         "              chapter, region, country or kind.\n"
-        "  --chapter C count only the members of chapter C, as members count does\n"
+        "  --chapter C\n"
+        "              count only the members of chapter C, as members count does\n"
         "\n"
         "Example:\n"
         "  chapterctl counts --by country\n",
