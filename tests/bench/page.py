@@ -133,7 +133,7 @@ def main() -> None:
                 print("load of this machine: %.1f" % os.getloadavg()[0])
                 if options.picture:
                     browser.fits("society")
-                    browser.photograph(options.picture, 1280, down_to=".beside")
+                    browser.photograph(options.picture, 1280, down_to=".world")
 
 
 if __name__ == "__main__":

@@ -50,8 +50,8 @@ def test_a_class_has_the_typed_name():
         f.agree()
         codes = {x["label"]: x["name"] for x in fr.json("classes")}
         equal(sorted(codes), sorted(names))
-        import_text(fr, "name,member_class\n" + "".join(
-            "Member %d,%s\n" % (at, name.upper()) for at, name in enumerate(names)))
+        import_text(fr, "name,status,member_class\n" + "".join(
+            "Member %d,active,%s\n" % (at, name.upper()) for at, name in enumerate(names)))
         equal([x["member_class"] for x in fr.ask("members.find")["members"]],
               [codes[name] for name in names])
 

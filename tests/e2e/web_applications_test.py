@@ -26,7 +26,7 @@ def select(browser, member):
 
 
 def answer_applicants(browser, fr):
-    browser.open("federation")
+    browser.open("members")
     browser.press("3 applicants", ".tasks a")
     browser.sees(".review", "Is Cyril Known the same person")
     select(browser, own(fr)["Bob Roy"])
@@ -87,7 +87,8 @@ def choose_who_charges(browser, hq, fr):
     browser.sees("dialog", "1 member renews at headquarters")
     finish_dialog(browser, "Cancel")
     browser.open("settings")
-    browser.sees("main p", "follows the year of headquarters")
+    browser.sees("main p", "Same as headquarters")
+    browser.press("Edit", "#year button")
     browser.choose("#field-fee", "chapter")
     browser.type("#field-grace_days", "\n")
     browser.sees("#message", "The membership year was saved.")

@@ -338,7 +338,9 @@ def check_next_steps(f):
     f.hq.ctl("days", "declare", "2031-12-01", "--for", "election")
     with browser_of(f.hq) as browser:
         check_next_step(browser, "2031-12-01", "Come back on the count date", "December 1, 2031")
-        check_next_step(browser, JULY, "Close this count date", "Switch on the computer")
+        browser.open("day/" + JULY)
+        browser.sees(".election-steps li:only-child", "Close this count date")
+        check(not browser.all("#letter"), "a reminder although no count is missing")
         browser.open("day/" + VOTE)
         browser.sees(".election-steps li", "Download all voters")
         _, workbook = browser.download(lambda: browser.press("Download all voters"))
@@ -386,7 +388,7 @@ def test_contacts():
         with browser_of(f.hq) as browser:
             browser.open("chapters")
             copy_contacts(browser, "No officer's address is known for: Chapter lu.")
-            browser.open("day/" + VOTE)
+            check_next_step(browser, VOTE, "counts that are missing", "Switch on the computer")
             browser.sees(".day-review" + link, "Write to Sue")
             copy_contacts(browser, "1 address was copied")
             browser.fits("contacts-day")

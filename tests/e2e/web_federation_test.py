@@ -66,7 +66,7 @@ def check_sums(browser):
     """Of 8 members, with 3 more in an interest group and a revoked chapter."""
     browser.sees("h1", "8 members")
     check(numbers(browser, ".sum dd") == [5, 1, 1, 1], numbers(browser, ".sum dd"))
-    browser.sees(".notes", "1 extra membership has the e-mail address of someone who is already")
+    browser.sees(".sum", "Extra memberships\n1")
     browser.sees(".notes", "Not included: 2 memberships in interest groups.")
     browser.sees(".notes", "Not included: 1 member of Chapter be (Revoked).")
     browser.sees(".figures div", "Countries\n4")
@@ -232,7 +232,7 @@ def suspend_and_dissolve(f, browser):
 def check_merger_under_way(f, browser):
     """Eva is accepted, and Ann has no answer yet."""
     browser.sees(".key-figures", "Active members\n1")
-    browser.sees(".key-figures", "Not active\n0")
+    check(not browser.all(".key-figures", "Not active"), "a moved member is shown as inactive")
     browser.sees(".chapter-facts", "Merged")
     browser.open("federation")
     browser.sees(".notes", "Not included: 1 member of %s (Merged)." % NAME)

@@ -30,7 +30,7 @@ Petit,Nora,nora@example.org,FR
 }
 
 
-def undo(browser, name):
+def undo(browser, name="Import of"):
     browser.press("Recent changes")
     browser.sees(".recent-changes li:first-child", name)
     browser.press("Undo", ".recent-changes button:enabled")

@@ -224,12 +224,12 @@ def test_saving():
 def check_data_request(node, browser, member):
     browser.open("member/" + member)
     browser.sees(".member-summary", "Paid until")
-    browser.sees(".member-details tr", "This chapter and headquarters")
     browser.sees(".history li", "Lyon → Nice")
     check(not browser.all(".history li", "Paris → Lyon"), "the history comes in pages")
     browser.press("Show older changes")
     browser.fits("member")
     browser.press("Who sees these details")
+    browser.sees("h4", "Shared between the chapter and headquarters")
     check("cursor" in node.ask("members.history", id=member), "the report has several pages")
     _, data = browser.download(lambda: browser.press("Download JSON"))
     report = node.json("members", "history", member)
@@ -293,6 +293,7 @@ def check_erasure(f, node, browser, member):
 def check_suspended_chapter(f, node, browser, erased):
     f.hq.ctl("chapters", "suspend", "fr")
     wait_until(lambda: node.ask("members.erase", id=erased)["cut_off"], 60, "the suspension")
+    browser.press("More actions")
     erase(browser)
     browser.sees(".erasure", "Erased only here")
 
@@ -304,7 +305,9 @@ def check_revoked_chapter(f, member):
         browser.sees("main", "Only that chapter can make changes")
         check(not browser.all("main button"), "a button that would change something")
         f.hq.ctl("chapters", "revoke", "fr")
-        erase(browser)  # the page notices the change by itself
+        browser.sees("main .note", "is closed")  # the page notices the change by itself
+        browser.press("More actions")
+        erase(browser)
         wait_until(lambda: not browser.all("dialog"), 60, "the erasure")
         check(browser.sees("main h1").text == "Erased member", "the member is shown again")
         browser.sees(".erasure li", "Chapter fr is suspended or has left")

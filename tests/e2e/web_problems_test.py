@@ -254,8 +254,10 @@ def test_a_stopped_source():
                                    ("en", "The scheduled import has stopped")):
                 browser.speak(language)
                 browser.sees("#banner", text)
+            browser.open("changes")
+            browser.sees("li", "Import of the connected list")
             browser.open("lists")
-            browser.sees("table", "Scheduled import")
+            browser.sees(".source")
             browser.fits("source-stopped")
         wait_until(lambda: alarms(f.hq), HEARD, "HQ knows")
         f.all_current([f.hq])

@@ -165,7 +165,7 @@ def check_stale_selection(browser, node):
 
 
 def check_classes(browser, hq, fr):
-    check(not browser.all("#field-class") and not browser.all("th", "Member class"),
+    check(not browser.all("#field-class") and not browser.all("th", "Class"),
           "there are no classes yet")
     hq.ctl("classes", "set", "student=no-vote")
     wait_until(lambda: fr.ask("classes")["rows"], 60, "the classes")
@@ -183,14 +183,14 @@ def check_classes(browser, hq, fr):
     browser.sees(".list-note", "Only your own members")
     browser.choose("#field-chapter", "hq")
     wait_until(lambda: len(browser.all("tbody tr")) == 1, 60, "the member of HQ")
-    check(not browser.all("#field-class") and not browser.all("th", "Member class"),
+    check(not browser.all("#field-class") and not browser.all("th", "Class"),
           "others' classes are shown")
 
 
 def check_headquarters(browser):
     browser.press("Members", "nav a")
     shows(browser, "1,133 records", MARKUP)
-    browser.sees("th", "Member class")
+    browser.sees("th", "Class")
     browser.choose("#field-region", "Europe")
     shows(browser, "1,132 records", MARKUP)
     browser.press("", "#pick-all")

@@ -57,7 +57,7 @@ def write_to_january(browser):
     browser.driver.execute_cdp_cmd("Browser.grantPermissions", {
         "permissions": ["clipboardReadWrite", "clipboardSanitizedWrite"]})
     select_january(browser)
-    browser.press("Copy e-mail addresses")
+    browser.press("Copy e-mail addresses", ".selection button")
     browser.sees("#message", "39 addresses were copied")
     equal(sorted(browser.driver.execute_async_script(READ_CLIPBOARD).split(", ")),
           sorted("due%d@example.org" % at for at in range(DUE) if at != UNSUBSCRIBED))

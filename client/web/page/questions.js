@@ -170,7 +170,5 @@ export function drawAnswers(list, picture) {
     }, _("Reset")));
 
     return lines.length > 0 && el("section", {}, el("h2", {}, _("Your answers")),
-        el("p", { class: "hint" }, _("When you import the file, these answers are remembered for the next file with"
-          + " these columns.")),
         el("ul", { class: "card answers" }, lines.map(drawAnswer)));
 }

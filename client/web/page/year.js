@@ -19,7 +19,7 @@ const nameOf = (day, parts) => new Date(`2000-${day}`).toLocaleDateString(locale
 const sayDay = (text, day) => fill(text, { day: nameOf(day, { month: "long", day: "numeric" }) });
 
 function editYear(year) {
-    const [month = "", day = ""] = year.ends_from === "hq" ? ["hq"] : (year.ends ?? year.suggested_ends)?.split("-") ?? [];
+    const [month = "", day = ""] = (year.suggested_ends ?? (year.ends_from === "hq" ? "hq" : year.ends))?.split("-") ?? [];
     const months = Array.from({ length: 12 }, (unused, at) => twoDigits(at + 1))
         .map((value) => [value, nameOf(`${value}-01`, { month: "long" })]);
     const graceHint = year.grace_in_file
