@@ -6,7 +6,7 @@ import { counted, drawGroup, sumOf } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { el, fill } from "./dom.js";
 import { fieldName } from "./fields.js";
-import { _, n_, number, time } from "./language.js";
+import { _, n_, number } from "./language.js";
 import { fileOf } from "./member_history.js";
 import { action, say, technicalDetails, warn } from "./message.js";
 import { pages } from "./server.js";

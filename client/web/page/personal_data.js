@@ -5,7 +5,7 @@
  * The document has the same content as the report of `chapterctl members history`. */
 import { button, el, fill, replace } from "./dom.js";
 import { fieldName, fieldValue } from "./fields.js";
-import { _, date, locale, number, time } from "./language.js";
+import { _, date, language, locale, number, time } from "./language.js";
 import { drawValue, groupsOf } from "./member_fields.js";
 import { drawChange } from "./member_history.js";
 import { describeAbsence, fetchReport, isErased, nameIn, watchErasure } from "./member_record.js";
