@@ -64,7 +64,7 @@ def read_options(chapters):
     return options
 
 
-def summary(screen, figures, begun):
+def show_measurements(screen, figures, begun):
     screen.heading("Measured on this machine")
     for figure in figures:
         screen.line("%-44s %9s" % figure)
@@ -72,6 +72,25 @@ def summary(screen, figures, begun):
     for name, seconds in screen.steps:
         screen.line("%-16s %6.1f s" % (name, seconds))
     screen.line("%-16s %6.1f s, excluding packages and build" % ("total", time.monotonic() - begun))
+
+
+def show_summary(screen, options):
+    screen.heading("Summary")
+    screen.say("HQ and %d chapters synchronized %s, and every check passed." % (
+        options.chapters, plural(options.members, "member")))
+    for text in ("Each chapter imported its own list, and all copies were verified.",
+                 "Edits arrived while HQ was down, and an offline chapter caught up.",
+                 "Only a member's chapter and HQ stored the e-mail address.",
+                 "HQ billed dues, listed the voters and found the chapters at risk.",
+                 "One chapter was merged, and another was dissolved.",
+                 "Two people joined at HQ and applied to chapters."):
+        screen.say("- " + text)
+
+
+def show_next_steps(screen):
+    screen.line()
+    screen.say("To open the web UI, run this smaller demo and follow a link that it prints:")
+    screen.line("  ./tests/demo --chapters 3 --members 500 --stay")
 
 
 def stay(screen, society):
@@ -129,14 +148,18 @@ def play(screen, options, chapters):
             closures.play(screen, society)
             applications.play(screen, society)
             society.running()  # fails if a daemon has died
-            summary(screen, figures, begun)
+            show_measurements(screen, figures, begun)
             if options.stay:
+                show_summary(screen, options)
                 stay(screen, society)
             screen.heading("Cleaning up")
             screen.say("Stopped %s cleanly. None logged an error." % (
                 plural(society.stop_all(), "daemon")))
             screen.line("Removing %s" % society.dir)
             on_signals(signal.SIG_IGN)
+            if not options.stay:
+                show_summary(screen, options)
+                show_next_steps(screen)
             return True
         except (Interrupted, BrokenPipeError):
             on_signals(signal.SIG_IGN)

@@ -5,7 +5,9 @@ but the logs of a failure."""
 import contextlib
 import http.client
 import os
+import pty
 import resource
+import shutil
 import signal
 import socket
 import subprocess
@@ -19,6 +21,7 @@ PARTS = os.path.join(HERE, "..", "demo.d")
 sys.path.insert(0, PARTS)
 
 from federation import BIN, SLOW, Failed, check, main  # noqa: E402
+from screen import read_or_end  # noqa: E402
 import society as demo  # noqa: E402
 
 SHORT = ["--chapters", "3", "--members", "500"]
@@ -109,6 +112,9 @@ def test_short_form():
         for claim in CLAIMS:
             check(claim in run.output, "%r is missing:\n%s" % (claim, run.output))
         check("\r" not in run.output and "\033" not in run.output, "drawing off a terminal")
+        ending = run.output.rsplit("\n== ", 1)[1]
+        check(ending.startswith("Summary\nHQ and 3 chapters synchronized 500 members") and
+              ending.endswith("./tests/demo %s --stay\n" % " ".join(SHORT)), ending)
 
 
 def test_interrupted():
@@ -131,6 +137,7 @@ def test_interrupted():
 
 def test_stay():
     with Run("--stay") as run:
+        run.until("== Summary")
         run.until("  cd /")
         directory = run.output.rsplit("  cd ", 1)[1].strip()
         shown = subprocess.run([os.path.join(os.path.abspath(BIN), "chapterctl"), "-s",
@@ -214,16 +221,71 @@ def test_too_few_descriptors():
         check(status == 1 and "open files" in run.output and "ulimit" in run.output, run.output)
 
 
+@contextlib.contextmanager
+def copied_script(install="", build=""):
+    """Yield a command for a copy of tests/demo.  Stand-ins install, build and play the demo."""
+    scripts = {"tests/run": "#!/bin/sh\n%s\necho 'Setting up gcc (12)'" % install,
+               "cmake": "#!/bin/sh\necho '[ 50%%] main.o'; echo a warning >&2\n%s" % build,
+               "tests/demo.d/demo.py": "import sys\nif '--bin' in sys.argv: print('playing')"}
+    with tempfile.TemporaryDirectory() as tree:
+        os.makedirs(os.path.join(tree, "tests/demo.d"))
+        for name, text in scripts.items():
+            with open(os.path.join(tree, name), "w") as file:
+                file.write(text)
+            os.chmod(file.name, 0o755)
+        yield ["env", "PATH=%s:%s" % (tree, os.environ["PATH"]),
+               shutil.copy(os.path.join(HERE, "..", "demo"), os.path.join(tree, "tests"))]
+
+
+def captured(command):
+    return subprocess.run(command, capture_output=True, text=True, stdin=subprocess.DEVNULL,
+                          timeout=60 * SLOW)
+
+
+def test_the_log_is_shown_only_on_failure():
+    with copied_script() as command:
+        run = captured(command)
+    check((run.returncode, run.stdout.splitlines()[1:], run.stderr) == (0, ["playing"], ""), run)
+    for step in "install", "build":
+        with copied_script(**{step: "echo the disk is full >&2; exit 3"}) as command:
+            run = captured(command)
+        check(run.returncode == 1 and "the disk is full" in run.stderr and
+              "playing" not in run.stdout, run)
+
+
+def test_a_prompt_and_progress_on_a_terminal():
+    """The stand-in asks on /dev/tty, as sudo does."""
+    ask = 'printf Password: >/dev/tty; read -r word </dev/tty; [ "$word" = sesame ] || exit 1'
+    with copied_script(install=ask) as command:
+        pid, terminal = pty.fork()
+        if pid == 0:
+            os.execvp(command[0], command)
+        shown = ""
+        while block := read_or_end(terminal):
+            shown += block.decode()
+            if shown.endswith("Password:"):
+                os.write(terminal, b"sesame\n")
+        check(os.waitpid(pid, 0)[1] == 0, shown)
+        os.close(terminal)
+    _, prompt, progress = shown.strip().split("\r\n")
+    check(prompt == "Password:sesame", shown)
+    check({text.strip() for text in progress.split("\r")} ==
+          {"Setting up gcc", "Building [ 50%]", "", "playing"}, shown)
+
+
 def test_options():
     """A wrong one is refused before anything is built."""
     for args, status, text in ((["--help"], 0, "--chapters 3 --members 500"),
                                (["--chapters", "86"], 2, "--chapters must be between 3 and 85"),
                                (["--chapters", "85", "--members", "500"], 2, "--members must be"),
                                (["--faster"], 2, "--faster")):
-        run = subprocess.run([os.path.join(HERE, "..", "demo"), *args], capture_output=True,
-                             text=True, stdin=subprocess.DEVNULL, timeout=60 * SLOW)
+        with copied_script(build="exit 1") as command:
+            shutil.rmtree(command[-1] + ".d")
+            for name in "demo.d", "e2e", "samples":
+                os.symlink(os.path.join(HERE, "..", name),
+                           os.path.join(os.path.dirname(command[-1]), name))
+            run = captured(command + args)
         check(run.returncode == status and text in run.stdout + run.stderr, run)
-        check("Building" not in run.stdout, run)
 
 
 def test_taken_ports():
@@ -245,4 +307,5 @@ def test_taken_ports():
 
 if __name__ == "__main__":
     main(test_short_form, test_interrupted, test_stay, test_false_claims, test_a_daemon_is_killed,
-         test_a_node_cannot_go_on, test_too_few_descriptors, test_options, test_taken_ports)
+         test_a_node_cannot_go_on, test_too_few_descriptors, test_options, test_taken_ports,
+         test_the_log_is_shown_only_on_failure, test_a_prompt_and_progress_on_a_terminal)
