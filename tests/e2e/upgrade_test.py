@@ -1,18 +1,22 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Twelve nodes get this version one by one while all of them write: nothing that was acknowledged
-is lost, and nobody waits longer than for the restart of the own node.
-
-They begin with the last release (former.py)."""
+"""Upgrade a running federation from the last release (former.py), node by node."""
 
 import threading
 import time
 
+from api import equal
+from applying import approve, becomes, linked, members, sign_up
+from dated import Dated
+from days_test import bytes_of
 from federation import BIN, HEARD, MENDED, SLOW, Federation, check, main, wait_until
 from former import former_programs
+from mirror_test import mirror, roster
+from mixed_year_test import DAY, EARLIER, amounts, certificate, close, upgrade
 
 LISTENING = ("fr", "lu", "qc", "be", "ch")
 DIAL_ONLY = ("sn", "ml", "ci", "jp", "br", "nz")
 NOTHING = (0, 0)  # the epoch and seq of an empty feed
+BOOKKEEPING = {"seq", "updated"}
 PAUSE_S = 0.2
 WAIT_S = 10  # a start may wait 3 s before it signs; the rest is for busy machines
 
@@ -41,9 +45,7 @@ class Writer(threading.Thread):
 
     def upgrade(self):
         begun = time.monotonic()
-        self.node.stop()
-        self.node.bin = BIN
-        self.node.start()
+        upgrade(self.node)
         self.restart_s = time.monotonic() - begun
 
 
@@ -60,6 +62,8 @@ def wait_for_all_writes(f):
 
 
 def test_one_by_one():
+    """Twelve nodes keep writing.  No acknowledged write is lost, and a writer waits only for the
+    restart of its own node."""
     if not (former := former_programs()):
         return
     with Federation().using(former) as f:
@@ -93,4 +97,78 @@ def test_one_by_one():
             len(there), max(w.longest_s for w in writers)))
 
 
-main(test_one_by_one)
+def fill(f, listed):
+    """Ann is linked to de, Bob to both chapters, and Cid waits at de.  fr mirrors a list."""
+    hq, de, fr = f.hq, f.join("de"), f.join("fr", listen=False)
+    hq.ctl("classes", "set", "student=no-vote")
+    mirror(fr, listed)
+    de.add(name="Dan Oz", member_class="student", notes="pays in cash", shirt="XL")
+    becomes(de, approve(de, sign_up(hq, "Ann Abel", "de")), hq_link="home")
+    bob = sign_up(hq, "Bob Ito", "fr de", member_class="student")
+    becomes(fr, approve(fr, bob), hq_link="home")
+    becomes(de, approve(de, bob), hq_link="extra")
+    cid = sign_up(hq, "Cid Roy", "de")
+    linked(de, cid, status="pending")
+    for date in EARLIER, DAY:
+        hq.ctl("days", "declare", date, "--for", "election", "--currency", "EUR",
+               "--rate", "individual=10", "--rate", "student=4")
+    close(f, EARLIER)
+    return cid
+
+
+def lists_of(node):
+    """Return the members of every chapter, with all the fields that this node can read.
+    The last release takes the internal fields of a newer chapter for custom ones."""
+    return {(m["id"], name): m[name]
+            for m in node.ask("members.list", limit=1000)["members"] + members(node)
+            for name in m.keys() - BOOKKEEPING
+            if node.bin == BIN or not name.startswith("chapterd:")}
+
+
+def bills_of(f, node):
+    return (node.ctl("--csv", "dues", EARLIER)[1],
+            bytes_of(certificate(f, node, EARLIER, "--detailed")))
+
+
+def upgrade_in_order(*order):
+    if not (former := former_programs()):
+        return
+    with Dated(begins="2031-12-10 12:00").using(former) as f:
+        listed = roster(20, notes="from the list")
+        cid = fill(f, listed)
+        de, fr = f.nodes["de"], f.nodes["fr"]
+        equal(amounts(f.hq, EARLIER), [1400, 20400])
+        bills = [bills_of(f, node) for node in f.running()]
+        for code in order:
+            f.hq_has_all()
+            before = [lists_of(node) for node in f.running()]
+            upgrade(f.nodes[code])
+            mirror(fr, listed)
+            f.agree(MENDED)
+            f.hq_has_all()
+            for node, fields in zip(f.running(), before):
+                equal(lists_of(node).items() ^ fields.items(), set())
+
+            listed.pop()
+            mirror(fr, listed)
+            f.agree(MENDED)
+            equal({m["name"] for m in members(fr)}, {"Bob Ito", *(row["name"] for row in listed)})
+            equal([bills_of(f, node) for node in f.running()], bills)
+
+        becomes(de, approve(de, cid), hq_link="home")
+        close(f, DAY)
+        for node in f.running():
+            equal(amounts(node, DAY), [2400, 17400])  # with Cid, and without three of the list
+            node.ctl("verify")
+        equal([bills_of(f, node) for node in f.running()], bills)
+
+
+def test_members_and_bills_with_hq_first():
+    upgrade_in_order("hq", "fr", "de")
+
+
+def test_members_and_bills_with_hq_last():
+    upgrade_in_order("de", "fr", "hq")
+
+
+main(test_one_by_one, test_members_and_bills_with_hq_first, test_members_and_bills_with_hq_last)
