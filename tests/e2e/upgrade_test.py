@@ -10,7 +10,7 @@ from dated import Dated
 from days_test import bytes_of
 from federation import BIN, HEARD, MENDED, SLOW, Federation, check, main, wait_until
 from former import former_programs
-from mirror_test import mirror, roster
+from mirror_test import mirror, named, roster
 from mixed_year_test import DAY, EARLIER, amounts, certificate, close, upgrade
 
 LISTENING = ("fr", "lu", "qc", "be", "ch")
@@ -116,10 +116,10 @@ def fill(f, listed):
     return cid
 
 
-def lists_of(node):
-    """Return the members of every chapter, with all the fields that this node can read.
+def facts_at(node):
+    """Return (id, name, value) for each field that this node can read, in every chapter.
     The last release takes the internal fields of a newer chapter for custom ones."""
-    return {(m["id"], name): m[name]
+    return {(m["id"], name, m[name])
             for m in node.ask("members.list", limit=1000)["members"] + members(node)
             for name in m.keys() - BOOKKEEPING
             if node.bin == BIN or not name.startswith("chapterd:")}
@@ -141,18 +141,14 @@ def upgrade_in_order(*order):
         bills = [bills_of(f, node) for node in f.running()]
         for code in order:
             f.hq_has_all()
-            before = [lists_of(node) for node in f.running()]
+            leaver = named(fr, listed.pop()["name"])["id"]
+            kept = [{fact for fact in facts_at(node) if fact[0] != leaver} for node in f.running()]
             upgrade(f.nodes[code])
             mirror(fr, listed)
             f.agree(MENDED)
             f.hq_has_all()
-            for node, fields in zip(f.running(), before):
-                equal(lists_of(node).items() ^ fields.items(), set())
-
-            listed.pop()
-            mirror(fr, listed)
-            f.agree(MENDED)
-            equal({m["name"] for m in members(fr)}, {"Bob Ito", *(row["name"] for row in listed)})
+            for node, facts in zip(f.running(), kept):
+                equal(facts_at(node) ^ facts, set())
             equal([bills_of(f, node) for node in f.running()], bills)
 
         becomes(de, approve(de, cid), hq_link="home")
