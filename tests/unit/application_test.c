@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* application_test.c - Test the fields by which a person applies to chapters. */
+#include "proto/members/applicants.h"
 #include "proto/members/application.h"
 
 #include <setjmp.h>
@@ -73,6 +74,24 @@ static void test_only_the_derived_id_marks_an_applicant(void **state)
     assert_false(application_has_derived_id("fr", id, slice_of_text("4711")));
 }
 
+static void test_a_signed_request_cannot_pass_for_an_answer(void **state)
+{
+    static const struct sign_key key;
+    const struct applicants_range range = { .code = "fr", .epoch = 1, .until = 5 };
+    struct applicants_message message;
+    struct mp_writer writer;
+    uint8_t bytes[512];
+
+    (void)state;
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    applicants_write(&writer, WIRE_APPLICANTS_REQUEST, &range, 0, slice_of_text(""), &key);
+    const struct slice written = mp_writer_bytes(&writer);
+
+    assert_int_equal(applicants_read(written, WIRE_APPLICANTS_REQUEST, &message), OK);
+    bytes[1] = WIRE_APPLICANTS; /* the type outside the envelope */
+    assert_int_equal(applicants_read(written, WIRE_APPLICANTS, &message), INVALID);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -80,6 +99,7 @@ int main(void)
         cmocka_unit_test(test_one_list_includes_another),
         cmocka_unit_test(test_an_answer_belongs_to_a_whole_code),
         cmocka_unit_test(test_only_the_derived_id_marks_an_applicant),
+        cmocka_unit_test(test_a_signed_request_cannot_pass_for_an_answer),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -121,6 +121,7 @@ static void a_tally_of_all_countries_is_one_record(void **state)
             figures_add(&record->figures, &facts, 100000);
     }
     record->waiting = 7;
+    record->open_question = true;
     record->chapters = slice_of_text("\x91\xa2hq");
     mp_writer_init(&writer, value, sizeof value);
     tally_record_write(&writer, record, made.keys[0]);
@@ -128,6 +129,7 @@ static void a_tally_of_all_countries_is_one_record(void **state)
     assert_int_equal(tally_record_read(mp_writer_bytes(&writer), &read), OK);
     assert_memory_equal(&read.figures, &record->figures, sizeof read.figures);
     assert_int_equal(read.waiting, 7);
+    assert_true(read.open_question);
 }
 
 static enum status write_and_read(struct day *out)

@@ -141,12 +141,44 @@ static void test_a_held_row(void **state)
     assert_string_equal(text, "status: lapsed -> active, member_class: student -> none");
 }
 
+static void test_an_applicant_without_layers_is_listed_only_if_kept(void **state)
+{
+    static const struct {
+        const char *link, *status;
+        bool listed;
+    } rows[] = {
+        { "home", "active", false }, { "ended", "pending", false }, { "ended", "left", false },
+        { "ended", "active", true }, { "ended", "lapsed", true },
+    };
+    const uint8_t person[ID_SIZE] = { 0x90, 1 };
+    struct slice values[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
+    char hq_id[UUID_TEXT_SIZE];
+    uint8_t id[ID_SIZE];
+    uint8_t stored[256];
+    struct mp_writer writer;
+
+    (void)state;
+    uuid_format(person, hq_id);
+    application_member_id(person, "fr", id);
+    for (size_t i = 0; i < COUNT_OF(rows); i++) {
+        mp_writer_init(&writer, stored, sizeof stored);
+        mp_write_map(&writer, 3);
+        mp_write_key_text(&writer, HQ_ID_FIELD, hq_id);
+        mp_write_key_text(&writer, HQ_LINK_FIELD, rows[i].link);
+        mp_write_key_text(&writer, "status", rows[i].status);
+        values[TIER_HQ] = mp_writer_bytes(&writer);
+        assert_int_equal(link_is_listed("fr", id, values), rows[i].listed);
+        assert_true(link_is_listed("lu", id, values)); /* lu did not derive this id */
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_status),
         cmocka_unit_test(test_the_other_fields),
         cmocka_unit_test(test_a_held_row),
+        cmocka_unit_test(test_an_applicant_without_layers_is_listed_only_if_kept),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
