@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
-# The README shows how to build without the tests.  Check that the next `cmake --preset release`,
+# The tutorial shows how to build without the tests.  Check that the next `cmake --preset release`,
 # as run by tests/run, turns them back on.  A two-line project stands in for the real one.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
