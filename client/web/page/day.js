@@ -130,7 +130,7 @@ async function drawSummary(day, page, nameOf, redraw) {
               !day.opened && el("p", { class: "detail" },
                                 _("Every chapter will count its active members at 00:00 UTC on this date."))),
            day.opened && figures([_("Members in the federation"), day.members],
-                                 [_("Of these, expired"), day.members_expired || null])),
+                                 [_("Of these, overdue"), day.members_expired || null])),
         drawNotes(noteClosedTwice(day), day.for === "election" && notesOfVoters(day),
                   !day.opened && noteWithoutClasses(day.without_classes, nameOf, false), await notesOfRates(day),
                   page.isHq && day.large_rates && note(_("A chapter with an older version of chapterd cannot"

@@ -14,7 +14,7 @@ export function drawClasses(day) {
     return hasClasses(day) && el("section", { class: "by-class" }, el("h2", {}, _("Members by class")),
         table(`${_("Members by class")} ${day.date}`, [
             [_("Class"), titleOf], figureColumn(_("Members"), "members"),
-            day.classes.some((row) => row.members_expired > 0) && figureColumn(_("Of these, expired"), "members_expired"),
+            day.classes.some((row) => row.members_expired > 0) && figureColumn(_("Of these, overdue"), "members_expired"),
         ], day.classes, { compact: true }));
 }
 

@@ -49,7 +49,7 @@ export async function drawReview(day, nameOf, isHq) {
         table(`${_("Chapters that need a look")} ${day.date}`, [
             [_("Chapter"), (row) => el("bdi", {}, nameOf(row.chapter))],
             [_("Problem"), sayWhy],
-            count(_("Expired"), "expired"), count(_("No end date"), "undated"), count(_("May count twice"), "twice"),
+            count(_("Overdue"), "expired"), count(_("No end date"), "undated"), count(_("May count twice"), "twice"),
             figureColumn(_("Members in doubt"), "members"),
             money && [_("Dues in doubt"), ({ amount }) => amount !== null && money.format(amount), "figure",
                       ({ amount }) => amount && money.raw(amount)],

@@ -106,7 +106,7 @@ export function drawAllDues(day, dues) {
             regionColumn(rows),
             day.opened && rows.some((row) => row.counted_by !== "chapter") &&
                 [_("Counted by"), (row) => counters[row.counted_by]],
-            rows.some((row) => row.not_billed > 0) && figureColumn(_("Expired, not billed"), "not_billed"),
+            rows.some((row) => row.not_billed > 0) && figureColumn(_("Overdue, not billed"), "not_billed"),
             rows.some((row) => row.billed_elsewhere > 0) && figureColumn(_("Not billed here"), "billed_elsewhere"),
             ...dues.items.filter(isUsed).map((item) => [`${rateNamed(item.name).title} × ${money.format(item.rate)}`,
                 (row) => number(itemOf(row, item.name).count), "figure", (row) => itemOf(row, item.name).count]),
