@@ -113,7 +113,7 @@ export async function showFederation(main, page) {
         update(regions, drawRegionList(page, all));
         update(chapters, drawChapterList(page, all));
         await Promise.all([
-            page.isHq && drawTasks(page).then((line) => update(tasks, line)),
+            hasChanged && page.isHq && drawTasks(page).then((line) => update(tasks, line)),
             hasChanged && !world.hidden && drawMap(countries),
             hasChanged && ask("trend").then((trend) => drawGrowth(growth, trend, counts),
                                             (error) => replace(growth, trouble(error))),
@@ -121,7 +121,4 @@ export async function showFederation(main, page) {
             drawChanges(status.feeds, counts.as_of)]);
         drawn = version;
     });
-    if (page.isHq) { /* so that the index is ready when someone searches for a member */
-        await ask("members.find", { limit: 0 });
-    }
 }
