@@ -4,6 +4,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/array.h"
+#include "proto/members/application.h"
 #include "proto/members/person.h"
 
 #include <stdlib.h>
@@ -45,27 +46,25 @@ void households_note_change(struct households *households, struct node *node,
                         !membership.shared;
 }
 
-/* Return an empty slice if the chapter does not share the name with HQ. */
-static struct slice name_of(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE])
+/* Return an empty slice if the chapter does not share the field with HQ. */
+static struct slice text_of(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE],
+                            const char *field)
 {
     FOR_TIERS (tier, TIERS_BOTH) {
         const uint32_t generation = node->feeds->list[feed]->stored.tier[tier].generation;
         struct store_row row;
-        struct slice name;
+        struct slice text;
 
         if (generation != 0 && store_get_row(&node->turn->txn, generation, id, &row) == OK &&
-            (row.tiers & (1u << tier)) && mp_map_get_text(row.value[tier], "name", &name))
-            return name;
+            (row.tiers & (1u << tier)) && mp_map_get_text(row.value[tier], field, &text))
+            return text;
     }
     return SLICE_NONE;
 }
 
-static enum status add_resident(void *context, const struct store_membership *membership)
+static enum status add_resident(struct residents *residents, const uint8_t *address,
+                                uint32_t feed, struct slice name)
 {
-    struct residents *residents = context;
-    const uint32_t feed = feeds_find(residents->node, membership->origin);
-    const struct slice name =
-        feed == NO_PEER ? SLICE_NONE : name_of(residents->node, feed, membership->id);
     struct resident *resident;
 
     if (name.size == 0)
@@ -77,11 +76,36 @@ static enum status add_resident(void *context, const struct store_membership *me
         return NO_MEMORY;
     residents->list = grown;
     resident = &residents->list[residents->count++];
-    memcpy(resident->address, membership->hash, PERSON_HASH_SIZE);
+    memcpy(resident->address, address, PERSON_HASH_SIZE);
     resident->feed = feed;
     resident->name_key = person_name_key(name);
     resident->name = name;
     return OK;
+}
+
+/* A person who joined at HQ is also on the list of each chapter that has approved them. */
+static enum status add_membership(void *context, const struct store_membership *membership)
+{
+    struct node *node = ((struct residents *)context)->node;
+    const uint32_t feed = feeds_find(node, membership->origin);
+
+    if (feed == NO_PEER)
+        return OK;
+    const struct slice name = text_of(node, feed, membership->id, "name");
+    const struct slice answers = feed == node->feeds->own
+                                     ? text_of(node, feed, membership->id, ANSWERS_FIELD)
+                                     : SLICE_NONE;
+    enum status status = add_resident(context, membership->hash, feed, name);
+
+    for (uint32_t i = 0; answers.size != 0 && i < node->feeds->replica.feed_count; i++) {
+        const enum member_status answer =
+            member_status_of(application_answer(answers, node->feeds->list[i]->stored.origin));
+
+        if (status == OK &&
+            (answer == MEMBER_ACTIVE || answer == MEMBER_LAPSED || answer == MEMBER_SUSPENDED))
+            status = add_resident(context, membership->hash, i, name);
+    }
+    return status;
 }
 
 static int compare_keys(const struct resident *a, const struct resident *b)
@@ -139,7 +163,7 @@ enum status households_count_others(struct households *households, struct node *
 
     if (!households->known) {
         const enum status status =
-            store_scan_shared_memberships(&node->turn->txn, add_resident, &residents);
+            store_scan_shared_memberships(&node->turn->txn, add_membership, &residents);
 
         if (status != OK)
             return status;

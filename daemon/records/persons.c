@@ -208,7 +208,8 @@ bool persons_affected(const struct node *node, uint32_t index, const struct slic
         if (value_is_removal(old[tier]) ||
             differs_in("email", old[tier], change->value[tier]) ||
             (node->persons->households.known &&
-             differs_in("name", old[tier], change->value[tier])))
+             (differs_in("name", old[tier], change->value[tier]) ||
+              differs_in(ANSWERS_FIELD, old[tier], change->value[tier]))))
             return true;
     return counts_as_person(old[TIER_FEDERATION]) !=
            counts_as_person(change->value[TIER_FEDERATION]);

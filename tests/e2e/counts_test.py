@@ -4,6 +4,7 @@
 import csv
 import re
 
+from applying import becomes, sign_up
 from dated import Dated
 from federation import HEARD, Federation, check, main, wait_until
 
@@ -200,6 +201,13 @@ def test_households():
         hq.stop()
         hq.start()
         people(2)
+        eva = sign_up(hq, "Eva Lind", "fr", email="couple@example.org")
+        becomes(hq, eva, answers="fr:pending")
+        people(2)
+        fr.ctl("import", "review", "all", "new")
+        fr.ctl("members", "applications", "approve", "all")
+        becomes(hq, eva, answers="fr:active")
+        people(3)
 
 
 def test_regions_groups_and_revoked_chapters():
