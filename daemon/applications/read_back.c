@@ -39,6 +39,7 @@ struct reading {
 };
 
 #define DROPPED UINT_MAX
+#define APPLIED_AHEAD_S 60 /* applications within one second get rising times */
 
 /* Among chapters of equal rank, the home comes first, and one that only HQ names comes last. */
 enum { TIE_HOME, TIE_LINKED, TIE_NAMED, TIES };
@@ -55,6 +56,20 @@ static void choose(struct reading *reading, const char *code, unsigned order)
     reading->choices[i] = (struct choice){ code, order };
 }
 
+/* A member has no version after a merge, until HQ sends its layer again.  The time of the
+ * application then shows whether the record has lost it. */
+static bool has_lost_application(struct node *node, const char *code,
+                                 const struct change *record, struct link_state state)
+{
+    uint64_t known_s = 0;
+    uint64_t updated_s = 0;
+
+    (void)link_facts_applied(node, record->value[TIER_HQ], code, &known_s);
+    (void)mp_map_get_uint(record->value[TIER_FEDERATION], "updated", &updated_s);
+    return !state.dropped && state.applied_s > known_s &&
+           state.applied_s <= updated_s + APPLIED_AHEAD_S;
+}
+
 /* A chapter that was dropped has kept an earlier layer than its version says. */
 static void look_at(struct node *node, const char *code, struct reading *reading)
 {
@@ -65,7 +80,8 @@ static void look_at(struct node *node, const char *code, struct reading *reading
 
     if (strcmp(link_facts_receiver(node, code), code) != 0 ||
         !hq_links_find(node, feed, reading->record.id, &member) ||
-        member.version < MAX(note->kept, 1) || member.version > note->lost)
+        (member.version == 0 ? !has_lost_application(node, code, &reading->record, member.state)
+                             : member.version < note->kept || member.version > note->lost))
         return;
     const bool dropped =
         member.state.known ? member.state.dropped : member.link == HQ_LINK_ENDED;
@@ -76,7 +92,7 @@ static void look_at(struct node *node, const char *code, struct reading *reading
         return;
     if (dropped && member.version > note->kept)
         uncertain_settle(note, slice_of_text(mark));
-    if (member.version > note->kept) {
+    if (member.version > note->kept || member.version == 0) {
         /* Versions before 1.5.0 keep no rank, so the home comes first. */
         choose(reading, code,
                dropped ? DROPPED
@@ -85,9 +101,11 @@ static void look_at(struct node *node, const char *code, struct reading *reading
         text_add(reading->applied, sizeof reading->applied, "%s:%" PRIu64 " ", code,
                  member.state.applied_s);
         reading->is_behind |=
+            member.version == 0 ||
             member.version > application_version(reading->record.value[TIER_HQ]);
-        if (dropped ? note->kept + note->read == 0 && member.version > reading->best.version
-                    : member.version > note->read) {
+        if (member.version == 0 ? note->read <= note->kept && reading->feed == NO_PEER
+            : dropped ? note->kept + note->read == 0 && member.version > reading->best.version
+                      : member.version > note->read) {
             reading->feed = feed;
             reading->best = member;
         }
@@ -136,10 +154,13 @@ static void write_layer(struct node *node, const struct reading *reading,
     if (!typed_records_get(node, reading->feed, RECORD_MEMBER, reading->best.id, &row))
         return;
     const bool knows_tiers = settings_tiers_of(node, reading->feed, &theirs);
-    const size_t map = mp_map_begin(writer);
 
     layers_read((struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] },
                 &layers);
+    if (reading->best.version == 0 && !link_has_hq_layer(&layers))
+        return; /* only a key has linked the member */
+    const size_t map = mp_map_begin(writer);
+
     while (mp_fields_next(&old))
         (void)layers_at(&layers, old.name);
     qsort(layers.fields, layers.count, sizeof *layers.fields, compare_names);
@@ -176,6 +197,7 @@ enum status read_back_person(struct node *node, const uint8_t hq_id[ID_SIZE])
     struct reading reading = { .feed = NO_PEER };
     struct write_op op = { .source = FROM_REFILL, .again = true };
     char chapters[APPLIES_TO_TEXT_SIZE];
+    struct linked_member member;
     struct applies_to named;
     char version[24];
     enum status status;
@@ -189,8 +211,15 @@ enum status read_back_person(struct node *node, const uint8_t hq_id[ID_SIZE])
         !typed_records_get(node, node->feeds->own, RECORD_MEMBER, hq_id, &reading.record))
         return status;
     (void)link_facts_named(node, reading.record.value[TIER_HQ], &named);
-    for (size_t i = 0; i < named.count; i++)
+    for (size_t i = 0; i < named.count; i++) {
+        const uint32_t feed = feeds_find(node, named.codes[i]);
+        const struct slice answers = mp_map_text(reading.record.value[TIER_HQ], ANSWERS_FIELD);
+
         choose(&reading, named.codes[i], TIES * (unsigned)i + TIE_NAMED);
+        if (feed != NO_PEER && application_answer(answers, named.codes[i]).size == 0 &&
+            !hq_links_find(node, feed, hq_id, &member))
+            uncertain_settle(&reading.note, slice_of_text(UNCERTAIN_UNSENT));
+    }
     for (const struct id_entry *entry = NULL;
          (entry = id_table_next(&node->hq_links->chapters, hq_id, entry)) != NULL;)
         look_at(node, (const char *)entry->id, &reading);

@@ -13,6 +13,9 @@ struct node;
 struct write_op;
 
 #define UNCERTAIN_SETTLED_MAX 32
+/* Among the settled fields, this marks a record with an application that its chapter lacked.
+ * The person may have withdrawn it, which no chapter would know. */
+#define UNCERTAIN_UNSENT "chapterd:unsent"
 
 /* The numbers are values of "hq_version". */
 struct uncertain {

@@ -154,6 +154,7 @@ class Actions:
     def forget(self, person, code):
         self.lists[code].discard(person)
         self.former.add((person, code))
+        self.w.removals[code, self.model.today] += 1
         return self.model.remove(person, code)
 
     def import_list(self, code, rows, mode):

@@ -48,6 +48,9 @@ def compare_alarms(w, *undecided):
                if code in p.at and p.at[code].status == "active"]
         expected = {*undecided, *["lapses-waiting"] * bool(w.model.overdue_at(code)),
                     *["in-grace"] * (sum(map(w.model.expired, own)) > 5)}
+        if code == HQ and any(office != HQ and count > 5 and (w.model.today - date).days <= 7
+                              for (office, date), count in w.removals.items()):
+            expected.add("chapter-removals")
         equal("alarms and notices at " + code,
               [x["text"] for x in status["alarms"] + status["notices"]
                if x["code"] not in expected], [])

@@ -8,6 +8,7 @@ import random
 
 import model_checks as checks
 import restores
+from applying import linked
 from control import rows
 from membership_model import HQ
 from model_world import text
@@ -25,6 +26,7 @@ class Loss:
         saved = chance.randint(2, 14)
         self.moments = {saved: self.save, saved + chance.randint(1, 3): self.strike}
         self.moment = 0
+        self.saved_at = 0  # by the model's count of moments
         self.log_events = ["event=recovering", *["event=fork "] * self.writes_early] * happens
 
     @property
@@ -41,6 +43,7 @@ class Loss:
         self.w.api(self.code)  # a later token would be lost
         self.node.ctl("web", "invite", "Former treasurer")
         self.w.tell(None, "%s is saved for a %s" % (self.code, self.how))
+        self.saved_at = next(self.w.model.moments)
         restores.save(self.node, self.how)
         self.node.ctl("web", "revoke", "Former treasurer")
         self.node.ctl("tiers", "set", "city=hq")
@@ -50,6 +53,8 @@ class Loss:
     def strike(self):
         f = self.w.f
         others = [node for node in f.running() if node is not self.node and self.writes_early]
+        if self.code == HQ:
+            self.drop_removed()
         checks.wait_for_copies(self.w)
         for node in others:
             node.stop()
@@ -73,6 +78,26 @@ class Loss:
                 checks.equal("address and chapters of " + person.name, found[person.name],
                              (person.email, text(person.applies_to)), [person.name])
 
+    def drop_removed(self):
+        """A chapter that has removed a person cannot tell a restored HQ of their application.  So
+        HQ withdraws those that its copy lacks, in both histories."""
+        for person in self.w.model.people:
+            kept = tuple(code for code in person.applies_to if code in person.at
+                         or not self.saved_at < person.applied[code] < person.removed.get(code, 0))
+            if HQ in person.at and kept != person.applies_to:
+                self.w.tell(person, "hq keeps only the applications to " + text(kept))
+                self.node.ctl("members", "edit", self.w.ids[HQ][person.name],
+                              "applies_to=" + text(kept))
+                self.w.model.apply(person, kept)
+                self.w.f.hurry_to(self.w.f.now() + 2)
+
+    def remove_withdrawn(self, person, key):
+        """HQ may have sent an application whose withdrawal it had lost."""
+        for code in set(person.applied) - {*person.applies_to, *person.at}:
+            chapter = self.w.f.nodes[code]
+            if any(row.get("hq_id") == key for row in rows(chapter.control, chapter=code)):
+                chapter.ctl("members", "remove", linked(chapter, key, status="left")["id"])
+
     def put_back(self):
         w = self.w
         status = self.node.status()
@@ -93,3 +118,4 @@ class Loss:
                 result, = self.node.ask("members.apply", ops=[
                     {"op": "put", "id": key, "fields": fields, "again": True}])["results"]
                 checks.equal("result of entering %s" % result, result["ok"], True, [person.name])
+                self.remove_withdrawn(person, key)

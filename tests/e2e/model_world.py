@@ -45,6 +45,7 @@ class World(contextlib.ExitStack):
         self.features = collections.defaultdict(set)  # by name
         self.names = itertools.product(FAMILY_NAMES, GIVEN_NAMES)
         self.apis = {}
+        self.removals = collections.Counter()  # by office and date
         self.grace_in_file = set()  # the offices whose chapterd.conf has the grace period
         self.results = {}  # what a lost disk must not change
         self.lost_rolls = set()  # (office, date), as an alarm has named them

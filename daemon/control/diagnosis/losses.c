@@ -18,6 +18,7 @@
 #include "daemon/turn/state.h"
 #include "proto/base/text_add.h"
 #include "proto/base/words.h"
+#include "proto/members/application.h"
 #include "proto/members/governance.h"
 #include "proto/record.h"
 
@@ -53,6 +54,8 @@ static struct doubts find_doubts(struct node *node)
         uuid_format(id, text);
         /* No chapter hears of a new application until the person is active. */
         if ((note.read == 0 || is_nameless ||
+             (uncertain_is_settled(&note, slice_of_text(UNCERTAIN_UNSENT)) &&
+              !uncertain_is_settled(&note, slice_of_text(APPLIES_TO_FIELD))) ||
              !slice_is_text(history_text(values, "status"), "active")) &&
             doubts.count++ < RECOVERED_IDS_MAX)
             text_add_item(doubts.ids, sizeof doubts.ids, " ", text);
