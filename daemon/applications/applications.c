@@ -104,8 +104,8 @@ static enum status run(struct node *node)
     }
     /* R29.15: HQ's records are outdated while this chapter offers it newer ones. */
     if (!is_hq && retained_has(node, "hq") && links_to_hq(node) != NULL)
-        node->applications->paused_until_ms = turn_now(node) + SURPLUS_PAUSE_MS;
-    if (turn_now(node) < node->applications->paused_until_ms)
+        node->linked->paused_until_ms = turn_now(node) + SURPLUS_PAUSE_MS;
+    if (turn_now(node) < node->linked->paused_until_ms)
         return REFUSED;
     /* The index follows signed rows. */
     if ((status = batch_seal(node)) != OK ||

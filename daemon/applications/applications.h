@@ -20,8 +20,7 @@ struct applications {
     uint64_t hq_seq; /* HQ's feed when `in_use` and `roster` were read */
     uint64_t roster; /* a hash of the chapters' types and fates */
     uint64_t epoch;  /* of this node's feed */
-    int64_t paused_until_ms;
-    int64_t at_ms; /* when unfinished work goes on; 0: there is none */
+    int64_t at_ms;   /* when unfinished work goes on; 0: there is none */
 };
 
 /* At HQ, tell the chapters to ask once a record names one.  Call this before each turn's

@@ -2,8 +2,8 @@
 /* link_write.c - Encode a few fields, and pass them to the gate as the daemon's own change. */
 #include "daemon/applications/link_write.h"
 #include "daemon/gate/gate.h"
+#include "daemon/gate/linked.h"
 #include "daemon/members/lapse.h"
-#include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/history.h"
 #include "daemon/records/day_start.h"
@@ -12,7 +12,6 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/bug.h"
 #include "proto/members/applicants.h"
 
 bool link_may_repair(struct node *node)
@@ -57,25 +56,6 @@ enum status link_fields(const struct link_field *fields, struct slice others,
     return history_fields((struct slice[TIERS_ALL]){ mp_writer_bytes(&first), others }, writer);
 }
 
-/* R21.24: these writes are no edits, so a version that a peer offers after a recovery still
- * replaces them.  It may hold an approval or a resignation. */
-static enum status yield_to_surplus(struct node *node, const uint8_t id[ID_SIZE],
-                                    uint64_t old_seq, uint64_t seq)
-{
-    struct store_offered offered;
-    enum status status;
-
-    if (node->signing->epoch_first == 0 || seq == old_seq || BUG(ANSWER_HIDES_SURPLUS))
-        return OK;
-    if ((status = store_get_offered(&node->turn->txn, id, &offered)) != OK ||
-        (old_seq >= node->signing->epoch_first && old_seq != offered.put_seq))
-        return status;
-    if (offered.epoch == 0 && offered.put_seq == 0)
-        offered.seq = old_seq;
-    offered.put_seq = seq;
-    return store_put_offered(&node->turn->txn, id, &offered);
-}
-
 enum status link_write(struct node *node, const uint8_t id[ID_SIZE], struct write_op op,
                        const struct link_field *fields)
 {
@@ -96,7 +76,7 @@ enum status link_write(struct node *node, const uint8_t id[ID_SIZE], struct writ
                                                  : HISTORY_BY_HQ,
                         &result);
     if (status == OK && result.status == OK)
-        return yield_to_surplus(node, id, node->batch->scratch.old_seq, result.seq);
+        return linked_yield_to_surplus(node, id, result.seq);
     if (status == OK)
         log_event(LOG_WARNING, "event=application_refused field=\"%s\" reason=\"%s\"",
                   result.field, result.error);

@@ -11,6 +11,7 @@
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
 #include "proto/members/application.h"
+#include "proto/members/layers.h"
 
 #include <string.h>
 
@@ -57,10 +58,12 @@ static bool is_lapsed(const struct slice values[TIERS_ALL])
     return member_status_of(history_text(values, "status")) == MEMBER_LAPSED;
 }
 
+/* A linked member who has lapsed at HQ may well be paid up at the chapter. */
 static bool is_lapsed_early(const struct slice values[TIERS_ALL], int32_t *out_expires)
 {
     return is_lapsed(values) && date_parse(history_text(values, "expires"), out_expires) &&
-           *out_expires >= today_by_clock();
+           *out_expires >= today_by_clock() &&
+           history_text(values, LAYER_OWN "status").size == 0;
 }
 
 /* --- suspects ----------------------------------------------------------------------------- */

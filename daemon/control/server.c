@@ -26,6 +26,7 @@
 
 #define BULK_OPS_MIN 64
 #define BULK_WAIT_MS 500
+#define OPENING_WAIT_MS 3000 /* well below a client's timeout */
 #define BULK_RETRY_MS 5
 
 /* --- the list ----------------------------------------------------------------------------- */
@@ -354,6 +355,8 @@ static enum status await_count(struct request *request)
         say_why(request, NO_SPACE);
         return NO_SPACE;
     }
+    node->day_start->urgent |=
+        node->day_start->wanted && turn_now(node) >= request->arrived_ms + OPENING_WAIT_MS;
     request->due_ms = turn_now(node) + DAY_START_RETRY_MS;
     return AGAIN;
 }

@@ -30,6 +30,8 @@
 #include "proto/base/date.h"
 #include "proto/bug.h"
 
+#define OPENING_WAIT_MS_MAX 600000
+
 void days_forget(struct node *node)
 {
     node->days->no_drafts = false;
@@ -56,9 +58,21 @@ static void lapsed(struct node *node, void *context, const struct lapse_result *
 {
     (void)context;
     node->days->phase = DAYS_LAPSED;
-    node->days->waiting = result->due - result->lapsed + result->in_grace;
+    node->days->waiting = result->due + result->in_grace - result->lapsed;
     if (result->status != OK)
         abandon_count(node);
+}
+
+/* R23.8: linked members follow HQ's lapses, which are complete once it has opened the date. */
+static bool awaits_opening(struct node *node, int32_t date)
+{
+    if (node->self->is_hq || !node->calendar->applications || date <= node->calendar->newest ||
+        node->day_start->urgent || links_to_hq(node) == NULL)
+        return false;
+    if (node->days->awaited != date)
+        node->days->awaited_ms = turn_now(node);
+    node->days->awaited = date;
+    return turn_now(node) < node->days->awaited_ms + OPENING_WAIT_MS_MAX;
 }
 
 /* R23.8: lapse expired members before counting. */
@@ -68,7 +82,8 @@ static void begin_count(struct node *node)
     const bool sure = calendar_is_opened(node->calendar, date) ||
                       (day_start_is_due(node) && date == day_start_coming(node));
 
-    if (date == 0 || !(node->day_start->wanted || (sure && !restored_awaits_surplus(node)))) {
+    if (date == 0 || !(node->day_start->wanted || (sure && !restored_awaits_surplus(node))) ||
+        awaits_opening(node, date)) {
         end_count(node);
         return;
     }
@@ -141,6 +156,8 @@ static bool sign(struct node *node)
     enum status status;
 
     if (date == 0 || restored_awaits_surplus(node) ||
+        (node->self->is_hq && date > node->day_start->confirmed &&
+         today_may_be_replayed(node, date)) ||
         (status = draft_sign(node, date)) == NOT_FOUND)
         return false;
     day_start_note_room(node, status != TOO_LARGE);
@@ -259,5 +276,7 @@ int64_t days_next_ms(struct node *node)
     if (!node->self->is_hq)
         return INT64_MAX;
     left_ms = date_midnight(day_start_coming(node)) * 1000 - clock_wall_ms();
+    if (left_ms <= 0)
+        left_ms = signing_wait_end_ms(node) - turn_now(node);
     return left_ms > 0 ? turn_now(node) + left_ms : INT64_MAX;
 }

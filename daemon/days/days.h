@@ -19,9 +19,11 @@ struct days {
     uint64_t waiting; /* expired members who are still active */
     bool provisional; /* the date is not known to have begun */
     char writer[DRAFT_WRITER_SIZE];
-    bool no_drafts;    /* there are known to be no drafts */
-    int32_t denied;    /* the count date that HQ last denied having reached (R23.7) */
-    int64_t denied_ms; /* when it did, by clock_boot_ms() */
+    bool no_drafts;     /* there are known to be no drafts */
+    int32_t denied;     /* the count date that HQ last denied having reached (R23.7) */
+    int64_t denied_ms;  /* when it did, by clock_boot_ms() */
+    int32_t awaited;    /* the count date whose opening this chapter last waited for */
+    int64_t awaited_ms; /* since when */
     struct settle settle;
     bool settling; /* edits wait for `settle` */
 };

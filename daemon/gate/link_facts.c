@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* link_facts.c - Read HQ's record of a linked person, at a chapter or at HQ. */
 #include "daemon/gate/link_facts.h"
+#include "daemon/gate/linked.h"
 #include "daemon/gate/member_class.h"
 #include "daemon/gate/membership.h"
 #include "daemon/gate/merges.h"
@@ -41,19 +42,23 @@ struct linked_person link_facts_person(struct node *node, const uint8_t hq_id[ID
 }
 
 /* A record that is missing above HQ's horizon was lost in a restore, and comes back.  Until
- * then, and while an erasure waits, assume the status that leaves the member as they are. */
+ * then, during the pause of R29.15, and while an erasure waits, assume the status that leaves
+ * the member as they are. */
 static enum member_status status_at_hq(struct node *node, const struct linked_person *person,
                                        const struct slice values[TIERS_ALL])
 {
     const struct feed_mark *hq = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION);
     struct member_facts facts;
 
-    if (!person->erased && (person->status != MEMBER_NONE || person->removed ||
-                            hq->horizon > application_version(values[TIER_HQ])))
+    if (!person->erased && turn_now(node) >= node->linked->paused_until_ms &&
+        (person->status != MEMBER_NONE || person->removed ||
+         hq->horizon > application_version(values[TIER_HQ])))
         return person->status;
     member_facts_of(values[TIER_FEDERATION], &facts);
-    if (facts.hq_link == HQ_LINK_ENDED)
-        return facts.status == MEMBER_LEFT ? MEMBER_LEFT : MEMBER_NONE;
+    if (facts.hq_link == HQ_LINK_ENDED) /* a row that stands alone hides HQ's kind */
+        return facts.status == MEMBER_LEFT && history_text(values, LAYER_HQ "kind").size == 0
+                   ? MEMBER_LEFT
+                   : MEMBER_NONE;
     return facts.status == MEMBER_LAPSED ? MEMBER_LAPSED : MEMBER_ACTIVE;
 }
 
@@ -79,6 +84,34 @@ struct link_terms link_facts_terms(struct node *node, const struct linked_person
         history_text(values, LAYER_OWN "status").size == 0)
         terms.ended_before = 0;
     return terms;
+}
+
+bool link_facts_ended_by(struct node *node, const struct change *member, int32_t date)
+{
+    const struct link_state state = link_state_of(member->value[TIER_HQ]);
+    uint8_t hq_id[ID_SIZE];
+    uint64_t updated_s = 0;
+
+    if (!state.known || state.held || turn_now(node) < node->linked->paused_until_ms ||
+        !uuid_parse(mp_map_text(member->value[TIER_HQ], HQ_ID_FIELD), hq_id))
+        return false;
+    const struct linked_person person = link_facts_person(node, hq_id);
+    struct layers layers;
+    int32_t end;
+
+    if (person.erased || person.status == MEMBER_ACTIVE || person.status == MEMBER_PENDING ||
+        !mp_map_get_uint(person.published, "updated", &updated_s))
+        return false;
+    if (updated_s < (uint64_t)date_midnight(date))
+        return true;
+    /* HQ writes the date's own lapses after midnight.  Only the layer may have the end. */
+    layers_read(
+        (struct slice[TIERS_ALL]){ member->value[TIER_FEDERATION], member->value[TIER_HQ] },
+        &layers);
+    return person.status == MEMBER_LAPSED &&
+           (date_parse(mp_map_text(person.published, "expires"), &end) ||
+            date_parse(layers_get(&layers, "expires").hq, &end)) &&
+           end + year_grace(year_of_feed(node, feeds_find(node, "hq"))) < date;
 }
 
 /* --- at HQ -------------------------------------------------------------------------------- */

@@ -27,6 +27,9 @@ struct link_terms link_facts_terms(struct node *node, const struct linked_person
                                    const struct slice values[TIERS_ALL]);
 /* Return the part of the terms that is the same for all of this chapter's members. */
 struct link_terms link_facts_own_terms(struct node *node);
+/* Check whether this chapter's member follows a record at HQ that had stopped being active when
+ * the date began. */
+bool link_facts_ended_by(struct node *node, const struct change *member, int32_t date);
 
 /* Return the chapter that takes the applications to `code` now, or "". */
 const char *link_facts_receiver(const struct node *node, const char *code);

@@ -3,9 +3,11 @@
 #include "daemon/gate/linked.h"
 #include "daemon/gate/policy.h"
 #include "daemon/own/batch.h"
+#include "daemon/trust/signing.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 #include "proto/members/application.h"
 
 #define EXTRA                                                                                  \
@@ -94,4 +96,21 @@ struct slice linked_reissue(struct node *node, struct slice value,
     mp_write_raw(&writer, slice_of_text(EXTRA));
     mp_write_raw(&writer, slice_of(raw.data + raw.size, value.size - before - raw.size));
     return writer.status == OK ? mp_writer_bytes(&writer) : value;
+}
+
+enum status linked_yield_to_surplus(struct node *node, const uint8_t id[ID_SIZE], uint64_t seq)
+{
+    const uint64_t old_seq = node->batch->scratch.old_seq;
+    struct store_offered offered;
+    enum status status;
+
+    if (node->signing->epoch_first == 0 || seq == old_seq || BUG(ANSWER_HIDES_SURPLUS))
+        return OK;
+    if ((status = store_get_offered(&node->turn->txn, id, &offered)) != OK ||
+        (old_seq >= node->signing->epoch_first && old_seq != offered.put_seq))
+        return status;
+    if (offered.epoch == 0 && offered.put_seq == 0)
+        offered.seq = old_seq;
+    offered.put_seq = seq;
+    return store_put_offered(&node->turn->txn, id, &offered);
 }

@@ -11,10 +11,11 @@
 #include "daemon/own/write.h"
 #include "proto/members/application.h"
 
-/* What the gate tells daemon/applications/. */
+/* What the gate shares with daemon/applications/. */
 struct linked {
-    bool changed;   /* a member has changed or, at HQ, a record has named chapters */
-    bool ask_again; /* a link has changed without HQ's word */
+    bool changed;            /* a member has changed or, at HQ, a record has named chapters */
+    bool ask_again;          /* a link has changed without HQ's word */
+    int64_t paused_until_ms; /* until then, the copy of HQ's records is outdated (R29.15) */
 };
 
 /* Keep a change from setting a link that it may not.  `was` is the stored link.  Return false
@@ -27,5 +28,9 @@ bool linked_keep_field(struct write_scratch *scratch, const struct write_op *op,
 /* Return the value in tier federation with which a recovery writes a member again. */
 struct slice linked_reissue(struct node *node, struct slice value,
                             uint8_t buffer[RECORD_SIZE_MAX]);
+/* R21.24: note that the write just made is no edit, so a version that a peer offers after a
+ * recovery still replaces it.  That may hold an approval or a resignation. */
+enum status linked_yield_to_surplus(struct node *node, const uint8_t id[ID_SIZE],
+                                    uint64_t seq) MUST_CHECK;
 
 #endif

@@ -6,6 +6,8 @@
  * `status` come from a survey (own/lapse_survey.h). */
 #include "daemon/members/lapse.h"
 #include "daemon/gate/gate.h"
+#include "daemon/gate/link_facts.h"
+#include "daemon/gate/linked.h"
 #include "daemon/gate/membership.h"
 #include "daemon/members/imports.h"
 #include "daemon/own/batch.h"
@@ -14,8 +16,10 @@
 #include "daemon/own/lapse_survey.h"
 #include "daemon/own/provisional.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/member_scan.h"
+#include "daemon/records/restored.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -49,6 +53,7 @@ struct lapse_job {
     char confirmed_by[IMPORT_WHO_SIZE];
     uint8_t (*listed)[ID_SIZE];
     bool provisional;
+    bool follows_hq; /* also end the linked members whose record at HQ has ended (R23.8) */
     const char *who;
     enum lapse_phase phase;
     struct lapse_rule rule;
@@ -64,6 +69,7 @@ struct lapse_job {
 struct due_members {
     size_t count;
     uint8_t ids[LAPSES_PER_SLICE][ID_SIZE];
+    bool follows_hq[LAPSES_PER_SLICE]; /* only HQ's record ends this membership */
 };
 
 /* --- reading the members ------------------------------------------------------------------ */
@@ -90,10 +96,15 @@ static enum status scan_slice(struct node *node, struct lapse_job *job, struct d
     while ((due == NULL || due->count < LAPSES_PER_SLICE) && member_scan_next(&scan)) {
         if (!lapse_survey_dates(scan.txn, &scan.row, &member))
             continue;
-        if (due == NULL)
+        if (due == NULL) {
             scan.status = lapse_rule_add(&job->rule, member, 1);
-        else if (may_lapse(job, member))
+        } else if (may_lapse(job, member)) {
             memcpy(due->ids[due->count++], scan.row.id, ID_SIZE);
+        } else if (job->follows_hq && link_facts_ended_by(node, &scan.row, job->rule.date)) {
+            job->result.lapsed += member.expires < job->rule.date;
+            due->follows_hq[due->count] = true;
+            memcpy(due->ids[due->count++], scan.row.id, ID_SIZE);
+        }
     }
     *out_more = member_scan_result(&scan) == AGAIN;
     return *out_more ? OK : member_scan_result(&scan);
@@ -164,7 +175,8 @@ static bool count_slice(struct node *node, struct lapse_job *job)
     return false;
 }
 
-/* Change nothing but the status.  A refusal is only logged, and left in `out_result`. */
+/* Change nothing but the status.  For NULL, the gate derives it from HQ's record.  A refusal is
+ * only logged, and left in `out_result`. */
 static enum status set_status(struct node *node, struct import *bulk, struct write_op op,
                               const uint8_t id[ID_SIZE], const char *member_status,
                               const char *who, struct write_result *out_result)
@@ -174,10 +186,11 @@ static enum status set_status(struct node *node, struct import *bulk, struct wri
     enum status status;
 
     mp_writer_init(&writer, fields, sizeof fields);
-    mp_write_map(&writer, 1);
-    mp_write_key_text(&writer, "status", member_status);
+    mp_write_map(&writer, member_status != NULL);
+    if (member_status != NULL)
+        mp_write_key_text(&writer, "status", member_status);
     ASSERT(writer.status == OK);
-    op.source = FROM_UPKEEP;
+    op.source = member_status != NULL ? FROM_UPKEEP : FROM_LINK;
     op.has_id = true;
     op.fields = mp_writer_bytes(&writer);
     memcpy(op.id, id, ID_SIZE);
@@ -185,6 +198,9 @@ static enum status set_status(struct node *node, struct import *bulk, struct wri
         out_result->status != OK)
         log_event(LOG_WARNING, "event=lapse_refused status=%s",
                   status_name(out_result->status));
+    else if (status == OK && bulk == NULL &&
+             (member_status == NULL || restored_awaits_surplus(node)))
+        status = turn_check(node, linked_yield_to_surplus(node, id, out_result->seq));
     return status;
 }
 
@@ -302,7 +318,10 @@ static enum status lapse_all(struct node *node, struct lapse_job *job,
     enum status status = open_bulk(node, job, &bulk);
 
     for (size_t i = 0; i < due->count && status == OK; i++)
-        status = lapse_one(node, job, bulk.number != 0 ? &bulk : NULL, due->ids[i]);
+        status = due->follows_hq[i]
+                     ? set_status(node, NULL, (struct write_op){ 0 }, due->ids[i], NULL,
+                                  job->who, &(struct write_result){ 0 })
+                     : lapse_one(node, job, bulk.number != 0 ? &bulk : NULL, due->ids[i]);
     return status == OK && bulk.number != 0 ? imports_put(node, &bulk) : status;
 }
 
@@ -315,15 +334,14 @@ static void list_all(struct lapse_job *job, const struct due_members *due)
 
 static bool write_slice(struct node *node, struct lapse_job *job)
 {
-    struct due_members due;
+    struct due_members due = { .count = 0 };
     bool more = false;
 
     if (must_stop(node, job))
         return true;
     job->kept_reached = job->reached;
     job->kept_result = job->result;
-    due.count = 0;
-    if (job->rule.overdue > (job->confirmed ? 0 : job->rule.waiting) &&
+    if ((job->follows_hq || job->rule.overdue > (job->confirmed ? 0 : job->rule.waiting)) &&
         turn_check(node, scan_slice(node, job, &due, &more)) != OK)
         return false;
     if (job->cause == CAUSE_DRY_RUN)
@@ -431,6 +449,8 @@ enum status lapse_begin_day(struct node *node, int32_t date, bool provisional, c
     const struct lapse_job job = { .job.kind = &job_lapse,
                                    .cause = CAUSE_COUNT,
                                    .provisional = provisional,
+                                   .follows_hq =
+                                       !node->self->is_hq && calendar_of(node)->applications,
                                    .who = who,
                                    .done = done };
 

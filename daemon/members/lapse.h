@@ -39,7 +39,7 @@ struct lapse {
 struct lapse_result {
     enum status status; /* not OK: the job stopped partway and may be started again */
     uint64_t due;       /* active members whose membership and grace period had ended */
-    uint64_t lapsed;    /* those of them that the job marked as lapsed */
+    uint64_t lapsed;    /* expired members whom the job has made inactive */
     uint64_t in_grace; /* active members whose membership had ended, but not the grace period */
     uint64_t bulk;     /* the bulk change that records confirmed lapses; 0 if none */
     uint64_t bulk_s;   /* its time */

@@ -249,7 +249,7 @@ int32_t day_start_uncounted(struct node *node)
 void day_start_set_counting(struct node *node, bool counting)
 {
     node->day_start->counting = counting;
-    node->day_start->wanted = false;
+    node->day_start->wanted = node->day_start->urgent = false;
 }
 
 bool day_start_holds_lapses(struct node *node, int32_t date)

@@ -21,6 +21,7 @@ struct day_start {
     int32_t last;  /* no tally is due up to this date */
     int32_t since; /* when this node began to track count dates; 0 if its clock was unset */
     bool wanted;   /* a change is waiting for a count */
+    bool urgent;   /* a request cannot wait any longer for HQ to open the date */
     bool counting;
     /* These times use clock_boot_ms(), which keeps running while the machine sleeps. */
     int64_t drained_ms; /* when the incoming queue was last empty */

@@ -306,6 +306,13 @@ bool today_is_confirmed(const struct node *node)
     return node->today->agree != 0 || node->today->confirmed;
 }
 
+bool today_may_be_replayed(struct node *node, int32_t date)
+{
+    return (uint64_t)date_midnight(date) < today_unchanged_since_s(node) &&
+           !node->today->confirmed && !is_lone_hq(node) &&
+           (!node->signing->hello_done || turn_now(node) < signing_wait_end_ms(node));
+}
+
 bool today_dissenter(const struct node *node, uint32_t *out_peer, int64_t *out_ahead_ms)
 {
     const struct today *today = node->today;

@@ -93,6 +93,9 @@ const char *today_doubt_text(struct node *node);
 bool today_is_pending(struct node *node);
 /* Check whether a peer or the operator supports the clock, and not only its history. */
 bool today_is_confirmed(const struct node *node);
+/* HQ: Check whether a date began before this run, and no chapter has had the time to show that
+ * HQ was rolled back since it opened that date (R23.10). */
+bool today_may_be_replayed(struct node *node, int32_t date);
 /* Find a peer of the largest group whose clocks disagree with this node's. */
 bool today_dissenter(const struct node *node, uint32_t *out_peer, int64_t *out_ahead_ms);
 /* Return a number that changes whenever the clock is stepped. */

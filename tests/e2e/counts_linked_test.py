@@ -143,5 +143,42 @@ def test_counted_once():
         equal([f.nodes["de"].ask("counts")[key] for key in ("members", "linked")], [5, 2])
 
 
+def test_tallies_follow_the_lapses_at_hq():
+    """fr reaches midnight before HQ does.  lu charges its own fee, and is switched off."""
+    with Dated(begins="2031-06-30 23:30") as f:
+        hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        hq.ctl("days", "declare", "2031-08-01", "--currency", "EUR", "--rate", "individual=1")
+        lu.ctl("members", "year", "fee=chapter", "grace_days=90")
+        ann, bob, cem, dan = people = [
+            sign_up(hq, name, "fr lu", expires=end) for name, end in (
+                ("Ann", "2031-06-30"), ("Bob", "2031-07-31"), ("Cem", "2031-12-31"),
+                ("Dan", "2031-12-31"))]
+        for person in people:
+            approve(fr, person)
+            lu.ctl("members", "edit", approve(lu, person),
+                   "expires=" + ("2031-06-30" if person == ann else "2031-12-31"))
+        settle(f)
+        lu.stop()
+        f.pass_to("2031-06-30 23:59")
+        f.set_wrong("fr", 60)
+        hq.ctl("members", "edit", cem, "status=suspended")  # so fr has something to write
+        f.hurry_to(f.now() + 3)
+        f.set_wrong("fr", 0)
+        f.pass_to(DATE)
+        f.signed(DATE, missing=["lu"])
+        f.pass_to("2031-08-01 12:00")
+        f.signed("2031-08-01", missing=["lu"])
+        hq.ctl("members", "edit", dan, "status=lapsed")
+        lu.start()
+        for date, count in (DATE, 2), ("2031-08-01", 1):
+            day = f.signed(date)
+            equal([(row["memberships"], row["lapses_waiting"]) for row in day["chapters"]],
+                  [(count, 0)] * 3)
+            equal(day["review"], [])
+        all_is_well(f)
+        hq.ctl("members", "renew", bob)
+        linked(lu, bob, status="active")
+
+
 if __name__ == "__main__":
-    main(test_counted_once)
+    main(test_counted_once, test_tallies_follow_the_lapses_at_hq)

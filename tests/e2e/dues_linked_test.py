@@ -154,6 +154,7 @@ def test_shares_follow_hq():
         fr.stop()
         restore(f, backup)
         de.start()
+        f.hurry_until(lambda: de.feeds()["hq"] == hq.feeds()["hq"], MENDED, "de hears of Bea")
         recover(f)
         f.hurry_to(f.now() + 60)
         f.signed(DAY, missing=["fr"])
@@ -169,7 +170,7 @@ def test_shares_follow_hq():
         f.agree()
         for node in hq, de, fr:
             equal(by_chapter(node.json("dues", DAY), "amount"), {"de": 3000, "fr": 1000})
-        has(de.ctl("dues", DAY, "de")[1], "home of 2, but its own list showed 4")
+        has(de.ctl("dues", DAY, "de")[1], "home of 2, but its own list showed 3")  # without Bea
         path = os.path.join(f.dir, "fr.cert")
         fr.ctl("counts", "certificate", DAY, "-o", path, "--detailed")
         equal(by_chapter(fr.json("certificate", path), "amount"),

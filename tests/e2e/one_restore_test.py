@@ -4,6 +4,7 @@
 import pathlib
 
 from api import Api, api_of, new_token
+from applying import approve, becomes, linked, sign_up
 from dated import Dated
 from federation import BIN, MENDED, check, main
 from former import former_programs
@@ -172,6 +173,63 @@ def test_hq_writes_before_it_notices_its_rollback():
             (row["field"], row["tier"]) for row in found["tiers"]], found)
 
 
+def test_a_rolled_back_hq_changes_no_past_result():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("days", "declare", "2031-07-01", "--for", "election")
+        zoe = hq.add(name="Zoe Li", expires="2031-07-15")["id"]
+        hq.ctl("classes", "set", "senior=vote")
+        omar = sign_up(hq, "Omar", "fr", expires="2031-12-31", member_class="senior")
+        approve(fr, omar)
+        save(hq, "rollback")
+        hq.add(name="Ida Graf")
+        hq.add(name="Max Roy")
+        hq.ctl("classes", "set", "student=vote")  # so fr rewrites its rows when HQ goes back
+        hq.ctl("members", "remove", omar)
+        linked(fr, omar, status="left")
+        hq.ctl("members", "edit", zoe, "expires=2032-07-15")
+        f.pass_to("2031-08-01 12:00")
+        f.signed("2031-08-01")
+        fr.stop()
+        go_back(hq, "rollback")
+        f.hurry_to(f.now() + 4)
+        hq.ctl("offices", "add", "seat=secretary", "holder=Eva Early")
+        fr.start()
+        recover(hq)
+        f.hurry_to(f.now() + 10)
+        former, = fr.ask("retention.show", years=1, all=True)["members"]
+        check(former["ended"] == "2031-06-20", former)
+        check(f.signed("2031-07-01")["members"] == 3, "HQ has signed its outdated list")
+        check(members(hq)["Zoe Li"]["status"] == "active", "a lapse has replaced a renewal")
+        check(alarm(hq, "roll-lost"), "the outdated roll passes for the signed one")
+
+
+def test_applications_that_no_version_confirms():
+    with Dated() as f:
+        hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        zoe = sign_up(hq, "Zoe", "lu", status="pending")
+        save(hq)
+        hq.ctl("members", "edit", zoe, "applies_to=none", "status=active")
+        ida = sign_up(hq, "Ida", "fr lu")
+        eva = sign_up(hq, "Eva", "fr")
+        becomes(hq, ida, answers="fr:pending lu:pending")
+        becomes(hq, eva, answers="fr:pending")
+        f.agree()
+        hq.stop()
+        for name, person in ("Ida", ida), ("Eva", eva):
+            fr.add(name=name, email=name.lower() + "@example.org")
+            linked(fr, person, status="active", hq_version=None)  # the two rows are merged
+        go_back(hq)
+        recover(hq)
+        becomes(hq, eva, email="eva@example.org")
+        becomes(hq, zoe, answers="lu:pending")
+        found = (members(hq)["Ida"]["applies_to"], members(fr)["Ida"]["status"],
+                 zoe in alarm(hq, "fields-lost")["text"])
+        check(found == ("fr lu", "active", True), found)
+        hq.ctl("members", "edit", zoe, "applies_to=none")
+        linked(lu, zoe, status="left")
+
+
 def test_settings_of_a_former_version_wait_for_the_operator():
     if not (former := former_programs()):
         return
@@ -225,5 +283,7 @@ def test_an_unsubscription_from_before_the_chapters_upgrade():
 if __name__ == "__main__":
     main(test_settings_and_revocations, test_a_rolled_back_machine_has_an_old_list,
          test_hq_reads_its_people_back, test_hq_writes_before_it_notices_its_rollback,
+         test_a_rolled_back_hq_changes_no_past_result,
+         test_applications_that_no_version_confirms,
          test_settings_of_a_former_version_wait_for_the_operator,
          test_an_unsubscription_from_before_the_chapters_upgrade)

@@ -185,7 +185,18 @@ void sim_days_act(const struct sim_action *action)
 static bool is_true(const struct tally_record *record, const struct sim_truth *truth)
 {
     struct figures figures = truth->figures;
+    uint64_t expired = truth->expired;
 
+    for (size_t i = 0; i < truth->follower_count; i++) {
+        struct sim_follower follower = truth->followers[i];
+
+        if (follower.seq == 0 || follower.seq > record->tally.seq)
+            continue;
+        figures_add(&figures, &follower.facts, -1);
+        follower.facts.status = follower.status;
+        figures_add(&figures, &follower.facts, 1);
+        expired -= follower.expired;
+    }
     for (uint32_t left = 0; memcmp(&record->figures, &figures, sizeof figures) != 0; left++) {
         if (left == truth->linked_lapses)
             return false;
@@ -196,7 +207,7 @@ static bool is_true(const struct tally_record *record, const struct sim_truth *t
                     &(struct member_facts){ .kind = KIND_INDIVIDUAL, .status = MEMBER_LEFT },
                     1);
     }
-    return record->waiting == truth->expired;
+    return record->waiting == expired;
 }
 
 /* A node that has lost its figures of midnight counts the members that it has got back. */
@@ -361,6 +372,9 @@ void sim_days_check(int index)
         }
         if (is_past(day, world.now_ms))
             note_recount(index, day);
+        sim_days_follow(node, sim_dates[day], &own->truth);
+        for (size_t i = 0; i < own->recount_count; i++)
+            sim_days_follow(node, sim_dates[day], &own->recounts[i]);
         check_own(index, day);
         for (int origin = 0;
              origin < world.plan.nodes && node->calendar->newest >= sim_dates[day]; origin++)

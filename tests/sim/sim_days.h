@@ -11,6 +11,7 @@
 
 struct node;
 
+#define SIM_FOLLOWERS_MAX 128
 #define SIM_DAYS 2 /* a run begins on 2026-09-21 */
 extern const int32_t sim_dates[SIM_DAYS];
 
@@ -18,10 +19,21 @@ struct sim_truth {
     struct figures figures;
     uint64_t expired;       /* active members who expired before the date */
     uint32_t linked_lapses; /* individuals with a link who lapse at this midnight */
+    /* The active linked members in `figures`, who may follow HQ before the count. */
+    struct sim_follower {
+        uint8_t id[ID_SIZE];
+        struct member_facts facts;
+        bool expired;
+        enum member_status status; /* with which they followed */
+        uint64_t seq;              /* of that change, or 0 */
+    } followers[SIM_FOLLOWERS_MAX];
+    size_t follower_count;
 };
 
 /* Compute the tally that the node's members must give on the date (sim_days_model.c). */
 void sim_days_count(struct node *node, int32_t date, struct sim_truth *out);
+/* Note the members who have followed a record at HQ that had ended by the date (R23.8). */
+void sim_days_follow(struct node *node, int32_t date, struct sim_truth *truth);
 /* Return a setting of the nodes.  Some seeds choose a grace period. */
 const char *sim_days_setting(const char *name);
 

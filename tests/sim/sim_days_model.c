@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sim_days_model.c - Compute a tally from the rule in client/doc/days.md, without the daemon's
  * code for lapses. */
+#include "daemon/gate/link_facts.h"
 #include "daemon/io/store.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
 #include "tests/sim/sim_days.h"
@@ -17,6 +19,7 @@ enum group { EXPIRED_TOGETHER, ENTERED_LATE, GROUP_KINDS };
 
 /* The active members. */
 static struct member {
+    uint8_t id[ID_SIZE];
     struct member_facts facts;
     int32_t expires;
     int32_t last_day;
@@ -34,8 +37,9 @@ const char *sim_days_setting(const char *name)
                                                  : "";
 }
 
-static void add_active(const struct member_facts *facts, struct slice value, int32_t date)
+static void add_active(const struct member_facts *facts, const struct change *row, int32_t date)
 {
+    const struct slice value = row->value[0];
     const char *grace = sim_days_setting("lapse_after_days");
     struct member *member = &members[member_count++];
     uint64_t updated_s = 0;
@@ -43,6 +47,7 @@ static void add_active(const struct member_facts *facts, struct slice value, int
 
     ASSERT(member_count <= MEMBERS_MAX);
     *member = (struct member){ .facts = *facts, .expires = DATE_MAX };
+    memcpy(member->id, row->id, ID_SIZE);
     if (mp_map_get_text(value, "expires", &text) && !date_parse(text, &member->expires))
         sim_fail("a member has a malformed expiry date");
     member->last_day = member->expires + (int32_t)strtol(grace, NULL, 10);
@@ -87,7 +92,7 @@ static void read_members(struct node *node, int32_t date, struct figures *inacti
         if (change.type != RECORD_MEMBER || facts.kind == KIND_NONE)
             continue;
         if (facts.status == MEMBER_ACTIVE)
-            add_active(&facts, change.value[0], date);
+            add_active(&facts, &change, date);
         else
             figures_add(inactive, &facts, 1);
     }
@@ -110,5 +115,37 @@ void sim_days_count(struct node *node, int32_t date, struct sim_truth *out)
         out->linked_lapses +=
             member->facts.status == MEMBER_LAPSED && member->facts.hq_link != HQ_LINK_NONE;
         figures_add(&out->figures, &member->facts, 1);
+        if (member->facts.status == MEMBER_ACTIVE && hq_link_is_linked(member->facts.hq_link)) {
+            ASSERT(out->follower_count < SIM_FOLLOWERS_MAX);
+            struct sim_follower *follower = &out->followers[out->follower_count++];
+
+            memcpy(follower->id, member->id, ID_SIZE);
+            follower->facts = member->facts;
+            follower->expired = member->expires < date;
+        }
+    }
+}
+
+void sim_days_follow(struct node *node, int32_t date, struct sim_truth *truth)
+{
+    for (size_t i = 0; i < truth->follower_count; i++) {
+        struct sim_follower *follower = &truth->followers[i];
+        uint64_t updated_s = UINT64_MAX;
+        uint8_t hq_id[ID_SIZE];
+        struct change row;
+        int32_t end;
+
+        if (follower->seq != 0 ||
+            !typed_records_get(node, node->feeds->own, RECORD_MEMBER, follower->id, &row) ||
+            !uuid_parse(mp_map_text(row.value[TIER_HQ], HQ_ID_FIELD), hq_id))
+            continue;
+        const struct linked_person person = link_facts_person(node, hq_id);
+
+        (void)mp_map_get_uint(person.published, "updated", &updated_s);
+        follower->status = member_status_of(mp_map_text(row.value[0], "status"));
+        if (follower->status != MEMBER_ACTIVE && person.status != MEMBER_ACTIVE &&
+            (updated_s < (uint64_t)date_midnight(date) ||
+             (date_parse(mp_map_text(person.published, "expires"), &end) && end < date)))
+            follower->seq = row.seq;
     }
 }

@@ -53,6 +53,7 @@ enum status day_classes_add_up(struct node *node, const struct day *day,
     return OK;
 }
 
+/* A tally may have fewer linked members, because HQ counts before its lapses reach them. */
 uint64_t day_classes_difference(struct breakdown own, struct breakdown hqs, bool paid_up,
                                 struct breakdown *out)
 {
@@ -75,7 +76,7 @@ uint64_t day_classes_difference(struct breakdown own, struct breakdown hqs, bool
 
                 if (signed_count > counted)
                     breakdown_line_of(out, line->name)->active[kind] += signed_count - counted;
-                else if (!is_upper_limit)
+                else if (!is_upper_limit && link == HQ_LINK_NONE)
                     breakdown_line_of(&fewer, line->name)->active[kind] +=
                         counted - signed_count;
             }
