@@ -158,7 +158,7 @@ static int found(void *context)
                         : explain_failure(options->dir, status);
     sodium_memzero(&recovery, sizeof recovery);
     if (code == COMMAND_OK)
-        membership_offer_backup_key(options->dir);
+        (void)membership_offer_backup_key(options->dir);
     return code;
 }
 

@@ -119,7 +119,7 @@ static bool agrees(const char *question, const char *yes)
            fgets(answer, sizeof answer, stdin) != NULL && strspn(answer, yes) > 0;
 }
 
-void membership_offer_backup_key(const char *dir)
+bool membership_offer_backup_key(const char *dir)
 {
     CLEANUP(store_close) struct store *store = NULL;
     CLEANUP(store_abort) struct store_txn txn = { 0 };
@@ -127,18 +127,21 @@ void membership_offer_backup_key(const char *dir)
 
     if (tcgetpgrp(STDIN_FILENO) != getpgrp() || isatty(STDOUT_FILENO) != 1 ||
         !agrees("Create the key that encrypts backups? You keep it on paper. [Y/n]", "yY\n"))
-        return;
+        return false;
     age_key_make(&key);
     age_key_print(stdout, &key);
-    if (agrees("No backup can be restored without this key. Have you saved it? [y/N]", "yY") &&
+    const bool is_set =
+        agrees("No backup can be restored without this key. Have you saved it? [y/N]", "yY") &&
         store_open(dir, STORE_SIZE_DEFAULT, &store) == OK &&
         store_begin_write(store, &txn) == OK &&
         store_put_meta(&txn, META_BACKUP_KEY, slice_of_text(key.recipient)) == OK &&
-        store_commit_turn(&txn) == OK)
-        command_print("The backup key is set, so skip the step chapterctl keys backup.");
-    else
-        command_print("This key was not set. Create another one with chapterctl keys backup.");
+        store_commit_turn(&txn) == OK;
+
+    command_print(
+        is_set ? "The backup key is set, so skip the step chapterctl keys backup."
+               : "This key was not set. Create another one with chapterctl keys backup.");
     sodium_memzero(&key, sizeof key);
+    return is_set;
 }
 
 enum status membership_look(const char *dir, int *lock, struct membership *out_membership)

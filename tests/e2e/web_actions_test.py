@@ -146,7 +146,7 @@ def test_actions():
             copy_and_export(browser, fr, ids)
             start(browser, "transferMembers", ids[:4])
             fr.ask("members.remove", ids=ids[3:4], confirm=True)
-            browser.choose("dialog #field-to", "lu")
+            browser.choose("#new-chapter", "lu")
             browser.sees("dialog", "3 members will be offered.")
             browser.press("Phone", "dialog .private label")
             browser.fits("transfer")

@@ -78,6 +78,8 @@ def choose_who_charges(browser, hq, fr):
     browser.sees(".member-summary", "Renews at headquarters")
     browser.press("More actions")
     check(not {"Renew", "Transfer"} & {x.text for x in browser.all("main button")}, "dead buttons")
+    browser.press("Edit", "main a")
+    browser.sees("#field-expires:disabled")
     browser.open("members?status=active&renews=here")
     browser.sees(".count", "1 member")
     browser.open("members?status=active")

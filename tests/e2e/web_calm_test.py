@@ -54,7 +54,12 @@ def import_and_complete(browser, fr):
     browser.press("Set country")
     finish_dialog(browser, "Save")
     equal(stored(fr, "country"), {"Ed": "BE", **dict.fromkeys(("Ann", "Bo", "Cy", "Di"), "FR")})
-    browser.press("Undo", "#message button")
+    browser.open("changes")
+    browser.press("Undo import")
+    browser.sees("dialog", "Undo the later changes first")
+    equal(texts(browser, "dialog button"), ["Close"])
+    browser.press("Close", "dialog button")
+    browser.press("Undo", ".recent-changes [aria-describedby^=change]")
     browser.sees("#message", "undone for 4 members")
 
     browser.open("members")

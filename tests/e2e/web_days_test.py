@@ -241,6 +241,8 @@ def check_linked_members(f, fr, browser):
     f.agree()
     browser.open("day/%s/certificate" % when)
     browser.sees(".certified", "had 11 active members")
+    browser.sees(".certificate tbody tr:last-child", "-2")
+    browser.sees(".certificate tfoot", "11")
     browser.press("Include the classes and the dues")
     browser.sees(".certified", "had 11 active members")
     browser.fits("certificate-linked")

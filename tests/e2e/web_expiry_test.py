@@ -13,9 +13,10 @@ def read_the_warnings(browser: Browser) -> None:
     browser.fits("expiring-members")
     browser.open("days")
     browser.sees(".expiring", "32 memberships will have expired by the count on Jan 4, 2032")
-    browser.sees(".expiring", "come to €320.00. 30 will still be counted, unless you mark them")
+    browser.sees(".expiring", "30 will still be counted, unless you mark them")
+    browser.sees(".expiring", "€320.00 for 32 members.")
     browser.sees(".expiring", "Jan 5, 2032. Only paid-up members count")
-    browser.sees(".expiring", "first. If they renew in time, their dues come to €224.00.")
+    browser.sees(".expiring", "renew first. Dues at stake: €224.00 for 32 members.")
     browser.press("Show these members")
     browser.sees(".count", "32 members")
 

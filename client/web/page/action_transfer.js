@@ -116,7 +116,7 @@ export async function transfer(selection) {
     const outcome = await openDialog({
         title: titleOf(selection, _("Transfer {name}"),
                        n_("Transfer: {count} member selected", "Transfer: {count} members selected", ids.length)),
-        content: [field("to", _("New chapter"), { required: true, onchange, hint: _("Members stay in your chapter until the other chapter accepts.") },
+        content: [field("to", _("New chapter"), { id: "new-chapter", required: true, onchange, hint: _("Members stay in your chapter until the other chapter accepts.") },
                         [["", ""], ...others]), effects, fields, progress],
         confirm: _("Request transfer"),
         run: ({ to }) => send(ids, to, [...fields.querySelectorAll("input:not(:checked)")].map(({ value }) => value), progress),

@@ -17,16 +17,20 @@ import { table } from "./table.js";
 
 const inGroups = (hex) => el("span", { class: "fingerprint" }, hex.match(/.{4}/g).join(" "));
 
+/* A person who joined through headquarters is in several rows, so a last row subtracts the repetitions. */
 function drawChapters(certificate, nameOf, money) {
+    const repeated = (certificate.members ?? certificate.memberships) - certificate.memberships;
+    const total = repeated === 0 ? certificate : { members: certificate.members, memberships: certificate.members };
     const signer = ({ chapter, counted_by: by }) => chapter &&
         (by === "hq" || chapter === "hq" ? _("Headquarters") : _("The chapter"));
 
     return table(`${_("Certificate")} ${certificate.date}`, [
-        [_("Chapter"), ({ chapter }) => chapter === undefined ? _("Total")
+        [_("Chapter"), ({ chapter, title = _("Total") }) => chapter === undefined ? title
             : chapter === "hq" ? directMembers : [el("bdi", {}, nameOf(chapter)), ` (${chapter})`]],
-        [_("Signed by"), signer, "detail"], ...countColumns(certificate),
+        [_("Signed by"), signer, "detail"], ...countColumns(total),
         money && [_("Dues"), ({ amount }) => Number.isInteger(amount) && money.format(amount), "figure"],
-    ], [...certificate.rows].sort(hqLast), { total: certificate });
+    ], [...certificate.rows].sort(hqLast).concat(
+        repeated === 0 ? [] : { title: _("Also counted at headquarters"), memberships: repeated }), { total });
 }
 
 async function drawCertificate(certificate, fileName, day, nameOf) {

@@ -16,7 +16,7 @@ const rightField = (votes) => field("right", _("May vote in elections"), { value
 
 const addClass = () => openDialog({
     title: _("Add a class"),
-    content: [field("name", _("Name"), { required: true, maxlength: 40 }),
+    content: [field("name", _("Name"), { required: true, hint: _("The name cannot be changed later.") }),
               rightField(true)],
     confirm: _("Add the class"),
     run: async ({ name = "", right }) => {

@@ -104,9 +104,9 @@ function drawFormat(list, picture) {
 }
 
 export function drawColumns(list, picture) {
-    const shown = withoutLinkFields(picture.preview?.columns.map(({ field }) => field ?? "") ?? []);
+    const shown = withoutLinkFields((picture.columns ?? []).map(({ name }) => name === fieldName("applies_to") ? "applies_to" : name));
     const columns = (picture.columns ?? []).map((column, at) => ({ ...column, at, read: picture.preview?.columns[at] }))
-        .filter(({ name, read }) => name !== "" && (!read?.field || shown.includes(read.field)));
+        .filter(({ name }) => name !== "" && (name === fieldName("applies_to") || shown.includes(name)));
 
     return columns.length > 0 && el("section", { class: "columns" },
         el("h2", { id: "columns", tabindex: "-1" }, _("How the file is read")), drawFormat(list, picture),

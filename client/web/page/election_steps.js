@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* election_steps.js - Say what to do next in an election, and write headquarters' letter to the secretaries. */
 import { el, fill } from "./dom.js";
+import { hasRoll } from "./election.js";
 import { _, translatorInto } from "./language.js";
 import { drawLetter } from "./letter.js";
 import { drawCopyContacts } from "./seats.js";
@@ -69,7 +70,7 @@ export async function drawElectionSteps(day, page, nameOf) {
     const isComplete = stageOf(day) === "open" && day.missing.length === 0;
     const steps = (page.isHq ? stepsOfHq : stepsOfChapter)[stageOf(day)].slice(isComplete ? -1 : 0);
 
-    return !isGroup && el("section", { class: "card election-steps screen-only" },
+    return !isGroup && (page.isHq || !day.opened || hasRoll(day, page)) && el("section", { class: "card election-steps screen-only" },
         el("div", {}, el("h2", {}, _("What to do next")),
            el(steps.length > 1 ? "ol" : "ul", {}, steps.map((step) => el("li", {}, step)))),
         page.isHq && !isComplete && (!day.closed || asked.length > 0) && el("div", { class: "letter" },

@@ -13,28 +13,29 @@ const TERMS_KEPT_MS = 60000;
 /* An estimate reads every member, so it is asked for again only if it is old or the counts differ. */
 let kept = { key: null };
 
+/* The dues also cover those who renew at headquarters, so they have their own number of members. */
 async function askTerms({ date: when }, page) {
     const day = await ask("days.show", { date: when });
     const dues = day.currency && !page.isHq && await ask("dues.estimate", { date: when, chapter: page.chapter });
-    const amount = dues?.rows?.[0]?.expiring?.amount;
+    const { amount, count } = dues?.rows?.[0]?.expiring ?? {};
 
-    return { paidUp: day.paid_up, cost: amount > 0 && (await moneyOf(day.currency)).format(amount) };
+    return { paidUp: day.paid_up, cost: amount > 0 && fill(
+        n_("Dues at stake: {amount} for {count} member.", "Dues at stake: {amount} for {count} members.", count),
+        { amount: (await moneyOf(day.currency)).format(amount), count: number(count) }) };
 }
 
 function sayCounted({ in_grace: inGrace, waiting }, { paidUp, cost }) {
     if (paidUp) {
-        return [_("Only paid-up members count on that date. These members are left out unless they renew first."),
-                cost && fill(_("If they renew in time, their dues come to {amount}."), { amount: cost })];
+        return [_("Only paid-up members count on that date. These members are left out unless they renew first."), cost];
     }
     return [
-        cost && fill(_("Their dues come to {amount}."), { amount: cost }),
         inGrace > 0 && fill(n_("{count} will still be counted, because of the grace period.",
                                "{count} will still be counted, because of their grace period.", inGrace),
                             { count: number(inGrace) }),
         waiting > 0 && fill(n_("{count} will still be counted, unless you mark that member as lapsed first.",
                                "{count} will still be counted, unless you mark them as lapsed first.", waiting),
                             { count: number(waiting) }),
-        inGrace + waiting === 0 && _("Members who do not renew will lapse and will not be counted."),
+        inGrace + waiting === 0 && _("Members who do not renew will lapse and will not be counted."), cost,
     ];
 }
 

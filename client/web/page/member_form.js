@@ -4,7 +4,7 @@ import { fetchClasses } from "./classes.js";
 import { undoButton } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { busy, button, el, fill, replace } from "./dom.js";
-import { fieldName, fieldsOf, isTagsField, splitTags, textOf, withoutLinkFields } from "./fields.js";
+import { fieldName, fieldsOf, isLinked, isTagsField, LINK_NOTE, splitTags, textOf, withoutLinkFields } from "./fields.js";
 import { field, FieldError, markField, unmarkFields } from "./forms.js";
 import { _, n_, number } from "./language.js";
 import { chapterChoices, sharingHint } from "./member_applications.js";
@@ -18,7 +18,7 @@ import { go, guardLeaving } from "./navigation.js";
 import { backLink, heading } from "./pieces.js";
 import { ask, chapterNames } from "./server.js";
 import { lastTableAddress } from "./table_state.js";
-import { drawConsequences } from "./written.js";
+import { drawConsequences, warnings } from "./written.js";
 
 const TAGS_OFFERED = 12;
 
@@ -82,6 +82,10 @@ function drawGroups(draft, values, facets, classes, page, chapters) {
         if (values[LISTED]?.has(name)) {
             return control.restrictTo(values[LISTED].get(name));
         }
+        if (!page.isHq && isLinked(values) &&
+            ["kind", classes.length > 0 && "member_class", values[LINK_NOTE] && "expires"].includes(name)) {
+            return control.restrictTo(null);
+        }
         return name === tags ? el("div", {}, control.element, drawTagChoices(control, facets.tags)) : control.element;
     };
 
@@ -141,7 +145,8 @@ const refresh = () => document.querySelector("main .member-form") || go(location
 export async function showForm(main, page, id) {
     const adding = id === undefined;
     const [values, facets] = await Promise.all([
-        adding ? newMember() : lookUp(id).then(({ member }) => member), ask("members.facets", { chapter: page.chapter })]);
+        adding ? newMember() : lookUp(id).then(({ member, link_note: note }) => member && { ...member, [LINK_NOTE]: note }),
+        ask("members.facets", { chapter: page.chapter })]);
 
     if (!adding && values?.chapter !== page.chapter) {
         if (!page.signal.aborted) {
@@ -210,5 +215,6 @@ export async function showForm(main, page, id) {
     guardLeaving(page.signal, hasInput);
     /* The title has no name, because the browser's history would keep it after an erasure. */
     replace(main, backLink(back, adding ? _("Members") : el("bdi", {}, values.name ?? _("(no name)"))),
-            heading(adding ? _("Add a member") : _("Edit member")), values[LISTED] && drawMirrorNote(), form);
+            heading(adding ? _("Add a member") : _("Edit member")), values[LISTED] && drawMirrorNote(),
+            !page.isHq && isLinked(values) && el("p", { class: "detail" }, warnings["hq-decides"]), form);
 }

@@ -64,7 +64,7 @@ export function drawChange(change, { brief = false } = {}) {
 
 export function drawHistory(report) {
     /* The member's page shows the chapters' answers in words. */
-    const changes = report.changes.filter(({ who }) => who !== "chapters");
+    const changes = report.changes.filter(({ who, op, fields, gap }) => who !== "chapters" && (op !== "edit" || fields.length > 0 || gap));
     const list = el("ol", { class: "history" });
     const showMore = () => {
         const items = changes.slice(list.children.length, list.children.length + PAGE_SIZE)

@@ -90,7 +90,7 @@ function drawMember(main, page, { member, revoked, link_note: linkNote, today, a
                               : !linkNote && !listRenews(member) && act(_("Renew"), renewMembers, "main"))),
         notes,
         el("div", { class: "member-page" },
-           el("div", {}, applications, drawDetails(member, page),
+           el("div", {}, applications, drawDetails(linkNote === "declined" ? { ...member, status: null } : member, page),
                   el("p", { class: "screen-only" }, el("a", { href: `#/member/${id}/data` }, _("Who sees these details")))),
            el("div", {},
               el("details", { class: "card screen-only" }, el("summary", {}, _("More actions")),

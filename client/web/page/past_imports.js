@@ -103,9 +103,10 @@ async function reverse(target, file, describe) {
             left.push(...page.left);
         }
     };
-    const content = [trial.done === 0 ? el("p", {}, _("No member will be changed.")) : el("ul", {}, effects),
+    const content = [trial.done === 0 ? el("p", {}, _("No member will be changed."),
+                         trial.left.length > 0 && [" ", _("Undo the later changes first.")]) : el("ul", {}, effects),
                      drawStaying(trial.left)];
-    const finished = await openDialog({ ...dialog, content, run }) !== null;
+    const finished = await openDialog({ ...dialog, confirm: trial.done > 0 && dialog.confirm, content, run }) !== null;
 
     if (finished) {
         say(done === 0 ? _("Nothing was changed.") : fill(outcome(done), { file, count: number(done) }),
