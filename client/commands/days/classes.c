@@ -16,7 +16,8 @@ COMMAND(classes, "classes", "", "[set NAME=vote|no-vote...]",
         "\n"
         "HQ can declare up to 16 classes. The web UI shows each name as you type it here.\n"
         "Other commands and the API take the code in the column CLASS. To drop a class,\n"
-        "give it no value (NAME=). Its members keep the code, and count as having no class.\n"
+        "give it no value (NAME=). Its members keep the code, and count as having no\n"
+        "class.\n"
         "\n"
         "Example:\n"
         "  chapterctl classes set student=no-vote senior=vote\n");
