@@ -47,11 +47,11 @@ static bool counts(struct member_facts facts)
     return facts.status == MEMBER_ACTIVE && !hq_link_is_linked(facts.hq_link);
 }
 
-static bool ends_before(const struct slice values[TIERS_ALL], int32_t date)
+static bool ends_before(const struct slice values[TIERS_ALL], const char *field, int32_t date)
 {
     int32_t expires;
 
-    return date_parse(history_text(values, "expires"), &expires) && expires < date;
+    return date_parse(history_text(values, field), &expires) && expires < date;
 }
 
 bool counting_is_member(struct node *node, const struct change *row)
@@ -204,17 +204,18 @@ enum status counting_walk(struct node *node, const struct counting *counting,
         if (counting->feed == node->feeds->own &&
             (scan.status = store_get_values(&node->turn->txn, &scan.row, values)) != OK)
             break;
-        struct counted_member member = { .id = scan.row.id,
-                                         .seq = scan.row.seq,
-                                         .values = values,
-                                         .kind = facts.kind,
-                                         .link = facts.hq_link,
-                                         .counts = counts(facts),
-                                         .member_class = classes_of_member(&counting->classes,
-                                                                           values[TIER_HQ]),
-                                         .expired = ends_before(values, counting->date),
-                                         .home = NO_PEER,
-                                         .paid_home = NO_PEER };
+        struct counted_member member = {
+            .id = scan.row.id,
+            .seq = scan.row.seq,
+            .values = values,
+            .kind = facts.kind,
+            .link = facts.hq_link,
+            .counts = counts(facts),
+            .member_class = classes_of_member(&counting->classes, values[TIER_HQ]),
+            .expired = ends_before(values, "expires", counting->date),
+            .home = NO_PEER,
+            .paid_home = NO_PEER
+        };
 
         if (counting->homes_on != 0)
             find_home(&walk, &scan.row, values, &member);
@@ -238,6 +239,7 @@ void counting_add(struct breakdown *breakdown, const struct counted_member *memb
 struct sums {
     struct breakdown *all;
     struct home_share *shares; /* by feed */
+    int32_t estimated_date;    /* 0: this is no estimate */
 };
 
 static enum status add_member(void *context, const struct counted_member *member)
@@ -246,7 +248,9 @@ static enum status add_member(void *context, const struct counted_member *member
     const bool has_paid = !member->expired && member->paid_home != NO_PEER;
     struct counted_member billed = *member;
 
-    counting_add(sums->all, member);
+    if (sums->estimated_date != 0 && !member->counts)
+        billed.expired |= ends_before(member->values, LAYER_HQ "expires", sums->estimated_date);
+    counting_add(sums->all, &billed);
     if (member->home == NO_PEER)
         return OK;
     billed.link = HQ_LINK_HOME;
@@ -278,7 +282,13 @@ static enum status add_up(struct node *node, uint32_t feed, const struct day_ter
 enum status counting_by_class(struct node *node, uint32_t feed, const struct day_terms *terms,
                               struct breakdown *out)
 {
-    return add_up(node, feed, terms, 0, (struct sums){ out, NULL });
+    return add_up(node, feed, terms, 0, (struct sums){ out, NULL, 0 });
+}
+
+enum status counting_estimate(struct node *node, uint32_t feed, const struct day_terms *terms,
+                              struct breakdown *out)
+{
+    return add_up(node, feed, terms, 0, (struct sums){ out, NULL, terms->date });
 }
 
 enum status counting_with_shares(struct node *node, const struct day_terms *terms,
@@ -288,7 +298,7 @@ enum status counting_with_shares(struct node *node, const struct day_terms *term
     struct home_share *shares = calloc(node->feeds->replica.feed_count, sizeof *shares);
     const enum status status = shares == NULL ? NO_MEMORY
                                               : add_up(node, node->feeds->own, terms, homes_on,
-                                                       (struct sums){ out, shares });
+                                                       (struct sums){ out, shares, 0 });
 
     mp_writer_init_heap(out_shares, SHARES_SIZE_MAX);
     for (size_t i = 0; i < node->roster->count && status == OK; i++) {

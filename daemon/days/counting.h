@@ -47,7 +47,10 @@ void counting_add(struct breakdown *breakdown, const struct counted_member *memb
  * After a failure, `out->known` is false. */
 enum status counting_by_class(struct node *node, uint32_t feed, const struct day_terms *terms,
                               struct breakdown *out) MUST_CHECK;
-/* HQ: Do the same for its own feed, and encode the shares.  `out_shares` starts as zeros, and
+/* Do the same, but let a linked member expire with HQ's record too, as in a share. */
+enum status counting_estimate(struct node *node, uint32_t feed, const struct day_terms *terms,
+                              struct breakdown *out) MUST_CHECK;
+/* HQ: Count its own feed by class, and encode the shares.  `out_shares` starts as zeros, and
  * the caller frees it. */
 enum status counting_with_shares(struct node *node, const struct day_terms *terms,
                                  int32_t homes_on, struct breakdown *out,

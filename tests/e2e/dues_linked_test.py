@@ -6,7 +6,7 @@ import os
 from applying import approve, becomes, linked, sign_up
 from dated import Dated
 from days_test import bytes_of, column, equal, fill, refused
-from dues_classes_test import DAY, EXPIRED, roll
+from dues_classes_test import DAY, EXPIRED, LATER, roll
 from dues_test import has
 from federation import MENDED, check, main
 from hq_restore_test import recover, restore
@@ -204,6 +204,42 @@ def test_expired_members_of_two_chapters():
         equal(by_chapter(hq.ask("dues.estimate", date=DAY), "not_billed"), {"de": 1, "fr": 6})
 
 
+def test_a_later_end_date_at_the_chapter():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("members", "year", "grace_days=30")
+        for name, expires in ("Ann Lee", EXPIRED), ("Bea Roy", DAY):
+            member = approve(fr, sign_up(hq, name, "fr", expires=expires))
+            becomes(fr, member, hq_link="home")
+            fr.ctl("members", "edit", member, "expires=2032-12-31")
+        hq.ctl("days", "declare", DAY, "--paid-up", *RATES)
+        f.agree()
+        equal([node.ask("dues.estimate", date=DAY)["total"] for node in (hq, fr)], [1000, 1000])
+        f.pass_to(DAY)
+        equal(column(f.signed(DAY), "classes")["fr"][0]["expired"], 0)  # as the rows show it
+        hq.ctl("days", "close", DAY)
+        equal(hq.json("dues", DAY)["total"], 1000)
+
+
+def test_no_dues_are_in_doubt_without_a_home():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("classes", "set", "student=vote")
+        ann, _ = (sign_up(hq, name, "fr") for name in ("Ann Lee", "Bea Roy"))
+
+        def in_doubt(date):
+            hq.ctl("days", "declare", date, *RATES, "--rate", "student=4")
+            f.agree()
+            f.pass_to(date)
+            return [(row["chapter"], row["members"], row["amount"])
+                    for row in f.signed(date)["review"]]
+
+        equal(in_doubt(DAY), [])
+        becomes(fr, approve(fr, ann), hq_link="home")
+        equal(in_doubt(LATER), [("hq", 2, 1000)])
+
+
 if __name__ == "__main__":
     main(test_billed_once_and_one_vote, test_hq_checks_and_counts_linked_members,
-         test_shares_follow_hq, test_expired_members_of_two_chapters)
+         test_shares_follow_hq, test_expired_members_of_two_chapters,
+         test_a_later_end_date_at_the_chapter, test_no_dues_are_in_doubt_without_a_home)

@@ -187,7 +187,7 @@ static enum status get_figures(struct node *node, const struct ledger_day *held,
     if (status != NOT_FOUND || held->day.closed || feed == NO_PEER ||
         (terms_bill_by_breakdown(terms) && !node->self->is_hq && feed != node->feeds->own))
         return status;
-    status = counting_by_class(node, feed, terms, &out->breakdown);
+    status = counting_estimate(node, feed, terms, &out->breakdown);
     /* HQ cannot see the end dates that a chapter keeps to itself. */
     out->expired_unknown = terms->paid_up && feed != node->feeds->own &&
                            out->breakdown.count != 0 && breakdown_expired(&out->breakdown) == 0;

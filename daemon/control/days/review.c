@@ -49,6 +49,7 @@ struct review {
     struct listing twice;     /* HQ's members whom a chapter counts too */
     bool is_current; /* the date is open or being closed, so today's facts bear on it */
     const struct homes *homes;
+    struct breakdown with_home; /* HQ's members for whom a chapter is billed */
     struct row rows[ORIGINS_MAX];
 };
 
@@ -204,7 +205,7 @@ static void add_reasons(const struct review *review, const struct tally_record *
     add_reason(row, is_stale, "stale-list");
     add_reason(row, record->open_question, "open-question");
     add_reason(row,
-               (bill_applies_to(row->code) || record->shares.exists) &&
+               (bill_applies_to(row->code) || review->with_home.count != 0) &&
                    lacks_classes(terms, &record->claimed),
                "no-classes");
     add_reason(row, ledger_get(node, terms->date, row->code, LEDGER_SECOND, &second) == OK,
@@ -240,18 +241,29 @@ static void review_chapter(struct review *review, size_t index, const char *prob
     if (ledger_get_counting(review->node, review->day, index, &entry, &slot) != OK ||
         shares_get(review->node, &review->day->result.shares, &shares) != OK)
         return;
-    add_reasons(review, &entry.record, slot, row, &doubted);
     struct breakdown billed = entry.record.claimed;
     const bool is_billed = bill_applies_to(row->code);
 
     row->has_figures = share_apply(shares, row->code, terms.paid_up, &billed);
+    for (size_t i = 0; !is_billed && i < review->day->result.count; i++) {
+        struct breakdown share = { .known = true };
+
+        row->has_figures &=
+            share_apply(shares, review->day->tallies[i].code, terms.paid_up, &share) &&
+            breakdown_add(&review->with_home, &share);
+    }
+    add_reasons(review, &entry.record, slot, row, &doubted);
     /* A share also has the members who owe only the chapter's own fee. */
     row->expired =
         day_expired_members(&entry.record) +
         (is_billed ? breakdown_sum(&billed, HQ_LINK_HOME, NULL).expired
                    : (uint64_t)review->homes->expired[feeds_find(review->node, "hq")]);
-    if (!row->doubts_all)
+    if (!row->doubts_all) {
         breakdown_keep_expired(&billed);
+    } else if (!is_billed) { /* the members without a home are in doubt, but have no dues */
+        billed = review->with_home;
+        row->members = kinds_sum(entry.record.tally.active) - breakdown_linked(&billed, NULL);
+    }
     if (!row->doubts_all && (!is_billed || !billed.known))
         row->members = row->expired;
     else
