@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """HQ's list names the chapters that people apply to, and a chapter's list takes them over."""
 
+import datetime
 import re
 
 from api import api_of, equal
@@ -282,5 +283,34 @@ def test_a_chapter_that_mirrors_its_own_tool():
         check_guard(hq)
 
 
+def test_warnings_about_what_hq_decides():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("classes", "set", "student=vote")
+        year = datetime.date.today().year + 1
+        member = approve(fr, sign_up(hq, "Ann Lee", "fr", expires=f"{year}-12-31"))
+        f.agree()
+        for field, value, wanted in (("expires", f"{year}-12-31", []), ("city", "Lyon", []),
+                                     ("expires", f"{year + 1}-12-31", ["renews-at-hq"]),
+                                     ("email", "new@example.org", ["hq-decides"]),
+                                     ("member_class", "student", ["hq-decides"])):
+            result = give(fr, f"id,name,{field}\n{member},Ann Lee,{value}\n", options=())
+            equal(codes(result, "warnings"), wanted)
+
+
+def test_members_who_lapsed_at_hq_are_not_active():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        names = "Ann", "Bea", "Cem", "Dan", "Eva", "Fay", "Gus", "Hal"
+        for name in names:
+            fr.add(name=name, email=name.lower() + "@example.org")
+        for name in "Ann", "Hal":  # Only Ann is in the file.
+            linked(fr, sign_up(hq, name, "fr", status="lapsed"), status="lapsed")
+        result = give(fr, "name,email,status\n" + "".join(
+            f"{name},{name.lower()}@example.org,left\n" for name in names[:6]), options=())
+        check("5 of the 6 active" in str(result["questions"]), result["questions"])
+
+
 if __name__ == "__main__":
-    main(test_the_list_at_hq, test_a_chapter_that_mirrors_its_own_tool)
+    main(test_the_list_at_hq, test_a_chapter_that_mirrors_its_own_tool,
+         test_warnings_about_what_hq_decides, test_members_who_lapsed_at_hq_are_not_active)

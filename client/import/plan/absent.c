@@ -165,10 +165,16 @@ static enum status visit(struct walk *walk, const struct import_member *member, 
 {
     struct import *import = walk->import;
     const bool mirrors = import->mode == PLAN_MIRROR;
+    const bool stays = member->mentioned || member->line != 0 ||
+                       (!member->active && !mirrors) || is_offered(walk, member);
 
     import->lists_outsiders |= member->line != 0 && member->origin == ORIGIN_OUTSIDE;
-    if (member->mentioned || member->line != 0 || (!member->active && !mirrors) ||
-        is_offered(walk, member) || skip_if_sent(import, member))
+    if (!stays && skip_if_sent(import, member))
+        return keep(import, member);
+    if (member->layered)
+        linked_derive(import, member, NULL, &import->before);
+    import->members.shown_active_count += linked_is_active(import, member);
+    if (stays)
         return keep(import, member);
     if (existing_is_mirrored(member))
         return settle(walk, member, true);

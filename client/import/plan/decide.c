@@ -611,6 +611,8 @@ static enum exit_code check_row(struct import *import, const struct csv_row *row
                 (struct plan_change){ import->columns.status,
                                       layers_get(&import->before, "status").shown,
                                       layers_get(&import->after, "status").shown };
+        else if (import->plan.action == PLAN_CHANGE)
+            row_dates_note_covered(import, row->line, import->plan.changes[i].column);
     if ((status = preview_add(import, row, verdict.number == 0 ? NULL : &member)) != OK)
         return state_spool_failed(import, status);
     import->doubtful = import->plan.action == PLAN_REJECT && verdict.review;

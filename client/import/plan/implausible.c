@@ -9,6 +9,7 @@
 #include "client/csv/reader.h"
 #include "client/import/match/compare.h"
 #include "client/import/match/repeats.h"
+#include "client/import/plan/linked.h"
 #include "client/import/plan/row_notes.h"
 #include "client/import/read/ending.h"
 #include "client/import/settings.h"
@@ -90,11 +91,12 @@ void implausible_count(struct symptoms *symptoms, const struct import *import,
         count(symptoms, SYMPTOM_EXPIRED, name, ": ", plan->expires);
     if (member == NULL || plan->action == PLAN_REJECT)
         return;
-    if (member->active && (status == MEMBER_LAPSED || status == MEMBER_LEFT) &&
+    if (linked_is_active(import, member) &&
+        (status == MEMBER_LAPSED || status == MEMBER_LEFT) &&
         (!member->layered || !slice_equal(layers_get(&import->before, "status").shown,
                                           layers_get(&import->after, "status").shown)))
         count(symptoms, SYMPTOM_LAPSES, name, ": ", change->text);
-    else if (member->active && plan->kept_expires &&
+    else if (linked_is_active(import, member) && plan->kept_expires &&
              has_passed(plan, columns_cell(row, columns->expires)))
         count(symptoms, SYMPTOM_LAPSES, name, ": ", columns_cell(row, columns->expires));
     /* A lapse is a sign of a bad list only if it cuts a stored term short. */
@@ -307,7 +309,7 @@ void implausible_ask(const struct symptoms *symptoms, struct import *import)
         uint64_t total;
     } checks[] = {
         { SYMPTOM_LAPSES, 50, IMPLAUSIBLE_MOST_LAPSE,
-          members->active_count + symptoms->unlisted },
+          members->shown_active_count + symptoms->unlisted },
         { SYMPTOM_EXPIRED, 66, "most-expired", counts->added + matched },
         { SYMPTOM_RENAMED, 50, "most-renamed", matched },
         { SYMPTOM_ADDRESS, 50, "most-readdressed", matched },

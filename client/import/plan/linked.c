@@ -30,6 +30,13 @@ void linked_derive(const struct import *import, const struct import_member *memb
                                             (int32_t)ended_before, import->classes.count > 0 });
 }
 
+bool linked_is_active(const struct import *import, const struct import_member *member)
+{
+    return member->layered
+               ? slice_is_text(layers_get(&import->before, "status").shown, "active")
+               : member->active;
+}
+
 /* Check whether a cell of an export may show what HQ's record said before it changed. */
 static bool may_be_outdated(const struct import *import, const struct csv_row *row, size_t at)
 {

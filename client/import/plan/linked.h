@@ -10,6 +10,8 @@
 /* Derive the fields of a layered member, with the changes of `plan` unless it is NULL. */
 void linked_derive(const struct import *import, const struct import_member *member,
                    const struct plan *plan, struct layers *out_layers);
+/* Check whether a member shows as active.  A layered member must be in import->before. */
+bool linked_is_active(const struct import *import, const struct import_member *member);
 /* Set import->before, and `enters` and `repeats` in import->plan. */
 void linked_prepare(struct import *import, const struct csv_row *row,
                     const struct import_member *member, bool exported);

@@ -17,6 +17,8 @@
 #define NOT_IN_LIST "not-in-list"
 #define STILL_SUSPENDED "still-suspended"
 #define ENDS_EARLIER "ends-earlier"
+#define HQ_DECIDES "hq-decides"
+#define RENEWS_AT_HQ "renews-at-hq"
 
 bool row_dates_is_warning(const char *code)
 {
@@ -24,7 +26,8 @@ bool row_dates_is_warning(const char *code)
            strcmp(code, LAPSES_PAID) == 0 || strcmp(code, RENEWAL_KEPT) == 0 ||
            strcmp(code, ENDS_EARLIER) == 0 || strcmp(code, REVERTS_EDIT) == 0 ||
            strcmp(code, NOT_LAPSED) == 0 || strcmp(code, NOT_IN_LIST) == 0 ||
-           strcmp(code, STILL_SUSPENDED) == 0;
+           strcmp(code, STILL_SUSPENDED) == 0 || strcmp(code, HQ_DECIDES) == 0 ||
+           strcmp(code, RENEWS_AT_HQ) == 0;
 }
 
 enum exit_code row_dates_ask(struct import *import)
@@ -121,6 +124,25 @@ void row_dates_note_outsider(struct import *import, struct slice name)
     notices_add(&import->notices, 0, NULL, NOT_IN_LIST,
                 "%.*s did not come from the list, and stays. Add this person to the list",
                 (int)name.size, name.size == 0 ? "" : (const char *)name.data);
+}
+
+void row_dates_note_covered(struct import *import, uint64_t line, size_t column)
+{
+    const struct layer_field field =
+        layers_get(&import->after, import->columns.column[column].name);
+    const char *label = label_of(import, column);
+
+    if (!field.is_hqs || field.own.size == 0 || slice_equal(field.own, field.hq))
+        return;
+    import->counts.warnings++;
+    if (slice_equal(field.own, field.shown))
+        notices_add(&import->notices, line, label, RENEWS_AT_HQ,
+                    "the membership at headquarters needs its own renewal");
+    else
+        notices_add(&import->notices, line, label, HQ_DECIDES,
+                    "the change to \"%s\" will not show, because the record at headquarters "
+                    "decides. Ask headquarters to change it",
+                    label);
 }
 
 void row_dates_note_row(struct import *import, uint64_t line, bool known)

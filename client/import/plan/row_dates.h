@@ -12,6 +12,8 @@
 enum exit_code row_dates_ask(struct import *import) MUST_CHECK;
 /* Warn about the row in import->plan.  `known` says whether it matches a member. */
 void row_dates_note_row(struct import *import, uint64_t line, bool known);
+/* Warn if HQ's record overrules a linked member's new value in import->after. */
+void row_dates_note_covered(struct import *import, uint64_t line, size_t column);
 /* Warn that a row does not end its member's suspension. */
 void row_dates_note_suspended(struct import *import, uint64_t line);
 /* Warn that an absent member does not lapse, because the file is too old. */
