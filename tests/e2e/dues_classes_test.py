@@ -203,6 +203,27 @@ def test_no_late_roll_after_a_private_renewal():
         refused(fr, ["roll", "export", july], "no valid voter roll")
 
 
+def test_people_read_the_names_of_classes():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        name = "Membre bienfaiteur à titre familial"
+        code = hq.json("classes", "set", name + "=no-vote")[0]["name"]
+        for rate in "=3", "=4":
+            hq.ctl("days", "declare", DAY, "--for=election", "--currency=EUR",
+                   "--rate", code + rate)
+        f.agree()
+        fill(fr, 1, member_class=code)
+        f.pass_to(DAY)
+        f.signed(DAY)
+        hq.ctl("days", "close", DAY)
+        has(hq.ctl("days", "show", DAY)[1], "per " + name, "vote: " + name, name + " 1")
+        for command in ["days", "show", DAY], ["dues", DAY], ["dues", DAY, "fr"]:
+            text, data = hq.ctl(*command)[1], str(hq.json(*command))
+            check(name in text and code not in text, text)
+            check(code in data and name not in data, data)
+        has(hq.ctl("--csv", "dues", DAY, "fr")[1], code)
+
+
 def test_payment_details():
     with Dated() as f:
         hq, fr = f.hq, f.join("fr")
@@ -235,4 +256,5 @@ def test_payment_details():
 if __name__ == "__main__":
     main(test_the_formula_of_ieee, test_paid_up_members_at_a_chapter_that_was_offline,
          test_hq_uses_its_own_count_by_class, test_a_dropped_class_stays_without_a_vote,
-         test_no_late_roll_after_a_private_renewal, test_payment_details)
+         test_no_late_roll_after_a_private_renewal, test_payment_details,
+         test_people_read_the_names_of_classes)

@@ -10,11 +10,30 @@
 #include <stdio.h>
 #include <string.h>
 
-#define LIST_SIZE ((1 + CLASSES_MAX) * (CLASS_NAME_SIZE + 96))
+#define LIST_SIZE ((1 + CLASSES_MAX) * (CLASS_LABEL_SIZE + 96))
 
-static const char *name_of(const json_t *row)
+void day_fetch_labels(const struct session *session, json_t *day)
 {
-    return json_text(row, "class")[0] != '\0' ? json_text(row, "class") : "none";
+    if (session_options(session)->form == OUTPUT_TEXT)
+        (void)json_object_set_new(day, "labels",
+                                  session_look_up(session, "classes", NULL, NULL));
+}
+
+const char *day_class_label(const json_t *day, const char *code)
+{
+    const json_t *rows = json_object_get(json_object_get(day, "labels"), "rows");
+    const json_t *row;
+
+    for (size_t i = 0; (row = json_array_get(rows, i)) != NULL; i++)
+        if (strcmp(json_text(row, "name"), code) == 0 && json_text(row, "label")[0] != '\0')
+            return json_text(row, "label");
+    return code;
+}
+
+static const char *name_of(const json_t *day, const json_t *row)
+{
+    return json_text(row, "class")[0] != '\0' ? day_class_label(day, json_text(row, "class"))
+                                              : "none";
 }
 
 bool day_has_classes(const json_t *day)
@@ -41,13 +60,13 @@ enum exit_code day_print_classes(const struct options *options, const json_t *da
         return EXIT_OK;
     for (size_t i = 0; i < count; i++) {
         table_row_of(table, json_array_get(rows, i));
-        table_cell(table, "class", name_of(json_array_get(rows, i)));
+        table_cell(table, "class", name_of(day, json_array_get(rows, i)));
     }
     fputc('\n', stdout);
     return table_print(table);
 }
 
-static const char *list_of(const json_t *rows, char out[LIST_SIZE])
+static const char *list_of(const json_t *day, const json_t *rows, char out[LIST_SIZE])
 {
     out[0] = '\0';
     for (size_t i = 0; i < json_array_size(rows); i++) {
@@ -58,8 +77,9 @@ static const char *list_of(const json_t *rows, char out[LIST_SIZE])
             (void)snprintf(linked, sizeof linked,
                            ", %lld linked, %lld billed elsewhere or not at all",
                            json_count(row, "linked"), json_count(row, "billed_elsewhere"));
-        text_add(out, LIST_SIZE, "%s%s %lld (%lld expired%s)", i == 0 ? "" : ", ", name_of(row),
-                 json_count(row, "memberships"), json_count(row, "expired"), linked);
+        text_add(out, LIST_SIZE, "%s%s %lld (%lld expired%s)", i == 0 ? "" : ", ",
+                 name_of(day, row), json_count(row, "memberships"), json_count(row, "expired"),
+                 linked);
     }
     return out[0] != '\0' ? out : "no figures by class";
 }
@@ -74,8 +94,8 @@ void day_print_class_difference(const json_t *day, const json_t *chapter)
             "%s signed %s. From the changes that it had received, HQ counted %s. Closing "
             "with --without %s uses HQ's count instead%s.",
             json_text(chapter, "chapter"),
-            list_of(json_object_get(chapter, "classes"), lists[0]), list_of(at_hq, lists[1]),
-            json_text(chapter, "chapter"),
+            list_of(day, json_object_get(chapter, "classes"), lists[0]),
+            list_of(day, at_hq, lists[1]), json_text(chapter, "chapter"),
             strcmp(json_text(day, "for"), "election") == 0
                 ? ", and leaves its voters without proofs"
                 : "");

@@ -5,6 +5,10 @@
 
 #include "client/session/session.h"
 
+/* Add the typed names of the classes to a reply, if the output is for people. */
+void day_fetch_labels(const struct session *session, json_t *day);
+/* Return the name that was added for a class, or else its code. */
+const char *day_class_label(const json_t *day, const char *code);
 /* Check whether any counted member has a class. */
 bool day_has_classes(const json_t *day);
 /* Print a table of the key "classes", unless no member has a class. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_notes.c - Report changed rates, and expired memberships that were counted. */
 #include "client/commands/days/day_notes.h"
+#include "client/commands/days/day_classes.h"
 #include "client/commands/status/alarm.h"
 #include "client/days/election.h"
 #include "client/output/json.h"
@@ -39,7 +40,8 @@ const char *day_rates_text(const json_t *terms, char out[DAY_RATES_TEXT_SIZE])
     {
         if (member_kind_of(slice_of_text(name)) == KIND_NONE)
             text_add(out, DAY_RATES_TEXT_SIZE, ", %s per %s",
-                     money_format(json_integer_value(amount), currency, rate[0]), name);
+                     money_format(json_integer_value(amount), currency, rate[0]),
+                     day_class_label(terms, name));
     }
     if (json_flag(terms, "paid_up"))
         text_add(out, DAY_RATES_TEXT_SIZE, ", only for paid-up members");
@@ -56,7 +58,7 @@ static void note_list(const struct options *options, const char *before, const j
     for (size_t i = 0; i < json_array_size(list) && i < ORIGINS_MAX; i++) {
         const json_t *item = json_array_get(list, i);
 
-        text_add(note, sizeof note, "%s%.*s", i == 0 ? "" : ", ", CODE_SIZE,
+        text_add(note, sizeof note, "%s%.*s", i == 0 ? "" : ", ", CLASS_LABEL_SIZE,
                  json_is_string(item) ? json_string_value(item) : json_text(item, "chapter"));
     }
     text_add(note, sizeof note, "%s", after);
@@ -71,8 +73,9 @@ void day_note_former_rates(const struct options *options, const json_t *day)
     char note[DAY_RATES_TEXT_SIZE + NOTE_SIZE];
 
     for (size_t i = json_array_size(list); i > 0; i--) {
-        const json_t *former = json_array_get(list, i - 1);
+        json_auto_t *former = json_deep_copy(json_array_get(list, i - 1));
 
+        (void)json_object_set(former, "labels", json_object_get(day, "labels"));
         (void)snprintf(
             note, sizeof note, "HQ changed the rates on %.10s. Before that, there were %s.",
             json_text(former, "until"),
@@ -191,7 +194,12 @@ void day_print_payment(const json_t *day)
 
 void day_note_no_vote(const struct options *options, const json_t *day)
 {
-    note_list(options, "classes without a vote: ", json_object_get(day, "no_vote"), "");
+    json_auto_t *names = json_deep_copy(json_object_get(day, "no_vote"));
+    json_t *name;
+
+    for (size_t i = 0; (name = json_array_get(names, i)) != NULL && json_is_string(name); i++)
+        (void)json_string_set(name, day_class_label(day, json_string_value(name)));
+    note_list(options, "classes without a vote: ", names, "");
     if (json_flag(day, "paid_up"))
         print_note(options, "members whose end date is before the count date have no vote");
 }

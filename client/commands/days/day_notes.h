@@ -13,7 +13,7 @@
 #include "client/base/options.h"
 #include "proto/members/terms.h"
 
-#define DAY_RATES_TEXT_SIZE (128 + RATES_MAX * (MONEY_TEXT_SIZE + CLASS_NAME_SIZE + 8))
+#define DAY_RATES_TEXT_SIZE (128 + RATES_MAX * (MONEY_TEXT_SIZE + CLASS_LABEL_SIZE + 8))
 
 /* Format the "currency" and "rates" of an object, and return out. */
 const char *day_rates_text(const json_t *terms, char out[DAY_RATES_TEXT_SIZE]);

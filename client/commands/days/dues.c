@@ -2,6 +2,7 @@
 /* dues.c - Implement `dues`, which prints what the chapters owe for a closed count date. */
 #include "client/base/money.h"
 #include "client/commands/command.h"
+#include "client/commands/days/day_classes.h"
 #include "client/commands/days/day_notes.h"
 #include "client/commands/regions.h"
 #include "client/output/json.h"
@@ -98,7 +99,7 @@ static enum exit_code print_all(const struct options *options, const json_t *due
 }
 
 static enum exit_code print_items(const struct options *options, const json_t *items,
-                                  const char *currency)
+                                  const json_t *dues)
 {
     static const struct table_column columns[] = {
         { "KIND", "kind", NULL, 0, 0 },
@@ -109,6 +110,7 @@ static enum exit_code print_items(const struct options *options, const json_t *i
         { "IN", "currency", NULL, 0, 0 }
     };
     CLEANUP(table_free) struct table *table = table_new(options, columns, COUNT_OF(columns));
+    const char *currency = json_text(dues, "currency");
     char text[MONEY_TEXT_SIZE];
 
     for (size_t i = 0; i < json_array_size(items); i++) {
@@ -116,7 +118,7 @@ static enum exit_code print_items(const struct options *options, const json_t *i
 
         table_row_of(table, item);
         if (json_is_null(json_object_get(item, "kind")))
-            table_cell(table, "kind", json_text(item, "name"));
+            table_cell(table, "kind", day_class_label(dues, json_text(item, "name")));
         table_cell(table, "each", size_of(json_count(item, "rate"), currency, text));
         add_amount(table, item, currency);
     }
@@ -138,7 +140,7 @@ static enum exit_code print_statement(const struct options *options, const json_
                                                                    : "signed by the chapter");
         fputc('\n', stdout);
     }
-    return print_items(options, json_object_get(row, "items"), json_text(dues, "currency"));
+    return print_items(options, json_object_get(row, "items"), dues);
 }
 
 /* With more rates than the three kinds, the chapters' rows do not explain the total. */
@@ -149,7 +151,7 @@ static enum exit_code print_by_rate(const struct options *options, const json_t 
     if (json_array_size(items) <= KINDS)
         return EXIT_OK;
     fputc('\n', stdout);
-    return print_items(options, items, json_text(dues, "currency"));
+    return print_items(options, items, dues);
 }
 
 COMMAND(dues, "dues", "", "DATE [CHAPTER] [--by region]",
@@ -185,6 +187,7 @@ static enum exit_code run_dues(struct session *session, struct arguments argumen
         print_json(stdout, dues);
         return EXIT_OK;
     }
+    day_fetch_labels(session, dues);
     code = arguments.word_count == 2 ? print_statement(options, dues)
                                      : print_all(options, dues, by_region);
     if (code == EXIT_OK && arguments.word_count == 1 && options->form == OUTPUT_TEXT)
