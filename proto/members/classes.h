@@ -26,7 +26,7 @@ struct classes {
 /* A name has the form of a chapter's code, and is not "none", "chapter" or a kind. */
 bool class_name_is_valid(struct slice name);
 /* Derive a name from a typed text: "etudiant" from "Étudiant".  A text that gives no code is
- * shortened and gets a hash.  Members keep the result, so it must not change between versions. */
+ * shortened and gets a hash.  Members keep the result, so it must never change. */
 struct slice class_name_of(struct slice text, char out_name[CLASS_NAME_SIZE]);
 /* Return what people call a class. */
 const char *class_label(const struct member_class *entry);

@@ -232,6 +232,7 @@ def test_init_and_join_offer_the_key():
             shown = at_terminal(typed, *words, "--dir", node.dir, *f.place(node))
             check(bool(key_of(node.start())) == typed.endswith(b"y\n"), shown)
             if key_of(node):
+                check(code == "new" or "Then create" not in shown, shown)
                 restore(f, back_up(node, code + ".backup"), shown)
 
 

@@ -54,6 +54,15 @@ window.checkClick ??= (event) => {
 };
 addEventListener("click", window.checkClick, true);
 arguments[0].scrollIntoView({ block: "center" });"""
+# One step finds and sets the control, because a list is drawn again when its options arrive.
+CHOOSE = """const [selector, value] = arguments;
+const control = document.querySelector(selector);
+if (!control || (control.options && ![...control.options].some((x) => x.value === String(value)))) {
+    return false;
+}
+control.value = value;
+["input", "change"].forEach((name) => control.dispatchEvent(new Event(name, { bubbles: true })));
+return true;"""
 
 
 class Browser:
@@ -99,9 +108,8 @@ class Browser:
 
     def choose(self, selector, value):
         """Of a list or a calendar."""
-        self.driver.execute_script(
-            "arguments[0].value = arguments[1]; for (const name of ['input', 'change'])"
-            " arguments[0].dispatchEvent(new Event(name, { bubbles: true }))", self.sees(selector), value)
+        wait_until(lambda: self.driver.execute_script(CHOOSE, selector, value), 60,
+                   "choosing %s in %s" % (value, selector), 0.05)
 
     def type(self, selector, text):
         field = self.sees(selector)

@@ -24,7 +24,8 @@ BANNERS = """return [...document.querySelectorAll("#banner > *, main p, main div
 
 def texts(browser, selector):
     browser.sees(selector)
-    return [" ".join(x.text.split()) for x in browser.all(selector)]
+    return [" ".join(x.split()) for x in browser.driver.execute_script(
+        "return [...document.querySelectorAll(arguments[0])].map((x) => x.innerText)", selector)]
 
 
 def stored(node, field):
@@ -90,11 +91,13 @@ def look_at_the_table(browser):
     browser.open("members")
     browser.sees(".tasks", "1 applicant")
     browser.sees("td", "Belgium")
+    browser.sees("tbody th", "Flo New")
     equal(texts(browser, "thead th"),
           ["Name (by last name)", "Status", "Class", "Paid until", "E-mail", "Country"])
     equal(browser.driver.execute_script(BANNERS), 1)
     browser.resize(390, 844)
-    top = browser.sees("tbody tr").location["y"]
+    top = browser.driver.execute_script(
+        "return document.querySelector('tbody tr').getBoundingClientRect().top + scrollY")
     check(top <= 844 / 2, "the first member starts at %d" % top)
     browser.resize(1280)
 

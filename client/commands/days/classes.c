@@ -14,10 +14,9 @@ COMMAND(classes, "classes", "", "[set NAME=vote|no-vote...]",
         "A class, such as student, can have its own rate of dues, and may lack the right\n"
         "to vote. A member has at most one class, in the field member_class.\n"
         "\n"
-        "HQ can declare up to 16 classes. The web UI shows each name as you type it here.\n"
-        "Other commands and the API take the code in the column CLASS. To drop a class,\n"
-        "give it no value (NAME=). Its members keep the code, and count as having no\n"
-        "class.\n"
+        "HQ can declare up to 16 classes. Pages and statements show each name as you type\n"
+        "it. Other commands and the API take the code in the column CLASS. To drop a\n"
+        "class, give it no value (NAME=). Its members keep the code, but have no class.\n"
         "\n"
         "Example:\n"
         "  chapterctl classes set student=no-vote senior=vote\n");
