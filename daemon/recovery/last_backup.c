@@ -6,6 +6,7 @@
  *   record         =  [seconds, public signing key, edits, has chapters, backup key, place]
  *   "last_backup"  -> the first four elements of a record, as older versions store it */
 #include "daemon/recovery/last_backup.h"
+#include "daemon/days/roll_custody.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/full.h"
@@ -177,6 +178,12 @@ void last_backup_turn(struct node *node)
     struct slice stored;
 
     if (!last->unstored || full_effect(node) != NULL || (txn = turn_read(node)) == NULL)
+        return;
+    /* Nothing has been counted since the restore, so every roll came from the backup. */
+    const int32_t roll =
+        store_get_meta(txn, META_RESTORED, &stored) == OK ? roll_custody_unsaved(node) : 0;
+
+    if (roll != 0 && roll_custody_note_backup(node, roll) != OK)
         return;
     mp_writer_init(&writer, bytes, sizeof bytes);
     const struct slice any = write_records(&writer, &last->away, &last->any);

@@ -71,7 +71,7 @@ def test_a_lost_roll():
         restore(fr, after)
         recovers(fr)
         check(len(fr.json("roll", "export", ELECTION)) == 1, "the remedy brings the roll back")
-        check(not told(fr, "roll") and not told(fr, "is lost", "notices"), fr.status())
+        check(not told(fr, "roll") and not told(fr, "roll", "notices"), fr.status())
 
 
 def test_lost_income_and_offices():
