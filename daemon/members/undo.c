@@ -4,6 +4,7 @@
  * Undoing is idempotent.  Whatever an earlier run has already reverted is left alone. */
 #include "daemon/members/undo.h"
 #include "daemon/gate/gate.h"
+#include "daemon/gate/member_index.h"
 #include "daemon/gate/membership.h"
 #include "daemon/gate/merges.h"
 #include "daemon/gate/numbers.h"
@@ -11,6 +12,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/expiry.h"
+#include "daemon/records/fingerprint.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/mp_fields.h"
@@ -244,6 +246,30 @@ static enum status has_left_again(struct node *node, struct undo *undo,
     return status == NOT_FOUND ? OK : status;
 }
 
+/* Find a namesake who was added after the undo that removed this member, as their UUIDv7
+ * tells.  The gate recognizes a person only by their number or address. */
+static enum status find_added_again(struct node *node, const struct undo *undo,
+                                    const struct write_op *op)
+{
+    const struct fingerprint removed =
+        fingerprint_of(node, (struct slice[TIERS_ALL]){ op->fields });
+    struct member_search search;
+    uint8_t first[ID_SIZE];
+
+    uuid_make_v7(undo->undone.time_s * 1000, (uint8_t[ID_SIZE]){ 0 }, first);
+    member_index_search(node, BY_NAME, op->fields, &search);
+    while (member_index_next(&search)) {
+        const struct fingerprint present = fingerprint_of(node, search.values);
+        const uint8_t *id = search.member.id;
+
+        if (id[6] >> 4 == 7 && memcmp(id, first, ID_SIZE) >= 0 &&
+            memcmp(id, op->id, ID_SIZE) > 0 &&
+            fingerprint_compare(&removed, &present) == FINGERPRINT_NAMESAKE)
+            break;
+    }
+    return search.status;
+}
+
 static enum status put_removed(struct node *node, struct undo *undo,
                                const struct history_entry *change)
 {
@@ -267,7 +293,14 @@ static enum status put_removed(struct node *node, struct undo *undo,
         return status;
     op.fields = mp_writer_bytes(&writer);
     op.removed_seq = change->seq;
-    return apply(node, undo, op);
+    if (undo->undone.undoes == 0 || undo->undone.action != BULK_NONE ||
+        (status = find_added_again(node, undo, &op)) == NOT_FOUND)
+        return apply(node, undo, op);
+    if (status == OK)
+        tell(undo, change->id, change->before, "refused",
+             "a member with this name has been added since. If that is someone else, use "
+             "chapterctl members restore");
+    return status;
 }
 
 /* What the undo does with a field. */
