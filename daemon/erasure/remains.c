@@ -2,6 +2,7 @@
 /* remains.c - Find the offices, other chapters, nodes and copies that may still hold an erased
  * person. */
 #include "daemon/erasure/remains.h"
+#include "daemon/erasure/earlier.h"
 #include "daemon/erasure/files.h"
 #include "daemon/erasure/remains_chapters.h"
 #include "daemon/gate/trail.h"
@@ -455,6 +456,7 @@ enum status remains_each(struct node *node, const uint8_t id[ID_SIZE],
                                            remains_find_former_chapters,
                                            remains_find_merged_chapters,
                                            remains_find_linked,
+                                           earlier_find_remains,
                                            find_offices,
                                            find_income,
                                            find_web_link,

@@ -5,6 +5,8 @@ import json
 import os
 import shutil
 
+from erase_reach_test import remains, when_done
+from erase_test import files_hold
 from federation import MENDED, Federation, check, main, wait_until
 
 OK, FAILED, USAGE, UNREACHABLE, DIFFERENCES = range(5)
@@ -194,6 +196,72 @@ def test_erased_people_do_not_come_back():
             check(text not in data, text)
 
 
+def import_twice(f):
+    """Import a list, undo that and import it again.  Return the undo and both sets of ids."""
+    path = write(f, "list.csv", "external_id,name,email,city\n1,Ann Numbered,,Lyon\n"
+                 ",Bob Kept,bob@x.example,Metz\n,Rob Absorbed,rob@x.example,Nice\n,Cid,,Arles\n")
+    number = take(f.hq, path)
+    old = {name[:3]: member["id"] for name, member in people(f.hq).items()}
+    undone = undo(f.hq, number)["import"]
+    take(f.hq, path)
+    return undone, old, {name[:3]: member["id"] for name, member in people(f.hq).items()}
+
+
+def erase(node, member):
+    """Return the ids of the possible duplicates that the report lists."""
+    result = when_done(node, member)
+    left = [remain["id"] for remain in remains(result, "duplicate")]
+    check(result["clean"] == (not left), result)
+    return left
+
+
+def test_a_redo_after_a_second_import():
+    with Federation() as f:
+        undone, old, _ = import_twice(f)
+        result = undo(f.hq, undone, DIFFERENCES)
+        check(result["done"] == 0 and len(result["left"]) == 4, result)
+        f.hq.ctl("members", "restore", old["Cid"])
+
+        number = f.hq.ask("import.begin", file="namesakes.csv")["import"]
+        f.hq.ask("members.apply", ops=[{"op": "put", "fields": {"name": "Cid"}}] * 2,
+                 **{"import": number})
+        check(undo(f.hq, undo(f.hq, number)["import"])["done"] == 2, "known namesakes come back")
+
+
+def test_removed_copies_are_erased():
+    with Federation() as f:
+        _, _, new = import_twice(f)
+        f.hq.ctl("members", "merge", new["Bob"], new["Rob"])
+        check(erase(f.hq, new["Ann"]) == erase(f.hq, new["Bob"]) == [], "nothing is listed")
+        held = [word for word in (b"Numbered", b"bob@x", b"Absorbed") if files_hold(f.hq, word)]
+        check(not held, held)
+
+
+def test_doubtful_copies_are_reported():
+    with Federation() as f:
+        _, old, new = import_twice(f)
+        check(erase(f.hq, old["Bob"]) == [new["Bob"]] and "Bob Kept" in people(f.hq), "a member")
+        check(erase(f.hq, new["Cid"]) == [old["Cid"]], "a name alone proves nothing")
+        check(erase(f.hq, old["Cid"]) == erase(f.hq, new["Cid"]) == [], "the remedy works")
+        f.hq.ctl("members", "edit", new["Rob"], "email=other@x.example")
+        check(erase(f.hq, new["Rob"]) == [old["Rob"]], "only an older version matches")
+
+
+def test_other_people_are_not_erased():
+    with Federation() as f:
+        others = []
+        for fields in ({"name": "Daniela Roy", "email": "roy@x.example"},
+                       {"name": "Daniel Roy", "email": "other@x.example"},
+                       {"name": "Daniel Roy", "external_id": "2"},
+                       {"name": "Daniel Roth", "external_id": "1"}):
+            others.append(f.hq.add(**fields)["id"])
+            f.hq.ctl("members", "remove", others[-1])
+        member = f.hq.add(name="Daniel Roy", email="roy@x.example", external_id="1")["id"]
+        check(erase(f.hq, member) == [], "nobody else is listed")
+        removed = {member["id"] for member in f.hq.json("members", "list", "--removed")}
+        check(removed == set(others), (removed, others))
+
+
 def test_a_restored_copy_has_it():
     """Imports that the copy knows can be undone there; of later ones nothing is listed."""
     with Federation() as f:
@@ -294,4 +362,6 @@ if __name__ == "__main__":
          test_what_was_changed_since_stays, test_killed_between_and_in_the_midst,
          test_erased_people_do_not_come_back, test_a_restored_copy_has_it,
          test_a_removed_member_comes_back, test_many_new_members,
-         test_members_who_were_changed_twice)
+         test_members_who_were_changed_twice, test_a_redo_after_a_second_import,
+         test_removed_copies_are_erased, test_doubtful_copies_are_reported,
+         test_other_people_are_not_erased)

@@ -18,6 +18,7 @@ const texts = {
     later_chapter: _("The person moved to {chapter}, which may still have their data. Ask that chapter to erase them too."),
     linked: _("{chapter} has its own record of this person, which stays. If the person wants to be erased there too, tell {chapter}."),
     merged: _("This record was merged into another one, which still has the person's data. Erase that member too."),
+    duplicate: _("Another present or removed member has this person's name. Unless it is a namesake, erase that member too."),
     excluded: _("{chapter} is suspended or has left the federation, and may still have the data. Ask that chapter to delete it."),
     dissolved: _("The computers of merged or dissolved chapters may have an old copy of the details that all chapters could see."),
     cut_off: _("Headquarters and the other chapters still have the data. Tell headquarters about this erasure, and send them the address of this page."),
@@ -45,6 +46,9 @@ function describe(remain, nameOf) {
     const isComplete = (text) => text && [...text.matchAll(/\{(\w+)\}/g)].every(([, name]) => values[name]);
     const text = [texts[remain.kind], generalTexts[remain.kind]].find(isComplete);
 
+    if (remain.kind === "duplicate") {
+        return el("a", { href: `#/member/${remain.id}` }, text);
+    }
     return text ? fill(text, values) : el("span", { lang: "en" }, remain.text);
 }
 
