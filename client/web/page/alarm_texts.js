@@ -62,7 +62,7 @@ const reminders = {
     "erased-only-here": _("People whom you erased are erased only on this computer so far. Ask headquarters to erase them too."),
     "surplus": _("Some changes were left out of a recovery and have been set aside. Your administrator must keep or discard them."),
     "fields-lost": (count, day) => day
-        ? _("This computer went back to its state of {date}. Later changes to private details, such as phone numbers and notes, are lost. Delete erased people from your latest spreadsheet, and import it.")
+        ? _("This computer went back to its state of {date}. Any later changes to private details, such as phone numbers and notes, are lost. If there were any, delete erased people from your latest spreadsheet, and import it.")
         : _("This computer has lost the private details of its members, such as phone numbers and notes. Delete erased people from your latest spreadsheet, and import it."),
     "sharing-limited": _("The recovery may have lost some settings. Until your administrator confirms them, nobody lapses and new values are not shared."),
     "roll-lost": _("The voter roll of {date} is lost, but the count remains valid. Ask your administrator to restore a later backup, or tell the organizers of the election."),
