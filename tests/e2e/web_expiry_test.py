@@ -55,6 +55,7 @@ def set_the_year(browser: Browser, fr: Node) -> None:
     browser.sees("dialog", "end on December 31")
     browser.type("#field-grace_days", "14")
     browser.choose("#field-month", "11")
+    browser.type("#field-ends", "31")
     browser.press("Save", "dialog button.main")
     browser.sees("dialog .field-error", "does not have this day")
     browser.choose("#field-month", "12")

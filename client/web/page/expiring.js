@@ -19,12 +19,14 @@ async function askTerms({ date: when }, page) {
     const dues = day.currency && !page.isHq && await ask("dues.estimate", { date: when, chapter: page.chapter });
     const { amount, count } = dues?.rows?.[0]?.expiring ?? {};
 
-    return { paidUp: day.paid_up, cost: amount > 0 && fill(
-        n_("Dues at stake: {amount} for {count} member.", "Dues at stake: {amount} for {count} members.", count),
-        { amount: (await moneyOf(day.currency)).format(amount), count: number(count) }) };
+    return { paidUp: day.paid_up, count, amount: amount > 0 && (await moneyOf(day.currency)).format(amount) };
 }
 
-function sayCounted({ in_grace: inGrace, waiting }, { paidUp, cost }) {
+function sayCounted({ in_grace: inGrace, waiting }, { paidUp, count, amount }) {
+    const cost = amount && fill(
+        n_("Dues at stake: {amount} for {count} member.", "Dues at stake: {amount} for {count} members.", count),
+        { amount, count: number(count) });
+
     if (paidUp) {
         return [_("Only paid-up members count on that date. These members are left out unless they renew first."), cost];
     }

@@ -29,7 +29,7 @@ function editYear(year) {
     return openDialog({ title: _("Membership year"), confirm: _("Save"), content: [
         year.suggested_ends && el("p", {}, sayDay(_("Most of your memberships end on {day}."), year.suggested_ends)),
         field("month", _("Last month of the year"), { value: month, onchange: ({ target }) => {
-            target.form.elements.ends.value ||= Number(target.value) ? new Date(2001, target.value, 0).getDate() : "";
+            target.form.elements.ends.value = Number(target.value) ? new Date(2001, target.value, 0).getDate() : "";
         } },
               [...year.is_hq ? [] : [["hq", _("Same as headquarters")]], ["", _("No common end")], ...months]),
         field("ends", _("Last day"), { type: "number", min: 1, max: 31, value: day && Number(day) }),
