@@ -409,6 +409,8 @@ static enum status write_erasure_record(struct node *node, const uint8_t id[ID_S
 
     erased_record_id(RECORD_ERASURE, id, record);
     if (status != OK || (status = erase_put_state(node, record, &state)) != OK ||
+        (status = store_put_meta_uint(&node->turn->txn, erased_fact(record, FACT_SEQ, key),
+                                      node->batch->seq)) != OK ||
         (status = typed_records_wipe(node)) != OK)
         return status;
     return store_put_meta_uint(&node->turn->txn, erased_fact(record, FACT_EPOCH, key),

@@ -334,9 +334,16 @@ static bool outlasted_erasures(struct node *node, const struct write_op *op)
     struct change record;
     bool outlasted = false;
 
-    while (typed_records_next(&records, &record))
-        if (!(outlasted = record.seq < op->removed_seq))
+    while (typed_records_next(&records, &record)) {
+        char key[META_NAME_SIZE];
+        uint64_t first = 0; /* the end of a purge writes the record again */
+
+        if (store_get_meta_uint(&node->turn->txn, erased_fact(record.id, FACT_SEQ, key),
+                                &first) != OK)
+            return false;
+        if (!(outlasted = (first != 0 ? first : record.seq) < op->removed_seq))
             break;
+    }
     return outlasted || (op->present_s != 0 &&
                          erased_was_before(node, ERASED_EMAIL, mp_map_text(op->fields, "email"),
                                            op->present_s));

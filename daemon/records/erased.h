@@ -114,6 +114,7 @@ enum status erased_recall(struct node *node, const struct change *row) MUST_CHEC
 
 /* A fact is a number, stored under the id of the erasure record and one of these names. */
 #define FACT_EPOCH "epoch"     /* the epoch in which this node last acted on the record */
+#define FACT_SEQ "seq"         /* the change that first wrote the record */
 #define FACT_ARRIVED "arrived" /* 1: the history showed a transfer from another chapter */
 #define FACT_LEFT "left"       /* 1: the history ended with a transfer to another chapter */
 #define FACT_TERM "term"       /* the expiry date, if the retention rule came before it */

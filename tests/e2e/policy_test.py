@@ -3,7 +3,7 @@
 
 from api import Api, add, api_of, equal, new_token
 from applying import members, record
-from federation import Federation, check, main
+from federation import Federation, check, main, wait_until
 from gate_test import ANN, BOB, BY, CID, DEE, EVE, LATE, PAST, SOON, codes, imported, person
 from mirror_test import mirror, named, roster, text_of
 from transfers_test import answer, offer, sees
@@ -105,7 +105,14 @@ def test_a_removed_returner_comes_back():
         cid, dee = add(be, **person(CID)), add(be, **{**person(CID), "name": DEE})
         twin = add(be, **person(CID))
         be.ctl("members", "remove", twin)
+        lu.stop()
         be.ask("members.erase", id=cid)
+        be.ctl("members", "remove", dee, "--confirm")
+        after = {"be": be.feeds()["be"][1]}
+        lu.start()  # the end of the purge rewrites the erasure's record
+        wait_until(lambda: "erasure" in [x["type"] for x in be.ask("log", after=after)["changes"]],
+                   60, "the purge")
+        be.ctl("members", "restore", dee)
         check(be.ctl("members", "restore", twin, check=False)[0] != 0, "Cid is back")
         for member in (ann, bob, dee):
             be.ctl("members", "remove", member, "--confirm")
