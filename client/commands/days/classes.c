@@ -40,7 +40,8 @@ static enum exit_code run_classes(struct session *session, struct arguments argu
 {
     static const struct table_column columns[] = { { "CLASS", "name", NULL, 0, 0 },
                                                    { "VOTES", "votes", NULL, 0, 0 },
-                                                   { "NAME", "label", NULL, 0, 0 } };
+                                                   { "NAME", "label", NULL, COLUMN_IF_USED,
+                                                     0 } };
     const struct options *options = session_options(session);
     json_auto_t *result = NULL;
     const json_t *rows;

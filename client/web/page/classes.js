@@ -8,7 +8,7 @@ let latest = [];
 
 /* Resolve to [{name, label, votes}], sorted by name. */
 export async function fetchClasses() {
-    latest = (await ask("classes")).rows;
+    latest = (await ask("classes")).rows.map((row) => ({ label: row.name, ...row }));
     return latest;
 }
 

@@ -18,8 +18,11 @@ enum status control_classes(struct request *request, struct mp_writer *writer)
     mp_write_text(writer, "rows");
     mp_write_array(writer, classes.count);
     for (size_t i = 0; i < classes.count; i++) {
-        mp_write_map(writer, 3);
-        mp_write_key_text(writer, "label", class_label(&classes.list[i]));
+        const char *label = classes.list[i].label;
+
+        mp_write_map(writer, 2 + (label[0] != '\0'));
+        if (label[0] != '\0')
+            mp_write_key_text(writer, "label", label);
         mp_write_key_text(writer, "name", classes.list[i].name);
         mp_write_key_bool(writer, "votes", classes.list[i].votes);
     }
