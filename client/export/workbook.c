@@ -148,7 +148,7 @@ static enum status make_sheet(struct workbook *workbook, const char *name)
     (void)worksheet_ignore_errors(workbook->sheet, LXW_IGNORE_NUMBER_STORED_AS_TEXT,
                                   "A1:XFD1048576");
     /* Treat anything typed into an empty cell as text too. */
-    for (lxw_col_t i = 0; i < workbook->column_count; i++)
+    for (lxw_col_t i = 0; i < (lxw_col_t)workbook->column_count; i++)
         if (worksheet_set_column(workbook->sheet, i, i, COLUMN_WIDTH, workbook->text) !=
             LXW_NO_ERROR)
             return NO_MEMORY;
