@@ -125,6 +125,15 @@ def facts_at(node):
             if node.bin == BIN or not name.startswith("chapterd:")}
 
 
+def upgrade_with_links(node):
+    """R29.13: a chapter rewrites each linked member, who has no version until HQ has answered."""
+    before = {m["id"]: m["seq"] for m in members(node) if "hq_id" in m}
+    upgrade(node)
+    wait_until(lambda: all(m["seq"] > before[m["id"]] and "hq_version" in m
+                           for m in members(node) if m["id"] in before),
+               MENDED, node.code + " has HQ's values for its linked members")
+
+
 def bills_of(f, node):
     return (node.ctl("--csv", "dues", EARLIER)[1],
             bytes_of(certificate(f, node, EARLIER, "--detailed")))
@@ -143,7 +152,7 @@ def upgrade_in_order(*order):
             f.hq_has_all()
             leaver = named(fr, listed.pop()["name"])["id"]
             kept = [{fact for fact in facts_at(node) if fact[0] != leaver} for node in f.running()]
-            upgrade(f.nodes[code])
+            upgrade_with_links(f.nodes[code])
             mirror(fr, listed)
             f.agree(MENDED)
             f.hq_has_all()
