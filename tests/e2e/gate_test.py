@@ -260,6 +260,27 @@ def test_moved_and_merged_people_stay_out():
         equal(fr.add(**person(BOB))["cause"], "matches-erased")
 
 
+def test_a_merged_row_without_a_later_term_keeps_class_and_status():
+    with Federation() as f:
+        hq = f.hq
+        hq.ctl("classes", "set", "student=no-vote", "senior=vote")
+        keep, other = (add(hq, **person(name, n)) for n, name in enumerate((ANN, BOB)))
+        hq.ctl("members", "merge", keep, other)
+        for own, merged, expected in (
+                (("active", ""), ("active", ""), ["active", "senior"]),
+                (("active", SOON), ("active", SOON), ["active", "senior"]),
+                (("active", SOON), ("lapsed", SOON), ["active", "senior"]),
+                (("lapsed", SOON), ("active", SOON), ["active", "student"]),
+                (("active", SOON), ("active", LATE), ["active", "student"]),
+                (("suspended", LATE), ("active", LATE), ["suspended", "senior"])):
+            rows = [person(ANN, 0, member_class="senior", status=own[0], expires=own[1]),
+                    person(BOB, 1, member_class="student", status=merged[0], expires=merged[1])]
+            for ordered in (rows, rows[::-1]):
+                equal(imported(hq, ordered, "--mode", "mirror")["rejected"], 0)
+                member = hq.json("members", "show", keep)
+                equal((ordered, [member["status"], member["member_class"]]), (ordered, expected))
+
+
 def test_a_merged_row_keeps_its_member_from_lapsing():
     with Federation() as f:
         hq = f.hq
@@ -307,6 +328,7 @@ def test_the_retention_rule_is_not_undone_by_a_list():
 if __name__ == "__main__":
     main(test_an_undo_or_a_review_adds_nobody_twice,
          test_a_merged_row_keeps_its_member_from_lapsing,
+         test_a_merged_row_without_a_later_term_keeps_class_and_status,
          test_a_number_has_one_member, test_a_household_shares_a_number,
          test_writes_between_a_plan_and_its_changes, test_imports_take_turns, test_older_facts,
          test_the_retention_rule_is_not_undone_by_a_list, test_moved_and_merged_people_stay_out)

@@ -477,7 +477,8 @@ static enum status merge_consent(struct repeats *repeats, const struct group *gr
     return OK;
 }
 
-/* Load the winner.  The row of a merged record only adds its term to the kept member's row. */
+/* Load the winner.  The row of a merged record only adds its term to the kept member's row, and
+ * only if that term is later or renews the membership. */
 static enum status load_winner(struct repeats *repeats, const struct group *group,
                                const struct search *winner)
 {
@@ -494,6 +495,10 @@ static enum status load_winner(struct repeats *repeats, const struct group *grou
     if ((status = row_store_get(&repeats->rows, own.latest.offset, &repeats->one)) == OK)
         status = row_store_get(&repeats->rows, winner->latest.offset, &repeats->other);
     repeats->one.row.line = winner->latest.line;
+    if (!(own.latest.yields && (winner->latest.has & CURRENT)) &&
+        recency_compare(&winner->latest.recency[own.reading], &own.latest.recency[own.reading],
+                        own.keys) <= 0)
+        return status;
     for (size_t i = 0; i < COUNT_OF(term) && status == OK; i++)
         row_store_set(&repeats->one, term[i], columns_cell(&repeats->other.row, term[i]));
     return status;
