@@ -59,7 +59,7 @@
     X("members.merge", "id member", true)                                                      \
     X("members.merge_preview", "id member", false)                                             \
     X("members.remove", "ids confirm bulk dry_run", true)                                      \
-    X("members.renew", "ids date years confirm amount paid bulk dry_run", true)                \
+    X("members.renew", "ids date years confirm amount paid bulk dry_run renews_here", true)    \
     X("members.restore", "id", true)                                                           \
     X("members.similar", "id fields", false)                                                   \
     X("members.tag", "ids name bulk", true)                                                    \

@@ -60,7 +60,7 @@
     X("members.status_rule", control_members_status_rule, 0, 0, READS)                         \
     X("members.renew", control_members_renew,                                                  \
       TAKES(amount) | TAKES(bulk) | TAKES(confirm) | TAKES(date) | TAKES(dry_run) |            \
-          TAKES(ids) | TAKES(paid) | TAKES(years),                                             \
+          TAKES(ids) | TAKES(paid) | TAKES(renews_here) | TAKES(years),                        \
       TAKES(ids), WRITES)                                                                      \
     X("members.tag", control_members_tag, TAKES(bulk) | TAKES(ids) | TAKES(name),              \
       TAKES(ids) | TAKES(name), WRITES)                                                        \

@@ -219,6 +219,7 @@ def test_a_later_end_date_at_the_chapter():
         equal(column(f.signed(DAY), "classes")["fr"][0]["expired"], 0)  # as the rows show it
         hq.ctl("days", "close", DAY)
         equal(hq.json("dues", DAY)["total"], 1000)
+        has(hq.ctl("dues", DAY)[1], "fr: the dues leave out 1 membership")
 
 
 def test_no_dues_are_in_doubt_without_a_home():

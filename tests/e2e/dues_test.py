@@ -203,8 +203,8 @@ def test_expired_members_are_reported():
         lu.stop()
         f.pass_to(JULY)
         f.signed(JULY, missing=["lu"])
-        notes = ["fr: the count includes 20 memberships that had expired",
-                 "lu: the count includes 2 memberships that had expired"]
+        notes = ["fr: the dues include 20 memberships that had expired",
+                 "lu: the dues include 2 memberships that had expired"]
         table = ["lu 3 30.00 count missing, expired: 2", "fr 20 200.00 expired: 20"]
         has(hq.ctl("days", "close", JULY, "--without", "lu")[1], *table)
         f.agree()
@@ -220,7 +220,7 @@ def test_expired_members_are_reported():
             equal([row["lapses_waiting"] for row in node.json("dues", JULY)["rows"]], [20, 2])
             equal(node.json("days", "show", JULY)["lapses_waiting"], 22)
             equal(node.json("roll", "quorum", JULY, "50")["lapses_waiting"], 22)
-        has(fr.ctl("roll", "export", JULY)[2], notes[0])
+        has(fr.ctl("roll", "export", JULY)[2], "fr: the count includes 20 memberships that had")
 
 
 def test_an_unknown_number_of_expired_members_is_not_zero():

@@ -311,7 +311,7 @@ def test_classes_and_payment():
             browser.sees(".statement .facts", "September 30, 2031")
             browser.sees(".statement .payment", "<b>Bank</b>\nXX00 1234")
             browser.sees(".statement .payment", "DUES-20310628-FR")
-            browser.sees(".statement .day-notes", "They are left out of any dues")
+            browser.sees(".statement .day-notes", "the dues leave out")
             browser.fits("statement-classes")
             f.agree()
             browser.open("day/%s/certificate" % VOTE)

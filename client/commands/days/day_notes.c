@@ -92,18 +92,20 @@ void day_note_expired(const struct options *options, const json_t *day, const js
     for (size_t i = 0; i < json_array_size(chapters); i++) {
         const json_t *chapter = json_array_get(chapters, i);
         const char *counted_by = json_text(chapter, "counted_by");
+        const bool left_out = json_count(chapter, "not_billed") != 0;
+        const char *key = left_out ? "not_billed" : "lapses_waiting";
+        /* A bill has HQ's share in place of the tally's linked members, so its number differs. */
+        const bool is_bill = json_object_get(chapter, "amount") != NULL;
 
-        const char *key =
-            json_count(chapter, "not_billed") != 0 ? "not_billed" : "lapses_waiting";
-        const bool left_out =
-            json_count(chapter, "not_billed") != 0 || election_omits_expired(day, chapter);
-
-        if (json_count(chapter, key) == 0 || counted_by[0] == '\0')
+        if (json_count(chapter, key) == 0 || counted_by[0] == '\0' ||
+            election_omits_expired(day, chapter))
             continue;
         (void)snprintf(
             note, sizeof note, "%s: %s %lld %s that had expired before the count date%s",
             json_text(chapter, "chapter"),
-            left_out ? "dues and votes leave out" : "the count includes",
+            left_out  ? "the dues leave out"
+            : is_bill ? "the dues include"
+                      : "the count includes",
             json_count(chapter, key), json_plural(chapter, key, "membership", "memberships"),
             strcmp(counted_by, "hq") == 0
                 ? ", according to the last changes that HQ had received"

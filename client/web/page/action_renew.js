@@ -28,7 +28,7 @@ function localToday() {
     return new Date(now - now.getTimezoneOffset() * 60000).toISOString().slice(0, 10);
 }
 
-const renewsAtHq = ({ warnings = [] }) => warnings.some(({ code }) => code === "renews-at-hq" || code === "hq-decides");
+const renewsAtHq = ({ warnings = [] }) => warnings.some(({ code }) => code === "renews-at-hq");
 
 const drawAtHq = (members, linked) => drawGroup(counted(
     n_("{count} member renews at headquarters, and is active only while the membership there is.",
@@ -72,7 +72,7 @@ function previewer(ids, place) {
 
         place.replaceChildren();
         for (const slice of terms === null ? [] : slices(ids, IDS_PER_PREVIEW)) {
-            await ask("members.renew", { ...terms, ids: slice, dry_run: true })
+            await ask("members.renew", { ...terms, ids: slice, renews_here: true, dry_run: true })
                 .then((answer) => results.push(...answer.results), (error) => { failure = error; });
             if (failure !== null || ticket !== asked || !place.isConnected) {
                 break;
@@ -125,7 +125,7 @@ function drawPayment(count) {
 async function send(ids, terms, progress) {
     const results = [];
     const run = await runBulk({ kind: "renew", ids, progress }, async (slice, bulk) =>
-        results.push(...(await ask("members.renew", { ...terms, ids: slice, bulk })).results));
+        results.push(...(await ask("members.renew", { ...terms, ids: slice, renews_here: true, bulk })).results));
 
     return { run, results, terms };
 }

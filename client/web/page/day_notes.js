@@ -20,23 +20,22 @@ export const note = (text, values = {}) => el("span", {}, fill(text, values));
 export const noteChapters = (text, codes, nameOf) =>
     codes?.length > 0 && note(text, { names: codes.map(nameOf).join(", ") });
 
-function noteExpired(day, row, nameOf) {
+function noteExpired(row, nameOf) {
     const count = row.not_billed || row.lapses_waiting;
-    const text = row.not_billed > 0 || (day.paid_up && row.classes)
-        ? n_("{name}: {count} membership had expired before the count date. It is left out of any dues or vote on that date.",
-             "{name}: {count} memberships had expired before the count date. They are left out of any dues or vote on that date.",
-             count)
-        : n_("{name}: the count includes {count} membership that had expired before the count date.",
-             "{name}: the count includes {count} memberships that had expired before the count date.", count);
+    const text = row.not_billed > 0
+        ? n_("{name}: the dues leave out {count} membership that had expired before the count date.",
+             "{name}: the dues leave out {count} memberships that had expired before the count date.", count)
+        : n_("{name}: the dues include {count} membership that had expired before the count date.",
+             "{name}: the dues include {count} memberships that had expired before the count date.", count);
 
     return row.counted_by && row.counted_by !== "today" && count > 0 &&
         el("span", {}, fill(text, { name: nameOf(row.chapter), count: number(count) }),
            row.counted_by === "hq" && [" ", _("This is based on the last changes that headquarters received.")]);
 }
 
-/* day is a count date or its dues, and rows have the figures of its chapters. */
+/* day is a count date or its dues, and rows have the dues of its chapters. */
 export const notesOfExpired = (day, rows, nameOf) => [
-    ...rows.map((row) => noteExpired(day, row, nameOf)),
+    ...rows.map((row) => noteExpired(row, nameOf)),
     noteChapters(_("{names}: it is not known whether the count includes expired memberships."),
                  day.lapses_unknown, nameOf)];
 

@@ -50,7 +50,7 @@ const texts = new Map(Object.entries({
     "too-old": _("This was too long ago and can no longer be undone."),
 
     /* An application to a chapter */
-    "renews-at-hq": _("Your settings say that members who joined at headquarters renew there."),
+    "renews-at-hq": _("Members who joined at headquarters renew there. If your chapter collects its own fee, say so in Settings."),
     "linked-member": _("This is not possible for a member who joined at headquarters. Ask headquarters to change their record."),
     "too-many-chapters applies_to": _("Choose at most {limit} chapters."),
     "unknown-chapter": _("There is no chapter with the code {chapter}."),

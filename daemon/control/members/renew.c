@@ -30,6 +30,7 @@ struct renewal {
     uint8_t id[ID_SIZE];
     bool found;
     bool repeated;
+    bool left_to_hq; /* "renews_here" leaves the member out */
     bool ends_at_hq; /* so the member is no life member, even without a term here */
     enum member_status status;
     int32_t expires; /* before the renewal */
@@ -127,8 +128,10 @@ static enum status read_ids(struct request *request, struct renewals *renewals)
 
 /* --- the members as they are -------------------------------------------------------------- */
 
-static enum status look_up(struct node *node, struct store_txn *txn, struct renewal *renewal)
+static enum status look_up(struct request *request, struct store_txn *txn,
+                           struct renewal *renewal)
 {
+    struct node *node = request->node;
     const struct node_feed *own = feeds_own(node);
     struct record_view view;
     struct store_row row;
@@ -144,6 +147,8 @@ static enum status look_up(struct node *node, struct store_txn *txn, struct rene
     if ((status = record_view_init(&view, node, own, txn, &change, true)) != OK)
         return status;
     renewal->found = true;
+    renewal->left_to_hq = ARGUMENT(request, renews_here)->flag &&
+                          record_view_link_note(&view) == LINK_NOTE_RENEWS_AT_HQ;
     renewal->ends_at_hq = record_view_text(&view, LAYER_HQ "expires", &text);
     if (record_view_text(&view, "status", &text))
         renewal->status = member_status_of(text);
@@ -204,7 +209,7 @@ static enum status look_up_all(struct request *request, struct renewals *renewal
     if (status != OK)
         return status;
     for (size_t i = 0; i < renewals->count && status == OK; i++)
-        status = look_up(request->node, txn, &renewals->list[i]);
+        status = look_up(request, txn, &renewals->list[i]);
     renewals->txn = txn;
     const uint64_t since_s = today_stamp_s(request->node) - REPEAT_SECONDS;
     const bool may_repeat = renewals->years != 0 && !ARGUMENT(request, confirm)->flag;
@@ -227,6 +232,10 @@ static struct refusal refusal_of(const struct renewal *renewal, int32_t until,
     if (!renewal->found) {
         (void)snprintf(out_error, CONTROL_TEXT_SIZE, "this chapter has no member with that id");
         return REFUSAL("no-member");
+    }
+    if (renewal->left_to_hq) {
+        (void)snprintf(out_error, CONTROL_TEXT_SIZE, "this member renews at headquarters");
+        return REFUSAL("renews-at-hq");
     }
     if (membership_is_endless(renewal->status, renewal->expires) && !renewal->ends_at_hq) {
         (void)snprintf(out_error, CONTROL_TEXT_SIZE,
