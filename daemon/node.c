@@ -131,21 +131,6 @@ static void plan_if_due(struct node *node)
 
 /* --- opening ------------------------------------------------------------------------------ */
 
-static enum status read_meta_text(struct store_txn *txn, const char *name, char *out,
-                                  size_t size)
-{
-    struct slice value;
-    enum status status = store_get_meta(txn, name, &value);
-
-    if (status == NOT_FOUND) {
-        out[0] = '\0';
-        return OK;
-    }
-    if (status != OK)
-        return status;
-    return slice_copy_text(value, out, size) ? OK : STORE_DAMAGED;
-}
-
 static enum status load_identity_of_federation(struct node *node)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
@@ -163,12 +148,13 @@ static enum status load_identity_of_federation(struct node *node)
     if (genesis_read(value, &node->self->genesis) != OK)
         return STORE_DAMAGED;
     genesis_federation(value, node->self->federation);
-    if ((status = read_meta_text(&txn, META_CODE, node->self->code, CODE_SIZE)) != OK ||
-        (status = read_meta_text(&txn, META_LISTEN, node->self->listen, ADDRESS_SIZE)) != OK ||
-        (status = read_meta_text(&txn, META_ADVERTISE, node->self->advertise, ADDRESS_SIZE)) !=
+    if ((status = store_get_meta_text(&txn, META_CODE, node->self->code, CODE_SIZE)) != OK ||
+        (status = store_get_meta_text(&txn, META_LISTEN, node->self->listen, ADDRESS_SIZE)) !=
             OK ||
-        (status =
-             read_meta_text(&txn, META_HQ_ADDRESS, node->self->hq_address, ADDRESS_SIZE)) != OK)
+        (status = store_get_meta_text(&txn, META_ADVERTISE, node->self->advertise,
+                                      ADDRESS_SIZE)) != OK ||
+        (status = store_get_meta_text(&txn, META_HQ_ADDRESS, node->self->hq_address,
+                                      ADDRESS_SIZE)) != OK)
         return status;
     if (node->self->code[0] == '\0')
         return NOT_FOUND;

@@ -204,6 +204,8 @@ bool code_valid(struct slice code); /* [a-z][a-z0-9-]{0,14} */
 #define UUID_TEXT_SIZE 37
 void uuid_format(const uint8_t id[ID_SIZE], char out_text[UUID_TEXT_SIZE]);
 bool uuid_parse(struct slice text, uint8_t out_id[ID_SIZE]);
+/* Order ids, or items that begin with one, for qsort() and bsearch(). */
+int uuid_compare(const void *a, const void *b);
 /* Set the version and variant bits of a UUIDv8 (RFC 9562). */
 void uuid_mark_v8(uint8_t id[ID_SIZE]);
 /* Make a UUIDv7 (RFC 9562) from the wall clock in milliseconds and 10 random bytes. */

@@ -58,6 +58,11 @@ static int hex_digit(uint8_t byte)
     return one_more[byte] - 1;
 }
 
+int uuid_compare(const void *a, const void *b)
+{
+    return memcmp(a, b, ID_SIZE);
+}
+
 bool uuid_parse(struct slice text, uint8_t out_id[ID_SIZE])
 {
     uint8_t id[ID_SIZE];

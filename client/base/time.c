@@ -2,9 +2,7 @@
 /* time.c - Parse and format UTC times and durations. */
 #include "client/base/time.h"
 
-#include <inttypes.h>
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -113,23 +111,7 @@ void time_format(int64_t time, char out_text[TIME_TEXT_SIZE])
 
 void time_format_span(int64_t seconds, char out_text[SPAN_TEXT_SIZE])
 {
-    static const struct {
-        int64_t below;
-        int64_t unit;
-        const char *name;
-    } spans[] = { { 120, 1, "s" }, { 7200, 60, "min" }, { 172800, 3600, "h" } };
-    int64_t unit = 86400;
-    const char *name = "d";
-
-    if (seconds < 0)
-        seconds = 0;
-    for (size_t i = 0; i < COUNT_OF(spans); i++)
-        if (seconds < spans[i].below) {
-            unit = spans[i].unit;
-            name = spans[i].name;
-            break;
-        }
-    (void)snprintf(out_text, SPAN_TEXT_SIZE, "%" PRId64 " %s", seconds / unit, name);
+    (void)words_span(seconds, "d", out_text);
 }
 
 void time_format_age(const char *rfc3339, char out_text[SPAN_TEXT_SIZE])

@@ -9,6 +9,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "proto/base/words.h"
+
 /* Read a clock that only moves forward, for timeouts and rates. */
 int64_t time_monotonic_ms(void);
 
@@ -21,7 +23,6 @@ bool time_parse(const char *text, int64_t now, int64_t *out_time);
 #define TIME_TEXT_SIZE 32
 /* Format a time as RFC 3339 in UTC, in whole seconds. */
 void time_format(int64_t time, char out_text[TIME_TEXT_SIZE]);
-#define SPAN_TEXT_SIZE 32
 /* Format a duration, such as "4 s", "12 min", "5 h" or "3 d". */
 void time_format_span(int64_t seconds, char out_text[SPAN_TEXT_SIZE]);
 /* Format how long ago an RFC 3339 time was.  The result is "" if the time is invalid. */

@@ -3,6 +3,7 @@
 #include "daemon/audit/items.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/array.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -25,17 +26,14 @@ void items_done(struct audit_list *list)
 
 static void append(struct audit *audit, struct audit_list *list, struct audit_item item)
 {
-    if (list->count == list->capacity) {
-        const size_t capacity = 2 * list->capacity + 8;
-        struct audit_item *items = realloc(list->items, capacity * sizeof *items);
+    struct audit_item *items =
+        array_grow(list->items, sizeof item, list->count, &list->capacity, 8);
 
-        if (items == NULL) {
-            audit->pass.failed = true;
-            return;
-        }
-        list->items = items;
-        list->capacity = capacity;
+    if (items == NULL) {
+        audit->pass.failed = true;
+        return;
     }
+    list->items = items;
     list->items[list->count++] = item;
 }
 

@@ -7,6 +7,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "proto/base/currency.h"
+#include "proto/base/mp_fields.h"
 #include "proto/base/words.h"
 
 #include <stdio.h>
@@ -54,19 +55,16 @@ static enum status unknown(struct request *request, struct slice name, const cha
 
 enum status form_known(struct request *request, const char *const *names, size_t count)
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
+    struct mp_fields field =
+        mp_fields_of_validated(ARGUMENT(request, fields)->text, SIZE_MAX, CONTROL_SIZE_MAX);
 
-    mp_reader_init_validated(&reader, ARGUMENT(request, fields)->text);
-    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
+    while (mp_fields_next(&field)) {
         size_t at = 0;
 
-        (void)mp_read_raw(&reader, CONTROL_SIZE_MAX);
-        while (at < count && !slice_is_text(name, names[at]))
+        while (at < count && !slice_is_text(field.name, names[at]))
             at++;
         if (at == count)
-            return unknown(request, name, names, count);
+            return unknown(request, field.name, names, count);
     }
     return OK;
 }

@@ -12,6 +12,7 @@
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/horizon_age.h"
+#include "daemon/records/retained.h"
 #include "daemon/recovery/retained_offers.h"
 #include "daemon/turn/backup.h"
 #include "daemon/turn/feeds.h"
@@ -232,38 +233,24 @@ static bool holds_snapshot(const struct node *node)
     return backup_runs(node);
 }
 
-/* Check whether the feed has a retained state from a closed epoch.  Such a state may contain
- * members who have since been removed. */
-static enum status is_retained(struct store_txn *txn, const char *origin, bool *out_retained)
-{
-    struct store_retained retained;
-    enum status status = store_next_retained(txn, NULL, &retained);
-
-    *out_retained = false;
-    while (status == OK) {
-        *out_retained |= strcmp(retained.origin, origin) == 0;
-        status = store_next_retained(txn, &retained, &retained);
-    }
-    return status == NOT_FOUND ? OK : status;
-}
-
 /* Get the new confirmation that a compaction would allow if it began now, or NOT_FOUND. */
 static enum status next_confirmation(const struct node *node, struct store_txn *txn,
                                      uint32_t feed, struct store_purged *out)
 {
     const uint64_t unpurged = feed == node->feeds->own ? erased_unpurged_seq(node) : UINT64_MAX;
     bool news = false;
-    bool retained = false;
+    size_t retained = 0;
     enum status status;
 
     if (feed == NO_PEER || unpurged <= 1 || !state_of_feed(node, node->feeds->list[feed], out))
         return NOT_FOUND;
     if (out->seq >= unpurged)
         out->seq = unpurged - 1;
-    if ((status = is_retained(txn, out->origin, &retained)) != OK ||
+    /* A state from a closed epoch may contain members who have since been removed. */
+    if ((status = retained_count(txn, out->origin, 0, &retained)) != OK ||
         (status = is_news(txn, out, &news)) != OK)
         return status;
-    return news && !retained ? OK : NOT_FOUND;
+    return news && retained == 0 ? OK : NOT_FOUND;
 }
 
 /* While erasures keep coming, the history is never clean.  Go ahead for the earlier ones. */

@@ -10,6 +10,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/array.h"
 #include "proto/members/transfer.h"
 
 #include <stdio.h>
@@ -30,22 +31,14 @@ void adoption_done(struct adoption *adoption)
     free(adoption->offers);
 }
 
-static int compare_ids(const void *a, const void *b)
-{
-    return memcmp(a, b, ID_SIZE);
-}
-
 static enum status add_offer(struct adoption *adoption, const struct transfer *transfer)
 {
-    if (adoption->offer_count == adoption->offer_capacity) {
-        const size_t capacity = 2 * adoption->offer_capacity + 64;
-        struct adoption_offer *offers = realloc(adoption->offers, capacity * sizeof *offers);
+    struct adoption_offer *offers = array_grow(
+        adoption->offers, sizeof *offers, adoption->offer_count, &adoption->offer_capacity, 64);
 
-        if (offers == NULL)
-            return NO_MEMORY;
-        adoption->offers = offers;
-        adoption->offer_capacity = capacity;
-    }
+    if (offers == NULL)
+        return NO_MEMORY;
+    adoption->offers = offers;
     memcpy(adoption->offers[adoption->offer_count].member, transfer->member, ID_SIZE);
     memcpy(adoption->offers[adoption->offer_count++].to, transfer->to, CODE_SIZE);
     return OK;
@@ -87,7 +80,7 @@ static enum status load(struct node *node, struct adoption *adoption)
     for (uint32_t i = 0; adoption->any_revoked && i < count && status == OK; i++)
         status = load_feed(node, adoption, i);
     if (adoption->offer_count != 0)
-        qsort(adoption->offers, adoption->offer_count, sizeof *adoption->offers, compare_ids);
+        qsort(adoption->offers, adoption->offer_count, sizeof *adoption->offers, uuid_compare);
     return status;
 }
 
@@ -157,7 +150,7 @@ static void check_offers(const struct adoption *adoption, const uint8_t id[ID_SI
     const struct adoption_offer *offer =
         adoption->offer_count == 0 ? NULL
                                    : bsearch(id, adoption->offers, adoption->offer_count,
-                                             sizeof *adoption->offers, compare_ids);
+                                             sizeof *adoption->offers, uuid_compare);
 
     if (offer != NULL)
         (void)snprintf(verdict->refusal, sizeof verdict->refusal,

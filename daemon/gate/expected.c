@@ -3,6 +3,7 @@
  * equals an empty one. */
 #include "daemon/gate/expected.h"
 #include "daemon/own/history.h"
+#include "proto/base/mp_fields.h"
 
 /* Read a value that is text, nil or missing.  Return false for any other type. */
 static bool read_text(struct slice raw, struct slice *out_text)
@@ -38,27 +39,18 @@ static bool field_holds(const struct write_scratch *scratch, struct slice name,
 bool expected_holds(const struct write_scratch *scratch, struct slice expected,
                     struct write_result *out_result)
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
-    size_t count;
+    struct mp_fields field = mp_fields_of(expected, SIZE_MAX, RECORD_SIZE_MAX);
 
     if (!scratch->exists || scratch->removed || scratch->type != RECORD_MEMBER)
         return fields_refuse(out_result, REFUSAL("no-member"), NOT_FOUND, SLICE_NONE,
                              "this chapter has no member with that id");
-    mp_reader_init(&reader, expected);
-    if ((count = mp_read_map(&reader, SIZE_MAX)) > RECORD_FIELDS_MAX)
+    if (field.left > RECORD_FIELDS_MAX)
         return fields_refuse(out_result, REFUSAL("too-many-fields"), TOO_LARGE, SLICE_NONE,
                              "\"expect\" has too many fields for one member");
-    for (size_t i = 0; i < count; i++) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
-
-        if (reader.status != OK)
-            break;
-        if (!field_holds(scratch, name, raw, out_result))
+    while (mp_fields_next(&field))
+        if (!field_holds(scratch, field.name, field.raw, out_result))
             return false;
-    }
-    return mp_reader_finish(&reader) == OK ||
+    return mp_reader_finish(&field.reader) == OK ||
            fields_fail(out_result, INVALID, SLICE_NONE,
                        "\"expect\" must be a map of text values");
 }

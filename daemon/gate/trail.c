@@ -90,11 +90,7 @@ enum status trail_give_up(struct node *node, const uint8_t member[ID_SIZE],
 
 static bool get_id(const struct change *record, const char *key, uint8_t out_id[ID_SIZE])
 {
-    struct mp_reader reader;
-
-    mp_reader_init(&reader, mp_map_get(record->value[TIER_FEDERATION], key));
-    mp_read_bin_exact(&reader, out_id, ID_SIZE);
-    return reader.status == OK;
+    return mp_map_get_bin(record->value[TIER_FEDERATION], key, out_id, ID_SIZE);
 }
 
 static bool read_other(const struct change *record, const uint8_t member[ID_SIZE],

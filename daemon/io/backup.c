@@ -30,16 +30,9 @@ static const uint8_t magic[MAGIC_SIZE] = "chapterd bak 2";
 static enum status read_file(void *context, uint64_t at, uint8_t *out, size_t size)
 {
     const struct backup *backup = context;
+    const int error = file_read_at(backup->fd, out, size, at);
 
-    for (size_t done = 0; done < size;) {
-        const ssize_t got = pread(backup->fd, out + done, size - done, (off_t)(at + done));
-
-        if (got > 0)
-            done += (size_t)got;
-        else if (got == 0 || errno != EINTR)
-            return got == 0 ? INVALID : status_of_errno(errno);
-    }
-    return OK;
+    return error == 0 ? OK : error == ENOENT ? INVALID : status_of_errno(error);
 }
 
 /* Check the hash at the end of `bytes`. */

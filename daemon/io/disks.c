@@ -14,7 +14,6 @@
 #include <sys/stat.h>
 #include <sys/statfs.h>
 #include <sys/sysmacros.h>
-#include <unistd.h>
 
 #define DISKS_MAX 64
 #define CIFS_TYPE 0xff534d42 /* older kernel headers lack these two */
@@ -25,13 +24,6 @@ struct disks {
     ino_t of[DISKS_MAX]; /* their directories in sysfs */
 };
 
-static bool has(const char *dir, const char *name)
-{
-    char path[PATH_MAX];
-
-    return file_path(path, dir, name) == OK && access(path, F_OK) == 0;
-}
-
 /* Return false if a part leads to no hardware, as a loop device, an overlay or FUSE does. */
 static bool add_disks(struct disks *disks, const char *dir)
 {
@@ -39,13 +31,13 @@ static bool add_disks(struct disks *disks, const char *dir)
     char path[PATH_MAX];
     struct stat disk;
 
-    if (has(dir, "partition"))
+    if (file_exists(dir, "partition"))
         return file_path(path, dir, "..") == OK && add_disks(disks, path);
-    if (has(dir, "device") && stat(dir, &disk) == 0 && disks->count < DISKS_MAX) {
+    if (file_exists(dir, "device") && stat(dir, &disk) == 0 && disks->count < DISKS_MAX) {
         disks->of[disks->count++] = disk.st_ino;
         return true;
     }
-    if (file_path(path, dir, has(dir, "slaves") ? "slaves/*" : "devices/*") != OK ||
+    if (file_path(path, dir, file_exists(dir, "slaves") ? "slaves/*" : "devices/*") != OK ||
         glob(path, 0, NULL, &parts) != 0)
         return false;
     for (size_t i = 0; i < parts.gl_pathc; i++)

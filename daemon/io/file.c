@@ -54,6 +54,13 @@ enum status status_of_errno(int error)
     }
 }
 
+bool file_exists(const char *dir, const char *name)
+{
+    char path[PATH_MAX];
+
+    return file_path(path, dir, name) == OK && access(path, F_OK) == 0;
+}
+
 void file_close(const int *fd)
 {
     if (*fd >= 0)
@@ -106,6 +113,32 @@ enum status file_path(char out[PATH_MAX], const char *dir, const char *name)
     const int length = snprintf(out, PATH_MAX, "%s/%s", dir, name);
 
     return length >= 0 && length < PATH_MAX ? OK : TOO_LARGE;
+}
+
+int file_read_at(int fd, uint8_t *bytes, size_t size, uint64_t at)
+{
+    for (size_t done = 0; done < size;) {
+        const ssize_t got = pread(fd, bytes + done, size - done, (off_t)(at + done));
+
+        if (got > 0)
+            done += (size_t)got;
+        else if (got == 0 || errno != EINTR)
+            return got == 0 ? ENOENT : errno;
+    }
+    return 0;
+}
+
+int file_write_at(int fd, const uint8_t *bytes, size_t size, uint64_t at)
+{
+    for (size_t done = 0; done < size;) {
+        const ssize_t written = pwrite(fd, bytes + done, size - done, (off_t)(at + done));
+
+        if (written > 0)
+            done += (size_t)written;
+        else if (written == 0 || errno != EINTR)
+            return written == 0 ? ENOSPC : errno;
+    }
+    return 0;
 }
 
 enum status file_write_all(int fd, struct slice data)

@@ -157,7 +157,9 @@ enum status store_delete_meta(struct store_txn *txn, const char *name) MUST_CHEC
 #define META_NAME_SIZE 80
 enum status store_next_meta(struct store_txn *txn, const char *prefix, const char *after,
                             char out_name[META_NAME_SIZE], struct slice *out_value) MUST_CHECK;
-/* An absent name reads as 0. */
+/* An absent name reads as "" or 0. */
+enum status store_get_meta_text(struct store_txn *txn, const char *name, char *out,
+                                size_t size) MUST_CHECK;
 enum status store_get_meta_uint(struct store_txn *txn, const char *name,
                                 uint64_t *out) MUST_CHECK;
 enum status store_put_meta_uint(struct store_txn *txn, const char *name,

@@ -37,11 +37,6 @@ static enum status collect(void *context, uint64_t number, uint64_t time_s, stru
     return OK;
 }
 
-static int compare_ids(const void *a, const void *b)
-{
-    return memcmp(a, b, ID_SIZE);
-}
-
 enum status later_removals_find(struct later_removals *removals, struct store_txn *txn,
                                 const uint8_t id[ID_SIZE], uint64_t *out_number)
 {
@@ -52,13 +47,13 @@ enum status later_removals_find(struct later_removals *removals, struct store_tx
         if (status != OK)
             return status;
         if (removals->count != 0)
-            qsort(removals->list, removals->count, sizeof *removals->list, compare_ids);
+            qsort(removals->list, removals->count, sizeof *removals->list, uuid_compare);
         removals->oldest = removals->after + 1;
     }
-    const struct later_removal *found =
-        removals->count == 0
-            ? NULL
-            : bsearch(id, removals->list, removals->count, sizeof *removals->list, compare_ids);
+    const struct later_removal *found = removals->count == 0
+                                            ? NULL
+                                            : bsearch(id, removals->list, removals->count,
+                                                      sizeof *removals->list, uuid_compare);
 
     if (found == NULL)
         return NOT_FOUND;

@@ -183,7 +183,6 @@ enum status retier_begin(struct node *node)
     if (node->batch != NULL && node->batch->open)
         tier_config->last =
             node->batch->seq; /* include what this turn wrote under the old settings */
-    tier_config->begun_at = 0;
     tier_config->changed = 0;
     tier_config->refused = 0;
     if (turn_write(node) == NULL)

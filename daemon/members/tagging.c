@@ -6,23 +6,22 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/mp_fields.h"
 
 #include <string.h>
 
 #define SEARCHED_MAX 20000 /* members examined for the spelling of the field */
 
 /* Read the next field that holds tags.  Return false if the map has no more. */
-static bool next_list(struct mp_reader *reader, size_t *left, struct slice *name,
-                      struct slice *out_list)
+static bool next_list(struct mp_fields *field, struct slice *out_list)
 {
-    while (*left > 0) {
-        --*left;
-        if (tags_is_field(mp_read_key(reader, name)) && mp_peek(reader) == MP_STR) {
-            *out_list = mp_read_str(reader, RECORD_SIZE_MAX);
+    struct slice text;
+
+    while (mp_fields_next_text(field, &text))
+        if (tags_is_field(field->name)) {
+            *out_list = text;
             return true;
         }
-        (void)mp_read_raw(reader, RECORD_SIZE_MAX);
-    }
     return false;
 }
 
@@ -30,18 +29,15 @@ static bool next_list(struct mp_reader *reader, size_t *left, struct slice *name
 static bool copy_spelling(struct store_txn *txn, const uint8_t id[ID_SIZE],
                           struct tagging *tagging)
 {
-    struct slice name = SLICE_NONE;
-    struct mp_reader reader;
     struct slice fields;
     struct slice list;
-    size_t left;
 
     if (store_get_private(txn, id, &fields) != OK)
         return false;
-    mp_reader_init(&reader, fields);
-    left = mp_read_map(&reader, RECORD_FIELDS_MAX);
-    return next_list(&reader, &left, &name, &list) &&
-           slice_copy_text(name, tagging->field, sizeof tagging->field);
+    struct mp_fields field = mp_fields_of(fields, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
+
+    return next_list(&field, &list) &&
+           slice_copy_text(field.name, tagging->field, sizeof tagging->field);
 }
 
 enum status tagging_choose_field(struct node *node, struct tagging *tagging)
@@ -72,25 +68,22 @@ static size_t write_edit(struct mp_writer *writer, const struct tagging *tagging
                          struct slice fields)
 {
     char text[RECORD_SIZE_MAX + IMPORT_FILE_SIZE + 2];
-    struct slice name = SLICE_NONE;
     struct slice target =
         slice_of_text(tagging->field[0] != '\0' ? tagging->field : TAGS_FIELD);
     struct slice list = SLICE_NONE;
     struct slice edited;
-    struct mp_reader reader;
     size_t count = 0;
     bool has = false;
+    struct mp_fields field = mp_fields_of_validated(fields, SIZE_MAX, RECORD_SIZE_MAX);
     const size_t map = mp_map_begin(writer);
 
-    mp_reader_init_validated(&reader, fields);
-    for (size_t left = mp_read_map(&reader, SIZE_MAX);
-         next_list(&reader, &left, &name, &list);) {
-        target = name;
+    while (next_list(&field, &list)) {
+        target = field.name;
         has |= tags_has(list, tagging->tag);
         if (tagging->add || !tags_has(list, tagging->tag))
             continue;
         edited = tags_remove(list, tagging->tag, text);
-        mp_write_str(writer, name);
+        mp_write_str(writer, field.name);
         if (edited.size == 0)
             mp_write_nil(writer);
         else

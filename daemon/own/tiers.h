@@ -34,8 +34,7 @@ struct tier_config {
     /* Progress of rewriting this node's records to follow the choices: */
     uint64_t reached_plus_one; /* last rewritten sequence number plus 1; 0 if idle */
     uint64_t last;             /* last sequence number to examine */
-    uint64_t begun_at;         /* sequence number at which this process took up the work */
-    uint64_t changed;          /* records changed since then */
+    uint64_t changed;          /* records that this process has changed */
     uint64_t refused;
 };
 

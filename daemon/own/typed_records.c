@@ -4,6 +4,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/horizon.h"
 #include "daemon/own/write.h"
+#include "daemon/records/rows.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
 
@@ -19,17 +20,10 @@ static enum status read_tier(struct node *node, uint32_t feed, enum tier tier,
 {
     const uint32_t generation = generation_of(node, feed, tier);
     struct store_row row;
-    enum status status;
+    const enum status status = rows_get(node, feed, tier, record->type, record->id, &row);
 
-    if (generation == 0)
-        return NOT_FOUND;
-    if (turn_read(node) == NULL)
-        return node->turn->error;
-    if ((status = store_get_row(&node->turn->txn, generation, record->id, &row)) != OK)
+    if (status != OK)
         return status;
-    if (row.type != record->type || !(row.tiers & (1u << tier)) ||
-        value_is_removal(row.value[tier]))
-        return NOT_FOUND;
     record->tiers |= 1u << tier;
     record->value[tier] = row.value[tier];
     if (tier == TIER_FEDERATION)

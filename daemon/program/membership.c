@@ -14,18 +14,6 @@
 #include <string.h>
 #include <unistd.h>
 
-static enum status get_text(struct store_txn *txn, const char *name, char *out, size_t size)
-{
-    struct slice value;
-    const enum status status = store_get_meta(txn, name, &value);
-
-    if (status == NOT_FOUND)
-        out[0] = '\0';
-    if (status != OK)
-        return status == NOT_FOUND ? OK : status;
-    return slice_copy_text(value, out, size) ? OK : STORE_DAMAGED;
-}
-
 static enum status get_membership(struct store_txn *txn, struct membership *membership)
 {
     uint64_t minimal = 0;
@@ -43,10 +31,13 @@ static enum status get_membership(struct store_txn *txn, struct membership *memb
     if (value.size != KEY_SIZE)
         return STORE_DAMAGED;
     memcpy(membership->hq_curve, value.data, KEY_SIZE);
-    if ((status = get_text(txn, META_CODE, membership->code, CODE_SIZE)) != OK ||
-        (status = get_text(txn, META_HQ_ADDRESS, membership->hq_address, ADDRESS_SIZE)) != OK ||
-        (status = get_text(txn, META_LISTEN, membership->listen, ADDRESS_SIZE)) != OK ||
-        (status = get_text(txn, META_ADVERTISE, membership->advertise, ADDRESS_SIZE)) != OK ||
+    if ((status = store_get_meta_text(txn, META_CODE, membership->code, CODE_SIZE)) != OK ||
+        (status = store_get_meta_text(txn, META_HQ_ADDRESS, membership->hq_address,
+                                      ADDRESS_SIZE)) != OK ||
+        (status = store_get_meta_text(txn, META_LISTEN, membership->listen, ADDRESS_SIZE)) !=
+            OK ||
+        (status = store_get_meta_text(txn, META_ADVERTISE, membership->advertise,
+                                      ADDRESS_SIZE)) != OK ||
         (status = store_get_meta_uint(txn, META_FLOOR_EPOCH, &membership->floor_epoch)) != OK ||
         (status = store_get_meta_uint(txn, META_TIERS_MINIMAL, &minimal)) != OK)
         return status;

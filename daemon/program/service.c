@@ -43,13 +43,6 @@ bool service_is_meant(const char *dir_given)
 
 /* --- as its user -------------------------------------------------------------------------- */
 
-static bool has(const char *dir, const char *name)
-{
-    char path[PATH_MAX];
-
-    return file_path(path, dir, name) == OK && access(path, F_OK) == 0;
-}
-
 /* Create the directory for the service's user.  A node that another user owns is left alone,
  * because that may be deliberate. */
 static bool make_directory(const char *dir, const struct passwd *user)
@@ -64,7 +57,7 @@ static bool make_directory(const char *dir, const struct passwd *user)
     }
     if (found.st_uid == user->pw_uid)
         return true;
-    if (has(dir, "keys") || has(dir, "db")) {
+    if (file_exists(dir, "keys") || file_exists(dir, "db")) {
         command_error("%s holds a node that does not belong to the service's user, %s", dir,
                       user->pw_name);
         command_remedy("change its owner with chown -R %s: %s and run the command again",

@@ -2,6 +2,7 @@
 /* calendar.c - Read the count dates from HQ's feed into a sorted list. */
 #include "daemon/records/calendar.h"
 #include "daemon/io/store.h"
+#include "daemon/records/rows.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
@@ -151,21 +152,10 @@ const struct calendar *calendar_of(struct node *node)
 enum status calendar_get_row(struct node *node, enum record_type type, const char *origin,
                              const char *code, int32_t date, struct store_row *out)
 {
-    const uint32_t feed = feeds_find(node, origin);
-    const uint32_t generation =
-        feed == NO_PEER ? 0 : node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
     uint8_t id[ID_SIZE];
-    enum status status;
 
-    if (generation == 0 || turn_read(node) == NULL)
-        return NOT_FOUND;
     day_id_of(node->self->federation, type, origin, code, date, id);
-    if ((status = store_get_row(&node->turn->txn, generation, id, out)) != OK)
-        return status;
-    return out->type == type && (out->tiers & TIERS_FEDERATION) &&
-                   !value_is_removal(out->value[TIER_FEDERATION])
-               ? OK
-               : NOT_FOUND;
+    return rows_get(node, feeds_find(node, origin), TIER_FEDERATION, type, id, out);
 }
 
 bool calendar_is_withdrawn(struct node *node, int32_t date)

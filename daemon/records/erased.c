@@ -4,6 +4,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/records/list_source.h"
 #include "daemon/records/persons.h"
+#include "daemon/records/rows.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/pending_work.h"
@@ -58,24 +59,14 @@ void erased_record_id(enum record_type type, const uint8_t member[ID_SIZE],
 enum status erased_record(struct node *node, uint32_t feed, const uint8_t member[ID_SIZE],
                           struct slice *out_value)
 {
-    const uint32_t generation =
-        feed == NO_PEER ? 0 : node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
     uint8_t id[ID_SIZE];
     struct store_row row;
     enum status status;
 
-    if (generation == 0)
-        return NOT_FOUND;
-    if (turn_read(node) == NULL)
-        return node->turn->error;
     erased_record_id(RECORD_ERASURE, member, id);
-    if ((status = store_get_row(&node->turn->txn, generation, id, &row)) != OK)
-        return status;
-    if (row.type != RECORD_ERASURE || !(row.tiers & TIERS_FEDERATION) ||
-        value_is_removal(row.value[TIER_FEDERATION]))
-        return NOT_FOUND;
-    *out_value = row.value[TIER_FEDERATION];
-    return OK;
+    if ((status = rows_get(node, feed, TIER_FEDERATION, RECORD_ERASURE, id, &row)) == OK)
+        *out_value = row.value[TIER_FEDERATION];
+    return status;
 }
 
 bool erased_says_rule(struct slice value)

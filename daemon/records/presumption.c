@@ -11,11 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-static int compare_ids(const void *a, const void *b)
-{
-    return memcmp(a, b, ID_SIZE);
-}
-
 static enum status read_transfers(struct node *node, uint32_t generation,
                                   struct presumption *presumption)
 {
@@ -40,7 +35,7 @@ static enum status read_transfers(struct node *node, uint32_t generation,
             transfer.state == TRANSFER_RELEASED)
             memcpy(presumption->in_transit[presumption->count++], transfer.member, ID_SIZE);
     }
-    qsort(presumption->in_transit, presumption->count, ID_SIZE, compare_ids);
+    qsort(presumption->in_transit, presumption->count, ID_SIZE, uuid_compare);
     return OK;
 }
 
@@ -67,7 +62,7 @@ enum status presumption_apply(struct node *node, struct presumption *presumption
         (status = read_transfers(node, generation, presumption)) != OK)
         return status;
     if (has_departed(node, generation, row->id) ||
-        bsearch(row->id, presumption->in_transit, presumption->count, ID_SIZE, compare_ids) !=
+        bsearch(row->id, presumption->in_transit, presumption->count, ID_SIZE, uuid_compare) !=
             NULL)
         return store_put_private(&node->turn->txn, row->id, SLICE_NONE);
     return erased_presume(node, row);

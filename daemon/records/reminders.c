@@ -171,12 +171,7 @@ enum status reminders_receive(struct node *node, struct reminder reminder)
 
 void reminders_read_proof(struct slice value, uint8_t out_proof[SIGNATURE_SIZE])
 {
-    struct mp_reader reader;
-
-    mp_reader_init(&reader, mp_map_get(value, "proof"));
-    mp_read_bin_exact(&reader, out_proof, SIGNATURE_SIZE);
-    if (reader.status != OK)
-        memset(out_proof, 0, SIGNATURE_SIZE);
+    (void)mp_map_get_bin(value, "proof", out_proof, SIGNATURE_SIZE);
 }
 
 /* --- when a feed is replaced -------------------------------------------------------------- */

@@ -24,28 +24,24 @@ enum status retained_load(struct node *node, struct store_txn *txn)
     return status == NOT_FOUND ? OK : status;
 }
 
-/* Check whether the origin has no retained state yet, apart from any that wait for the
- * operator. */
-static enum status is_first_left(struct store_txn *txn, const char *origin, bool *out_first)
+enum status retained_count(struct store_txn *txn, const char *origin, unsigned except,
+                           size_t *out_count)
 {
     struct store_retained retained;
     enum status status = store_next_retained(txn, NULL, &retained);
 
-    *out_first = true;
-    while (status == OK) {
-        if (strcmp(retained.origin, origin) == 0 && !(retained.flags & RETAINED_MANUAL))
-            *out_first = false;
-        status = store_next_retained(txn, &retained, &retained);
-    }
+    for (*out_count = 0; status == OK; status = store_next_retained(txn, &retained, &retained))
+        *out_count += strcmp(retained.origin, origin) == 0 && !(retained.flags & except);
     return status == NOT_FOUND ? OK : status;
 }
 
 bool retained_has(struct node *node, const char *origin)
 {
-    bool none = true;
+    size_t count;
 
     return node->retained->any && turn_read(node) != NULL &&
-           is_first_left(&node->turn->txn, origin, &none) == OK && !none;
+           retained_count(&node->turn->txn, origin, RETAINED_MANUAL, &count) == OK &&
+           count != 0;
 }
 
 /* A copied directory has signed nothing since the copy, and peers have everything that it
@@ -89,20 +85,6 @@ static bool is_alone(const struct node_feed *feed, int tier)
             memcmp(marks[TIER_FEDERATION].hash, marks[TIER_HQ].hash, HASH_SIZE) != 0);
 }
 
-static enum status count_retained(struct store_txn *txn, const char *origin, size_t *out_count)
-{
-    struct store_retained retained;
-    size_t count = 0;
-    enum status status = store_next_retained(txn, NULL, &retained);
-
-    while (status == OK) {
-        count += strcmp(retained.origin, origin) == 0;
-        status = store_next_retained(txn, &retained, &retained);
-    }
-    *out_count = count;
-    return status == NOT_FOUND ? OK : status;
-}
-
 /* What to do with the state that a tier is about to leave. KEPT_ retains it, and GOES_ discards
  * it. */
 enum kept_rule {
@@ -125,7 +107,6 @@ static enum status kept_rule(struct node *node, const struct node_feed *feed, in
     const struct feed_mark *mark = &feed->replica.feed.tier[tier];
     const char *origin = feed->stored.origin;
     struct store_txn *txn = &node->turn->txn;
-    bool first = true;
     size_t count = 0;
     enum status status;
 
@@ -144,9 +125,9 @@ static enum status kept_rule(struct node *node, const struct node_feed *feed, in
         return OK;
     *out_rule = GOES_NOT_FIRST;
     if (feed->replica.own && !feed->replica.feed.replacing &&
-        ((status = is_first_left(txn, origin, &first)) != OK || !first))
+        ((status = retained_count(txn, origin, RETAINED_MANUAL, &count)) != OK || count != 0))
         return status;
-    status = count_retained(txn, origin, &count);
+    status = retained_count(txn, origin, 0, &count);
     *out_rule = count < KEPT_STATES_MAX ? KEPT_AS_NEW : GOES_TOO_MANY;
     return status;
 }

@@ -9,6 +9,7 @@
 #define CHAPTERD_RECORDS_RETAINED_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 #include "chapterd/limits.h"
@@ -61,6 +62,9 @@ bool retained_find(struct node *node, const char *origin, uint64_t epoch,
 /* Delete a retained state and discard its rows. */
 enum status retained_drop(struct node *node, const struct store_retained *retained) MUST_CHECK;
 
+/* Count the states of an origin, except those that have one of the flags in `except`. */
+enum status retained_count(struct store_txn *txn, const char *origin, unsigned except,
+                           size_t *out_count) MUST_CHECK;
 /* Check whether a state waits for this origin. */
 bool retained_has(struct node *node, const char *origin);
 /* Find the last record that a generation shares with a state.  Two histories that share a

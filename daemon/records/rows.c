@@ -2,6 +2,7 @@
 /* rows.c - Iterate over a generation's rows in copied batches, which writes cannot
  * invalidate. */
 #include "daemon/records/rows.h"
+#include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
@@ -90,4 +91,23 @@ void rows_close(struct rows **rows)
 {
     free(*rows);
     *rows = NULL;
+}
+
+enum status rows_get(struct node *node, uint32_t feed, enum tier tier, enum record_type type,
+                     const uint8_t id[ID_SIZE], struct store_row *out)
+{
+    const uint32_t generation =
+        feed == NO_PEER ? 0 : node->feeds->list[feed]->stored.tier[tier].generation;
+    enum status status;
+
+    if (generation == 0)
+        return NOT_FOUND;
+    if (turn_read(node) == NULL)
+        return node->turn->error;
+    if ((status = store_get_row(&node->turn->txn, generation, id, out)) != OK)
+        return status;
+    return out->type == type && (out->tiers & (1u << tier)) &&
+                   !value_is_removal(out->value[tier])
+               ? OK
+               : NOT_FOUND;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* rows.h - Iterate over stored rows while writing to the same transaction.
+/* rows.h - Read one stored row, or iterate over rows while writing to the same transaction.
  *
  * A write invalidates a store cursor and the values that it returned. This iterator copies the
  * rows in batches instead. The code for long fetches, recovery and changes of field visibility
@@ -11,8 +11,8 @@
 #include <stdint.h>
 
 #include "chapterd/status.h"
+#include "daemon/io/store.h"
 
-struct change;
 struct node;
 struct rows;
 
@@ -26,5 +26,10 @@ bool rows_next(struct rows *rows, struct change *out_change);
 void rows_rewind(struct rows *rows); /* to the generation's first row, ignoring `after` */
 enum status rows_status(const struct rows *rows);
 void rows_close(struct rows **rows);
+
+/* Read one row.  Return NOT_FOUND if this tier is missing or a tombstone, if the record has
+ * another type, or if `feed` is NO_PEER. */
+enum status rows_get(struct node *node, uint32_t feed, enum tier tier, enum record_type type,
+                     const uint8_t id[ID_SIZE], struct store_row *out) MUST_CHECK;
 
 #endif

@@ -160,6 +160,8 @@ struct slice mp_map_text(struct slice map, const char *key);
  * value has another type. */
 bool mp_map_get_text(struct slice map, const char *key, struct slice *out_text);
 bool mp_map_get_uint(struct slice map, const char *key, uint64_t *out_number);
+/* Copy a binary value of exactly this size.  Otherwise write zeros and return false. */
+bool mp_map_get_bin(struct slice map, const char *key, void *out, size_t size);
 
 struct mp_writer {
     uint8_t *data;

@@ -27,3 +27,17 @@ bool mp_fields_read(struct mp_fields *fields)
     fields->raw = mp_read_raw(&fields->reader, fields->raw_size_max);
     return fields->reader.status == OK;
 }
+
+bool mp_fields_next_text(struct mp_fields *fields, struct slice *out_text)
+{
+    while (fields->left > 0 && fields->reader.status == OK) {
+        fields->left--;
+        fields->name = mp_read_key(&fields->reader, &fields->name);
+        if (mp_peek(&fields->reader) == MP_STR) {
+            *out_text = mp_read_str(&fields->reader, fields->raw_size_max);
+            return fields->reader.status == OK;
+        }
+        (void)mp_read_raw(&fields->reader, fields->raw_size_max);
+    }
+    return false;
+}

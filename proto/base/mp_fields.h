@@ -25,6 +25,8 @@ struct mp_fields mp_fields_of(struct slice map, size_t count_max, size_t raw_siz
 /* Do the same for a map that was validated earlier, as mp_reader_init_validated() does. */
 struct mp_fields mp_fields_of_validated(struct slice map, size_t count_max,
                                         size_t raw_size_max);
+/* Go to the next field whose value is a text.  This does not set `raw`. */
+bool mp_fields_next_text(struct mp_fields *fields, struct slice *out_text);
 /* The general case of mp_fields_next(). */
 bool mp_fields_read(struct mp_fields *fields);
 

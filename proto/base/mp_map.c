@@ -58,3 +58,12 @@ bool mp_map_get_uint(struct slice map, const char *key, uint64_t *out_number)
     *out_number = number;
     return true;
 }
+
+bool mp_map_get_bin(struct slice map, const char *key, void *out, size_t size)
+{
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, mp_map_get(map, key));
+    mp_read_bin_exact(&reader, out, size);
+    return reader.status == OK;
+}

@@ -212,3 +212,16 @@ bool words_contain(const char *words, const char *word)
     }
     return false;
 }
+
+const char *words_span(int64_t seconds, const char *days, char out[SPAN_TEXT_SIZE])
+{
+    static const int64_t units[] = { 1, 60, 3600, 86400 };
+    const char *const names[] = { "s", "min", "h", days };
+    size_t i = 0;
+
+    while (i + 1 < COUNT_OF(units) && seconds >= 2 * units[i + 1])
+        i++;
+    (void)snprintf(out, SPAN_TEXT_SIZE, "%lld %s",
+                   seconds < 0 ? 0 : (long long)(seconds / units[i]), names[i]);
+    return out;
+}

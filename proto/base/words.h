@@ -31,6 +31,10 @@ static inline const char *words_plural(uint64_t count, const char *one, const ch
     return count == 1 ? one : many;
 }
 
+#define SPAN_TEXT_SIZE 32
+/* Format a duration, such as "4 s", "12 min" or "5 h".  `days` is the name of the last unit. */
+const char *words_span(int64_t seconds, const char *days, char out[SPAN_TEXT_SIZE]);
+
 /* The search for a "did you mean" suggestion.  words_suggest() starts it, and words_offer()
  * keeps the candidate that is closest to the unknown word.  The distance is the number of
  * letters that are omitted, added, replaced or swapped. */

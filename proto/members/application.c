@@ -102,15 +102,16 @@ bool application_takes_part(const struct slice values[TIERS_PUBLISHED])
            mp_map_get(values[TIER_FEDERATION], HQ_LINK_FIELD).size != 0;
 }
 
+bool application_sets_field(struct slice name)
+{
+    return slice_is_text(name, ANSWERS_FIELD) || slice_is_text(name, HOME_FIELD) ||
+           slice_is_text(name, HQ_ID_FIELD) || slice_is_text(name, HQ_LINK_FIELD) ||
+           slice_is_text(name, HQ_VERSION_FIELD);
+}
+
 bool application_has_field(struct slice name)
 {
-    static const char *const names[] = { APPLIES_TO_FIELD, ANSWERS_FIELD, HOME_FIELD,
-                                         HQ_ID_FIELD,      HQ_LINK_FIELD, HQ_VERSION_FIELD };
-
-    for (size_t i = 0; i < COUNT_OF(names); i++)
-        if (slice_is_text(name, names[i]))
-            return true;
-    return false;
+    return slice_is_text(name, APPLIES_TO_FIELD) || application_sets_field(name);
 }
 
 uint64_t application_number(struct slice text)

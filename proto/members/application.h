@@ -59,6 +59,8 @@ uint64_t application_number(struct slice text);
 bool application_takes_part(const struct slice values[TIERS_PUBLISHED]);
 /* Check whether the daemon chooses the tier of this field in such a record. */
 bool application_has_field(struct slice name);
+/* Check whether it is one that only the daemons set, and that people need not see. */
+bool application_sets_field(struct slice name);
 /* Return "hq_version" from a value of tier hq, or 0. */
 uint64_t application_version(struct slice value);
 

@@ -187,15 +187,6 @@ static bool get_code(struct slice map, const char *key, char out[CODE_SIZE])
            slice_copy_text(text, out, CODE_SIZE);
 }
 
-static bool get_bin(struct slice map, const char *key, uint8_t *out, size_t size)
-{
-    struct mp_reader reader;
-
-    mp_reader_init(&reader, mp_map_get(map, key));
-    mp_read_bin_exact(&reader, out, size);
-    return reader.status == OK;
-}
-
 static bool read_for(struct slice value, struct transfer *transfer)
 {
     return mp_map_get(value, "for").size == 0 ||
@@ -218,22 +209,23 @@ static bool read_old(struct slice value, struct transfer *transfer)
 {
     struct mp_reader reader;
 
-    if (!get_bin(value, "member", transfer->member, ID_SIZE) || !read_for(value, transfer))
+    if (!mp_map_get_bin(value, "member", transfer->member, ID_SIZE) ||
+        !read_for(value, transfer))
         return false;
     if (!has_box(transfer))
         return transfer->state == TRANSFER_WITHDRAWN || transfer->state == TRANSFER_REFUSED;
-    (void)get_bin(value, "salt", transfer->salt, TRANSFER_SALT_SIZE);
+    (void)mp_map_get_bin(value, "salt", transfer->salt, TRANSFER_SALT_SIZE);
     mp_reader_init(&reader, mp_map_get(value, "sealed"));
     transfer->sealed = mp_read_bin(&reader, TRANSFER_SEALED_MAX);
     return transfer->sealed.size > crypto_box_SEALBYTES && read_without(value, transfer) &&
-           get_bin(value, "key", transfer->key, KEY_SIZE) &&
+           mp_map_get_bin(value, "key", transfer->key, KEY_SIZE) &&
            mp_map_get_uint(value, "asked", &transfer->asked_ms);
 }
 
 static bool read_new(struct slice value, struct transfer *transfer)
 {
     transfer->apart = mp_map_get(value, "apart").size != 0;
-    transfer->merges = get_bin(value, "into", transfer->into, ID_SIZE);
+    transfer->merges = mp_map_get_bin(value, "into", transfer->into, ID_SIZE);
     return transfer->state >= TRANSFER_TAKEN &&
            mp_map_get_uint(value, "answers", &transfer->answers);
 }

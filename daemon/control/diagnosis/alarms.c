@@ -6,6 +6,7 @@
 #include "daemon/control/diagnosis/at_hq.h"
 #include "daemon/control/diagnosis/audit_report.h"
 #include "daemon/control/diagnosis/backups.h"
+#include "daemon/control/diagnosis/cause.h"
 #include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
@@ -421,22 +422,6 @@ static void about_links(const struct node *node, struct listing *alarms)
     }
 }
 
-static bool somebody_has_more(const struct node *node, uint32_t index)
-{
-    const struct feed_mark *mine =
-        &node->feeds->list[index]->replica.feed.tier[TIER_FEDERATION];
-
-    for (size_t i = 0; i < node->feeds->replica.peer_count; i++) {
-        const struct replica_claim *claim =
-            &node->feeds->peers[i]->claim[index][TIER_FEDERATION];
-
-        if (node->feeds->peers[i]->up &&
-            feed_compare(claim->epoch, claim->seq, mine->epoch, mine->seq) > 0)
-            return true;
-    }
-    return false;
-}
-
 static void about_databases(struct node *node, struct listing *alarms)
 {
     struct store_txn *txn = turn_read(node);
@@ -520,7 +505,7 @@ static void about_feed(const struct node *node, uint32_t index, struct listing *
                   "this node's copy of the data of %s is damaged", code);
     if (freshness_state(&feed->replica, &node->feeds->hq_beats, node->self->is_hq,
                         turn_now(node)) == STATE_BEHIND &&
-        (node->self->is_hq || links_any_up(node)) && !somebody_has_more(node, index) &&
+        (node->self->is_hq || links_any_up(node)) && cause_who_has_more(node, index) == NULL &&
         !fetch_progress_is_arriving(node, index))
         alarm_add(alarms, of_chapter(node, code, ALARM("chapter-ahead")),
                   in_sync_explain_command(code, remedy),

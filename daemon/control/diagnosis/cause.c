@@ -202,18 +202,16 @@ static int64_t silent_since(const struct subject *subject)
     return 0;
 }
 
-/* Find a connected peer that claims to have more of the feed than this node. */
-static const char *who_has_more(const struct subject *subject)
+const char *cause_who_has_more(const struct node *node, uint32_t index)
 {
-    const struct node *node = subject->node;
+    const struct feed_mark *mine = feeds_mark(node, index, TIER_FEDERATION);
 
     for (size_t i = 0; i < node->feeds->replica.peer_count; i++) {
         const struct replica_claim *claim =
-            &node->feeds->peers[i]->claim[subject->index][TIER_FEDERATION];
+            &node->feeds->peers[i]->claim[index][TIER_FEDERATION];
 
         if (node->feeds->peers[i]->up &&
-            feed_compare(claim->epoch, claim->seq, subject->mine->epoch, subject->mine->seq) >
-                0)
+            feed_compare(claim->epoch, claim->seq, mine->epoch, mine->seq) > 0)
             return node->feeds->peers[i]->code;
     }
     return NULL;
@@ -265,7 +263,7 @@ static bool by_fetch(const struct subject *subject, struct finding *out)
 static bool by_lag(const struct subject *subject, struct finding *out)
 {
     const struct replica_pull *pull = &subject->feed->replica.pull[TIER_FEDERATION];
-    const char *holder = who_has_more(subject);
+    const char *holder = cause_who_has_more(subject->node, subject->index);
 
     if (subject->state != STATE_BEHIND)
         return false;

@@ -18,5 +18,7 @@ struct node;
 enum status cause_find(struct node *node, uint32_t index, struct finding *out) MUST_CHECK;
 /* Return whether another node is neither connected nor heard from. */
 bool cause_is_silent(struct node *node, uint32_t index);
+/* Return the code of a connected peer that claims to have more of the feed, or NULL. */
+const char *cause_who_has_more(const struct node *node, uint32_t index);
 
 #endif

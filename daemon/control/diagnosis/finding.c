@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* finding.c - Build the description and the remedy of a diagnosis. */
 #include "daemon/control/diagnosis/finding.h"
+#include "proto/base/words.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -26,22 +27,7 @@ const char *finding_general_word(enum cause cause)
 
 const char *finding_span(int64_t ms, char out[SPAN_SIZE])
 {
-    static const struct {
-        int64_t below, unit;
-        const char *name;
-    } spans[] = { { 120, 1, "s" }, { 7200, 60, "min" }, { 172800, 3600, "h" } };
-    const int64_t seconds = ms > 0 ? ms / 1000 : 0;
-    int64_t unit = 86400;
-    const char *name = "days";
-
-    for (size_t i = 0; i < COUNT_OF(spans); i++)
-        if (seconds < spans[i].below) {
-            unit = spans[i].unit;
-            name = spans[i].name;
-            break;
-        }
-    (void)snprintf(out, SPAN_SIZE, "%lld %s", (long long)(seconds / unit), name);
-    return out;
+    return words_span(ms / 1000, "days", out);
 }
 
 /* Append a piece of text, or nothing if it does not fit.  This never splits a character. */

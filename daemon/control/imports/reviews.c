@@ -4,9 +4,8 @@
 #include "daemon/members/reviews.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/members/consequences.h"
-#include "daemon/control/members/members.h"
-#include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
+#include "daemon/control/search/lookup.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/gate/merges.h"
@@ -70,32 +69,21 @@ enum status control_review_add(struct request *request, struct mp_writer *writer
 /* --- listing ------------------------------------------------------------------------------ */
 
 /* Write the member's current record, or nil if the member has been removed. */
-static enum status write_member(struct node *node, struct store_txn *txn,
-                                const uint8_t id[ID_SIZE], struct mp_writer *writer)
+static enum status write_member(struct node *node, const uint8_t id[ID_SIZE],
+                                struct mp_writer *writer)
 {
-    const struct node_feed *own = feeds_own(node);
-    struct record_view view;
-    struct store_row row;
-    struct change change;
-    enum status status =
-        store_get_row(txn, own->stored.tier[TIER_FEDERATION].generation, id, &row);
+    struct found_member member;
+    const enum status status = lookup_by_id(node, node->feeds->own, id, &member);
 
-    if (status == NOT_FOUND ||
-        (status == OK &&
-         (!(row.tiers & TIERS_FEDERATION) || value_is_removal(row.value[TIER_FEDERATION])))) {
+    if (status == OK)
+        record_view_write_member(&member.view, writer);
+    else
         mp_write_nil(writer);
-        return OK;
-    }
-    if (status != OK)
-        return status;
-    members_row_as_change(&row, &change);
-    if ((status = record_view_init(&view, node, own, txn, &change, true)) == OK)
-        record_view_write_member(&view, writer);
-    return status;
+    return status == NOT_FOUND ? OK : status;
 }
 
-static enum status write_review(struct node *node, struct store_txn *txn,
-                                const struct review *review, struct mp_writer *writer)
+static enum status write_review(struct node *node, const struct review *review,
+                                struct mp_writer *writer)
 {
     enum status status = OK;
 
@@ -105,7 +93,7 @@ static enum status write_review(struct node *node, struct store_txn *txn,
     value_write_key_uint_if(writer, "import", review->import != 0, review->import);
     mp_write_text(writer, "member");
     if (review->has_member)
-        status = write_member(node, txn, review->member, writer);
+        status = write_member(node, review->member, writer);
     else
         mp_write_nil(writer);
     mp_write_text(writer, "reason");
@@ -140,7 +128,7 @@ enum status control_review_list(struct request *request, struct mp_writer *write
            (status = reviews_next(txn, after, &review)) == OK) {
         if ((review.has_member &&
              (status = merges_resolve(request->node, review.member)) != OK) ||
-            (status = write_review(request->node, txn, &review, &list)) != OK)
+            (status = write_review(request->node, &review, &list)) != OK)
             break;
         memcpy(last, review.id, ID_SIZE);
         after = last;

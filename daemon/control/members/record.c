@@ -7,6 +7,7 @@
 #include "daemon/own/history.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
+#include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
 #include "proto/members/link_rule.h"
 
@@ -129,24 +130,12 @@ static bool is_said_apart(struct slice name)
 
 static void gather_value(struct record_view *view, struct slice value, bool with_hidden)
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
-    size_t count;
+    struct mp_fields field = mp_fields_of(value, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
 
-    if (value.size == 0 || value_is_removal(value))
-        return;
-    mp_reader_init(&reader, value);
-    count = mp_read_map(&reader, RECORD_FIELDS_MAX);
-    for (size_t i = 0; i < count; i++) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
-
-        if (reader.status != OK)
-            return;
-        if (!is_said_apart(name) && (with_hidden || !layers_is_hidden(name)) &&
-            !has_field(view, name))
-            view->fields[view->field_count++] = (struct field_view){ name, raw };
-    }
+    while (mp_fields_next(&field))
+        if (!is_said_apart(field.name) && (with_hidden || !layers_is_hidden(field.name)) &&
+            !has_field(view, field.name))
+            view->fields[view->field_count++] = (struct field_view){ field.name, field.raw };
 }
 
 void record_view_gather(struct record_view *view)

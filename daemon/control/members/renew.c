@@ -5,8 +5,7 @@
 #include "daemon/control/history/history_index.h"
 #include "daemon/control/imports/bulk.h"
 #include "daemon/control/members/consequences.h"
-#include "daemon/control/members/members.h"
-#include "daemon/control/members/record.h"
+#include "daemon/control/search/lookup.h"
 #include "daemon/control/values.h"
 #include "daemon/own/history.h"
 #include "daemon/own/write.h"
@@ -18,7 +17,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unictype.h>
 #include <unistr.h>
 
@@ -98,14 +96,9 @@ static enum status check_amount(struct request *request)
                                   remedy, "the amount must be in digits. Nobody was renewed.");
 }
 
-static int compare_ids(const void *a, const void *b)
-{
-    return memcmp(a, b, ID_SIZE);
-}
-
 static struct renewal *find(struct renewals *renewals, const uint8_t id[ID_SIZE])
 {
-    return bsearch(id, renewals->list, renewals->count, sizeof *renewals->list, compare_ids);
+    return bsearch(id, renewals->list, renewals->count, sizeof *renewals->list, uuid_compare);
 }
 
 static enum status read_ids(struct request *request, struct renewals *renewals)
@@ -119,40 +112,32 @@ static enum status read_ids(struct request *request, struct renewals *renewals)
         return status;
     while (ids.left != 0)
         bulk_ids_next(&ids, list[count++].id);
-    qsort(list, count, sizeof *list, compare_ids);
+    qsort(list, count, sizeof *list, uuid_compare);
     for (size_t i = 0; i < count; i++)
-        if (i == 0 || compare_ids(list[i].id, list[i - 1].id) != 0)
+        if (i == 0 || uuid_compare(list[i].id, list[i - 1].id) != 0)
             list[renewals->count++] = list[i];
     return OK;
 }
 
 /* --- the members as they are -------------------------------------------------------------- */
 
-static enum status look_up(struct request *request, struct store_txn *txn,
-                           struct renewal *renewal)
+static enum status look_up(struct request *request, struct renewal *renewal)
 {
-    struct node *node = request->node;
-    const struct node_feed *own = feeds_own(node);
-    struct record_view view;
-    struct store_row row;
-    struct change change;
+    struct found_member member;
     struct slice text;
-    enum status status =
-        store_get_row(txn, own->stored.tier[TIER_FEDERATION].generation, renewal->id, &row);
+    const enum status status =
+        lookup_by_id(request->node, request->node->feeds->own, renewal->id, &member);
 
-    if (status != OK || row.type != RECORD_MEMBER || !(row.tiers & TIERS_FEDERATION) ||
-        value_is_removal(row.value[TIER_FEDERATION]))
+    if (status != OK)
         return status == NOT_FOUND ? OK : status;
-    members_row_as_change(&row, &change);
-    if ((status = record_view_init(&view, node, own, txn, &change, true)) != OK)
-        return status;
     renewal->found = true;
     renewal->left_to_hq = ARGUMENT(request, renews_here)->flag &&
-                          record_view_link_note(&view) == LINK_NOTE_RENEWS_AT_HQ;
-    renewal->ends_at_hq = record_view_text(&view, LAYER_HQ "expires", &text);
-    if (record_view_text(&view, "status", &text))
+                          record_view_link_note(&member.view) == LINK_NOTE_RENEWS_AT_HQ;
+    renewal->ends_at_hq = record_view_text(&member.view, LAYER_HQ "expires", &text);
+    if (record_view_text(&member.view, "status", &text))
         renewal->status = member_status_of(text);
-    if (!record_view_text(&view, "expires", &text) || !date_parse(text, &renewal->expires))
+    if (!record_view_text(&member.view, "expires", &text) ||
+        !date_parse(text, &renewal->expires))
         renewal->expires = MEMBERSHIP_NO_DATE;
     return OK;
 }
@@ -209,7 +194,7 @@ static enum status look_up_all(struct request *request, struct renewals *renewal
     if (status != OK)
         return status;
     for (size_t i = 0; i < renewals->count && status == OK; i++)
-        status = look_up(request, txn, &renewals->list[i]);
+        status = look_up(request, &renewals->list[i]);
     renewals->txn = txn;
     const uint64_t since_s = today_stamp_s(request->node) - REPEAT_SECONDS;
     const bool may_repeat = renewals->years != 0 && !ARGUMENT(request, confirm)->flag;

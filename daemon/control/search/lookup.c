@@ -3,6 +3,7 @@
 #include "daemon/control/search/lookup.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/search/search_index.h"
+#include "daemon/records/rows.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -11,20 +12,14 @@
 enum status lookup_by_id(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE],
                          struct found_member *out)
 {
-    const struct node_feed *source = node->feeds->list[feed];
-    const uint32_t generation = source->stored.tier[TIER_FEDERATION].generation;
-    struct store_txn *txn = &node->turn->txn;
     struct store_row row;
-    const enum status status =
-        generation == 0 ? NOT_FOUND : store_get_row(txn, generation, id, &row);
+    const enum status status = rows_get(node, feed, TIER_FEDERATION, RECORD_MEMBER, id, &row);
 
     if (status != OK)
         return status;
-    if (row.type != RECORD_MEMBER || !(row.tiers & TIERS_FEDERATION) ||
-        value_is_removal(row.value[TIER_FEDERATION]))
-        return NOT_FOUND;
     members_row_as_change(&row, &out->change);
-    return record_view_init(&out->view, node, source, txn, &out->change, true);
+    return record_view_init(&out->view, node, node->feeds->list[feed], &node->turn->txn,
+                            &out->change, true);
 }
 
 enum status lookup_next(struct lookup *lookup, struct found_member *out)

@@ -23,7 +23,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #define META_MAGIC 0xBEEFC0DEu
 #define META_VERSION 1
@@ -98,22 +97,10 @@ static void check_done(struct check *check)
 
 static enum status read_at(const struct check *check, uint64_t offset, void *out, size_t size)
 {
-    size_t done = 0;
+    const int error = file_read_at(check->fd, out, size, offset);
 
     notify_alive(); /* the whole check can take minutes */
-    while (done < size) {
-        const ssize_t got =
-            pread(check->fd, (uint8_t *)out + done, size - done, (off_t)(offset + done));
-
-        if (got < 0 && errno == EINTR)
-            continue;
-        if (got < 0)
-            return status_of_errno(errno);
-        if (got == 0)
-            return STORE_DAMAGED; /* the file is too short */
-        done += (size_t)got;
-    }
-    return OK;
+    return error == 0 ? OK : error == ENOENT ? STORE_DAMAGED : status_of_errno(error);
 }
 
 static bool use_page(struct check *check, size_t number)

@@ -21,14 +21,6 @@
 #define FEED_TIER_SIZE_MAX (4 + 8 + 2 + SIGNED_HEAD_SIZE_MAX)
 #define FEED_SIZE_MAX (TIERS_PUBLISHED * FEED_TIER_SIZE_MAX + 1 + 8 + 2 + SIGNED_BEAT_SIZE_MAX)
 
-static struct slice feed_key(uint8_t buffer[ORIGIN_KEY_SIZE], const char *origin)
-{
-    struct packer packer = { buffer };
-
-    pack_origin(&packer, origin);
-    return slice_of(buffer, ORIGIN_KEY_SIZE);
-}
-
 static void unpack_beat(struct unpacker *unpacker, struct signed_beat *out_beat)
 {
     const uint16_t size = unpack_u16(unpacker);
@@ -77,7 +69,7 @@ static enum status feed_result(enum status status, struct slice key, struct slic
 enum status store_get_feed(struct store_txn *txn, const char *origin, struct store_feed *out)
 {
     uint8_t buffer[ORIGIN_KEY_SIZE];
-    const struct slice key = feed_key(buffer, origin);
+    const struct slice key = pack_origin_key(buffer, origin);
     struct slice value;
     const enum status status = table_get(txn, TABLE_FEEDS, key, &value);
 
@@ -100,7 +92,7 @@ enum status store_put_feed(struct store_txn *txn, const struct store_feed *feed)
     pack_u64(&packer, feed->hold_epoch);
     pack_u16(&packer, feed->beat.size);
     pack_bytes(&packer, feed->beat.bytes, feed->beat.size);
-    return table_put(txn, TABLE_FEEDS, feed_key(key, feed->origin),
+    return table_put(txn, TABLE_FEEDS, pack_origin_key(key, feed->origin),
                      slice_of(value, (size_t)(packer.at - value)));
 }
 
@@ -111,7 +103,7 @@ enum status store_next_feed(struct store_txn *txn, const char *after, struct sto
     struct slice value;
     enum status status;
 
-    feed_key(buffer, after);
+    pack_origin_key(buffer, after);
     /* sorts just after this origin's key, which ends in a NUL */
     buffer[ORIGIN_KEY_SIZE - 1] = 1;
     status = table_seek(txn, TABLE_FEEDS, slice_of(buffer, sizeof buffer), &key, &value);

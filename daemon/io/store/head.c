@@ -21,14 +21,6 @@
 #define EVIDENCE_KEY_SIZE (ORIGIN_KEY_SIZE + 1)
 #define EVIDENCE_SIZE_MAX (2 * (2 + SIGNED_HEAD_SIZE_MAX))
 
-static struct slice origin_prefix(uint8_t buffer[ORIGIN_KEY_SIZE], const char *origin)
-{
-    struct packer packer = { buffer };
-
-    pack_origin(&packer, origin);
-    return slice_of(buffer, ORIGIN_KEY_SIZE);
-}
-
 /* --- heads ------------------------------------------------------------------------------- */
 
 static enum status count_heads(struct store_txn *txn, struct slice prefix, size_t *out_count)
@@ -67,7 +59,7 @@ enum status store_put_head(struct store_txn *txn, const struct head *head,
                            struct slice envelope)
 {
     uint8_t prefix_buffer[ORIGIN_KEY_SIZE];
-    const struct slice prefix = origin_prefix(prefix_buffer, head->origin);
+    const struct slice prefix = pack_origin_key(prefix_buffer, head->origin);
     uint8_t key[HEAD_KEY_SIZE];
     struct packer packer = { key };
     size_t count = 0;
@@ -90,7 +82,7 @@ enum status store_put_head(struct store_txn *txn, const struct head *head,
 enum status store_delete_heads(struct store_txn *txn, const char *origin)
 {
     uint8_t buffer[ORIGIN_KEY_SIZE];
-    const struct slice prefix = origin_prefix(buffer, origin);
+    const struct slice prefix = pack_origin_key(buffer, origin);
     size_t count = 0;
     enum status status = count_heads(txn, prefix, &count);
 
@@ -104,7 +96,7 @@ enum status store_list_heads(struct store_txn *txn, const char *origin, struct s
 {
     CLEANUP(table_scan_close) struct table_scan scan = { 0 };
     uint8_t buffer[ORIGIN_KEY_SIZE];
-    const struct slice prefix = origin_prefix(buffer, origin);
+    const struct slice prefix = pack_origin_key(buffer, origin);
     struct slice key;
     struct slice value;
     size_t count = 0;
@@ -179,7 +171,7 @@ enum status store_list_evidence(struct store_txn *txn, const char *origin,
 {
     CLEANUP(table_scan_close) struct table_scan scan = { 0 };
     uint8_t buffer[ORIGIN_KEY_SIZE];
-    const struct slice prefix = origin_prefix(buffer, origin);
+    const struct slice prefix = pack_origin_key(buffer, origin);
     struct slice key;
     struct slice value;
     size_t count = 0;

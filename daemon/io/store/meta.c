@@ -83,6 +83,17 @@ enum status store_next_meta(struct store_txn *txn, const char *prefix, const cha
     return slice_copy_text(key, out_name, META_NAME_SIZE) ? OK : STORE_DAMAGED;
 }
 
+enum status store_get_meta_text(struct store_txn *txn, const char *name, char *out, size_t size)
+{
+    struct slice value;
+    const enum status status = store_get_meta(txn, name, &value);
+
+    out[0] = '\0';
+    if (status != OK)
+        return status == NOT_FOUND ? OK : status;
+    return slice_copy_text(value, out, size) ? OK : STORE_DAMAGED;
+}
+
 enum status store_get_meta_uint(struct store_txn *txn, const char *name, uint64_t *out)
 {
     return get_uint(txn, name_key(name), out);

@@ -32,6 +32,12 @@ void pack_origin(struct packer *packer, const char *origin)
     pack_bytes(packer, padded, sizeof padded);
 }
 
+struct slice pack_origin_key(uint8_t buffer[ORIGIN_KEY_SIZE], const char *origin)
+{
+    pack_origin(&(struct packer){ buffer }, origin);
+    return slice_of(buffer, ORIGIN_KEY_SIZE);
+}
+
 bool unpack_origin(struct unpacker *unpacker, char out_origin[CODE_SIZE])
 {
     const struct slice padded = unpack_slice(unpacker, ORIGIN_KEY_SIZE);

@@ -129,6 +129,7 @@ void unpack_signed_head(struct unpacker *unpacker, struct signed_head *out_head)
 /* Encode a chapter's code for use in a key, padded with NULs. */
 #define ORIGIN_KEY_SIZE CODE_SIZE
 void pack_origin(struct packer *packer, const char *origin);
+struct slice pack_origin_key(uint8_t buffer[ORIGIN_KEY_SIZE], const char *origin);
 /* Decode a chapter's code. Return false if the code is invalid or the padding is not NULs. */
 bool unpack_origin(struct unpacker *unpacker, char out_origin[CODE_SIZE]);
 

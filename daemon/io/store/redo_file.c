@@ -29,33 +29,6 @@
 #define MAGIC "chapterd redo 1"
 #define HEADER_SIZE (sizeof MAGIC + 8 + REDO_SUM_SIZE)
 
-static int write_at(int fd, const uint8_t *bytes, size_t size, size_t at)
-{
-    for (size_t done = 0; done < size;) {
-        const ssize_t written = pwrite(fd, bytes + done, size - done, (off_t)(at + done));
-
-        if (written > 0)
-            done += (size_t)written;
-        else if (written == 0 || errno != EINTR)
-            return written == 0 ? ENOSPC : errno;
-    }
-    return 0;
-}
-
-/* Return ENOENT if the file is too short. */
-static int read_at(int fd, uint8_t *bytes, size_t size, size_t at)
-{
-    for (size_t done = 0; done < size;) {
-        const ssize_t got = pread(fd, bytes + done, size - done, (off_t)(at + done));
-
-        if (got > 0)
-            done += (size_t)got;
-        else if (got == 0 || errno != EINTR)
-            return got == 0 ? ENOENT : errno;
-    }
-    return 0;
-}
-
 static void sum_of(const struct redo_file *file, const uint8_t *bytes, size_t size,
                    uint8_t out_sum[REDO_SUM_SIZE])
 {
@@ -78,7 +51,7 @@ static int write_header(const struct redo_file *file, uint64_t round)
     uint8_t header[HEADER_SIZE];
 
     pack_header(file, round, header);
-    return write_at(file->fd, header, sizeof header, 0);
+    return file_write_at(file->fd, header, sizeof header, 0);
 }
 
 int redo_file_announce(const struct redo_file *file)
@@ -92,7 +65,7 @@ static int check_header(const struct redo_file *file)
 {
     uint8_t found[HEADER_SIZE];
     uint8_t expected[HEADER_SIZE];
-    const int error = read_at(file->fd, found, sizeof found, 0);
+    const int error = file_read_at(file->fd, found, sizeof found, 0);
 
     if (error != 0)
         return error;
@@ -129,7 +102,7 @@ int redo_file_append(struct redo_file *file, size_t body_size)
     pack_u32(&packer, file->end + (file->end - file->flushed) / REDO_BLOCK);
     pack_u32(&packer, (uint32_t)body_size);
     sum_of(file, file->record, size, file->record + size);
-    if ((error = write_at(file->fd, file->record, size + REDO_SUM_SIZE, file->end)) == 0)
+    if ((error = file_write_at(file->fd, file->record, size + REDO_SUM_SIZE, file->end)) == 0)
         file->end += space_of(body_size);
     return error;
 }
@@ -164,7 +137,7 @@ static int read_record(struct redo_file *file, uint32_t at, bool later, struct r
     uint64_t round;
     uint32_t unflushed;
     size_t size;
-    int error = read_at(file->fd, file->record, REDO_LEAD_SIZE, at);
+    int error = file_read_at(file->fd, file->record, REDO_LEAD_SIZE, at);
 
     if (error != 0)
         return error;
@@ -173,7 +146,7 @@ static int read_record(struct redo_file *file, uint32_t at, bool later, struct r
     if ((round < file->round && !BUG(OLD_ROUND_REPLAYED)) || (round > file->round && !later) ||
         unflushed >= at / REDO_BLOCK || (size = unpack_u32(&lead)) > REDO_BODY_MAX)
         return ENOENT;
-    if ((error = read_at(file->fd, body, size + REDO_SUM_SIZE, at + REDO_LEAD_SIZE)) != 0)
+    if ((error = file_read_at(file->fd, body, size + REDO_SUM_SIZE, at + REDO_LEAD_SIZE)) != 0)
         return error;
     sum_of(file, file->record, REDO_LEAD_SIZE + size, sum);
     if (memcmp(sum, body + size, sizeof sum) != 0)
@@ -245,8 +218,8 @@ static int fill(struct redo_file *file)
     for (size_t at = 0; at < file->size && error == 0; at += sizeof file->record) {
         const size_t left = file->size - at;
 
-        error = write_at(file->fd, file->record,
-                         left < sizeof file->record ? left : sizeof file->record, at);
+        error = file_write_at(file->fd, file->record,
+                              left < sizeof file->record ? left : sizeof file->record, at);
     }
     return error;
 }

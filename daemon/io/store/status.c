@@ -2,6 +2,7 @@
 /* status.c - Convert LMDB's return codes, and tell a full disk from a failing one. */
 #include "daemon/io/store/status.h"
 
+#include "daemon/io/file.h"
 #include "daemon/io/store/state.h"
 
 #include <errno.h>
@@ -66,17 +67,8 @@ static int probe_growth(int fd)
 
     if (fstat(fd, &found) != 0)
         return errno;
-    for (off_t at = found.st_size; at < found.st_size + PROBE_COUNT * PROBE_SIZE;
-         at += PROBE_SIZE)
-        for (size_t done = 0; done < PROBE_SIZE && error == 0;) {
-            const ssize_t written =
-                pwrite(fd, zeros + done, PROBE_SIZE - done, at + (off_t)done);
-
-            if (written > 0)
-                done += (size_t)written;
-            else if (errno != EINTR)
-                error = written == 0 ? ENOSPC : errno;
-        }
+    for (uint64_t i = 0; i < PROBE_COUNT && error == 0; i++)
+        error = file_write_at(fd, zeros, PROBE_SIZE, (uint64_t)found.st_size + i * PROBE_SIZE);
     return ftruncate(fd, found.st_size) == 0 || error != 0 ? error : errno;
 }
 
