@@ -93,9 +93,5 @@ static enum exit_code run_version(struct session *session, struct arguments argu
         return code;
     }
     (void)json_object_set_new(result, "chapterctl", json_string(CHAPTERD_VERSION));
-    if (options->form == OUTPUT_JSON)
-        print_json(stdout, result);
-    else
-        code = table_print_object(options, order, result);
-    return code;
+    return table_print_object(options, order, result);
 }

@@ -142,11 +142,9 @@ static bool may_erase(const json_t *status, const char *chapter)
     const char *own = json_text(json_object_get(status, "node"), "chapter");
     const json_t *feeds = json_object_get(status, "feeds");
 
-    for (size_t i = 0; strcmp(own, "hq") == 0 && i < json_array_size(feeds); i++)
-        if (strcmp(json_text(json_array_get(feeds, i), "chapter"), chapter) == 0 &&
-            strcmp(json_text(json_array_get(feeds, i), "state"), "revoked") == 0)
-            return true;
-    return strcmp(own, chapter) == 0;
+    return strcmp(own, chapter) == 0 ||
+           (strcmp(own, "hq") == 0 &&
+            json_has_text(json_find(feeds, "chapter", chapter), "state", "revoked"));
 }
 
 /* No question is asked about a member who was already removed or is being erased, because there

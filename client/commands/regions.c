@@ -60,9 +60,8 @@ enum exit_code regions_print(const struct options *options, const struct table_c
 
 void regions_hide_unused_type(json_t *rows)
 {
-    for (size_t i = 0; i < json_array_size(rows); i++)
-        if (strcmp(json_text(json_array_get(rows, i), "type"), "group") == 0)
-            return;
+    if (json_find(rows, "type", "group") != NULL)
+        return;
     for (size_t i = 0; i < json_array_size(rows); i++)
         (void)json_object_del(json_array_get(rows, i), "type");
 }

@@ -62,16 +62,6 @@ bool election_omits_expired(const json_t *day, const json_t *chapter)
     return json_flag(day, "paid_up") && json_is_array(json_object_get(chapter, "classes"));
 }
 
-static const json_t *find_chapter(const json_t *day, const char *code)
-{
-    const json_t *chapters = json_object_get(day, "chapters");
-
-    for (size_t i = 0; i < json_array_size(chapters); i++)
-        if (strcmp(json_text(json_array_get(chapters, i), "chapter"), code) == 0)
-            return json_array_get(chapters, i);
-    return NULL;
-}
-
 /* --- the roll ----------------------------------------------------------------------------- */
 
 /* Decode a row, and decide whether it gets a ballot unless an earlier one has the same
@@ -198,8 +188,9 @@ static enum exit_code get_own_figures(struct session *session, const char *date,
         (code = session_request(session, "status", nothing, &status)) != EXIT_OK)
         return code;
     (void)json_array_append_new(
-        out->figures, json_deep_copy(find_chapter(
-                          out->day, json_text(json_object_get(status, "node"), "chapter"))));
+        out->figures,
+        json_deep_copy(json_find(json_object_get(out->day, "chapters"), "chapter",
+                                 json_text(json_object_get(status, "node"), "chapter"))));
     return EXIT_OK;
 }
 

@@ -26,6 +26,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/json_mp.h"
+#include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
 #include "proto/members/classes.h"
 
@@ -101,38 +102,17 @@ static bool is_further(const struct export *export, const char *name)
            is_wanted(export, name);
 }
 
-/* Read the next text field of a member's map.  Return false if there is none. */
-static bool next_text(struct mp_reader *reader, size_t *left, struct slice *last,
-                      struct slice *out_name, struct slice *out_text)
-{
-    while (*left > 0 && reader->status == OK) {
-        --*left;
-        *out_name = mp_read_key(reader, last);
-        if (mp_peek(reader) == MP_STR) {
-            *out_text = mp_read_str(reader, SIZE_MAX);
-            return reader->status == OK;
-        }
-        (void)mp_read_raw(reader, SIZE_MAX);
-    }
-    return false;
-}
-
 /* --- columns ------------------------------------------------------------------------------ */
 
 static enum exit_code note_columns(void *context, struct slice member)
 {
     struct export *export = context;
     char name[FIELD_NAME_MAX + 1];
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
-    struct slice field;
+    struct mp_fields field = mp_fields_of(member, SIZE_MAX, SIZE_MAX);
     struct slice text;
-    size_t left;
 
-    mp_reader_init(&reader, member);
-    left = mp_read_map(&reader, SIZE_MAX);
-    while (next_text(&reader, &left, &last, &field, &text)) {
-        if (!slice_copy_text(field, name, sizeof name))
+    while (mp_fields_next_text(&field, &text)) {
+        if (!slice_copy_text(field.name, name, sizeof name))
             return own_malformed(export->session);
         if (is_further(export, name) &&
             json_object_set_new(export->extra, name, json_null()) != 0)
@@ -192,38 +172,26 @@ static enum exit_code list_columns(struct export *export)
 
 /* --- rows --------------------------------------------------------------------------------- */
 
-static int compare_text(struct slice name, const char *other)
-{
-    const size_t size = strlen(other);
-    const int order = memcmp(name.data, other, name.size < size ? name.size : size);
-
-    return order != 0 ? order : (name.size > size) - (name.size < size);
-}
-
 /* Merge the member's fields with by_name, which are both sorted by name.  Return false if the
  * member has a field without a column. */
 static bool take_values(struct export *export, struct slice member)
 {
     char name[FIELD_NAME_MAX + 1];
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
-    struct slice field;
+    struct mp_fields field = mp_fields_of(member, SIZE_MAX, SIZE_MAX);
     struct slice text;
     size_t place = 0;
-    size_t left;
 
     for (size_t i = 0; i < export->column_count; i++)
         export->values[i] = SLICE_NONE;
-    mp_reader_init(&reader, member);
-    left = mp_read_map(&reader, SIZE_MAX);
-    while (next_text(&reader, &left, &last, &field, &text)) {
+    while (mp_fields_next_text(&field, &text)) {
         while (place < export->column_count &&
-               compare_text(field, export->columns[export->by_name[place]]) > 0)
+               slice_compare(field.name,
+                             slice_of_text(export->columns[export->by_name[place]])) > 0)
             place++;
         if (place < export->column_count &&
-            compare_text(field, export->columns[export->by_name[place]]) == 0)
+            slice_is_text(field.name, export->columns[export->by_name[place]]))
             export->values[export->by_name[place]] = text;
-        else if (!slice_copy_text(field, name, sizeof name) || is_further(export, name))
+        else if (!slice_copy_text(field.name, name, sizeof name) || is_further(export, name))
             return false;
     }
     for (size_t i = 0; i < export->form->column_count; i++)
@@ -373,7 +341,7 @@ static bool is_internal(const struct export *export, const char *name)
 {
     const char *mark = strncmp(name, "hq_", 3) == 0 ? name : APPLIES_TO_FIELD;
 
-    return application_has_field(slice_of_text(name)) && strcmp(name, APPLIES_TO_FIELD) != 0 &&
+    return application_sets_field(slice_of_text(name)) &&
            json_object_get(export->extra, HQ_VERSION_FIELD) != NULL &&
            json_object_get(export->extra, mark) != NULL;
 }

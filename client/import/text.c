@@ -34,3 +34,12 @@ bool text_names_command(const char *text)
 {
     return strstr(text, "chapterctl") != NULL || strstr(text, " --") != NULL;
 }
+
+json_t *text_json(struct slice text)
+{
+    char *whole = text_whole(text);
+    json_t *string = json_string(whole);
+
+    free(whole);
+    return string;
+}

@@ -29,6 +29,28 @@ bool json_flag(const json_t *object, const char *key)
     return json_is_true(json_object_get(object, key));
 }
 
+bool json_has_text(const json_t *object, const char *key, const char *text)
+{
+    return strcmp(json_text(object, key), text) == 0;
+}
+
+const json_t *json_find(const json_t *array, const char *key, const char *text)
+{
+    for (size_t i = 0; i < json_array_size(array); i++)
+        if (json_has_text(json_array_get(array, i), key, text))
+            return json_array_get(array, i);
+    return NULL;
+}
+
+size_t json_count_with(const json_t *array, const char *key, const char *text)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < json_array_size(array); i++)
+        count += json_has_text(json_array_get(array, i), key, text);
+    return count;
+}
+
 const char *json_plural(const json_t *object, const char *key, const char *one,
                         const char *many)
 {

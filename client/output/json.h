@@ -13,6 +13,11 @@
 const char *json_text(const json_t *object, const char *key);
 json_int_t json_count(const json_t *object, const char *key);
 bool json_flag(const json_t *object, const char *key);
+bool json_has_text(const json_t *object, const char *key, const char *text);
+/* Return the first object in the array that has this text under key, or NULL. */
+const json_t *json_find(const json_t *array, const char *key, const char *text);
+/* Count such objects. */
+size_t json_count_with(const json_t *array, const char *key, const char *text);
 /* Return the text under key, or under `older` if the daemon is too old to send key. */
 const char *json_text_or(const json_t *object, const char *key, const char *older);
 /* Choose the English singular or plural for the count under key. */

@@ -33,15 +33,6 @@ static void write_value(FILE *stream, const char *text)
 
 /* --- counts by state ---------------------------------------------------------------------- */
 
-static size_t count_word(const json_t *rows, const char *key, const char *word)
-{
-    size_t count = 0;
-
-    for (size_t i = 0; i < json_array_size(rows); i++)
-        count += strcmp(json_text(json_array_get(rows, i), key), word) == 0;
-    return count;
-}
-
 /* Count the rows for each word.  Unknown words from a newer daemon count as "other", which
  * keeps the set of labels bounded. */
 static void tally(FILE *stream, const char *name, const char *help, const json_t *rows,
@@ -51,7 +42,7 @@ static void tally(FILE *stream, const char *name, const char *help, const json_t
 
     begin(stream, name, "gauge", help);
     for (; *words != NULL; words++) {
-        const size_t count = count_word(rows, key, *words);
+        const size_t count = json_count_with(rows, key, *words);
 
         fprintf(stream, "chapterd_%s{%s=\"%s\"} %zu\n", name, key, *words, count);
         left -= count;

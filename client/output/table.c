@@ -474,14 +474,15 @@ enum exit_code table_print_objects(const struct options *options,
                                    const struct table_column *columns, size_t count,
                                    const json_t *array)
 {
-    struct table *table = table_new_for(options, columns, count, array);
+    if (options->form == OUTPUT_JSON) {
+        print_json(stdout, array);
+        return EXIT_OK;
+    }
+    CLEANUP(table_free) struct table *table = table_new_for(options, columns, count, array);
 
     for (size_t i = 0; i < json_array_size(array); i++)
         table_row_of(table, json_array_get(array, i));
-    const enum exit_code code = table_print(table);
-
-    table_free(&table);
-    return code;
+    return table_print(table);
 }
 
 static void print_member(struct table *table, const char *prefix, const char *key,
@@ -523,6 +524,10 @@ enum exit_code table_print_object(const struct options *options, const char *con
     const char *key;
     json_t *value;
 
+    if (options->form == OUTPUT_JSON) {
+        print_json(stdout, object);
+        return EXIT_OK;
+    }
     for (size_t i = 0; first[i] != NULL; i++)
         if ((value = json_object_get(object, first[i])) != NULL)
             print_member(table, "", first[i], value);

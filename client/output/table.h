@@ -58,12 +58,12 @@ enum exit_code table_print(struct table *table);
 /* Print the meaning of each visible column to stdout. */
 void table_explain(const struct table *table);
 
-/* Print an array of objects as a table. */
+/* Print an array of objects as a table, or as JSON under --json. */
 enum exit_code table_print_objects(const struct options *options,
                                    const struct table_column *columns, size_t count,
                                    const json_t *array);
 /* Print one object as lines of name and value.  The keys in `first`, a NULL-terminated list,
- * come first. */
+ * come first.  Print JSON under --json. */
 enum exit_code table_print_object(const struct options *options, const char *const *first,
                                   const json_t *object);
 

@@ -6,6 +6,7 @@
 #include <pthread.h>
 #include <time.h>
 
+#include "client/base/time.h"
 #include "client/pg/sql.h"
 
 #define LOOK_MS 500
@@ -48,7 +49,7 @@ static void tell(int64_t since_ms, const char *cause, const char *detail)
     (void)pthread_mutex_lock(&mutex);
     if (watched != NULL && watched->busy_since_ms == since_ms)
         pg_log(watched, "waiting for %s (%" PRId64 " s so far)%s%s", cause,
-               (pg_now_ms() - since_ms) / 1000, detail[0] != '\0' ? ": " : "", detail);
+               (time_monotonic_ms() - since_ms) / 1000, detail[0] != '\0' ? ": " : "", detail);
     (void)pthread_mutex_unlock(&mutex);
 }
 
@@ -83,11 +84,11 @@ static void *watch(void *unused)
         (void)pthread_mutex_unlock(&mutex);
         if (since_ms < 0)
             return unused;
-        if (since_ms == 0 || pg_now_ms() < since_ms + LONG_MS ||
-            (since_ms == told_since_ms && pg_now_ms() < told_ms + PG_REPEAT_MS))
+        if (since_ms == 0 || time_monotonic_ms() < since_ms + LONG_MS ||
+            (since_ms == told_since_ms && time_monotonic_ms() < told_ms + PG_REPEAT_MS))
             continue;
         told_since_ms = since_ms;
-        told_ms = pg_now_ms();
+        told_ms = time_monotonic_ms();
         (void)pthread_mutex_lock(&in_libpq);
         investigate(since_ms, pid);
         (void)pthread_mutex_unlock(&in_libpq);

@@ -30,21 +30,15 @@ static bool fail_damaged(struct pg *pg, const char *chapter)
                    "a record of %s was modified directly in the database", chapter);
 }
 
-/* An entry begins with its id, so each argument may be an entry or an id. */
-static int compare(const void *a, const void *b)
-{
-    return memcmp(a, b, ID_SIZE);
-}
-
 /* Sort the entries by id, and merge those with the same id. */
 static void join_tiers(struct batch *batch)
 {
     struct batch_entry *entries = batch->entries;
     size_t last = 0;
 
-    qsort(entries, batch->count, sizeof *entries, compare);
+    qsort(entries, batch->count, sizeof *entries, uuid_compare);
     for (size_t i = 1; i < batch->count; i++) {
-        if (compare(&entries[last], &entries[i]) != 0) {
+        if (uuid_compare(&entries[last], &entries[i]) != 0) {
             if (++last != i)
                 entries[last] = entries[i];
             continue;
@@ -93,8 +87,8 @@ static bool take_old(struct pg *pg, struct batch *batch, const PGresult *rows)
         enum tier tier;
 
         if (!derived_read_record(rows, row, &tier, &old) ||
-            (entry = bsearch(old.id, batch->entries, batch->count, sizeof *entry, compare)) ==
-                NULL)
+            (entry = bsearch(old.id, batch->entries, batch->count, sizeof *entry,
+                             uuid_compare)) == NULL)
             return fail_damaged(pg, batch->chapter);
         digest_subtract(&batch->sums[tier], batch->chapter, tier, &old);
         batch->held[entry - batch->entries] = true;

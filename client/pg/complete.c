@@ -7,26 +7,22 @@
 #include "client/pg/sql.h"
 #include "proto/base/words.h"
 
-static bool is(const json_t *object, const char *key, const char *text)
-{
-    return strcmp(json_text(object, key), text) == 0;
-}
-
 /* Return whether the node lacks a part of the feed that it can still get. */
 static bool is_lacking(const json_t *node, const json_t *feed)
 {
-    const bool own = is(feed, "chapter", json_text(node, "chapter"));
+    const bool own = json_has_text(feed, "chapter", json_text(node, "chapter"));
     const json_int_t seq = json_count(feed, "seq");
 
-    if (is(feed, "state", "revoked") || is(feed, "state", "forked"))
+    if (json_has_text(feed, "state", "revoked") || json_has_text(feed, "state", "forked"))
         return false;
-    if (is(feed, "state", "behind"))
+    if (json_has_text(feed, "state", "behind"))
         return true;
     /* A chapter may never have published anything, but only a peer can confirm that. */
     if (seq == 0)
-        return !own && (!is(node, "state", "ok") || is(feed, "chapter", "hq"));
+        return !own &&
+               (!json_has_text(node, "state", "ok") || json_has_text(feed, "chapter", "hq"));
     /* The e-mail addresses are in tier hq, which is fetched separately. */
-    return (own || is(node, "role", "hq")) && json_count(feed, "hq_seq") < seq;
+    return (own || json_has_text(node, "role", "hq")) && json_count(feed, "hq_seq") < seq;
 }
 
 bool complete_ask_node(struct pg *pg, char out_reason[PG_TEXT_SIZE])
@@ -43,7 +39,7 @@ bool complete_ask_node(struct pg *pg, char out_reason[PG_TEXT_SIZE])
         if (is_lacking(node, json_array_get(feeds, i)) && count++ == 0)
             first = json_text(json_array_get(feeds, i), "chapter");
     out_reason[0] = '\0';
-    if (is(node, "state", "recovering"))
+    if (json_has_text(node, "state", "recovering"))
         (void)snprintf(out_reason, PG_TEXT_SIZE, "The node is still recovering its own data.");
     else if (count == 1)
         (void)snprintf(out_reason, PG_TEXT_SIZE, "The node lacks data from %s.", first);

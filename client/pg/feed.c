@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "client/base/time.h"
 #include "client/pg/batch.h"
 #include "client/pg/complete.h"
 #include "client/pg/derived.h"
@@ -137,7 +138,7 @@ static void take_entry(struct feed *feed, uint64_t seq, struct batch_entry *entr
 
 static bool write_lists(struct pg *pg, struct feed *feed)
 {
-    int64_t told_ms = pg_now_ms();
+    int64_t told_ms = time_monotonic_ms();
 
     for (bool more = true; more;) {
         size_t count = 0;
@@ -155,10 +156,10 @@ static bool write_lists(struct pg *pg, struct feed *feed)
             if (!fetch(pg, feed, (enum tier)tier))
                 return false;
             more = true;
-            if (pg_now_ms() >= told_ms + PROGRESS_MS && list->next.seq != 0) {
+            if (time_monotonic_ms() >= told_ms + PROGRESS_MS && list->next.seq != 0) {
                 pg_log(pg, "loading %s: at change %" PRIu64 " of %" PRIu64, feed->chapter,
                        list->next.seq, list->message.base);
-                told_ms = pg_now_ms();
+                told_ms = time_monotonic_ms();
             }
         }
     }

@@ -58,10 +58,7 @@ bool node_is_revoked(struct pg *pg, const char *chapter, bool *out_revoked)
 
     if (status == NULL)
         return false;
-    *out_revoked = false;
-    for (size_t i = 0; i < json_array_size(feeds); i++)
-        *out_revoked |= strcmp(json_text(json_array_get(feeds, i), "chapter"), chapter) == 0 &&
-                        strcmp(json_text(json_array_get(feeds, i), "state"), "revoked") == 0;
+    *out_revoked = json_has_text(json_find(feeds, "chapter", chapter), "state", "revoked");
     return true;
 }
 

@@ -73,14 +73,6 @@ void pg_log(const struct pg *pg, const char *format, ...)
     funlockfile(stderr);
 }
 
-int64_t pg_now_ms(void)
-{
-    struct timespec now;
-
-    (void)clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
-
 void pg_pause_ms(int64_t ms)
 {
     const struct timespec pause = { (time_t)(ms / 1000), (long)(ms % 1000 * 1000000) };

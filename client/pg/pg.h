@@ -55,7 +55,6 @@ bool pg_no_memory(struct pg *pg);
 enum exit_code pg_report(const struct pg *pg);
 /* Log a line to standard error.  Never log a member's name or e-mail address. */
 void pg_log(const struct pg *pg, const char *format, ...) __attribute__((format(printf, 2, 3)));
-int64_t pg_now_ms(void);
 void pg_pause_ms(int64_t ms);
 
 #endif

@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include "client/base/time.h"
 #include "client/pg/commands.h"
 #include "client/pg/complete.h"
 #include "client/pg/feed.h"
@@ -102,9 +103,9 @@ static bool note_heard(struct pg *pg, struct run *run)
 {
     if (!heads_of_table(pg, "heard", &run->heard))
         return false;
-    if (next_different(run, &run->heard, "") == NULL && pg_now_ms() < run->heard_due_ms)
+    if (next_different(run, &run->heard, "") == NULL && time_monotonic_ms() < run->heard_due_ms)
         return true;
-    run->heard_due_ms = pg_now_ms() + HEARD_MS;
+    run->heard_due_ms = time_monotonic_ms() + HEARD_MS;
     return sql_end(pg, schema_begin(pg) && write_heard(pg, run));
 }
 
@@ -131,11 +132,11 @@ static int64_t longer(int64_t pause_ms)
 /* Log a failure if it is new, and again from time to time while it lasts. */
 static void report(const struct pg *pg, struct told *told)
 {
-    if (strcmp(told->error, pg->error) == 0 && pg_now_ms() < told->repeat_ms)
+    if (strcmp(told->error, pg->error) == 0 && time_monotonic_ms() < told->repeat_ms)
         return;
     (void)pg_report(pg);
     memcpy(told->error, pg->error, PG_TEXT_SIZE);
-    told->repeat_ms = pg_now_ms() + PG_REPEAT_MS;
+    told->repeat_ms = time_monotonic_ms() + PG_REPEAT_MS;
 }
 
 /* Store the current failure for `chapterd-pg status`, or clear it. */
@@ -233,7 +234,7 @@ static bool follow_all(struct pg *pg, struct run *run, bool completes)
             completes && count == 0 && next_different(run, &run->positions, chapter) == NULL;
         struct rest rest = rest_of(run, chapter);
 
-        if (pg_now_ms() >= rest.due_ms) {
+        if (time_monotonic_ms() >= rest.due_ms) {
             if (may_follow(pg, run, chapter) &&
                 feed_follow(pg, chapter, heads_find(&run->node, chapter),
                             last ? FEED_LAST : FEED_UPDATE))
@@ -243,7 +244,7 @@ static bool follow_all(struct pg *pg, struct run *run, bool completes)
                 return false;
             if (count < RESTS_MAX)
                 report(pg, &rest.told);
-            rest.due_ms = pg_now_ms() + rest.pause_ms;
+            rest.due_ms = time_monotonic_ms() + rest.pause_ms;
             rest.pause_ms = longer(rest.pause_ms);
         }
         if (count < RESTS_MAX)
@@ -259,7 +260,7 @@ static bool follow_all(struct pg *pg, struct run *run, bool completes)
 /* Return how long to wait for new heads. */
 static int patience_ms(const struct run *run)
 {
-    const int64_t now_ms = pg_now_ms();
+    const int64_t now_ms = time_monotonic_ms();
     int64_t wait_ms = run->in_step || run->rest_count != 0 ? IDLE_MS : 0;
 
     for (size_t i = 0; i < run->rest_count; i++)
@@ -299,7 +300,7 @@ static bool one_round(struct pg *pg, struct run *run)
         return false;
     if (!heads_of_node(pg, patience_ms(run), &run->node))
         return false;
-    begun_ms = pg_now_ms();
+    begun_ms = time_monotonic_ms();
     /* Register with the node before the database holds any member.  This also tells the node if
      * the database was restored to an older state. */
     if (!schema_check(pg) || !note_problem(pg, run) || !note_heard(pg, run) ||
@@ -318,13 +319,13 @@ static bool one_round(struct pg *pg, struct run *run)
     run->told.error[0] = '\0';
     if (!note_problem(pg, run))
         return false;
-    if (run->rest_count != 0 || pg_now_ms() > begun_ms + LONG_MS) {
+    if (run->rest_count != 0 || time_monotonic_ms() > begun_ms + LONG_MS) {
         run->in_step = false;
     } else if (!run->in_step) {
         pg_log(pg, "%s is in sync with %s", pg->name, pg->node);
         run->in_step = true;
     }
-    pg_pause_ms(begun_ms + ROUND_MS - pg_now_ms());
+    pg_pause_ms(begun_ms + ROUND_MS - time_monotonic_ms());
     return true;
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sql.c - Wrap libpq's calls, and add remedies to its errors. */
 #include "client/pg/sql.h"
+#include "client/base/time.h"
 
 #include <time.h>
 
@@ -24,7 +25,7 @@ static const char canceled[] =
 
 static struct pg *begin_wait(struct pg *pg)
 {
-    pg->busy_since_ms = pg_now_ms();
+    pg->busy_since_ms = time_monotonic_ms();
     return pg;
 }
 
@@ -121,7 +122,7 @@ static bool find_name(struct pg *pg)
 /* This varies by up to a second, unless the clock is set or the machine is suspended. */
 static int64_t clock_offset_ms(void)
 {
-    return (int64_t)time(NULL) * 1000 - pg_now_ms();
+    return (int64_t)time(NULL) * 1000 - time_monotonic_ms();
 }
 
 /* Connect to the first server in PGHOST that matches `target`.  Keep-alives notice a dead

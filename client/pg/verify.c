@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <sodium.h>
 
+#include "client/base/time.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/table.h"
@@ -70,7 +71,7 @@ static bool is_current(const struct proof *proof, const char *chapter)
 /* Changes in transit are not differences, so give `run` some time to catch up. */
 static bool take_snapshot(struct pg *pg, struct proof *proof)
 {
-    const int64_t deadline_ms = pg_now_ms() + CATCH_UP_MS;
+    const int64_t deadline_ms = time_monotonic_ms() + CATCH_UP_MS;
 
     for (;; pg_pause_ms(50)) {
         const char *chapter = "";
@@ -83,7 +84,7 @@ static bool take_snapshot(struct pg *pg, struct proof *proof)
         do
             chapter = heads_next(&proof->mine, &proof->before, chapter);
         while (chapter != NULL && is_current(proof, chapter));
-        if (chapter == NULL || leader == 0 || pg_now_ms() > deadline_ms)
+        if (chapter == NULL || leader == 0 || time_monotonic_ms() > deadline_ms)
             return true;
         (void)sql_end(pg, false);
     }

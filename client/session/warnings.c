@@ -38,11 +38,10 @@ void warnings_report_unknown(const struct options *options, const json_t *fields
 
 static bool is_shared(const json_t *who_sees, const char *name)
 {
-    const json_t *rows = json_object_get(who_sees, "fields");
+    const json_t *row = json_find(json_object_get(who_sees, "fields"), "field", name);
 
-    for (size_t i = 0; i < json_array_size(rows); i++)
-        if (strcmp(json_text(json_array_get(rows, i), "field"), name) == 0)
-            return strcmp(json_text(json_array_get(rows, i), "tier"), "chapter") != 0;
+    if (row != NULL)
+        return !json_has_text(row, "tier", "chapter");
     return application_has_field(slice_of_text(name)) || strcmp(name, HQ_ERASED_FIELD) == 0;
 }
 

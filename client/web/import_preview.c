@@ -22,15 +22,6 @@
 #define SPELLINGS_MAX 300 /* of countries */
 #define EXAMPLE_ROWS 100  /* rows to search for a sample cell */
 
-static json_t *text_of(struct slice text)
-{
-    char *whole = text_whole(text);
-    json_t *value = whole == NULL ? NULL : json_string(whole);
-
-    free(whole);
-    return value;
-}
-
 static void set_count(json_t *object, const char *key, uint64_t count)
 {
     (void)json_object_set_new(object, key, json_integer((json_int_t)count));
@@ -50,8 +41,8 @@ static json_t *cell_text(const struct csv_row *row, size_t column)
     size_t size = 0;
 
     return cell.size <= sizeof repaired && garbled_text(cell, repaired, &size)
-               ? text_of(slice_of(repaired, size))
-               : text_of(cell);
+               ? text_json(slice_of(repaired, size))
+               : text_json(cell);
 }
 
 static void add_examples(const struct csv_row *row, json_t *columns)
@@ -131,8 +122,9 @@ static void draw_readings(struct import_preview *preview, const struct csv_guess
 
     for (size_t i = 0; i < guess->count; i++)
         (void)json_array_append_new(
-            readings, json_pack("{s:s, s:o}", "encoding", guess->readings[i].encoding,
-                                "example", text_of(slice_of_text(guess->readings[i].example))));
+            readings,
+            json_pack("{s:s, s:o}", "encoding", guess->readings[i].encoding, "example",
+                      text_json(slice_of_text(guess->readings[i].example))));
     (void)json_object_set_new(preview->object, "readings", readings);
 }
 
@@ -201,7 +193,7 @@ static json_t *draw_fields(const struct import *import)
         (void)json_array_append_new(
             fields,
             json_pack("{s:s, s:o, s:o}", "field", import->columns.column[change->column].name,
-                      "old", text_of(change->old), "new", text_of(change->text)));
+                      "old", text_json(change->old), "new", text_json(change->text)));
     }
     return fields;
 }
@@ -257,7 +249,7 @@ static void on_row(void *context, struct import *import, const struct csv_row *r
     if (import->waits && preview->waiting++ < ROWS_MAX)
         (void)json_array_append_new(
             json_object_get(preview->object, "waiting_rows"),
-            row_place_add(import, row->line, json_pack("{s:o}", "name", text_of(name))));
+            row_place_add(import, row->line, json_pack("{s:o}", "name", text_json(name))));
     if (action == PLAN_ADD && !import->apply && import->mode != PLAN_MIRROR)
         check_removed(preview, import, row);
     if ((asks ? preview->asked++ : preview->shown[action]++) >= ROWS_MAX)
@@ -266,10 +258,11 @@ static void on_row(void *context, struct import *import, const struct csv_row *r
         uuid_format(member->id, id);
     if (member != NULL && name.size == 0)
         name = existing_name(member);
-    drawn = json_pack("{s:s, s:s, s:o, s:s, s:o}", "action", asks ? "ask" : words[action], "id",
-                      id, "name", text_of(name), "reason", asks ? question_of(reason) : reason,
-                      action == PLAN_ADD ? "stored" : "fields",
-                      action == PLAN_ADD ? preview_fields(import, NULL) : draw_fields(import));
+    drawn =
+        json_pack("{s:s, s:s, s:o, s:s, s:o}", "action", asks ? "ask" : words[action], "id", id,
+                  "name", text_json(name), "reason", asks ? question_of(reason) : reason,
+                  action == PLAN_ADD ? "stored" : "fields",
+                  action == PLAN_ADD ? preview_fields(import, NULL) : draw_fields(import));
     if (json_array_append_new(json_object_get(preview->object, "rows"),
                               row_place_add(import, row->line, drawn)) != 0)
         preview->failed = true;
@@ -303,7 +296,8 @@ static void on_finished(void *context, struct import *import)
             (void)json_object_set_new(object, "countries", draw_countries(import, i));
     (void)json_object_set_new(object, "preview", preview_describe(import));
     if (import->sheet.count > 1)
-        (void)json_object_set_new(object, "sheet", text_of(slice_of_text(import->sheet.name)));
+        (void)json_object_set_new(object, "sheet",
+                                  text_json(slice_of_text(import->sheet.name)));
     preview->totals = totals_describe(import);
     set_count(object, "read", counts->rows);
     set_count(object, "added", counts->added);

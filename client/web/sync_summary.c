@@ -3,23 +3,9 @@
  *
  * Users may pay for their data, so the reply has no texts, and does not grow with the number of
  * chapters. */
-#include <string.h>
 
 #include "client/output/json.h"
 #include "client/web/endpoints.h"
-
-static bool has_text(const json_t *object, const char *key, const char *text)
-{
-    return strcmp(json_text(object, key), text) == 0;
-}
-
-static const json_t *find_by(const json_t *list, const char *key, const char *text)
-{
-    for (size_t i = 0; i < json_array_size(list); i++)
-        if (has_text(json_array_get(list, i), key, text))
-            return json_array_get(list, i);
-    return NULL;
-}
 
 /* Add the first alarm of each code. */
 static void add_alarms(json_t *all, const json_t *alarms)
@@ -28,7 +14,7 @@ static void add_alarms(json_t *all, const json_t *alarms)
         const json_t *alarm = json_array_get(alarms, i);
         const char *code = json_text(alarm, "code");
 
-        if (find_by(all, "code", code) == NULL)
+        if (json_find(all, "code", code) == NULL)
             (void)json_array_append_new(all, json_pack("{s:s, s:O*}", "code", code, "values",
                                                        json_object_get(alarm, "values")));
     }
@@ -42,19 +28,19 @@ static json_int_t count_offline(const json_t *feeds)
     for (size_t i = 0; i < json_array_size(feeds); i++) {
         const json_t *feed = json_array_get(feeds, i);
 
-        count += has_text(feed, "state", "stale") &&
-                 !has_text(feed, "hold_reason", "revoked") &&
-                 !has_text(feed, "hold_reason", "suspended");
+        count += json_has_text(feed, "state", "stale") &&
+                 !json_has_text(feed, "hold_reason", "revoked") &&
+                 !json_has_text(feed, "hold_reason", "suspended");
     }
     return count;
 }
 
 static bool hears_hq(const json_t *status)
 {
-    return has_text(find_by(json_object_get(status, "peers"), "chapter", "hq"), "state",
-                    "up") &&
-           !has_text(find_by(json_object_get(status, "feeds"), "chapter", "hq"), "state",
-                     "stale");
+    return json_has_text(json_find(json_object_get(status, "peers"), "chapter", "hq"), "state",
+                         "up") &&
+           !json_has_text(json_find(json_object_get(status, "feeds"), "chapter", "hq"), "state",
+                          "stale");
 }
 
 /* {} -> {state, hears_hq, unsent, offline, alarms: [{code, values}]}.  `alarms` includes the

@@ -60,9 +60,7 @@ static enum exit_code ask_token(struct session *session, const char *command,
     if ((code = session_request(session, command, arguments->args, &result)) != EXIT_OK)
         return code;
     take_notes(options, result);
-    if (options->form == OUTPUT_JSON)
-        print_json(stdout, result);
-    else if (options->form == OUTPUT_CSV)
+    if (options->form != OUTPUT_TEXT)
         code = table_print_object(options, order, result);
     else {
         print_line("%s", json_text(result, "token"));
@@ -243,14 +241,9 @@ static enum exit_code run_chapters_list(struct session *session, struct argument
     chapters = json_object_get(result, "chapters");
     for (size_t i = 0; i < json_array_size(chapters); i++)
         name_dissolved(options, json_array_get(chapters, i));
-    if (options->form == OUTPUT_JSON) {
-        print_json(stdout, chapters);
-    } else {
+    if (options->form != OUTPUT_JSON)
         regions_hide_unused_type(chapters);
-        code =
-            table_print_objects(options, chapter_columns, COUNT_OF(chapter_columns), chapters);
-    }
-    return code;
+    return table_print_objects(options, chapter_columns, COUNT_OF(chapter_columns), chapters);
 }
 
 static const char *const chapter_order[] = { "chapter", "name",        "country",   "state",
@@ -282,9 +275,7 @@ static enum exit_code ask_of_chapter(struct session *session, struct arguments a
     chapter = json_object_get(result, "chapter");
     take_notes(options, result);
     name_dissolved(options, chapter);
-    if (options->form == OUTPUT_JSON)
-        print_json(stdout, chapter);
-    else if (done == NULL || options->form == OUTPUT_CSV)
+    if (done == NULL || options->form != OUTPUT_TEXT)
         code = table_print_object(options, chapter_order, chapter);
     else
         print_line("%s %s", done, arguments.words[0]);

@@ -22,12 +22,9 @@ void day_fetch_labels(const struct session *session, json_t *day)
 const char *day_class_label(const json_t *day, const char *code)
 {
     const json_t *rows = json_object_get(json_object_get(day, "labels"), "rows");
-    const json_t *row;
+    const char *label = json_text(json_find(rows, "name", code), "label");
 
-    for (size_t i = 0; (row = json_array_get(rows, i)) != NULL; i++)
-        if (strcmp(json_text(row, "name"), code) == 0 && json_text(row, "label")[0] != '\0')
-            return json_text(row, "label");
-    return code;
+    return label[0] != '\0' ? label : code;
 }
 
 static const char *name_of(const json_t *day, const json_t *row)

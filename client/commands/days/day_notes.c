@@ -94,7 +94,7 @@ void day_note_expired(const struct options *options, const json_t *day, const js
         const char *counted_by = json_text(chapter, "counted_by");
         const bool left_out = json_count(chapter, "not_billed") != 0;
         const char *key = left_out ? "not_billed" : "lapses_waiting";
-        /* A bill has HQ's share in place of the tally's linked members, so its number differs. */
+        /* A bill's number differs, because HQ's share replaces the linked members. */
         const bool is_bill = json_object_get(chapter, "amount") != NULL;
 
         if (json_count(chapter, key) == 0 || counted_by[0] == '\0' ||

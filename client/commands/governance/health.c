@@ -262,10 +262,7 @@ static enum exit_code run_health_rules(struct session *session, struct arguments
     if (code != EXIT_OK)
         return code;
     rules = json_object_get(result, "rules");
-    if (options->form == OUTPUT_JSON) {
-        print_json(stdout, rules);
-        return EXIT_OK;
-    }
-    join_seats(rules, "offices");
+    if (options->form != OUTPUT_JSON)
+        join_seats(rules, "offices");
     return table_print_object(options, order, rules);
 }

@@ -5,7 +5,6 @@
 #include "client/commands/answer.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
-#include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
 
@@ -56,10 +55,7 @@ static enum exit_code run_offices_list(struct session *session, struct arguments
     if ((code = answer_gather(session, "offices.list", arguments.args, "offices", &offices)) !=
         EXIT_OK)
         return code;
-    if (options->form == OUTPUT_JSON)
-        print_json(stdout, offices);
-    else
-        code = table_print_objects(options, columns, COUNT_OF(columns), offices);
+    code = table_print_objects(options, columns, COUNT_OF(columns), offices);
     if (has_revoked_chapter(offices))
         report_notice(options,
                       "The terms of a revoked chapter have ended, whatever their dates.");

@@ -4,7 +4,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "client/base/language.h"
 #include "client/import/read/row_place.h"
@@ -27,15 +26,6 @@ static const struct table_column columns[] = {
 };
 #define COLUMN_COUNT COUNT_OF(columns)
 
-static json_t *text_of(struct slice text)
-{
-    char *whole = text_whole(text);
-    json_t *string = whole == NULL ? NULL : json_string(whole);
-
-    free(whole);
-    return string;
-}
-
 /* Return NULL if memory runs out. */
 static json_t *object_of(const struct difference *difference)
 {
@@ -53,9 +43,9 @@ static json_t *object_of(const struct difference *difference)
     return json_pack(
         "{s:s, s:o*, s:s*, s:o, s:s*, s:o*, s:o*, s:s*}", "difference", words[difference->kind],
         "line", difference->line == 0 ? NULL : json_integer((json_int_t)difference->line), "id",
-        difference->id == NULL ? NULL : id, "name", text_of(difference->name), "field",
-        difference->field, "file", field ? text_of(difference->file) : NULL, "here",
-        field ? text_of(difference->here) : NULL, "reason", difference->reason);
+        difference->id == NULL ? NULL : id, "name", text_json(difference->name), "field",
+        difference->field, "file", field ? text_json(difference->file) : NULL, "here",
+        field ? text_json(difference->here) : NULL, "reason", difference->reason);
 }
 
 static void print_difference(void *context, struct import *import,

@@ -42,10 +42,7 @@ static enum exit_code run_import_list(struct session *session, struct arguments 
     if ((code = session_request(session, "import.list", arguments.args, &result)) != EXIT_OK)
         return code;
     imports = json_object_get(result, "imports");
-    if (options->form == OUTPUT_JSON)
-        print_json(stdout, imports);
-    else
-        code = table_print_objects(options, columns, COUNT_OF(columns), imports);
+    code = table_print_objects(options, columns, COUNT_OF(columns), imports);
     if (json_array_size(imports) == 0)
         report_notice(options, "there is no import that can still be undone");
     return code;

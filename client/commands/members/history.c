@@ -49,11 +49,6 @@ static enum exit_code fetch(struct session *session, json_t *args, json_t *repor
 
 /* --- pieces of text ----------------------------------------------------------------------- */
 
-static bool says(const json_t *object, const char *key, const char *text)
-{
-    return strcmp(json_text(object, key), text) == 0;
-}
-
 static bool is_set(const json_t *object, const char *key)
 {
     return json_flag(object, key);
@@ -65,7 +60,7 @@ static const char *chapter_of(const json_t *report, const char *code_key, const 
 {
     const char *code = json_text(report, code_key);
 
-    if (says(report, name_key, "") || says(report, name_key, code))
+    if (json_has_text(report, name_key, "") || json_has_text(report, name_key, code))
         return code;
     (void)snprintf(out, NODE_TEXT_SIZE, "%s (%s)", json_text(report, name_key), code);
     return out;
@@ -103,7 +98,8 @@ static const char *dissolved_chapter(const json_t *report)
     for (size_t i = 0; i < json_array_size(memberships); i++) {
         const json_t *membership = json_array_get(memberships, i);
 
-        if (is_set(membership, "dissolved") && says(membership, "id", json_text(report, "id")))
+        if (is_set(membership, "dissolved") &&
+            json_has_text(membership, "id", json_text(report, "id")))
             return json_text(membership, "chapter");
     }
     return NULL;
@@ -111,20 +107,20 @@ static const char *dissolved_chapter(const json_t *report)
 
 static void print_removal(const json_t *report, const char *chapter)
 {
-    if (says(report, "state", "transferred") && dissolved_chapter(report) != NULL)
+    if (json_has_text(report, "state", "transferred") && dissolved_chapter(report) != NULL)
         print_line("This person was a member of %s, which is dissolved. They have moved to "
                    "another chapter, which holds its own record.",
                    dissolved_chapter(report));
-    else if (says(report, "state", "transferred"))
+    else if (json_has_text(report, "state", "transferred"))
         print_line("This person was transferred from %s to another chapter, which holds its "
                    "own record under another id.",
                    chapter);
-    else if (says(report, "state", "merged"))
+    else if (json_has_text(report, "state", "merged"))
         print_line("This record was merged into another record of the same person at %s.",
                    chapter);
     else
         print_line("This person was removed from the member list of %s.", chapter);
-    if (says(report, "removed", ""))
+    if (json_has_text(report, "removed", ""))
         print_line("The time of the removal is not known here.");
     else if (is_set(report, "received"))
         print_line("The removal became known here at %s.", json_text(report, "removed"));
@@ -137,9 +133,9 @@ static void print_state(const json_t *report)
     char buffer[NODE_TEXT_SIZE];
     const char *chapter = chapter_of(report, "chapter", "chapter_name", buffer);
 
-    if (says(report, "state", "member"))
+    if (json_has_text(report, "state", "member"))
         print_line("This person is on the member list of %s.", chapter);
-    else if (says(report, "state", "none"))
+    else if (json_has_text(report, "state", "none"))
         print_line("No member list that is held here has this id.");
     else
         print_removal(report, chapter);
@@ -153,7 +149,7 @@ static void print_erased(const json_t *report)
 {
     char buffer[NODE_TEXT_SIZE];
 
-    if (says(report, "state", "erased"))
+    if (json_has_text(report, "state", "erased"))
         print_line(
             "This person was erased by %s, together with their details and former values.",
             chapter_of(report, "chapter", "chapter_name", buffer));
@@ -186,7 +182,7 @@ static void print_current(const json_t *report)
         for (size_t i = 0; i < json_array_size(fields); i++) {
             const json_t *field = json_array_get(fields, i);
 
-            if (!says(field, "tier", tiers[tier].tier))
+            if (!json_has_text(field, "tier", tiers[tier].tier))
                 continue;
             if (count++ == 0)
                 print_line("  %s:", tiers[tier].audience);
@@ -195,7 +191,7 @@ static void print_current(const json_t *report)
     }
     if (json_array_size(fields) == 0)
         print_line("  None.");
-    else if (!says(report, "updated", ""))
+    else if (!json_has_text(report, "updated", ""))
         print_line("  The shared details were last changed at %s.",
                    json_text(report, "updated"));
 }
@@ -225,9 +221,9 @@ static void print_change(const json_t *change)
     const json_t *fields = json_object_get(change, "fields");
     const char *time = json_text(change, "time");
     const char *who = json_text(change, "who");
-    const char *done = says(change, "op", "add")      ? "Added"
-                       : says(change, "op", "remove") ? "Removed"
-                                                      : "Changed";
+    const char *done = json_has_text(change, "op", "add")      ? "Added"
+                       : json_has_text(change, "op", "remove") ? "Removed"
+                                                               : "Changed";
 
     if (is_set(change, "automatic"))
         print_line("  %s  %s automatically (%s)", time, done, who);
@@ -235,14 +231,14 @@ static void print_change(const json_t *change)
         print_line("  %s  %s by an operator (%s)", time, done, who);
     else
         print_line("  %s  %s by %s", time, done, who);
-    if (!says(change, "file", ""))
+    if (!json_has_text(change, "file", ""))
         print_line("    This was part of import %lld (%s).", json_count(change, "import"),
                    json_text(change, "file"));
     else if (json_count(change, "import") != 0)
         print_line("    This was part of import %lld.", json_count(change, "import"));
     if (is_set(change, "gap"))
         print_line("    Later changes are missing from the history, and may be included here.");
-    if (says(change, "op", "edit") && json_array_size(fields) == 0)
+    if (json_has_text(change, "op", "edit") && json_array_size(fields) == 0)
         print_line("    All values stayed the same.");
     for (size_t i = 0; i < json_array_size(fields); i++)
         print_difference(json_array_get(fields, i));
@@ -263,7 +259,7 @@ static void print_transfer(const json_t *transfer)
 static void print_membership(const json_t *membership)
 {
     print_line("  %s at %s, with the id %s. That chapter %s.",
-               says(membership, "when", "earlier") ? "Earlier" : "Later",
+               json_has_text(membership, "when", "earlier") ? "Earlier" : "Later",
                json_text(membership, "chapter"), json_text(membership, "id"),
                is_set(membership, "dissolved") ? "is dissolved"
                                                : "has a separate report for that id");
@@ -274,8 +270,8 @@ static void print_office(const json_t *office)
     print_line("  %s: %s (%s, %s), from %s%s%s%s%s", json_text(office, "holder"),
                json_text(office, "seat"), json_text(office, "body"),
                json_text(office, "chapter"), json_text(office, "begins"),
-               says(office, "ends", "") ? "" : " to ", json_text(office, "ends"),
-               says(office, "appointed_by", "") ? "" : ", appointed by ",
+               json_has_text(office, "ends", "") ? "" : " to ", json_text(office, "ends"),
+               json_has_text(office, "appointed_by", "") ? "" : ", appointed by ",
                json_text(office, "appointed_by"));
 }
 
@@ -287,22 +283,23 @@ static void print_roll(const json_t *roll)
 
 static void print_review(const json_t *review)
 {
-    if (says(review, "matched_by", "import"))
+    if (json_has_text(review, "matched_by", "import"))
         print_line("  %s  The import found a resemblance to this person:",
                    json_text(review, "time"));
     else
         print_line("  %s  Matched by %s:", json_text(review, "time"),
                    json_text(review, "matched_by"));
     print_fields(json_object_get(review, "fields"));
-    if (!says(review, "reason", ""))
+    if (!json_has_text(review, "reason", ""))
         print_line("    Reason for the review: %s", json_text(review, "reason"));
 }
 
 static void print_copy(const json_t *copy)
 {
-    print_line("  %s:", says(copy, "source", "transfer")   ? "Held for a transfer"
-                        : says(copy, "source", "recovery") ? "Held from before a recovery"
-                                                           : "Left over from the record");
+    print_line("  %s:", json_has_text(copy, "source", "transfer") ? "Held for a transfer"
+                        : json_has_text(copy, "source", "recovery")
+                            ? "Held from before a recovery"
+                            : "Left over from the record");
     print_fields(json_object_get(copy, "fields"));
 }
 
@@ -348,7 +345,8 @@ static void print_report(const json_t *report)
     print_line("Member id: %s", json_text(report, "id"));
     print_line("Date of this report: %s (all times are in UTC)", json_text(report, "time"));
     putchar('\n');
-    if (says(report, "state", "erased") || says(report, "state", "presumed_erased")) {
+    if (json_has_text(report, "state", "erased") ||
+        json_has_text(report, "state", "presumed_erased")) {
         print_erased(report);
     } else {
         print_state(report);
@@ -371,13 +369,13 @@ static void advise(const struct options *options, const json_t *report)
     for (size_t i = 0; i < json_array_size(memberships); i++) {
         const json_t *membership = json_array_get(memberships, i);
 
-        if (says(membership, "chapter", json_text(report, "node")))
+        if (json_has_text(membership, "chapter", json_text(report, "node")))
             report_notice(options,
                           "This chapter also knows the person under another id. For a complete "
                           "answer, add the report of: %s members history %s",
                           options->program, json_text(membership, "id"));
     }
-    if (says(report, "state", "erased") && is_set(report, "own"))
+    if (json_has_text(report, "state", "erased") && is_set(report, "own"))
         report_notice(options, "To see what remains of this person, run: %s members erase %s",
                       options->program, json_text(report, "id"));
     if (json_array_size(json_object_get(report, "offices")) != 0 ||

@@ -57,11 +57,7 @@ static enum exit_code run_members_show(struct session *session, struct arguments
         return EXIT_USAGE;
     if ((code = get_member(session, arguments.words[0], &member)) != EXIT_OK)
         return code;
-    if (options->form == OUTPUT_JSON)
-        print_json(stdout, member);
-    else
-        code = table_print_object(options, member_order, member);
-    return code;
+    return table_print_object(options, member_order, member);
 }
 
 static enum exit_code report_refusal(const struct options *options, const json_t *line)

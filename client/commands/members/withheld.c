@@ -156,10 +156,7 @@ static enum exit_code print_groups(const struct options *options, const char *ti
                        "in or the chapter withholds it from this node",
                        json_count(groups, ""),
                        json_plural(groups, "", "member has", "members have"));
-    if (options->form != OUTPUT_JSON)
-        return table_print_objects(options, columns, COUNT_OF(columns), sorted);
-    print_json(stdout, sorted);
-    return EXIT_OK;
+    return table_print_objects(options, columns, COUNT_OF(columns), sorted);
 }
 
 enum exit_code withheld_print_counts(struct session *session, const json_t *counts)

@@ -242,22 +242,13 @@ static void look_backup(struct check *check, const json_t *backup)
         find(check, STATE_OK, "a copy away from this disk is due", "");
 }
 
-static size_t count_in_state(const json_t *feeds, const char *state)
-{
-    size_t count = 0;
-
-    for (size_t i = 0; i < json_array_size(feeds); i++)
-        count += strcmp(json_text(json_array_get(feeds, i), "state"), state) == 0;
-    return count;
-}
-
 static void look(struct check *check, const json_t *status)
 {
     const json_t *node = json_object_get(status, "node");
     const json_t *feeds = json_object_get(status, "feeds");
     const json_t *counters = json_object_get(status, "counters");
-    const size_t current = count_in_state(feeds, "current");
-    const size_t open = json_array_size(feeds) - count_in_state(feeds, "revoked");
+    const size_t current = json_count_with(feeds, "state", "current");
+    const size_t open = json_array_size(feeds) - json_count_with(feeds, "state", "revoked");
     size_t heard = 0; /* those that `status` shows as current */
     char text[128];
 

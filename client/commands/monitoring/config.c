@@ -29,11 +29,7 @@ static enum exit_code run_config_show(struct session *session, struct arguments 
     if ((code = session_request(session, "config", arguments.args, &result)) != EXIT_OK)
         return code;
     settings = json_object_get(result, "settings");
-    if (options->form == OUTPUT_JSON)
-        print_json(stdout, settings);
-    else
-        code = table_print_object(options, order, settings);
-    return code;
+    return table_print_object(options, order, settings);
 }
 
 /* Read a file into an array of lines.  On failure, report an error and return NULL. */

@@ -12,7 +12,6 @@
 #include "client/http/http.h"
 #include "client/output/log_stream.h"
 #include "client/output/metrics.h"
-#include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
 #include "proto/token.h"
@@ -75,10 +74,7 @@ static enum exit_code print_metrics(const struct options *options, const json_t 
         return EXIT_FAILED;
     }
     samples = list_samples(text);
-    if (options->form == OUTPUT_JSON)
-        print_json(stdout, samples);
-    else
-        code = table_print_objects(options, columns, 2, samples);
+    code = table_print_objects(options, columns, 2, samples);
     json_decref(samples);
     free(text);
     return code;

@@ -34,9 +34,7 @@ static enum exit_code ask(struct session *session, const char *command,
     session_extend_timeout(session, SECONDS_EXTRA);
     if ((code = session_request(session, command, arguments->args, out_result)) != EXIT_OK)
         return code;
-    if (options->form == OUTPUT_JSON)
-        print_json(stdout, *out_result);
-    else if (options->form == OUTPUT_CSV)
+    if (options->form != OUTPUT_TEXT)
         code = table_print_object(options, order, *out_result);
     return code;
 }

@@ -13,7 +13,6 @@
 
 #include "client/commands/command.h"
 #include "client/output/json.h"
-#include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
 #include "proto/base/age_key.h"
@@ -65,8 +64,6 @@ static bool show(const struct options *options, const struct stat *output,
         report_warning(options, "other users can read the file that receives the secret key");
     if (options->form == OUTPUT_TEXT)
         age_key_print(stdout, key);
-    else if (options->form == OUTPUT_JSON)
-        print_json(stdout, fields);
     else if (table_print_object(options, order, fields) != EXIT_OK)
         return false;
     return output_arrived(output);

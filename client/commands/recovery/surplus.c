@@ -45,10 +45,7 @@ static enum exit_code run_surplus_list(struct session *session, struct arguments
     if ((code = session_request(session, "surplus.list", arguments.args, &result)) != EXIT_OK)
         return code;
     items = json_object_get(result, "surplus");
-    if (options->form == OUTPUT_JSON)
-        print_json(stdout, items);
-    else
-        code = table_print_objects(options, columns, COUNT_OF(columns), items);
+    code = table_print_objects(options, columns, COUNT_OF(columns), items);
     if (json_array_size(items) == 0)
         report_notice(options, "no changes are waiting for a decision");
     if (json_flag(result, "more"))

@@ -57,9 +57,7 @@ static enum exit_code run_doctor(struct session *session, struct arguments argum
         return code;
     const json_t *findings = json_object_get(result, "findings");
 
-    if (options->form == OUTPUT_JSON)
-        print_json(stdout, findings);
-    else if (options->form == OUTPUT_CSV)
+    if (options->form != OUTPUT_TEXT)
         code = table_print_objects(options, columns, COUNT_OF(columns), findings);
     /* Print the problems last, where they stay on the screen. */
     for (int ok = 1; ok >= 0; ok--)

@@ -224,11 +224,8 @@ static enum exit_code run_web_list(struct session *session, struct arguments arg
 
     if ((exit_code = session_request(session, "web.list", arguments.args, &result)) != EXIT_OK)
         return exit_code;
-    if (options->form != OUTPUT_JSON)
-        return table_print_objects(options, columns, COUNT_OF(columns),
-                                   json_object_get(result, "links"));
-    print_json(stdout, json_object_get(result, "links"));
-    return EXIT_OK;
+    return table_print_objects(options, columns, COUNT_OF(columns),
+                               json_object_get(result, "links"));
 }
 
 COMMAND(web_revoke, "web", "revoke", "NAME", "cancel a person's link to the web UI",

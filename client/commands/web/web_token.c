@@ -54,11 +54,8 @@ static enum exit_code list_tokens(struct session *session, json_t *args)
 
     if (exit_code != EXIT_OK)
         return exit_code;
-    if (options->form != OUTPUT_JSON)
-        return table_print_objects(options, columns, COUNT_OF(columns),
-                                   json_object_get(result, "tokens"));
-    print_json(stdout, json_object_get(result, "tokens"));
-    return EXIT_OK;
+    return table_print_objects(options, columns, COUNT_OF(columns),
+                               json_object_get(result, "tokens"));
 }
 
 static enum exit_code revoke_token(struct session *session, json_t *args)

@@ -14,6 +14,7 @@
 #include "client/base/language.h"
 #include "client/csv/write.h"
 #include "client/import/text.h"
+#include "proto/base/mp_fields.h"
 #include "proto/base/text_add.h"
 #include "proto/fields.h"
 
@@ -100,6 +101,15 @@ size_t columns_place(const struct import_columns *columns, const char *name)
 {
     for (size_t i = 0; i < columns->count; i++)
         if (strcmp(columns->column[i].folded, name) == 0)
+            return i;
+    return COLUMN_NONE;
+}
+
+size_t columns_of_field(const struct import_columns *columns, const char *field)
+{
+    for (size_t i = 0; i < columns->count; i++)
+        if (columns->column[i].role == COLUMN_FIELD &&
+            strcmp(columns->column[i].name, field) == 0)
             return i;
     return COLUMN_NONE;
 }
@@ -193,21 +203,11 @@ static void keep_spelling(struct import_columns *columns, struct slice field)
 
 void columns_keep(struct import_columns *columns, struct slice member)
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
-    size_t count;
+    struct mp_fields field = mp_fields_of_validated(member, SIZE_MAX, SIZE_MAX);
+    struct slice text;
 
-    if (!columns->any_unknown)
-        return;
-    mp_reader_init_validated(&reader, member);
-    count = mp_read_map(&reader, SIZE_MAX);
-    for (size_t i = 0; i < count && reader.status == OK; i++) {
-        const struct slice field = mp_read_key(&reader, &last);
-
-        if (mp_peek(&reader) == MP_STR)
-            keep_spelling(columns, field);
-        (void)mp_read_raw(&reader, SIZE_MAX);
-    }
+    while (columns->any_unknown && mp_fields_next_text(&field, &text))
+        keep_spelling(columns, field.name);
 }
 
 static int compare_names(const void *a, const void *b, void *context)

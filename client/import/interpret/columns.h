@@ -90,6 +90,8 @@ enum status columns_finish(struct import_columns *columns,
 struct slice columns_text(struct slice cell);
 /* Return the column with this lower-case name, or COLUMN_NONE. */
 size_t columns_place(const struct import_columns *columns, const char *name);
+/* Return the column that is stored in exactly this field, or COLUMN_NONE. */
+size_t columns_of_field(const struct import_columns *columns, const char *field);
 /* Return a cell's text, passed through csv_restore() and trimmed.  The text is empty if the row
  * has no such cell. */
 struct slice columns_cell(const struct csv_row *row, size_t column);

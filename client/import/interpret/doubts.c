@@ -224,14 +224,9 @@ static bool is_from_program(const struct survey *survey)
 
 /* --- unknown columns ---------------------------------------------------------------------- */
 
-static bool has_column(const struct survey *survey, enum column_holds holds)
-{
-    return survey_find(survey, holds) != COLUMN_NONE;
-}
-
 static bool states_status(const struct survey *survey)
 {
-    return has_column(survey, HOLDS_STATUS) || has_column(survey, HOLDS_ENROLLED);
+    return survey_has(survey, HOLDS_STATUS) || survey_has(survey, HOLDS_ENROLLED);
 }
 
 /* Check for yes and no, but not for counts such as 0, 1, 2 or for sizes such as S, M, L. */
@@ -256,7 +251,7 @@ static bool is_alarming(const struct survey *survey, size_t at)
             claims_mention(survey, at, "column.opt_in") ||
             claims_mention(survey, at, "column.email") ||
             (claims_mention(survey, at, "arrears") && !states_status(survey) &&
-             !has_column(survey, HOLDS_EXPIRES)));
+             !survey_has(survey, HOLDS_EXPIRES)));
 }
 
 /* Check for a header such as "2024" or "May", as in an attendance sheet. */
@@ -303,14 +298,14 @@ static bool could_decide(const struct survey *survey, size_t at)
     if (header.size == 0 || is_occasion(header) || profile_mostly(profile, SHAPE_LONG_AGO))
         return false;
     if (profile_mostly(profile, SHAPE_DATE))
-        return !has_column(survey, HOLDS_JOINED) ||
-               (partly && !status && !has_column(survey, HOLDS_LEFT_ON));
+        return !survey_has(survey, HOLDS_JOINED) ||
+               (partly && !status && !survey_has(survey, HOLDS_LEFT_ON));
     if (profile->values == 1 && !partly && (survey->rows > 2 || is_field_name(header)))
         return false; /* the column tells nobody apart */
     if (has_answers(profile))
         return !status ||
-               !(has_column(survey, HOLDS_OPT_IN) || has_column(survey, HOLDS_OPT_OUT) ||
-                 has_column(survey, HOLDS_MAIL));
+               !(survey_has(survey, HOLDS_OPT_IN) || survey_has(survey, HOLDS_OPT_OUT) ||
+                 survey_has(survey, HOLDS_MAIL));
     return !status && profile_has_few(profile) && profile_only(profile, SHAPE_WORDS) &&
            has_unknown_statuses(survey, at);
 }
@@ -364,7 +359,7 @@ static const enum column_holds *suspect(const struct survey *survey, size_t at, 
                    : NULL;
     if (profile_mostly(profile, SHAPE_ANSWER))
         return hinted || of_members ? answers : NULL;
-    if (profile->values == profile->cells && !has_column(survey, HOLDS_EXTERNAL_ID) &&
+    if (profile->values == profile->cells && !survey_has(survey, HOLDS_EXTERNAL_ID) &&
         (profile_only(profile, SHAPE_UUID)
              ? !harmless && !program
              : profile_only(profile, SHAPE_CODE) &&
@@ -394,7 +389,7 @@ static bool may_refuse_email(const struct survey *survey, size_t at)
     const struct profile *profile = &survey->column[at].profile;
 
     return survey->column[at].known && claims_mention(survey, at, "no_letters") &&
-           profile->shapes[SHAPE_NO] < profile->values && !has_column(survey, HOLDS_OPT_OUT) &&
+           profile->shapes[SHAPE_NO] < profile->values && !survey_has(survey, HOLDS_OPT_OUT) &&
            !is_from_civicrm(survey);
 }
 
@@ -412,8 +407,8 @@ static void check_harmless(struct survey *survey, size_t at)
         return;
     if (may_refuse_email(survey, at))
         doubts_ask(survey, at, DOUBT_LETTERS, refusals);
-    else if (profile->shapes[SHAPE_UNSUBSCRIBED] > 0 && !has_column(survey, HOLDS_OPT_OUT) &&
-             !has_column(survey, HOLDS_UNSUBSCRIBED))
+    else if (profile->shapes[SHAPE_UNSUBSCRIBED] > 0 && !survey_has(survey, HOLDS_OPT_OUT) &&
+             !survey_has(survey, HOLDS_UNSUBSCRIBED))
         doubts_ask(survey, at, DOUBT_MISMATCH, wishes);
 }
 
@@ -447,10 +442,10 @@ static bool is_category(const struct survey *survey, size_t at)
     if (!profile_has_few(profile) ||
         map_names(survey->map, "no_payments", columns_cell(survey->header, at)) ||
         claims_mention(survey, at, "about_mail") ||
-        (has_column(survey, HOLDS_STATUS) && !claims_mention(survey, at, "about_member")))
+        (survey_has(survey, HOLDS_STATUS) && !claims_mention(survey, at, "about_member")))
         return false;
     /* An end date settles who has lapsed, but not who has left. */
-    if (has_column(survey, HOLDS_EXPIRES))
+    if (survey_has(survey, HOLDS_EXPIRES))
         return profile->shapes[SHAPE_MEMBERS] + profile->shapes[SHAPE_GONE] > 0;
     return profile->shapes[SHAPE_MEMBERS] +
                profile->shapes[harmless ? SHAPE_INACTIVE : SHAPE_STATUS] >

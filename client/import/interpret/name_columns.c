@@ -12,11 +12,6 @@ static const enum column_holds parts[NAME_PARTS_MAX] = { HOLDS_FIRST_NAME, HOLDS
                                                          HOLDS_LAST_NAME,
                                                          HOLDS_SECOND_LAST_NAME };
 
-static bool has(const struct survey *survey, enum column_holds holds)
-{
-    return survey_find(survey, holds) != COLUMN_NONE;
-}
-
 /* --- plausible names ---------------------------------------------------------------------- */
 
 static bool is_no_names(const struct profile *profile)
@@ -41,7 +36,7 @@ static bool is_monotonous(const struct survey *survey, const struct profile *pro
 
 static bool has_parts(const struct survey *survey)
 {
-    return has(survey, HOLDS_FIRST_NAME) && has(survey, HOLDS_LAST_NAME);
+    return survey_has(survey, HOLDS_FIRST_NAME) && survey_has(survey, HOLDS_LAST_NAME);
 }
 
 /* Withdraw a claim that the cells contradict.  Return false if that needs the user's answer. */
@@ -52,12 +47,12 @@ static bool check_claim(struct survey *survey, enum column_holds holds)
 
     while ((at = survey_find(survey, holds)) != COLUMN_NONE && !survey->column[at].chosen) {
         const struct profile *profile = &survey->column[at].profile;
-        const bool alone = holds == HOLDS_NAME && !has(survey, HOLDS_FIRST_NAME);
+        const bool alone = holds == HOLDS_NAME && !survey_has(survey, HOLDS_FIRST_NAME);
 
         if (!is_no_names(profile) && !(alone && is_monotonous(survey, profile)))
             break;
         claims_withdraw(survey, at);
-        if (!has(survey, HOLDS_NAME) && !has_parts(survey)) {
+        if (!survey_has(survey, HOLDS_NAME) && !has_parts(survey)) {
             survey->column[at].holds = holds;
             doubts_ask(survey, at, DOUBT_NAME, choices);
             return false;
@@ -161,7 +156,7 @@ static bool seems_employer(const struct survey *survey)
              (profile_mostly(profile, SHAPE_FULL_NAME) && profile_is_varied(profile))))
             return true;
     }
-    return has(survey, HOLDS_BIRTH_DATE) || has(survey, HOLDS_NICKNAME);
+    return survey_has(survey, HOLDS_BIRTH_DATE) || survey_has(survey, HOLDS_NICKNAME);
 }
 
 static bool is_offered(const struct survey *survey, size_t at)
@@ -238,11 +233,11 @@ bool name_columns_choose(struct survey *survey, struct name_columns *names)
         (!check_claim(survey, HOLDS_NAME) || !check_claim(survey, HOLDS_FIRST_NAME) ||
          !check_claim(survey, HOLDS_LAST_NAME)))
         return false;
-    if (has(survey, HOLDS_NAME) && !survey->verbatim)
+    if (survey_has(survey, HOLDS_NAME) && !survey->verbatim)
         place_name(survey, survey_find(survey, HOLDS_NAME));
     name = survey_find(survey, HOLDS_NAME);
     for (size_t i = 0; i < NAME_PARTS_MAX && name == COLUMN_NONE; i++)
-        if (has(survey, parts[i]))
+        if (survey_has(survey, parts[i]))
             names->parts[names->part_count++] = survey_find(survey, parts[i]);
     if (name == COLUMN_NONE && names->part_count == 0) {
         if (organization == COLUMN_NONE ||

@@ -41,15 +41,6 @@ void note_columns(struct import *import)
     }
 }
 
-static bool has_column(const struct import_columns *columns, const char *field)
-{
-    for (size_t i = 0; i < columns->count; i++)
-        if (columns->column[i].role == COLUMN_FIELD &&
-            strcmp(columns->column[i].name, field) == 0)
-            return true;
-    return false;
-}
-
 enum exit_code note_followed(struct import *import)
 {
     json_t *args = json_object();
@@ -62,7 +53,8 @@ enum exit_code note_followed(struct import *import)
         const json_t *field = json_array_get(fields, i);
         const char *name = json_text(field, "field");
 
-        if (json_flag(field, "followed") && has_column(&import->columns, name))
+        if (json_flag(field, "followed") &&
+            columns_of_field(&import->columns, name) != COLUMN_NONE)
             notices_add(&import->notices, 0, name, "tier-followed",
                         "new values of column %s are not shared until the settings are "
                         "confirmed after the recovery",

@@ -85,11 +85,6 @@ static unsigned suggests(struct remarks *remarks, struct slice text, bool free_t
 
 /* --- columns ------------------------------------------------------------------------------ */
 
-static bool is_name(enum column_holds holds)
-{
-    return holds == HOLDS_NAME || holds == HOLDS_FIRST_NAME || holds == HOLDS_LAST_NAME;
-}
-
 /* Check for a column that takes any text, so that a remark in it would pass unnoticed. */
 static bool is_unchecked(enum column_holds holds)
 {
@@ -100,7 +95,7 @@ static bool is_unchecked(enum column_holds holds)
 
 static bool is_text(const struct survey_column *column)
 {
-    return column->holds == HOLDS_NOTES || is_name(column->holds) ||
+    return column->holds == HOLDS_NOTES || header_is_name(column->holds) ||
            (is_unchecked(column->holds) && !column->chosen);
 }
 
@@ -131,7 +126,7 @@ static unsigned read_cell(struct remarks *remarks, size_t at, struct slice text)
 
     if (text.size == 0)
         return 0;
-    if (is_name(column->holds)) {
+    if (header_is_name(column->holds)) {
         size_t i = 0;
 
         /* These bytes begin a bracket, a dash, a dagger and a full-width bracket. */

@@ -56,11 +56,6 @@ static bool is_amount(struct slice text)
            (text.size <= form.digits + 10 || text_is_digit(text.data[0]));
 }
 
-static bool is_name(enum column_holds holds)
-{
-    return holds == HOLDS_NAME || holds == HOLDS_FIRST_NAME || holds == HOLDS_LAST_NAME;
-}
-
 /* --- all rows ----------------------------------------------------------------------------- */
 
 void stray_look(struct stray_rows *rows, const struct survey *survey, const struct csv_row *row)
@@ -74,7 +69,7 @@ void stray_look(struct stray_rows *rows, const struct survey *survey, const stru
         const struct slice text = columns_cell(row, i);
 
         filled += text.size > 0;
-        if (is_name(survey->column[i].holds))
+        if (header_is_name(survey->column[i].holds))
             look_at(text, &name);
     }
     rows->rows++;
@@ -100,7 +95,7 @@ bool stray_is_spare(const struct survey *survey, const struct csv_row *row, bool
             column->holds == HOLDS_OWN ? column->spare : column->holds;
         const struct slice text = columns_cell(row, i);
 
-        has_names |= is_name(holds);
+        has_names |= header_is_name(holds);
         if (text.size == 0 || (text.size == 1 && memchr("0,", text.data[0], 2) != NULL))
             continue; /* what a formula makes of empty cells */
         if ((holds >= HOLDS_NAME && holds <= HOLDS_EMAIL) || holds == HOLDS_ID ||
@@ -223,10 +218,10 @@ enum stray stray_row(const struct stray_rows *rows, const struct survey *survey,
                     : rows->fuller * 2 >= rows->rows) &&
         stray_is_total(survey, row))
         return STRAY_OTHER;
-    return filled == 1 &&
-                   is_heading(rows,
-                              first < survey->count && is_name(survey->column[first].holds),
-                              text)
+    return filled == 1 && is_heading(rows,
+                                     first < survey->count &&
+                                         header_is_name(survey->column[first].holds),
+                                     text)
                ? STRAY_OTHER
                : STRAY_NONE;
 }

@@ -12,6 +12,11 @@ size_t survey_find(const struct survey *survey, enum column_holds holds)
     return COLUMN_NONE;
 }
 
+bool survey_has(const struct survey *survey, enum column_holds holds)
+{
+    return survey_find(survey, holds) != COLUMN_NONE;
+}
+
 bool survey_has_ids(const struct survey *survey)
 {
     const size_t id = survey_find(survey, HOLDS_ID);

@@ -108,6 +108,7 @@ struct survey {
 
 /* Find the column with this content.  Return COLUMN_NONE if there is none. */
 size_t survey_find(const struct survey *survey, enum column_holds holds);
+bool survey_has(const struct survey *survey, enum column_holds holds);
 /* Check whether the file has members' ids, as an export does. */
 bool survey_has_ids(const struct survey *survey);
 /* Check whether a column's cells are 1, 2, 3 and so on. */

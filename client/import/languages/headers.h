@@ -58,6 +58,11 @@
 enum column_holds { HOLDS_TABLE(X) HOLDS_COUNT };
 #undef X
 
+static inline bool header_is_name(enum column_holds holds)
+{
+    return holds == HOLDS_NAME || holds == HOLDS_FIRST_NAME || holds == HOLDS_LAST_NAME;
+}
+
 const char *header_holds_name(enum column_holds holds);
 /* Look up a name from a --map file.  Return false if it is not in the table. */
 bool header_holds_of(const char *name, enum column_holds *out_holds);

@@ -5,6 +5,7 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "proto/base/mp_fields.h"
 #include "proto/base/text_key.h"
 #include "proto/members/application.h"
 
@@ -259,38 +260,23 @@ void existing_texts(const struct import_member *member, struct member_texts *out
     memcpy(out_texts->id, member->id, ID_SIZE);
 }
 
-static int compare(struct slice name, const char *other)
-{
-    const size_t size = strlen(other);
-    const int order = memcmp(name.data, other, name.size < size ? name.size : size);
-
-    return order != 0 ? order : (name.size > size) - (name.size < size);
-}
-
 /* This is a merge: the member's fields and by_name are both sorted by name. */
 void existing_values(const struct import_member *member, const struct import_columns *columns,
                      struct slice *out_values)
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
+    struct mp_fields field = mp_fields_of_validated(member->fields, SIZE_MAX, SIZE_MAX);
+    struct slice text;
     size_t place = 0;
-    size_t count;
 
     for (size_t i = 0; i < columns->count; i++)
         out_values[i] = SLICE_NONE;
-    mp_reader_init_validated(&reader, member->fields);
-    count = mp_read_map(&reader, SIZE_MAX);
-    for (size_t i = 0; i < count && reader.status == OK; i++) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const bool text = mp_peek(&reader) == MP_STR;
-        const struct slice value =
-            text ? mp_read_str(&reader, SIZE_MAX) : mp_read_raw(&reader, SIZE_MAX);
-
+    while (mp_fields_next_text(&field, &text)) {
         while (place < columns->field_count &&
-               compare(name, columns->column[columns->by_name[place]].name) > 0)
+               slice_compare(field.name,
+                             slice_of_text(columns->column[columns->by_name[place]].name)) > 0)
             place++;
-        if (text && place < columns->field_count &&
-            compare(name, columns->column[columns->by_name[place]].name) == 0)
-            out_values[columns->by_name[place]] = value;
+        if (place < columns->field_count &&
+            slice_is_text(field.name, columns->column[columns->by_name[place]].name))
+            out_values[columns->by_name[place]] = text;
     }
 }

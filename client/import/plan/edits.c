@@ -66,19 +66,14 @@ static enum exit_code fetch_page(struct session *session, int64_t since_s, struc
     return take_page(page, edits, cursor) ? EXIT_OK : own_malformed(session);
 }
 
-static int compare_ids(const void *a, const void *b)
-{
-    return memcmp(a, b, ID_SIZE);
-}
-
 /* Sort by id, and keep the latest time of each member. */
 static void sort_edits(struct edits *edits)
 {
     size_t kept = 0;
 
-    qsort(edits->list, edits->count, sizeof *edits->list, compare_ids);
+    qsort(edits->list, edits->count, sizeof *edits->list, uuid_compare);
     for (size_t i = 0; i < edits->count; i++)
-        if (kept == 0 || compare_ids(&edits->list[kept - 1], &edits->list[i]) != 0)
+        if (kept == 0 || uuid_compare(&edits->list[kept - 1], &edits->list[i]) != 0)
             edits->list[kept++] = edits->list[i];
         else if (edits->list[i].time_s > edits->list[kept - 1].time_s)
             edits->list[kept - 1] = edits->list[i];
@@ -118,7 +113,7 @@ int64_t edits_time(const struct edits *edits, const uint8_t id[ID_SIZE])
 {
     const struct edit *edit =
         edits->count == 0 ? NULL
-                          : bsearch(id, edits->list, edits->count, sizeof *edit, compare_ids);
+                          : bsearch(id, edits->list, edits->count, sizeof *edit, uuid_compare);
 
     return edit == NULL ? 0 : edit->time_s;
 }

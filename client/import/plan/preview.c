@@ -11,6 +11,7 @@
 #include "client/import/state.h"
 #include "client/import/text.h"
 #include "client/output/json.h"
+#include "proto/base/mp_fields.h"
 #include "proto/members/person.h"
 
 #define SAMPLES_SHOWN 3
@@ -50,23 +51,14 @@ struct preview {
 };
 _Static_assert(4 * MEMBER_STATUS_COUNT <= 64, "each sort has a bit");
 
-static size_t find_field(const struct import_columns *columns, const char *name)
-{
-    for (size_t i = 0; i < columns->count; i++)
-        if (columns->column[i].role == COLUMN_FIELD &&
-            strcmp(columns->column[i].name, name) == 0)
-            return i;
-    return COLUMN_NONE;
-}
-
 enum status preview_new(const struct import *import, struct preview **out_preview)
 {
     struct preview *preview = calloc(1, sizeof *preview);
 
     if (preview == NULL)
         return NO_MEMORY;
-    preview->country = find_field(&import->columns, "country");
-    preview->mail = find_field(&import->columns, "mail");
+    preview->country = columns_of_field(&import->columns, "country");
+    preview->mail = columns_of_field(&import->columns, "mail");
     if ((preview->columns = preview_columns_new(import, preview->mail)) == NULL) {
         free(preview);
         return NO_MEMORY;
@@ -281,20 +273,11 @@ static void set_field(json_t *fields, struct slice name, struct slice value)
 
 static void set_stored_fields(json_t *fields, struct slice member)
 {
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
-    size_t count;
+    struct mp_fields field = mp_fields_of(member, SIZE_MAX, SIZE_MAX);
+    struct slice text;
 
-    mp_reader_init(&reader, member);
-    count = mp_read_map(&reader, SIZE_MAX);
-    for (size_t i = 0; i < count && reader.status == OK; i++) {
-        const struct slice name = mp_read_key(&reader, &last);
-
-        if (mp_peek(&reader) == MP_STR)
-            set_field(fields, name, mp_read_str(&reader, SIZE_MAX));
-        else
-            (void)mp_read_raw(&reader, SIZE_MAX);
-    }
+    while (mp_fields_next_text(&field, &text))
+        set_field(fields, field.name, text);
 }
 
 json_t *preview_fields(const struct import *import, const struct import_member *member)

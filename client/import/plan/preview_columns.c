@@ -300,15 +300,6 @@ void preview_columns_withdraw(struct preview_columns *columns, const struct csv_
 
 /* --- describing --------------------------------------------------------------------------- */
 
-static json_t *string_of(struct slice text)
-{
-    char *whole = text_whole(text);
-    json_t *string = whole == NULL ? NULL : json_string(whole);
-
-    free(whole);
-    return string;
-}
-
 static void append(char text[MEANING_SIZE], const char *separator, const char *more)
 {
     const size_t size = strlen(text);
@@ -406,8 +397,8 @@ static json_t *describe_values(const struct preview_columns *columns,
                    json_object_get(json_array_get(list, before), "rows")) >= value->rows)
             before++;
         (void)json_array_insert_new(list, before,
-                                    json_pack("{s:o, s:o, s:I}", "file", string_of(text),
-                                              "stored", string_of(slice_of_text(stored)),
+                                    json_pack("{s:o, s:o, s:I}", "file", text_json(text),
+                                              "stored", text_json(slice_of_text(stored)),
                                               "rows", (json_int_t)value->rows));
     }
     return list;
@@ -422,8 +413,8 @@ static json_t *describe_examples(const struct column *column)
 
         if (example->line != 0)
             (void)json_array_append_new(
-                list, json_pack("{s:o, s:o, s:n}", "file", string_of(bytes_of(&example->cell)),
-                                "stored", string_of(bytes_of(&example->stored)), "rows"));
+                list, json_pack("{s:o, s:o, s:n}", "file", text_json(bytes_of(&example->cell)),
+                                "stored", text_json(bytes_of(&example->stored)), "rows"));
     }
     return list;
 }
@@ -466,7 +457,7 @@ static json_t *describe_meaning(const struct import *import, const struct column
         append(text, "; ", _("sets the status of new members only"));
     else if (field != NULL && field->fill_only)
         append(text, "; ", _("only fills an empty field"));
-    return string_of(slice_of_text(text));
+    return text_json(slice_of_text(text));
 }
 
 json_t *preview_columns_describe(const struct preview_columns *columns, struct import *import)
@@ -488,8 +479,8 @@ json_t *preview_columns_describe(const struct preview_columns *columns, struct i
             list,
             json_pack(
                 "{s:o, s:s, s:o, s:o, s:b, s:b, s:I, s:o, s:I, s:o}", "column",
-                string_of(columns_cell(header, i)), "holds", header_holds_name(column->holds),
-                "field", field == NULL ? json_null() : string_of(slice_of_text(field->name)),
+                text_json(columns_cell(header, i)), "holds", header_holds_name(column->holds),
+                "field", field == NULL ? json_null() : text_json(slice_of_text(field->name)),
                 "meaning", describe_meaning(import, column, columns_cell(header, i)), "extra",
                 is_extra(import, field), "fill_only", field != NULL && field->fill_only,
                 "filled", (json_int_t)column->filled, "examples",

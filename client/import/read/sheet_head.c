@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/csv/blocks.h"
 #include "client/csv/write.h"
 #include "client/import/questions/known_lists.h"
 #include "client/import/read/input.h"
@@ -227,17 +228,6 @@ bool sheet_head_combine(const struct sheet_head *head, struct screen_row *row)
 
 /* --- the header --------------------------------------------------------------------------- */
 
-static ssize_t read_text(void *context, void *buffer, size_t size, uint64_t offset)
-{
-    const struct slice *text = context;
-    const size_t left = offset < text->size ? text->size - (size_t)offset : 0;
-
-    size = size < left ? size : left;
-    if (size > 0)
-        memcpy(buffer, text->data + offset, size);
-    return (ssize_t)size;
-}
-
 static void count_rows(struct csv_reader *reader, struct sheet_head *head)
 {
     const struct csv_row *row;
@@ -261,7 +251,7 @@ static void count_rows(struct csv_reader *reader, struct sheet_head *head)
 static enum status take_header(const struct import *import, struct slice text,
                                struct sheet_head *head)
 {
-    const struct csv_source source = { read_text, &text };
+    const struct csv_source source = { blocks_read_slice, &text };
     CLEANUP(csv_reader_close) struct csv_reader *reader = NULL;
     char reason[CSV_REASON_SIZE];
     const struct csv_row *header;

@@ -179,8 +179,7 @@ static void ask_hidden_columns(struct import *import, const struct sheet_head *h
 
         if (!findings->hidden_values[i] || head->holds[i] == HOLDS_NOTHING || label.size == 0)
             continue;
-        if (findings->hidden_columns_answer != SHEET_SKIP && application_has_field(label) &&
-            !slice_is_text(label, APPLIES_TO_FIELD))
+        if (findings->hidden_columns_answer != SHEET_SKIP && application_sets_field(label))
             continue; /* the web UI's export hides these */
         if (findings->hidden_columns_answer == SHEET_SKIP)
             notices_add(&import->notices, 0, NULL, "hidden-column",

@@ -21,14 +21,9 @@ struct writer {
     struct sheet_label joined;        /* a text that the current row points to */
 };
 
-static bool is_name(enum column_holds holds)
-{
-    return holds == HOLDS_NAME || holds == HOLDS_FIRST_NAME || holds == HOLDS_LAST_NAME;
-}
-
 static bool is_identity(enum column_holds holds)
 {
-    return is_name(holds) || holds == HOLDS_ORGANIZATION_NAME || holds == HOLDS_EMAIL ||
+    return header_is_name(holds) || holds == HOLDS_ORGANIZATION_NAME || holds == HOLDS_EMAIL ||
            holds == HOLDS_EXTERNAL_ID || holds == HOLDS_ID;
 }
 
@@ -84,7 +79,7 @@ static void record(const struct writer *writer, struct sheet_finding *finding,
         return;
     name = &finding->names[finding->count - 1];
     for (size_t i = 0; i < row->count; i++)
-        if (is_name(writer->head->holds[i]))
+        if (header_is_name(writer->head->holds[i]))
             sheet_label_add(name, row->cells[i].text);
     if (name->size == 0 && first_word(row) != NULL)
         sheet_label_add(name, first_word(row)->text);
@@ -163,7 +158,7 @@ static void take_cell(struct writer *writer, struct screen_row *row, size_t colu
     } else if ((cell->flags & GRID_STRUCK) != 0 && !row_struck)
         drop_struck(writer, row, column);
     else if ((cell->flags & GRID_PARTLY_STRUCK) != 0) {
-        if (is_name(holds))
+        if (header_is_name(holds))
             record(writer, &findings->struck_names, row, column);
         notices_add(&writer->import->notices, row->number, NULL, "struck-value",
                     "a part of a cell is struck out, so only the rest is imported: %.*s",
@@ -214,7 +209,7 @@ static bool continues_name(const struct writer *writer, const struct screen_row 
     bool continued = false;
 
     for (size_t i = 0; i < row->count; i++) {
-        if (!is_name(writer->head->holds[i]) || row->cells[i].text.size == 0)
+        if (!header_is_name(writer->head->holds[i]) || row->cells[i].text.size == 0)
             continue;
         if (!row->cells[i].continued)
             return false;
@@ -236,7 +231,7 @@ static void separate_from_above(struct writer *writer, struct screen_row *row)
         struct screen_cell *cell = &row->cells[i];
 
         if (!cell->continued || !is_identity(holds) ||
-            (!same_name && (is_name(holds) || holds == HOLDS_ORGANIZATION_NAME)))
+            (!same_name && (header_is_name(holds) || holds == HOLDS_ORGANIZATION_NAME)))
             continue;
         if (!told)
             notices_add(&writer->import->notices, row->number, NULL, "merged-identity",
@@ -305,7 +300,7 @@ static bool is_struck(const struct writer *writer, const struct screen_row *row)
         filled += cell->text.size > 0;
         if ((cell->flags & GRID_STRUCK) == 0)
             continue;
-        if (is_name(writer->head->holds[i]) || cell == word)
+        if (header_is_name(writer->head->holds[i]) || cell == word)
             return true;
         struck++;
     }
@@ -443,7 +438,7 @@ enum status sheet_rows_write(struct import *import, struct grid *grid,
     struct screen_row *row;
 
     for (size_t i = 0; i < head->count; i++) {
-        writer.has_names |= is_name(head->holds[i]);
+        writer.has_names |= header_is_name(head->holds[i]);
         writer.numbered[i] = head->holds[i] == HOLDS_ROW_NUMBER;
     }
     writer.marks_left = findings->struck_rows_answer == SHEET_LEFT && sheet->has_struck;
