@@ -260,25 +260,38 @@ def test_moved_and_merged_people_stay_out():
         equal(fr.add(**person(BOB))["cause"], "matches-erased")
 
 
-def test_a_merged_row_without_a_later_term_keeps_class_and_status():
+def test_an_unchanged_list_keeps_the_result_of_a_merge():
+    terms = [("active", ""), ("active", SOON), ("active", LATE), ("lapsed", PAST),
+             ("left", PAST), ("suspended", SOON), ("suspended", LATE)]
+    pairs = [(own, other) for own in terms for other in terms]
+    rows = [person(f"{name} {chr(97 + n // 7)}{chr(97 + n % 7)}", f"{name}{n}", member_class=kind,
+                   status=status, expires=expires)
+            for n, pair in enumerate(pairs)
+            for name, kind, (status, expires) in zip(("Ann", "Bob"), ("senior", "student"), pair)]
     with Federation() as f:
         hq = f.hq
         hq.ctl("classes", "set", "student=no-vote", "senior=vote")
-        keep, other = (add(hq, **person(name, n)) for n, name in enumerate((ANN, BOB)))
-        hq.ctl("members", "merge", keep, other)
-        for own, merged, expected in (
-                (("active", ""), ("active", ""), ["active", "senior"]),
-                (("active", SOON), ("active", SOON), ["active", "senior"]),
-                (("active", SOON), ("lapsed", SOON), ["active", "senior"]),
-                (("lapsed", SOON), ("active", SOON), ["active", "student"]),
-                (("active", SOON), ("active", LATE), ["active", "student"]),
-                (("suspended", LATE), ("active", LATE), ["suspended", "senior"])):
-            rows = [person(ANN, 0, member_class="senior", status=own[0], expires=own[1]),
-                    person(BOB, 1, member_class="student", status=merged[0], expires=merged[1])]
-            for ordered in (rows, rows[::-1]):
-                equal(imported(hq, ordered, "--mode", "mirror")["rejected"], 0)
-                member = hq.json("members", "show", keep)
-                equal((ordered, [member["status"], member["member_class"]]), (ordered, expected))
+        imported(hq, rows)
+        by_number = {m["external_id"]: m["id"] for m in own_members(hq)}
+        ids = [by_number[row["external_id"]] for row in rows]
+        for keep, other in zip(ids[::2], ids[1::2]):
+            hq.ctl("members", "merge", keep, other)
+
+        def results():
+            return {(pairs[ids.index(m["id"]) // 2], m["status"], m["member_class"],
+                     m.get("expires")) for m in own_members(hq)}
+
+        merged = results()
+        for mode in "update", "mirror":
+            for ordered in rows, rows[::-1]:
+                equal(imported(hq, ordered, "--mode", mode, age_s=-2)["rejected"], 0)
+                equal(results() - merged, merged - results())
+        # In a list with one row for each year, only the latest status counts.
+        for earlier, latest in ("active", "left"), ("suspended", "active"):
+            keys = [{k: row[k] for k in ("external_id", "name", "email")} for row in rows[:2]]
+            imported(hq, [{**keys[0], "status": latest, "Year": time.strftime("%Y")},
+                          {**keys[1], "status": earlier, "Year": "2019"}], age_s=-2)
+            equal(hq.json("members", "show", ids[0])["status"], latest)
 
 
 def test_a_merged_row_keeps_its_member_from_lapsing():
@@ -328,7 +341,7 @@ def test_the_retention_rule_is_not_undone_by_a_list():
 if __name__ == "__main__":
     main(test_an_undo_or_a_review_adds_nobody_twice,
          test_a_merged_row_keeps_its_member_from_lapsing,
-         test_a_merged_row_without_a_later_term_keeps_class_and_status,
+         test_an_unchanged_list_keeps_the_result_of_a_merge,
          test_a_number_has_one_member, test_a_household_shares_a_number,
          test_writes_between_a_plan_and_its_changes, test_imports_take_turns, test_older_facts,
          test_the_retention_rule_is_not_undone_by_a_list, test_moved_and_merged_people_stay_out)

@@ -24,6 +24,7 @@ static const char *const details[] = { FIELDS_INHERITED };
 #define ANSWERED (1u << DETAIL_COUNT) /* the row says whether the person wants mail */
 #define UNMERGED (4u << DETAIL_COUNT) /* the row is not that of a merged record */
 #define CURRENT (2u << DETAIL_COUNT)  /* the row is for a term that counts today */
+#define RUNNING (8u << DETAIL_COUNT)  /* the same, but it may be suspended or undated */
 
 /* Dates such as 03/04/2024 are read both ways until all rows have been seen. */
 enum date_reading { DAY_FIRST, MONTH_FIRST, READINGS };
@@ -35,8 +36,8 @@ struct entry {
     uint64_t facts;  /* a hash of the status, the dates and the consent */
     struct recency recency[READINGS];
     int32_t joined; /* INT32_MAX if there is no date */
-    unsigned has;   /* one bit for each valid detail, ANSWERED, CURRENT and UNMERGED */
-    bool no_mail;
+    unsigned has;   /* one bit for each valid detail, and the flags above */
+    bool no_mail, suspended;
     bool shares_number; /* with the group's first row, which is someone else */
     bool yields;        /* the term is cancelled or unpaid, which does not end another one */
     bool ended;         /* the status is left or suspended */
@@ -185,10 +186,16 @@ static void weigh_term(const struct import *import, enum member_status status,
         entry->recency[reading].key[RECENCY_EXPIRES] = endless ? DATE_MAX : 0;
         entry->recency[reading].known |= 1u << RECENCY_EXPIRES;
     }
-    if (status <= MEMBER_ACTIVE &&
+    const bool is_paid =
         statuses_find(&import->plan.statuses, (struct status_row){ .date_changed = true },
-                      entry->recency->key[RECENCY_EXPIRES]) == MEMBER_NONE)
+                      entry->recency->key[RECENCY_EXPIRES]) == MEMBER_NONE;
+
+    entry->suspended = status == MEMBER_SUSPENDED;
+    if (status <= MEMBER_ACTIVE && is_paid)
         entry->has |= CURRENT;
+    if ((status <= MEMBER_ACTIVE || entry->suspended) &&
+        (is_paid || entry->recency->known == 0))
+        entry->has |= RUNNING;
     entry->yields =
         status == MEMBER_PENDING || status == MEMBER_LAPSED ||
         (status == MEMBER_LEFT &&
@@ -266,13 +273,14 @@ struct group {
     uint64_t end;
     struct entry first;
     uint64_t differing; /* the line of a row whose facts differ from the first row's, or 0 */
-    unsigned known[READINGS];  /* the keys of recency that all rows have */
-    int32_t joined;            /* the earliest */
-    enum identity identity;    /* the least certain */
-    bool outdates_first;       /* a row for the first row's person has other facts */
-    bool has_merged;           /* some row lacks UNMERGED */
-    bool any_yields, any_ends; /* a row yields, or has ended and does not */
-    bool has_pair;             /* some row is more than a namesake of the first */
+    unsigned known[READINGS];            /* the keys of recency that all rows have */
+    int32_t joined;                      /* the earliest */
+    enum identity identity;              /* the least certain */
+    bool outdates_first;                 /* a row for the first row's person has other facts */
+    bool has_merged;                     /* some row lacks UNMERGED */
+    bool any_yields, any_ends;           /* a row yields, or has left and does not */
+    bool any_suspended, still_suspended; /* in any row; in one that has RUNNING */
+    bool has_pair;                       /* some row is more than a namesake of the first */
 };
 
 static enum status get_entry(struct spool *spool, uint64_t offset, struct entry *out_entry)
@@ -378,7 +386,9 @@ static enum status add_to_group(struct repeats *repeats, struct group *group, ui
         group->joined = entry.joined;
     group->has_merged |= !(entry.has & UNMERGED);
     group->any_yields |= entry.yields;
-    group->any_ends |= entry.ended && !entry.yields;
+    group->any_suspended |= entry.suspended;
+    group->still_suspended |= entry.suspended && (entry.has & RUNNING);
+    group->any_ends |= entry.ended && !entry.yields && !entry.suspended;
     group->has_pair |= !first && identity != NAMESAKES;
     group->outdates_first |= identity == ONE_PERSON && entry.facts != group->first.facts;
     if (identity > group->identity)
@@ -437,15 +447,15 @@ static enum status find_winner(struct repeats *repeats, const struct group *grou
                                .keys = group->known[reading] & RECENCY_TIMESTAMP };
     struct search current = { .reading = reading,
                               .keys = group->known[reading] | 1u << RECENCY_EXPIRES,
-                              .has = CURRENT };
+                              .has = group->has_merged ? RUNNING : CURRENT };
     enum status status;
 
     *out = (struct search){ .reading = reading, .keys = group->known[reading] };
     if ((status = find_latest(repeats, group, out)) != OK ||
         (!decided && (status = find_latest(repeats, group, &turned)) != OK) ||
         (recorded.keys != 0 && (status = find_latest(repeats, group, &recorded)) != OK) ||
-        (group->any_yields && !group->any_ends &&
-         (status = find_latest(repeats, group, &current)) != OK))
+        ((group->has_merged || (group->any_yields && !group->any_suspended)) &&
+         !group->any_ends && (status = find_latest(repeats, group, &current)) != OK))
         return status;
     out->conflict |= (!decided && turned.latest.line != out->latest.line) ||
                      (recorded.latest.ended && !recorded.tie && !out->latest.ended);
@@ -477,13 +487,13 @@ static enum status merge_consent(struct repeats *repeats, const struct group *gr
     return OK;
 }
 
-/* Load the winner.  The row of a merged record only adds its term to the kept member's row, and
- * only if that term is later or renews the membership. */
+/* Load the winner.  The row of a merged record only adds its term to the kept member's row.  As
+ * in a merge, its status and class apply only if it replaces a membership that is over. */
 static enum status load_winner(struct repeats *repeats, const struct group *group,
                                const struct search *winner)
 {
     const struct import_columns *columns = &repeats->import->columns;
-    const size_t term[] = { columns->status, columns->expires,
+    const size_t term[] = { columns->expires, columns->status,
                             columns_place(columns, CLASS_FIELD) };
     struct search own = { .reading = winner->reading, .keys = winner->keys, .has = UNMERGED };
     enum status status = winner->latest.has & UNMERGED ? OK : find_latest(repeats, group, &own);
@@ -495,11 +505,14 @@ static enum status load_winner(struct repeats *repeats, const struct group *grou
     if ((status = row_store_get(&repeats->rows, own.latest.offset, &repeats->one)) == OK)
         status = row_store_get(&repeats->rows, winner->latest.offset, &repeats->other);
     repeats->one.row.line = winner->latest.line;
-    if (!(own.latest.yields && (winner->latest.has & CURRENT)) &&
-        recency_compare(&winner->latest.recency[own.reading], &own.latest.recency[own.reading],
-                        own.keys) <= 0)
-        return status;
-    for (size_t i = 0; i < COUNT_OF(term) && status == OK; i++)
+    const bool is_later = recency_compare(&winner->latest.recency[own.reading],
+                                          &own.latest.recency[own.reading], own.keys) > 0;
+    const bool renews = (winner->latest.has & RUNNING) && !group->any_ends;
+    const bool replaces =
+        (own.latest.has & RUNNING) ? is_later && group->any_ends : is_later || renews;
+    const size_t taken = replaces ? COUNT_OF(term) : is_later ? 1 : 0;
+
+    for (size_t i = 0; i < taken && status == OK; i++)
         row_store_set(&repeats->one, term[i], columns_cell(&repeats->other.row, term[i]));
     return status;
 }
@@ -527,6 +540,8 @@ static enum status merge(struct repeats *repeats, const struct group *group,
     }
     if (status != OK)
         return status;
+    if (group->has_merged && group->still_suspended)
+        row_store_set(merged, repeats->import->columns.status, slice_of_text("suspended"));
     /* An invalid date stays, so that the row is rejected. */
     if (group->joined != INT32_MAX &&
         (winner->latest.joined != INT32_MAX || columns_cell(&merged->row, joined).size == 0))
