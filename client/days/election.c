@@ -57,9 +57,9 @@ static uint64_t voters_in(const struct electorate *electorate, const json_t *fig
     return count;
 }
 
-bool election_omits_expired(const json_t *day, const json_t *chapter)
+uint64_t election_expired(const struct electorate *electorate, const json_t *figures)
 {
-    return json_flag(day, "paid_up") && json_is_array(json_object_get(chapter, "classes"));
+    return voters_in(electorate, json_object_get(figures, "voters_expired"));
 }
 
 /* --- the roll ----------------------------------------------------------------------------- */
@@ -175,22 +175,22 @@ bool roll_next(struct roll *roll, struct roll_row *out)
     return false;
 }
 
-/* Get the count date, and this chapter's figures for it. */
+/* Get this chapter's figures for the count date. */
 static enum exit_code get_own_figures(struct session *session, const char *date,
                                       struct roll *out)
 {
     json_auto_t *args = json_pack("{ss}", "date", date);
     json_auto_t *nothing = json_object();
     json_auto_t *status = NULL;
+    json_auto_t *day = NULL;
     enum exit_code code;
 
-    if ((code = session_request(session, "days.show", args, &out->day)) != EXIT_OK ||
+    if ((code = session_request(session, "days.show", args, &day)) != EXIT_OK ||
         (code = session_request(session, "status", nothing, &status)) != EXIT_OK)
         return code;
-    (void)json_array_append_new(
-        out->figures,
-        json_deep_copy(json_find(json_object_get(out->day, "chapters"), "chapter",
-                                 json_text(json_object_get(status, "node"), "chapter"))));
+    out->figures =
+        json_deep_copy(json_find(json_object_get(day, "chapters"), "chapter",
+                                 json_text(json_object_get(status, "node"), "chapter")));
     return EXIT_OK;
 }
 
@@ -202,9 +202,7 @@ enum exit_code roll_read(struct session *session, const char *date, const json_t
     CLEANUP(pages_done) struct pages pages = pages_of(session, "roll.list", wanted);
     enum exit_code code;
 
-    *out = (struct roll){ .session = session,
-                          .all = json_flag(args, "all"),
-                          .figures = json_array() };
+    *out = (struct roll){ .session = session, .all = json_flag(args, "all") };
     pages.rows_key = "members";
     if (!electorate_read(session_options(session), args, &out->electorate))
         return EXIT_USAGE;
@@ -214,8 +212,7 @@ enum exit_code roll_read(struct session *session, const char *date, const json_t
         (!out->all && (code = get_own_figures(session, date, out)) != EXIT_OK))
         return code;
     out->summary = json_incref(json_object_get(pages.reply, "voter_list"));
-    out->voters =
-        voters_in(&out->electorate, out->all ? out->summary : json_array_get(out->figures, 0));
+    out->voters = voters_in(&out->electorate, out->all ? out->summary : out->figures);
     return EXIT_OK;
 }
 
@@ -225,7 +222,6 @@ void roll_done(struct roll *roll)
     sorter_free(&roll->sharing);
     json_decref(roll->summary);
     json_decref(roll->figures);
-    json_decref(roll->day);
 }
 
 /* --- the quorum --------------------------------------------------------------------------- */
@@ -299,7 +295,7 @@ json_t *election_quorum(const struct electorate *electorate, const json_t *day,
         if (json_text(chapter, "roll")[0] == '\0')
             (void)json_array_append_new(without, json_string(json_text(chapter, "chapter")));
         if (json_text(chapter, "counted_by")[0] != '\0' &&
-            !election_omits_expired(day, chapter))
+            !(json_flag(day, "paid_up") && json_is_array(json_object_get(chapter, "classes"))))
             expired += (uint32_t)json_count(chapter, "lapses_waiting");
     }
     return json_pack(

@@ -22,8 +22,8 @@ struct electorate {
 bool electorate_read(const struct options *options, const json_t *args,
                      struct electorate *out) MUST_CHECK;
 
-/* Check whether a chapter's expired members have no vote.  Both are from "days.show". */
-bool election_omits_expired(const json_t *day, const json_t *chapter);
+/* Count the voters who had expired, in a count date or a chapter from "days.show". */
+uint64_t election_expired(const struct electorate *electorate, const json_t *figures);
 
 enum reason { BALLOT, REMOVED, OTHER_KIND, NO_ADDRESS, SHARED_MAILBOX, REASON_COUNT };
 
@@ -43,8 +43,7 @@ struct roll {
     struct sorter *sharing; /* high: a number; value: an earlier one with the same mailbox */
     struct sort_record next_sharing;
     json_t *summary;        /* with `all`, the key "voter_list"; the next two are then empty */
-    json_t *day;            /* from "days.show" */
-    json_t *figures;        /* a list with this chapter's figures, as in "days.show" */
+    json_t *figures;        /* this chapter's figures, as in "days.show" */
     struct ballots ballots; /* like `gone`, complete once all rows have been read */
     uint64_t voters;        /* as the quorum counts them */
     uint64_t gone; /* voters who have been removed, erased or transferred since the count */

@@ -204,6 +204,24 @@ def test_expired_members_of_two_chapters():
         equal(by_chapter(hq.ask("dues.estimate", date=DAY), "not_billed"), {"de": 1, "fr": 6})
 
 
+def test_only_voters_are_noted_as_expired():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("members", "year", "grace_days=30")
+        hq.ctl("classes", "set", "Jeune Étudiant=no-vote")
+        becomes(fr, approve(fr, sign_up(hq, "Ann Lee", "fr", expires=EXPIRED)), hq_link="home")
+        fr.add(name="Bea Roy", expires=EXPIRED)
+        fr.add(name="Cem Oz", expires=EXPIRED, member_class="jeune-etudiant")
+        fr.add(name="Acme", expires=EXPIRED, kind="organization")
+        hq.ctl("days", "declare", DAY, "--for", "election")
+        f.agree()
+        f.pass_to(DAY)
+        f.signed(DAY)
+        hq.ctl("days", "close", DAY)
+        has(hq.ctl("roll", "quorum", DAY, "50")[1], "before the count date: 2", "Jeune Étudiant")
+        has(fr.ctl("roll", "export", DAY, "--kind", "individual")[2], "before the count date: 1")
+
+
 def test_a_later_end_date_at_the_chapter():
     with Dated() as f:
         hq, fr = f.hq, f.join("fr")
@@ -243,4 +261,5 @@ def test_no_dues_are_in_doubt_without_a_home():
 if __name__ == "__main__":
     main(test_billed_once_and_one_vote, test_hq_checks_and_counts_linked_members,
          test_shares_follow_hq, test_expired_members_of_two_chapters,
-         test_a_later_end_date_at_the_chapter, test_no_dues_are_in_doubt_without_a_home)
+         test_a_later_end_date_at_the_chapter,
+         test_only_voters_are_noted_as_expired, test_no_dues_are_in_doubt_without_a_home)

@@ -211,7 +211,7 @@ def test_expired_members_are_reported():
         for node in (hq, fr):
             has(node.ctl("days", "show", JULY)[1], *table)
             has(node.ctl("--csv", "days", "show", JULY)[2], "fr: expired: 20")
-            has(node.ctl("roll", "quorum", JULY, "50")[1], "expired members, included: 22")
+            has(node.ctl("roll", "quorum", JULY, "50")[1], "expired before the count date: 22")
             has(node.ctl("dues", JULY)[1], *notes)
             _, out, err = node.ctl("--csv", "dues", JULY)
             has(err, *notes)
@@ -220,7 +220,7 @@ def test_expired_members_are_reported():
             equal([row["lapses_waiting"] for row in node.json("dues", JULY)["rows"]], [20, 2])
             equal(node.json("days", "show", JULY)["lapses_waiting"], 22)
             equal(node.json("roll", "quorum", JULY, "50")["lapses_waiting"], 22)
-        has(fr.ctl("roll", "export", JULY)[2], "fr: the count includes 20 memberships that had")
+        has(fr.ctl("roll", "export", JULY)[2], "expired before the count date: 20")
 
 
 def test_an_unknown_number_of_expired_members_is_not_zero():

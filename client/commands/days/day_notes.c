@@ -3,7 +3,6 @@
 #include "client/commands/days/day_notes.h"
 #include "client/commands/days/day_classes.h"
 #include "client/commands/status/alarm.h"
-#include "client/days/election.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -85,7 +84,7 @@ void day_note_former_rates(const struct options *options, const json_t *day)
     }
 }
 
-void day_note_expired(const struct options *options, const json_t *day, const json_t *chapters)
+void day_note_expired(const struct options *options, const json_t *chapters)
 {
     char note[NOTE_SIZE];
 
@@ -94,24 +93,28 @@ void day_note_expired(const struct options *options, const json_t *day, const js
         const char *counted_by = json_text(chapter, "counted_by");
         const bool left_out = json_count(chapter, "not_billed") != 0;
         const char *key = left_out ? "not_billed" : "lapses_waiting";
-        /* A bill's number differs, because HQ's share replaces the linked members. */
-        const bool is_bill = json_object_get(chapter, "amount") != NULL;
 
-        if (json_count(chapter, key) == 0 || counted_by[0] == '\0' ||
-            election_omits_expired(day, chapter))
+        if (json_count(chapter, key) == 0 || counted_by[0] == '\0')
             continue;
         (void)snprintf(
             note, sizeof note, "%s: %s %lld %s that had expired before the count date%s",
-            json_text(chapter, "chapter"),
-            left_out  ? "the dues leave out"
-            : is_bill ? "the dues include"
-                      : "the count includes",
+            json_text(chapter, "chapter"), left_out ? "the dues leave out" : "the dues include",
             json_count(chapter, key), json_plural(chapter, key, "membership", "memberships"),
             strcmp(counted_by, "hq") == 0
                 ? ", according to the last changes that HQ had received"
                 : "");
         print_note(options, note);
     }
+}
+
+void day_note_expired_voters(const struct options *options, uint64_t count)
+{
+    char note[NOTE_SIZE];
+
+    (void)snprintf(note, sizeof note, "voters who had expired before the count date: %llu",
+                   (unsigned long long)count);
+    if (count != 0)
+        print_note(options, note);
 }
 
 json_t *day_members(const json_t *figures)

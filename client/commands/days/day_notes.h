@@ -19,8 +19,9 @@
 const char *day_rates_text(const json_t *terms, char out[DAY_RATES_TEXT_SIZE]);
 /* Print one note for each of the "former_rates" of a count date or of its dues. */
 void day_note_former_rates(const struct options *options, const json_t *day);
-/* Print one note for each chapter whose figures include expired memberships. */
-void day_note_expired(const struct options *options, const json_t *day, const json_t *chapters);
+/* Print one note for each chapter whose dues include or leave out expired memberships. */
+void day_note_expired(const struct options *options, const json_t *chapters);
+void day_note_expired_voters(const struct options *options, uint64_t count);
 /* Copy a total or a row, with its members of each kind in place of its memberships. */
 json_t *day_members(const json_t *figures);
 /* Print the members, in total and by kind.  `where` follows the total. */

@@ -202,7 +202,7 @@ static enum exit_code run_dues(struct session *session, struct arguments argumen
         day_print_payment(dues);
     day_note_without_classes(options, dues);
     day_note_elsewhere(options, json_object_get(dues, "rows"));
-    day_note_expired(options, dues, json_object_get(dues, "rows"));
+    day_note_expired(options, json_object_get(dues, "rows"));
     day_note_unknown(options, dues);
     day_note_former_rates(options, dues);
     day_note_closed_twice(options, dues);

@@ -185,7 +185,7 @@ static enum exit_code print_roll(const struct options *options, struct roll *rol
     if (roll->code != EXIT_OK)
         return roll->code;
     report_ballots(options, roll, belenios);
-    day_note_expired(options, roll->day, roll->figures);
+    day_note_expired_voters(options, election_expired(&roll->electorate, roll->figures));
     return (roll->all && !report_list(options, roll->summary)) ||
                    (addresses && roll->ballots.count[BALLOT] < roll->voters)
                ? EXIT_DIFFERENCES
@@ -258,10 +258,7 @@ static void print_quorum(const struct options *options, const struct electorate 
     }
     day_note_no_vote(options, day);
     day_note_without_classes(options, day);
-    if (json_count(day, "members_expired") != 0)
-        print_line("expired members, %s: %lld. See chapterctl days show.",
-                   json_flag(day, "paid_up") ? "left out" : "included",
-                   json_count(day, "members_expired"));
+    day_note_expired_voters(options, election_expired(electorate, day));
     day_note_unknown(options, day);
     day_note_groups(options, day);
     day_note_closed_twice(options, day);
@@ -313,6 +310,7 @@ static enum exit_code run_roll_quorum(struct session *session, struct arguments 
     if ((code = election_get_day(session, arguments.words[0], &day)) != EXIT_OK)
         return code;
     result = election_quorum(&electorate, day, share);
+    day_fetch_labels(session, day);
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else

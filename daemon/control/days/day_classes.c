@@ -146,17 +146,29 @@ void day_classes_write(struct mp_writer *writer, const char *key,
     }
 }
 
-void day_classes_write_voters(struct mp_writer *writer, const uint32_t *voters)
+void day_classes_write_kinds(struct mp_writer *writer, const char *key, const uint32_t *counts)
 {
-    mp_write_text(writer, "voters");
-    if (voters == NULL) {
+    mp_write_text(writer, key);
+    if (counts == NULL) {
         mp_write_nil(writer);
         return;
     }
     mp_write_map(writer, KINDS);
-    mp_write_key_uint(writer, "affiliates", voters[KIND_AFFILIATE - 1]);
-    mp_write_key_uint(writer, "individuals", voters[KIND_INDIVIDUAL - 1]);
-    mp_write_key_uint(writer, "organizations", voters[KIND_ORGANIZATION - 1]);
+    mp_write_key_uint(writer, "affiliates", counts[KIND_AFFILIATE - 1]);
+    mp_write_key_uint(writer, "individuals", counts[KIND_INDIVIDUAL - 1]);
+    mp_write_key_uint(writer, "organizations", counts[KIND_ORGANIZATION - 1]);
+}
+
+void day_classes_write_voters(struct mp_writer *writer, const uint32_t *voters,
+                              const struct day_terms *terms, const struct breakdown *breakdown)
+{
+    struct breakdown expired = breakdown != NULL ? *breakdown : (struct breakdown){ 0 };
+    uint32_t counts[KINDS];
+
+    breakdown_keep_expired(&expired);
+    breakdown_voters(terms, &expired, counts);
+    day_classes_write_kinds(writer, "voters", voters);
+    day_classes_write_kinds(writer, "voters_expired", expired.known ? counts : NULL);
 }
 
 /* Before the count, only HQ can tell, by the version that each chapter last stated. */

@@ -32,8 +32,11 @@ uint64_t day_classes_difference(struct breakdown own, struct breakdown hqs, bool
  * federation's total has members as well as memberships. */
 void day_classes_write(struct mp_writer *writer, const char *key,
                        const struct breakdown *breakdown, bool is_total);
-/* Write the key "voters", with nil if voters is NULL. */
-void day_classes_write_voters(struct mp_writer *writer, const uint32_t *voters);
+/* Write a key and numbers by kind, or nil if `counts` is NULL. */
+void day_classes_write_kinds(struct mp_writer *writer, const char *key, const uint32_t *counts);
+/* Write the keys "voters" and "voters_expired", with nil for an argument that is NULL. */
+void day_classes_write_voters(struct mp_writer *writer, const uint32_t *voters,
+                              const struct day_terms *terms, const struct breakdown *breakdown);
 /* Write the key "without_classes", with the chapters to which the terms cannot be applied. */
 void day_classes_write_without(struct mp_writer *writer, struct node *node,
                                const struct ledger_day *held, const struct day_classes *all);

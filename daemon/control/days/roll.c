@@ -147,7 +147,7 @@ void day_write_voter_list(struct mp_writer *writer, const struct day *day,
     }
     mp_write_key_bool(writer, "closed", day->closed);
     mp_write_key_uint(writer, "listed", voters->listed);
-    day_classes_write_voters(writer, voters->total);
+    day_classes_write_kinds(writer, "voters", voters->total);
     mp_map_end(writer, map);
 }
 

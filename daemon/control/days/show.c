@@ -193,7 +193,7 @@ static void write_line(struct request *request, const struct day_terms *terms,
                       line->held && roll_custody_in_doubt(request->node, tally));
     mp_write_key_uint(writer, "seq", tally->seq);
     mp_write_key_bool(writer, "signed_two", line->has_second);
-    day_classes_write_voters(writer, voters);
+    day_classes_write_voters(writer, voters, terms, &breakdown);
     mp_map_end(writer, map);
 }
 
@@ -413,7 +413,8 @@ enum status day_show(struct request *request, struct mp_writer *writer)
     if (ARGUMENT(request, deep)->flag && day_has_voter_list(node, &held) &&
         voters_list(node, &held.day, &voters) == OK)
         day_write_voter_list(writer, &held.day, &voters);
-    day_classes_write_voters(writer, classes.knows_voters ? classes.voters : NULL);
+    day_classes_write_voters(writer, classes.knows_voters ? classes.voters : NULL,
+                             &held.day.result.terms, classes.complete ? &classes.sum : NULL);
     write_why(node, &held.day, &sum, writer);
     tiers_preset_write_chapters(node, NO_PEER, false, writer);
     day_classes_write_without(writer, node, &held, &classes);
