@@ -262,9 +262,9 @@ def test_moved_and_merged_people_stay_out():
 
 def test_an_unchanged_list_keeps_the_result_of_a_merge():
     terms = [("active", ""), ("active", SOON), ("active", LATE), ("lapsed", PAST),
-             ("left", PAST), ("suspended", SOON), ("suspended", LATE)]
+             ("left", PAST), ("suspended", PAST), ("suspended", SOON), ("suspended", LATE)]
     pairs = [(own, other) for own in terms for other in terms]
-    rows = [person(f"{name} {chr(97 + n // 7)}{chr(97 + n % 7)}", f"{name}{n}", member_class=kind,
+    rows = [person(f"{name} {chr(97 + n // 8)}{chr(97 + n % 8)}", f"{name}{n}", member_class=kind,
                    status=status, expires=expires)
             for n, pair in enumerate(pairs)
             for name, kind, (status, expires) in zip(("Ann", "Bob"), ("senior", "student"), pair)]
@@ -290,6 +290,7 @@ def test_an_unchanged_list_keeps_the_result_of_a_merge():
         for earlier, latest in ("active", "left"), ("suspended", "active"):
             keys = [{k: row[k] for k in ("external_id", "name", "email")} for row in rows[:2]]
             imported(hq, [{**keys[0], "status": latest, "Year": time.strftime("%Y")},
+                          {**keys[1], "status": "active", "Year": "2020"},
                           {**keys[1], "status": earlier, "Year": "2019"}], age_s=-2)
             equal(hq.json("members", "show", ids[0])["status"], latest)
 

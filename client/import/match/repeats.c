@@ -25,6 +25,7 @@ static const char *const details[] = { FIELDS_INHERITED };
 #define UNMERGED (4u << DETAIL_COUNT) /* the row is not that of a merged record */
 #define CURRENT (2u << DETAIL_COUNT)  /* the row is for a term that counts today */
 #define RUNNING (8u << DETAIL_COUNT)  /* the same, but it may be suspended or undated */
+#define MERGED (16u << DETAIL_COUNT)  /* the opposite of UNMERGED */
 
 /* Dates such as 03/04/2024 are read both ways until all rows have been seen. */
 enum date_reading { DAY_FIRST, MONTH_FIRST, READINGS };
@@ -230,8 +231,8 @@ static void summarize(const struct repeats *repeats, const struct csv_row *row,
     entry->ended = status == MEMBER_LEFT || status == MEMBER_SUSPENDED;
     if (entry->no_mail || answers_about_mail(repeats->import))
         entry->has |= ANSWERED;
-    if (json_object_size(state_gone_row(repeats->import, row->line)) == 0)
-        entry->has |= UNMERGED;
+    entry->has |=
+        json_object_size(state_gone_row(repeats->import, row->line)) == 0 ? UNMERGED : MERGED;
     weigh_term(repeats->import, status, entry);
 }
 
@@ -273,14 +274,14 @@ struct group {
     uint64_t end;
     struct entry first;
     uint64_t differing; /* the line of a row whose facts differ from the first row's, or 0 */
-    unsigned known[READINGS];            /* the keys of recency that all rows have */
-    int32_t joined;                      /* the earliest */
-    enum identity identity;              /* the least certain */
-    bool outdates_first;                 /* a row for the first row's person has other facts */
-    bool has_merged;                     /* some row lacks UNMERGED */
-    bool any_yields, any_ends;           /* a row yields, or has left and does not */
-    bool any_suspended, still_suspended; /* in any row; in one that has RUNNING */
-    bool has_pair;                       /* some row is more than a namesake of the first */
+    unsigned known[READINGS];  /* the keys of recency that all rows have */
+    int32_t joined;            /* the earliest */
+    enum identity identity;    /* the least certain */
+    bool outdates_first;       /* a row for the first row's person has other facts */
+    bool has_merged;           /* some row lacks UNMERGED */
+    bool any_yields, any_ends; /* a row yields, or has left and does not */
+    bool any_suspended;
+    bool has_pair; /* some row is more than a namesake of the first */
 };
 
 static enum status get_entry(struct spool *spool, uint64_t offset, struct entry *out_entry)
@@ -387,7 +388,6 @@ static enum status add_to_group(struct repeats *repeats, struct group *group, ui
     group->has_merged |= !(entry.has & UNMERGED);
     group->any_yields |= entry.yields;
     group->any_suspended |= entry.suspended;
-    group->still_suspended |= entry.suspended && (entry.has & RUNNING);
     group->any_ends |= entry.ended && !entry.yields && !entry.suspended;
     group->has_pair |= !first && identity != NAMESAKES;
     group->outdates_first |= identity == ONE_PERSON && entry.facts != group->first.facts;
@@ -538,10 +538,17 @@ static enum status merge(struct repeats *repeats, const struct group *group,
                 OK)
             row_store_set(merged, column, repeats->other.row.cells[column]);
     }
+    /* As in a merge, a suspension of either record applies. */
+    for (int i = 0; i < 2 && group->has_merged && status == OK; i++) {
+        struct search record = { .reading = winner->reading,
+                                 .keys = winner->keys,
+                                 .has = i == 0 ? UNMERGED : MERGED };
+
+        if ((status = find_latest(repeats, group, &record)) == OK && record.latest.suspended)
+            row_store_set(merged, repeats->import->columns.status, slice_of_text("suspended"));
+    }
     if (status != OK)
         return status;
-    if (group->has_merged && group->still_suspended)
-        row_store_set(merged, repeats->import->columns.status, slice_of_text("suspended"));
     /* An invalid date stays, so that the row is rejected. */
     if (group->joined != INT32_MAX &&
         (winner->latest.joined != INT32_MAX || columns_cell(&merged->row, joined).size == 0))
