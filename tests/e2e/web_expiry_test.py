@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """The web UI around New Year: the warnings, the membership year, Renew, Add and Mark as lapsed."""
 
+from applying import approve, becomes, sign_up
 from browser import Browser, browser_of, run
 from dated import Dated
 from federation import Node, check
@@ -19,6 +20,13 @@ def read_the_warnings(browser: Browser) -> None:
     browser.sees(".expiring", "renew first. Dues at stake: €224.00 for 32 members.")
     browser.press("Show these members")
     browser.sees(".count", "32 members")
+
+
+def include_those_who_renew_at_hq(browser: Browser, hq: Node, lu: Node) -> None:
+    lu.add(name="Bea Roy", expires=END)
+    becomes(lu, approve(lu, sign_up(hq, "Ann Lee", "lu", expires=END)), hq_link="home")
+    browser.open("days")
+    browser.sees(".expiring", "€20.00 for 2 members. This includes members who renew at head")
 
 
 def see_the_overdue(browser: Browser, fr: Node) -> None:
@@ -103,6 +111,9 @@ def test_new_year() -> None:
         f.hq.ctl("days", "declare", "2032-01-05", "--for", "election", "--paid-up")
         f.hq.ctl("days", "declare", "2032-01-07", "--for", "dues", "--paid-up", "--currency", "EUR",
                  "--rate", "individual=7")
+        lu = f.join("lu")
+        with browser_of(lu) as browser:
+            include_those_who_renew_at_hq(browser, f.hq, lu)
         ids = fill(fr, (30, END), (2, "2031-12-20"), (10, NEXT_END), (1, None))
         f.agree()
         with browser_of(fr) as browser:

@@ -22,10 +22,10 @@ async function askTerms({ date: when }, page) {
     return { paidUp: day.paid_up, count, amount: amount > 0 && (await moneyOf(day.currency)).format(amount) };
 }
 
-function sayCounted({ in_grace: inGrace, waiting }, { paidUp, count, amount }) {
-    const cost = amount && fill(
+function sayCounted({ expired, in_grace: inGrace, waiting }, { paidUp, count, amount }) {
+    const cost = amount && [fill(
         n_("Dues at stake: {amount} for {count} member.", "Dues at stake: {amount} for {count} members.", count),
-        { amount, count: number(count) });
+        { amount, count: number(count) }), count > expired && [" ", _("This includes members who renew at headquarters.")]];
 
     if (paidUp) {
         return [_("Only paid-up members count on that date. These members are left out unless they renew first."), cost];
