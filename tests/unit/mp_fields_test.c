@@ -68,11 +68,29 @@ static void trusts_the_order_of_a_validated_map(void **state)
     assert_int_equal(count_fields(&fields), 2);
 }
 
+static void finds_texts_until_an_error(void **state)
+{
+    struct mp_fields field = mp_fields_of(slice_of_text(SORTED), 2, 3);
+    struct slice text;
+
+    (void)state;
+    assert_true(mp_fields_next_text(&field, &text));
+    assert_true(slice_is_text(field.name, "y") && slice_is_text(text, "zz"));
+    assert_false(mp_fields_next_text(&field, &text));
+    assert_int_equal(mp_reader_finish(&field.reader), OK);
+
+    field = mp_fields_of(slice_of_text("\x82\xa1x\xa2zz\xa1y\xa1z"), 2, 1);
+    assert_false(mp_fields_next_text(&field, &text)); /* the first text is too long */
+    assert_false(mp_fields_next_text(&field, &text));
+    assert_int_equal(field.reader.status, TOO_LARGE);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(reads_names_and_values),
         cmocka_unit_test(stops_at_the_first_error),
+        cmocka_unit_test(finds_texts_until_an_error),
         cmocka_unit_test(trusts_the_order_of_a_validated_map),
     };
 
