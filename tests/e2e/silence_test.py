@@ -63,8 +63,7 @@ def cut_for_a_while(f, fr, lu, ways, seconds, stale):
                 of, at.code, feed(at, of)["state"]))
         check(status["node"]["state"] != "ok", "lu hears nobody, and its state is ok:\n" +
               lu.ctl("status", check=False)[1])
-        check(any("HQ has not been heard from" in a["text"] for a in status["alarms"]),
-              status["alarms"])
+        check([a["code"] for a in status["alarms"]] == ["hq-offline"], status["alarms"])
     text = lu.ctl("status")[1]
     check("fr" in text and "hq" in text, text)
     f.proxy.release()
