@@ -478,11 +478,14 @@ enum exit_code table_print_objects(const struct options *options,
         print_json(stdout, array);
         return EXIT_OK;
     }
-    CLEANUP(table_free) struct table *table = table_new_for(options, columns, count, array);
+    struct table *table = table_new_for(options, columns, count, array);
 
     for (size_t i = 0; i < json_array_size(array); i++)
         table_row_of(table, json_array_get(array, i));
-    return table_print(table);
+    const enum exit_code code = table_print(table);
+
+    table_free(&table);
+    return code;
 }
 
 static void print_member(struct table *table, const char *prefix, const char *key,
