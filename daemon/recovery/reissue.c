@@ -406,12 +406,17 @@ static enum status look_at(struct node *node, const struct change *row,
         return settings_merge(node, row);
     if ((state->flags & RETAINED_OWN) &&
         ((status = note_gone(node, row)) != OK || (status = erased_recall(node, row)) != OK ||
-         (status = drop_private(node, row)) != OK ||
          (status = keep_withdrawn(node, row)) != OK))
         return status;
     if (has_left_since(node, row, state))
         return store_put_private(&node->turn->txn, row->id, SLICE_NONE);
     if ((status = judge_surplus(node, row, state, &outlook)) != OK)
+        return status;
+    const bool comes_back =
+        outlook.verdict == SURPLUS_REISSUE && !value_is_removal(row->value[TIER_FEDERATION]);
+
+    if ((state->flags & RETAINED_OWN) && !comes_back &&
+        (status = drop_private(node, row)) != OK)
         return status;
     switch (outlook.verdict) {
     case SURPLUS_NONE:
