@@ -73,6 +73,7 @@
 #include "daemon/sync/compress.h"
 #include "daemon/sync/delivery.h"
 #include "daemon/sync/dial.h"
+#include "daemon/sync/events.h"
 #include "daemon/sync/fetch_progress.h"
 #include "daemon/sync/hello.h"
 #include "daemon/sync/hints.h"
@@ -652,6 +653,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             settings_turn(node); /* the first record of a chapter */
         batch_begin_feed(node);
         hints_turn(node);
+        events_drop_lost(node);
         quiet_turn(node);
         broadcast_tree_turn(node);
         hello_turn(node);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* events.c - Validate incoming events, then park or apply them, and forward them. */
 #include "daemon/sync/events.h"
+#include "daemon/core/freshness.h"
 #include "daemon/core/quota.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/apply.h"
@@ -104,6 +105,7 @@ static void park(struct node *node, uint32_t index, uint32_t peer, struct slice 
 
     if (hint)
         drop_earlier_hints(feed, peer, tiers, head);
+    feed->parked_ms = turn_now(node);
     for (; *end != NULL; end = &(*end)->next)
         if ((*end)->size == message.size &&
             memcmp((*end)->bytes, message.data, message.size) == 0)
@@ -378,4 +380,32 @@ void events_unpark(struct node *node, uint32_t index)
         list = next;
     }
     feed->unparking = false;
+}
+
+/* R15.7: Check whether the origin has named no later head than this node's, at a time after the
+ * events were parked. */
+static bool origin_lacks_parked(const struct node *node, const struct node_feed *feed)
+{
+    const struct hq_beats *beats = &node->feeds->hq_beats;
+    const int64_t now = turn_now(node);
+
+    if (now - feed->parked_ms < freshness_window_ms(beats, now))
+        return false;
+    struct replica_feed without = feed->replica;
+
+    without.tier[TIER_FEDERATION].proven = (struct replica_claim){ 0, 0 };
+    return freshness_state(&feed->replica, beats, node->self->is_hq, now) == STATE_BEHIND &&
+           freshness_state(&without, beats, node->self->is_hq, now) == STATE_CURRENT;
+}
+
+void events_drop_lost(struct node *node)
+{
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        struct node_feed *feed = node->feeds->list[i];
+
+        if (feed->parked == NULL || !origin_lacks_parked(node, feed))
+            continue;
+        feeds_drop_parked(feed);
+        replica_disproved(&node->feeds->replica, i);
+    }
 }

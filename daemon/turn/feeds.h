@@ -30,6 +30,7 @@ struct node_feed {
     struct parked_event *parked;
     size_t parked_count;
     size_t parked_bytes;
+    int64_t parked_ms;     /* when an event last left a gap */
     int64_t file_until_ms; /* the next chunk of a file is expected until then */
     bool building;         /* a long delta is being merged, and nothing else may be applied */
     bool unparking;
