@@ -133,7 +133,7 @@ static void add_unconfirmed(const struct node *node, struct listing *alarms)
                   node->tier_config->minimal
                       ? "chapterctl tiers preset minimal   (confirms them)"
                       : "chapterctl tiers preset default   (confirms them)",
-                  "the settings may be outdated, because versions before 1.5.0 kept no copy of "
+                  "the settings may be outdated, because no other node had a copy of "
                   "them. Until you confirm them, nobody lapses, new values are not shared, and "
                   "links and tokens do not work. Check chapterctl members year, tiers list, "
                   "keys show, web list and web token list.");
