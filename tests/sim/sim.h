@@ -287,6 +287,7 @@ struct world {
     bool forked[SIM_NODES_MAX];   /* the tainted ones that really have two histories */
     unsigned losses;              /* restores, rollbacks, lost disks and second daemons */
     uint32_t values_at_loss[SIM_NODES_MAX]; /* value_count at the node's last one */
+    bool settings_lost[SIM_NODES_MAX];      /* HQ held nothing of its tier hq at a loss */
     bool thief_signed;                      /* so a deceived chapter may have acted on it */
     bool hq_behind;  /* since its loss, a chapter may hold changes that HQ lacks */
     bool hq_gave_up; /* it has replaced its keys in that time, which voids them (R4.22) */
@@ -407,6 +408,7 @@ void sim_doubt_promises(int origin, uint64_t seq);
 void sim_note_loss(int origin); /* the directory has been replaced */
 /* Check whether the running node has raised the alarm about a restore. */
 bool sim_reports_loss(int index);
+bool sim_has_second_daemon(int index);
 /* sim_network.c */
 void sim_network_step(void);
 int64_t sim_network_next_ms(void);

@@ -227,21 +227,17 @@ static void note_recount(int index, int day)
     const struct sim_node *sim = &world.nodes[index];
     const struct counters *counters = &sim->node->turn->counters;
     struct origins_day *own = &origins[index][day];
+    /* A directory that was made after the date learns of it when HQ opens it (R23.10). */
+    const bool has_learned = sim->node->day_start->since > sim_dates[day] &&
+                             sim->node->calendar->newest >= sim_dates[day];
     const uint64_t progress =
-        world.losses > 1 ? feeds_own_mark(sim->node)->seq : counters->reissued;
+        world.losses > 1 ? feeds_own_mark(sim->node)->seq : counters->reissued + has_learned;
 
     if (own->recount_count < RECOUNTS_MAX && !sim->node->signing->recovering &&
         (sim->was_recovering || progress != own->progress ||
          (world.restored[index] && counters->turns == 0)))
         sim_days_count(sim->node, sim_dates[day], &own->recounts[own->recount_count++]);
     own->progress = progress;
-}
-
-static bool has_second_daemon(int index)
-{
-    const struct sim_node *second = &world.nodes[world.plan.nodes];
-
-    return !second->impostor && strcmp(second->code, world.nodes[index].code) == 0;
 }
 
 static bool is_linked_with_hq(struct node *node)
@@ -279,7 +275,7 @@ static void check_own(int index, int day)
             sim_fail("%s signs a tally, and does not hear HQ", sim->code);
     }
     if (days.cheats[index] || (sim_lies(index) && world.tainted[index]) ||
-        has_second_daemon(index))
+        sim_has_second_daemon(index))
         return;
     if (!signs_once(index) || feeds_own_mark(node)->epoch != 1) {
         if (!sim->clock_moved && !world.nodes[0].clock_moved && !sim->hq_misquoted &&

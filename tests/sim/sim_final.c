@@ -4,6 +4,7 @@
 
 #include "daemon/core/freshness.h"
 #include "daemon/days/days.h"
+#include "daemon/own/tiers.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/persons.h"
@@ -246,9 +247,13 @@ static bool may_lack_email(const struct node_feed *feed, const uint8_t id[ID_SIZ
 {
     const int origin = sim_node_of(feed->stored.origin);
 
+    /* Without its settings, a chapter shares no new values until its operator confirms them. */
+    if (world.settings_lost[origin] && world.nodes[origin].node->tier_config->unconfirmed)
+        return true;
     for (const struct sim_op *op = world.ops; op < world.ops + world.op_count; op++)
         if (op->origin == origin && memcmp(op->id, id, ID_SIZE) == 0)
             return op->unsure || world.forked[origin] ||
+                   (origin != 0 && sim_has_second_daemon(origin) && sim_reports_loss(origin)) ||
                    world.choices[origin][FIELD_EMAIL].made ||
                    (world.losses > 1 && world.restored[origin]);
     /* Applicants and members who have moved have checks of their own. */

@@ -398,6 +398,7 @@ void sim_note_loss(int origin)
         world.choices[origin][field].unsure |=
             world.choices[origin][field].made && !world.choices[origin][field].held;
     world.values_at_loss[origin] = world.value_count;
+    world.settings_lost[origin] |= origin != 0 && sim_held_by_others(origin) == 0;
     (void)snprintf(dir, sizeof dir, "%s/read", world.root);
     sim_copy_directory(world.nodes[origin].dir, dir);
     world.active = SIM_NODES_MAX;
@@ -457,12 +458,11 @@ static bool is_note_right(const struct sim_op *op, uint32_t value, uint32_t note
 void sim_check_promises(int origin)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
-    const struct sim_node *second = &world.nodes[world.plan.nodes];
     struct node *node = world.nodes[origin].node;
     const bool is_reported = node != NULL && world.restored[origin] && sim_reports_loss(origin);
 
     /* What a second daemon has taken over, and not passed on, goes when that one is stopped. */
-    if (node == NULL || (strcmp(second->code, node->self->code) == 0 && !second->impostor) ||
+    if (node == NULL || sim_has_second_daemon(origin) ||
         (world.restored[origin] && sim_is_shut_out(origin)) || /* it fetches nothing back */
         store_begin_read(node->turn->store, &txn) != OK)
         return;

@@ -290,6 +290,13 @@ void sim_back_up(int index)
     world.tainted[index] |= world.nodes[index].seen[index].mark[0].seq == 0;
 }
 
+bool sim_has_second_daemon(int index)
+{
+    const struct sim_node *second = &world.nodes[world.plan.nodes];
+
+    return !second->impostor && strcmp(second->code, world.nodes[index].code) == 0;
+}
+
 uint64_t sim_held_by_others(int index)
 {
     const struct sim_seen *seen = &world.nodes[0].seen[index];

@@ -89,11 +89,8 @@ void sim_check_served(int from, int to)
 
 static bool is_sound(int origin)
 {
-    const struct sim_node *second = &world.nodes[world.plan.nodes];
-
     /* What only a second daemon has is lost when it is stopped. */
-    return (second->impostor || strcmp(second->code, world.nodes[origin].code) != 0) &&
-           !sim_lies(origin) && !sim_is_shut_out(origin) &&
+    return !sim_has_second_daemon(origin) && !sim_lies(origin) && !sim_is_shut_out(origin) &&
            !(sim_has_dissolutions() && (residents.ever_revoked >> origin & 1));
 }
 
