@@ -38,7 +38,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (tally_record_read(bytes, &record) == OK) {
         ASSERT(record.tally.active[0] == record.figures.by_status[0][MEMBER_ACTIVE - 1]);
         ASSERT(bill_compute(&(struct day_terms){ .paid_up = true }, &record.claimed, &bill));
-        ASSERT(kinds_sum(bill.billed) + bill.not_billed == kinds_sum(record.tally.active));
+        ASSERT(kinds_sum(bill.billed) + bill.not_billed + bill.elsewhere ==
+               kinds_sum(record.tally.active));
     }
     if (day_read(bytes, &day) == OK) {
         breakdown_by_kind(day.result.active, &members);
